@@ -81,7 +81,8 @@ export function racesWith(group: RouteGroup, other: string) {
 
 function candidateOf({ id, state, rule, reason }: Evidence): Candidate {
   return {
-    id: plainRequests(id),
+    // Rivals with equal names get their numbers in the order in which they are built.
+    id: plainRequests(id).replace(/ \(\d+\)/g, ""),
     state: STATES[state],
     ...(rule && { rule }),
     ...(reason && { reason }),

@@ -87,6 +87,8 @@ export class Play {
   readonly end: { -readonly [Key in keyof TrialEnd]: TrialEnd[Key] };
   /** Whether the second request had to wait for a lock of the paused one. */
   wasBlocked = false;
+  /** The tables that the second request has committed while the first one was paused. */
+  rivalCommits: readonly string[] = [];
   /** Whether the second request got its response while the first one was paused. */
   hasRivalEnded = false;
   /** Whether so much time was simulated after a success that the idempotency key may have expired. */

@@ -20,7 +20,11 @@ function groupOf(route: string, pairs: readonly Omit<PairResult, "id">[], rival 
 }
 
 const cellOf = (own: RouteGroup, ...others: RouteGroup[]) =>
-  withPartners({ situation: "races", state: "pass", trials: [] }, own, [own, ...others]);
+  withPartners(
+    { situation: "races", state: "pass", trials: [], candidates: [{ id: "a race", state: "passed" }] },
+    own,
+    [own, ...others],
+  );
 const waiting = groupOf(SHIP, [{ route: PAY, result: "open" }]);
 
 test.for(["raced", "apart", "commutes"] as const)(

@@ -1,37 +1,40 @@
 /** Says in a route's `races` cell with which routes it has raced, and which rivals it has not met. */
 
 import { grouped } from "../../core/grouped.ts";
+import { type Candidate, impossible, openCandidate, settledCandidate } from "../../model/run/candidates.ts";
 import type { PairResult } from "../../model/run/rivals.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { updatedColumns } from "../../model/run/route-identity.ts";
-import type { ScoreCell } from "../../model/run/scorecard.ts";
+import { type ScoreCell, withCandidates } from "../../model/run/scorecard.ts";
 import { fewNames } from "../../report/reporters/few-names.ts";
 import { writesOnce } from "../judge/right-ends.ts";
 import { routeJudge } from "../judge/route-judge.ts";
+
+const RULES = {
+  apart: impossible("never-ready-together", "one request is ready only when the other no longer is"),
+  commutes: impossible("increments-commute", "both requests only add to a number"),
+  "one-look": impossible("one-look", "one request reads in a single statement what the other commits in one step"),
+};
+const NO_RIVAL = "the test has no rival for it. Add a second user, or another request on the same object";
+const ONLY_PAGES = "it raced only with page views. Add another request on the same object";
 
 /** A race is stored under only one of its routes, so the cell needs the trials of `all` routes. */
 export function withPartners(cell: ScoreCell, group: RouteGroup, all: readonly RouteGroup[]): ScoreCell {
   const { route, mayRace, pairs } = group.facts;
   if (cell.situation !== "races" || mayRace === undefined) return cell;
   const partners = partnersOf(route, all);
-  if (cell.state === "fail" || cell.state === "undecided") return { ...cell, partners };
   const results = resultsOf(group, all);
-  const lack = pairs ? lackIn(results, route) : olderLackOf(group, partners, all);
-  if (lack) return { ...cell, partners, state: "limit", reason: lack };
   const isPage = (partner: string): boolean =>
     all.some(({ facts }) => Object.values(facts.requests ?? {}).some((one) => one.route === partner && one.isPage));
-  if (partners.length > 0 && !group.facts.isPage && partners.every(isPage))
-    return {
-      ...cell,
-      partners,
-      state: "limit",
-      reason: "it raced only with page views. Add another request on the same object",
-    };
-  if (cell.state !== "impossible") return { ...cell, partners };
-  if (partners.length === 0 && results.some((one) => one.route !== route))
-    return { ...cell, reason: "each other writer of its rows needs another state, or commutes with it" };
-  // Another request of the same route may have had the races.
-  return mayRace && partners.length === 0 ? { ...cell, state: "limit" } : cell;
+  const hasRival = partners.length > 0 || results.some((one) => one.route !== route && one.result !== "one-look");
+  const lack =
+    (!pairs && olderLackOf(group, partners, all)) ||
+    (partners.length > 0 && !group.facts.isPage && partners.every(isPage) && ONLY_PAGES) ||
+    (cell.state === "impossible" && mayRace && !hasRival && NO_RIVAL);
+  return withCandidates({ ...cell, partners }, [
+    ...results.flatMap((one) => candidateOf(one, route)),
+    ...(lack ? [openCandidate("a race with another writer", lack)] : []),
+  ]);
 }
 
 /** One result for each pair of the route. If the route has left a pair open, the other route may have played it. */
@@ -45,13 +48,16 @@ function resultsOf({ facts: { pairs = [] } }: RouteGroup, all: readonly RouteGro
   });
 }
 
-function lackIn(results: readonly PairResult[], route: string): string {
-  const lacking = results.filter(({ result }) => result === "open" || result === "unbuilt");
-  const byReason = grouped(lacking, ({ reason }) => reason ?? "the run did not finish that pair");
-  const nameOf = (one: PairResult): string => (one.route === route ? "a second one of its kind" : one.route);
-  return [...byReason]
-    .map(([reason, some]) => `not raced with ${fewNames([...new Set(some.map(nameOf))])}: ${reason}`)
-    .join("; ");
+/** The trials of a pair that has raced are candidates themselves. */
+function candidateOf(
+  { route, result, reason = "the run did not finish that pair" }: PairResult,
+  own: string,
+): Candidate | [] {
+  const rival = route === own ? "a second one of its kind" : route;
+  if (result === "raced") return [];
+  return result === "open" || result === "unbuilt"
+    ? openCandidate(`a race with ${rival}`, `not raced with ${rival}: ${reason}`)
+    : settledCandidate(`a race with ${rival}`, RULES[result]);
 }
 
 /** A history of 0.9.0 lists no pairs, but its baselines show which routes change one column. */

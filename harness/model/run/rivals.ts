@@ -44,8 +44,9 @@ export interface PairResult {
    * - `open`: this route has not finished the pair.
    * - `apart`: plays have shown that one is never ready while the other is.
    * - `commutes`: both only add to a number.
+   * - `one-look`: one reads in a single statement what the other commits in one step.
    * - `unbuilt`: the rival could not be made ready.
    */
-  readonly result: "open" | "raced" | "apart" | "commutes" | "unbuilt";
+  readonly result: "open" | "raced" | "apart" | "commutes" | "one-look" | "unbuilt";
   readonly reason?: string;
 }

@@ -15,6 +15,8 @@ const LINKS = `
   related as (
     select inhrelid as one, inhparent as other, use from pg_inherits, unnest(array['reads', 'writes']) use
     union select inhparent, inhrelid, use from pg_inherits, unnest(array['reads', 'writes']) use
+    union select ev_class, refobjid, 'reads' from pg_rewrite join pg_depend on objid = pg_rewrite.oid
+      where classid = 'pg_rewrite'::regclass and refclassid = 'pg_class'::regclass and refobjid <> ev_class
     union select conrelid, confrelid, 'locks' from pg_constraint where contype = 'f'
     union select confrelid, conrelid, case when confdeltype in ('a', 'r') and confupdtype in ('a', 'r') then 'locks' else 'writes' end
       from pg_constraint where contype = 'f'

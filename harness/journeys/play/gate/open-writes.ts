@@ -1,13 +1,20 @@
 /** Tracks what each open transaction has written, in order to classify a statement as a read, a write, or a commit. */
 
+import { type Catalogue, EMPTY_CATALOGUE } from "../../../store-proxy/catalogue.ts";
 import type { HeldSession } from "../../../store-proxy/held-session.ts";
 import { type Passing, shortName } from "../../../store-proxy/statement-watch.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import { ANY_TABLE, tablesOf } from "../background/polls.ts";
+import { unnamedTablesOf } from "./unnamed-tables.ts";
 
 export class OpenWrites {
   /** For each open transaction: the last table that it changed, and all tables of its writes. */
   readonly #changed = new WeakMap<HeldSession, { readonly place: string; readonly tables: readonly string[] }>();
+  readonly #catalogues: ReadonlyMap<string, Catalogue>;
+
+  constructor(catalogues: ReadonlyMap<string, Catalogue>) {
+    this.#catalogues = catalogues;
+  }
 
   has(session: HeldSession): boolean {
     return this.#changed.has(session);
@@ -34,9 +41,11 @@ export class OpenWrites {
     const kind = written ? "write" : isDurable ? "commit" : "read";
     const ofRead = tables.find((one) => one !== ANY_TABLE) ?? shortName(name);
     const place = written ?? (isDurable ? changed.place : ofRead);
+    const unnamed = unnamedTablesOf(statement, this.#catalogues.get(session.database) ?? EMPTY_CATALOGUE);
     return {
       at: { kind, place, ...(isSplitCommit && { isImplicit: true }) },
-      tables,
+      tables: kind === "read" ? [...tables, ...unnamed.filter((one) => one !== ANY_TABLE)] : tables,
+      ...(unnamed.length > 0 && { unnamed }),
       isDurable,
       isLocking: statement.locks && session.isInTransaction,
       mayDeadlock: step.faults?.includes("deadlock") === true,

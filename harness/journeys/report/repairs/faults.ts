@@ -68,6 +68,14 @@ export function swallowedError({ trial, violation, first, route }: Seen): Repair
   const isAccepted = trial.end.responses[0]?.reading === "success" && trial.fault?.id === "write-refused";
   const isLostDespiteSuccess = isAccepted && !trial.end.isInJob && violation.harm === "lost";
   if (!write || !isSql(write) || !isLostDespiteSuccess) return undefined;
+  if (refused && refused.step.at > write.step.at && refused.step.kind !== "commit")
+    return {
+      id: "confirm-after-commit",
+      about: refused.step,
+      title: "do not ignore an error inside a transaction",
+      text: "Let the error of this statement fail the request. If the statement is optional, give it a savepoint, or run it after the commit.",
+      facts: [`The error of ${quoted(refused)} undoes ${quoted(write)}, and the client still gets a success.`],
+    };
   return {
     id: "confirm-after-commit",
     about: write.step,

@@ -310,6 +310,14 @@ describe("a fault", () => {
     expect(advice(true)).not.toContain("safe to repeat");
   });
 
+  test("an ignored error of a read is blamed, and not the write that it undoes", () => {
+    const changes = { once: [row("orders", { amount: "50" })], actual: [] };
+    const read = "select id from alerts";
+    expect(
+      advised({ trial: FAULT, changes }, [0, INSERT, { transaction: 1 }], [0, read, { ...FAILS, transaction: 1 }]),
+    ).toBe(`do not ignore an error inside a transaction @ ${read}`);
+  });
+
   test("a swallowed error is named", () => {
     const changes = { once: [row("boards"), row("orders", { amount: "50" })], actual: [row("boards")] };
     expect(advised({ trial: FAULT, changes }, [0, "insert into boards values (?)"], [0, INSERT, FAILS])).toBe(

@@ -2,6 +2,7 @@
 import type { Handler } from "../../plans/route-plans.ts";
 
 export const LEFT_BY_QUICK = "--quick leaves these trials out. Run without it";
+export const AFTER_FAILURE = "a simpler trial of this route has failed. Repair that first";
 export const UNOBSERVED = "Idemproof cannot hold the statements of this store";
 
 /** Whether a proxy or a mock observed a commit or an outgoing call of the request. Writes to SQLite or files bypass both. */

@@ -1,12 +1,22 @@
 /** Plays a list of planned trials. */
 
+import { implied } from "../../../model/run/candidates.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
-import { type PlannedTrial, toPlay } from "../../plans/planned-trial.ts";
+import { candidateIdOf, type PlannedTrial, settled, toPlay } from "../../plans/planned-trial.ts";
 import type { Handler } from "../../plans/route-plans.ts";
+import { mayUse } from "../../plans/route-plans.ts";
 import type { Start } from "../../play/clean/clean-plays.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import type { Extent } from "../journey-route.ts";
 import { tryThirdCopy } from "./at-once/third-copy.ts";
+
+/** Bounds the time for a request with very many steps. */
+const TRIALS_MAX = 400;
+
+const STILL_BLOCKED = implied(
+  "rival-still-blocked",
+  "the other request waits for a lock from an earlier pause until the commit",
+);
 
 export async function handlerOf({ plays }: RouteRun, member: string, start: Start = {}): Promise<Handler> {
   return { member, points: (await plays.of([member], start)).points };
@@ -17,26 +27,40 @@ export function listed(run: RouteRun, plans: readonly PlannedTrial[]): readonly 
   for (const plan of plans)
     if (plan.settledBy) run.candidates.settle(run.candidateOf(plan), plan.settledBy);
     else run.candidates.list(run.candidateOf(plan));
-  return toPlay(plans);
+  if (plans[0] === undefined) return [];
+  const { situation } = run.candidateOf(plans[0]);
+  return run.candidates.cut(toPlay(plans), {
+    situation,
+    most: TRIALS_MAX,
+    what: "steps of a request",
+    idOf: candidateIdOf,
+  });
 }
 
 export async function tryAll(run: RouteRun, plans: readonly PlannedTrial[]): Promise<void> {
   for (const plan of listed(run, plans)) await run.try(plan);
 }
 
-/**
- * Runs trials that pause a request at a breakpoint.
- * Once the other request blocks on a lock, `--quick` skips the breakpoints up to the commit, where it would block too.
- */
-export async function tryHolds(run: RouteRun, plans: readonly TrialPlan[], { points }: Handler, { isQuick }: Extent) {
-  let lockedUntil = -1;
-  for (const plan of plans) {
+/** Runs trials that pause a request at a breakpoint. `--quick` spares those at which the other request is known to block. */
+export async function tryHolds(
+  run: RouteRun,
+  plans: readonly PlannedTrial[],
+  { points }: Handler,
+  { isQuick }: Extent,
+) {
+  const blocked = new Set<number>();
+  for (const plan of listed(run, plans)) {
     const [step] = plan.steps;
-    const index = step?.do === "overtake" && !step.isAfter ? points.findIndex(({ at }) => at === step.at) : Infinity;
-    if (index <= lockedUntil) continue;
-    const played = await run.try(plan);
-    if (played) await tryThirdCopy(run, played, points, isQuick);
-    if (isQuick && played?.play.wasBlocked)
-      lockedUntil = points.findIndex(({ at }, later) => later >= index && at.kind === "commit");
+    const index = step?.do === "overtake" && !step.isAfter ? points.findIndex(({ at }) => at === step.at) : -1;
+    const played = await run.try(settled(plan, blocked.has(index) && STILL_BLOCKED));
+    if (played === null) continue;
+    await tryThirdCopy(run, played, points, isQuick);
+    const { wasBlocked, rivalCommits } = played.play;
+    if (!isQuick || !wasBlocked || index < 0) continue;
+    // A later pause differs once the request has read what its rival commits before it blocks.
+    const end = points.findIndex(
+      (one, later) => later >= index && (one.at.kind === "commit" || rivalCommits.some((table) => mayUse(one, table))),
+    );
+    for (let later = index + 1; later <= end; later += 1) blocked.add(later);
   }
 }

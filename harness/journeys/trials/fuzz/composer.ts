@@ -12,9 +12,12 @@ import { faultOf } from "../../../plan/trials/handler-faults.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
 import { generatedTrial } from "../../plans/generated-plans.ts";
 import { leasePoints } from "../../plans/lease-plans.ts";
-import { errorTrials, type Handler, killTrials, type ObservedStep } from "../../plans/route-plans.ts";
+import { toPlay } from "../../plans/planned-trial.ts";
+import type { Handler, ObservedStep } from "../../plans/route-plans.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { takeGeneratedSteps } from "../../play/steps/generated-steps.ts";
+import { killTrials } from "../columns/crash/candidates.ts";
+import { errorTrials, lostCommitTrials } from "../columns/errors/candidates.ts";
 import { handlerOf } from "../columns/try-plans.ts";
 import type { Rivals } from "../experiments/rivals/join-rival.ts";
 import { AGEINGS_MAX, type Ingredients } from "./ingredients.ts";
@@ -172,6 +175,9 @@ function faultsOf({ does }: Move, handler: Handler): readonly HandlerFault[] {
     return handler.points
       .filter((one) => one.mayDeadlock && !one.at.isImplicit)
       .map(({ at }) => ({ id: "write-refused", form: "deadlock", at }));
-  const plans = does === "kill" ? killTrials(handler, false, ALL_KILLS) : errorTrials(handler, false);
-  return plans.flatMap((plan) => faultOf(plan)?.fault ?? []);
+  const plans =
+    does === "kill" ? killTrials(handler, false, ALL_KILLS) : [...errorTrials(handler), ...lostCommitTrials(handler)];
+  const faults = toPlay(plans).flatMap((plan) => faultOf(plan)?.fault ?? []);
+  // A seed draws errors by their place in the handler.
+  return does === "kill" ? faults : handler.points.flatMap((one) => faults.filter(({ at }) => at === one.at));
 }

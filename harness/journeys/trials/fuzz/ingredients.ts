@@ -6,10 +6,12 @@
 import { faultOf } from "../../../plan/trials/handler-faults.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
 import { AFTER_LEASE_MS } from "../../plans/lease-plans.ts";
-import { errorTrials, sequenceTrial } from "../../plans/route-plans.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
 import { AGES_MS } from "../../play/ending/ending.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
+import { isPage } from "../../record/journey-requests.ts";
+import { errorTrials } from "../columns/errors/candidates.ts";
 import { payloadPlans } from "../columns/payload/payload-plans.ts";
 import { pairsOf } from "../columns/races/pairs.ts";
 import { handlerOf, tryAll } from "../columns/try-plans.ts";
@@ -52,9 +54,10 @@ export async function ingredientsOf(route: JourneyRoute): Promise<Ingredients> {
     ageMs: await safeAgeOf(route),
     payloads: await refusedPayloadsOf(route),
     siblings: sibling ? [join(route, sibling)] : [],
-    rivals: pairsOf(route, true)
-      .filter(({ other }) => other.answer !== "untested")
-      .flatMap(({ conflicts, isNeeded }) => conflicts.filter(({ kind }) => isNeeded && kind === "column"))
+    rivals: pairsOf(route)
+      .filter(({ other }) => other.answer !== "untested" && !isPage(other) && !isPage(route.request))
+      .filter(({ other }) => other === route.request || other.shape !== route.request.shape)
+      .flatMap(({ conflicts }) => conflicts.filter(({ kind }) => kind === "column"))
       .map((conflict) => () => rivalsOn(route, conflict)),
   };
 }
@@ -72,7 +75,7 @@ async function rivalsOn(route: JourneyRoute, conflict: Conflict): Promise<Rivals
  * Run this before fuzzing, because it reveals the timestamp columns that time skips must not change.
  */
 export async function tryLostReplies(run: RouteRun): Promise<void> {
-  const ofCalls = errorTrials(await handlerOf(run, run.name), true).filter((plan) => {
+  const ofCalls = errorTrials(await handlerOf(run, run.name)).filter((plan) => {
     const { id, at } = faultOf(plan)?.fault ?? {};
     return id === "reply-lost" && !at?.isLate;
   });

@@ -138,8 +138,12 @@ export class JourneySearch {
     const routes = this.#routes.filter(({ run }) => !run.facts.notTested && run.findings.failureCount === 0);
     for (const route of routes) {
       const { count, isExhausted } = this.#searchOf(route);
-      if (count === 0) route.run.noteGap("errors", "limit", isExhausted ? NO_POINT : NO_TIME);
-      if (!this.#mayKill) route.run.noteGap("crash", "limit", NO_KILLS);
+      if (count === 0)
+        route.run.candidates.leaveOpen(
+          { situation: "errors", id: "a generated sequence" },
+          isExhausted ? NO_POINT : NO_TIME,
+        );
+      if (!this.#mayKill) route.run.candidates.leaveOpen({ situation: "crash", id: "a generated kill" }, NO_KILLS);
     }
     omitted.add(
       `\`fuzz\` played ${counted(this.#count, "sequence")} of ${this.#journey.name}. \`run\` plays each single trial`,

@@ -1,10 +1,11 @@
 /** Sends a duplicate while the request or its job is running. */
 
-import { burstTrials, heldTrials, jobRaces } from "../../../plans/route-plans.ts";
+import { burstTrials, heldTrials } from "../../../plans/route-plans.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import type { Extent } from "../../journey-route.ts";
 import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
 import { handlerOf, tryAll, tryHolds } from "../try-plans.ts";
+import { jobRaces } from "./candidates.ts";
 
 /** The rounds of concurrent duplicates under `--quick`, for a route that needs a service restart before each round. */
 const BURSTS_WITH_RESTARTS = 2;

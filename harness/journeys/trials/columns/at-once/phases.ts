@@ -1,8 +1,10 @@
 /** The kinds of trials in the column `at once`, in their order. */
 
-import { burstTrials, heldTrials, jobRaces } from "../../../plans/route-plans.ts";
+import { toPlay } from "../../../plans/planned-trial.ts";
+import { burstTrials, heldTrials } from "../../../plans/route-plans.ts";
 import type { CellList } from "../listed-phase.ts";
 import { hasJob, RARE } from "../phase-sizes.ts";
+import { jobRaces } from "./candidates.ts";
 import { tryBursts, tryDuplicates } from "./duplicates.ts";
 
 export const AT_ONCE: CellList["phases"] = [
@@ -11,8 +13,8 @@ export const AT_ONCE: CellList["phases"] = [
     play: ({ run }, extent) => tryDuplicates(run, extent),
     size: (clean) =>
       RARE +
-      heldTrials(clean.handler, clean.handler, clean.isQuick).length +
-      (hasJob(clean) ? jobRaces(clean.handler, clean.isQuick).length : 0),
+      toPlay(heldTrials(clean.handler, clean.handler, clean.isQuick)).length +
+      (hasJob(clean) ? toPlay(jobRaces(clean.handler, clean.isQuick)).length : 0),
     testsJob: true,
     scenarios: [
       ...["orders-of-equal-requests", "duplicates-against-slow-handler", "duplicates-at-completion"],

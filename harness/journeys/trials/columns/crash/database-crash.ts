@@ -6,6 +6,7 @@ import { Play } from "../../../play/play.ts";
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";
 import { hasClientKey } from "../../experiments/life/key-life.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
+import { AFTER_FAILURE } from "../common-gaps.ts";
 
 /**
  * The time for a restored checkpoint to reach the disk.
@@ -25,9 +26,11 @@ export const tryDatabaseCrash: Phase = async (route, { isQuick }) => {
     run.omitted.add("no key was tested under load or at a rate limit of the service: use `idemproof load`");
   if (hasClientKey(route) && plays.target.polls.size > 0)
     run.omitted.add("no background recovery of an abandoned key was paused beyond its own lease");
-  if (database?.crash === undefined)
-    return run.noteGap("crash", "partial", "no database crashed: that needs a PostgreSQL that Idemproof starts");
-  if (plays.losesMemory || run.hasFailed("repeat") || run.hasFailed("late-repeat")) return;
+  const leaveOpen = (reason: string) =>
+    run.candidates.leaveOpen({ situation: "crash", id: "a crash of the database" }, `no database crashed: ${reason}`);
+  if (database?.crash === undefined) return leaveOpen("that needs a PostgreSQL that Idemproof starts");
+  if (plays.losesMemory) return leaveOpen("the service keeps its state in memory");
+  if (run.hasFailed("repeat") || run.hasFailed("late-repeat")) return leaveOpen(AFTER_FAILURE);
   const story = `after ${name} and a crash`;
   plays.checkpoints.set(story, await afterCrash(route));
   const words = `${name} again, after a crash of the database`;

@@ -1,12 +1,14 @@
 /** Kills the service between the effects of a request. */
 
-import { isDeepStrictEqual } from "node:util";
 import { baseNameOf } from "../../../../model/run/writes.ts";
-import { killTrials } from "../../../plans/route-plans.ts";
+import { toPlay } from "../../../plans/planned-trial.ts";
+import { isInJob } from "../../../play/findings.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import type { Extent } from "../../journey-route.ts";
-import { isObserved, LEFT_BY_QUICK, UNOBSERVED } from "../common-gaps.ts";
+import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
+import { isObserved, UNOBSERVED } from "../common-gaps.ts";
 import { handlerOf, tryAll } from "../try-plans.ts";
+import { killTrials } from "./candidates.ts";
 
 export async function tryKills(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
@@ -18,8 +20,13 @@ export async function tryKills(run: RouteRun, extent: Extent): Promise<void> {
   const plans = killTrials(own, extent.isQuick, facts);
   // An error trial stands for the kill at the same step, but it earns no tick for that kill if it went wrong.
   const stops = new Set([...facts.stops].filter((one) => !run.findings.wrongStops.has(one)));
-  if (plans.length > 0 && !isDeepStrictEqual(plans, killTrials(own, extent.isQuick, { ...facts, stops })))
-    run.noteGap("crash", "limit", "--quick leaves out the crash at a step where an error went wrong. Run without it");
-  if (plans.length === 0) run.noteGap("crash", "limit", isObserved(handler) ? LEFT_BY_QUICK : UNOBSERVED);
-  await tryAll(run, plans);
+  const needed = toPlay(killTrials(own, extent.isQuick, { ...facts, stops }));
+  for (const plan of plans.filter((one) => one.settledBy && needed.some(({ words }) => words === one.words)))
+    run.candidates.leaveOpen(
+      run.candidateOf(plan),
+      "--quick leaves out the crash at a step where an error went wrong. Run without it",
+    );
+  if (!isObserved(handler)) run.candidates.leaveOpen({ situation: "crash", id: "a kill at a commit" }, UNOBSERVED);
+  const ofTriedJob = extent.triesJob ? [] : killTrials(handler, extent.isQuick, facts).filter(isInJob);
+  await tryAll(run, [...plans, ...withoutTriedJobs(ofTriedJob, extent)]);
 }

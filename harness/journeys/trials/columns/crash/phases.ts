@@ -1,8 +1,9 @@
 /** The kinds of trials in the column `crash`, in their order. */
 
-import { killTrials } from "../../../plans/route-plans.ts";
+import { toPlay } from "../../../plans/planned-trial.ts";
 import type { CellList } from "../listed-phase.ts";
 import { RARE } from "../phase-sizes.ts";
+import { killTrials } from "./candidates.ts";
 import { tryDatabaseCrash } from "./database-crash.ts";
 import { tryKills } from "./kills.ts";
 
@@ -11,7 +12,7 @@ export const CRASH: CellList["phases"] = [
     title: "kills",
     play: ({ run }, extent) => tryKills(run, extent),
     size: ({ handler, isQuick, isOnce }) =>
-      RARE + killTrials(handler, isQuick, { isOnce, stops: new Set(), records: [] }).length,
+      RARE + toPlay(killTrials(handler, isQuick, { isOnce, stops: new Set(), records: [] })).length,
     testsJob: true,
     scenarios: ["holder-killed", "holder-lost", "work-killed"],
     restarts: true,

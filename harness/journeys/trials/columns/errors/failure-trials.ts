@@ -7,7 +7,7 @@ import { grouped } from "../../../../core/grouped.ts";
 import { routeAt } from "../../../../model/run/outbound.ts";
 import type { StateChange } from "../../../../model/run/state-changes.ts";
 import type { HandlerPoint } from "../../../../model/run/trial-plan.ts";
-import { faultTrial, type ObservedStep, sampled } from "../../../plans/route-plans.ts";
+import { faultTrial, loopRuleOf, type ObservedStep } from "../../../plans/route-plans.ts";
 import type { Play } from "../../../play/play.ts";
 import type { Played } from "../../../play/trial-player.ts";
 import {
@@ -20,29 +20,24 @@ import {
 } from "../../experiments/life/key-life.ts";
 import { ask, wrongPlayOf } from "../../experiments/unpromised.ts";
 import type { Extent, JourneyRoute, Phase } from "../../journey-route.ts";
+import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
 import { claimedPoint } from "../lease/lease-length.ts";
-import { handlerOf } from "../try-plans.ts";
+import { handlerOf, tryAll } from "../try-plans.ts";
+import { deadlockTrials } from "./candidates.ts";
 
 const ACCEPTED = 202;
 const PAYMENT = /charge|pay|capture|debit|transfer|refund|authori[sz]|withdraw/i;
 const NOTICE = /mail|sms|message|notif|event|hook|receipt|track/i;
 const AMOUNT = /amount|cents|total|price/i;
 
-/**
- * Injects deadlock errors.
- * `--quick` tries only the last lock-taking statement of an idempotent request, where a rollback undoes the most.
- */
-export const tryDeadlocks: Phase = async (route, extent) => {
-  const { run, request } = route;
-  const all = await pointsOf(route, extent, (one) => one.mayDeadlock === true);
-  const chosen = extent.isQuick ? all.filter(({ isLate }) => request.onceBy && !isLate).slice(-1) : all;
-  for (const at of chosen) await run.try(faultTrial(run.name, { id: "write-refused", form: "deadlock", at }));
-};
+export const tryDeadlocks: Phase = async ({ run }, extent) =>
+  tryAll(run, withoutTriedJobs(deadlockTrials(await handlerOf(run, run.name), extent.isQuick), extent));
 
 export const tryThrottles: Phase = async (route, extent) => {
   const { run } = route;
-  for (const at of await callsOf(route, extent))
-    await run.try(faultTrial(run.name, { id: "call-failed", form: "throttle", at }));
+  const calls = await callsOf(route, { ...extent, triesJob: true });
+  const plans = calls.map((at) => faultTrial(run.name, { id: "call-failed", form: "throttle", at }));
+  await tryAll(run, withoutTriedJobs(plans, extent));
 };
 
 export const tryDeclines: Phase = async (route, extent) => {
@@ -108,7 +103,7 @@ export const tryDisconnects: Phase = async (route, extent) => {
   const calls = await pointsOf(route, extent, ({ at }) => at.kind === "call" && !at.isLate);
   const chosen = [...new Set([...calls, (await claimedPoint(route)) ?? []].flat())];
   const strict = promisesOf(route)?.levels["no-blind-reexecution"] === "must" && ({ isStrict: true } as const);
-  for (const at of extent.isQuick ? chosen.slice(0, 1) : chosen)
+  for (const at of chosen)
     await run.try(faultTrial(run.name, { id: "response-lost", form: "disconnect", at, ...strict }));
 };
 
@@ -130,14 +125,10 @@ export const tryOutages: Phase = async (route, extent) => {
   noteQuestion(route, "errors", "a retry gets a success for a job that has given up");
 };
 
-async function pointsOf(
-  { run }: JourneyRoute,
-  { isQuick, triesJob }: Extent,
-  isWanted: (point: ObservedStep) => boolean,
-) {
+async function pointsOf({ run }: JourneyRoute, { triesJob }: Extent, isWanted: (point: ObservedStep) => boolean) {
   const { points } = await handlerOf(run, run.name);
   const isReachable = ({ at }: ObservedStep) => at.statement && !at.isImplicit && (triesJob || !at.isLate);
-  return sampled(points.filter(isWanted).filter(isReachable), isQuick).map(({ at }) => at);
+  return points.filter((one) => isWanted(one) && isReachable(one) && !loopRuleOf(one, points)).map(({ at }) => at);
 }
 
 /** Lists the breakpoints at the request's outgoing HTTP calls. SMTP calls are left out. */

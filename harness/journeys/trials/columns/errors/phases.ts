@@ -1,8 +1,9 @@
 /** The kinds of trials in the column `errors`, in their order. */
 
-import { errorTrials } from "../../../plans/route-plans.ts";
+import { toPlay } from "../../../plans/planned-trial.ts";
 import type { CellList } from "../listed-phase.ts";
 import { ifKey, ifOnce, keyChecks, RARE, rare, scaled } from "../phase-sizes.ts";
+import { errorTrials } from "./candidates.ts";
 import { tryDeadlocks, tryDeclines, tryDisconnects, tryOutages, tryThrottles } from "./failure-trials.ts";
 import { tryLookups } from "./lookup-trials.ts";
 import { tryRetryErrors } from "./retry-errors.ts";
@@ -14,7 +15,7 @@ export const ERRORS: CellList["phases"] = [
   {
     title: "errors",
     play: ({ run }, extent) => tryErrors(run, extent),
-    size: ({ handler, isQuick, isOnce }) => 1 + errorTrials(handler, isQuick).length + 2 * Number(isOnce),
+    size: ({ handler, isOnce }) => 2 + toPlay(errorTrials(handler)).length + 2 * Number(isOnce),
     hasParts: true,
     awaitsLateWrites: true,
     testsJob: true,
@@ -31,7 +32,7 @@ export const ERRORS: CellList["phases"] = [
   },
   { title: "errors in a retry", play: tryRetryErrors, size: ifOnce(2), effort: 3, scenarios: ["database-errors"] },
   { title: "lookups after an error", play: tryLookups, size: rare, scenarios: ["each-call-fails"] },
-  { title: "deadlocks", play: tryDeadlocks, size: scaled(0.5), scenarios: ["each-write-refused", "database-errors"] },
+  { title: "deadlocks", play: tryDeadlocks, size: scaled(1), scenarios: ["each-write-refused", "database-errors"] },
   {
     title: "throttled calls",
     play: tryThrottles,

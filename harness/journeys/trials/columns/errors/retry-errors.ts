@@ -3,18 +3,20 @@
  * A lookup of the key that fails must not count as an unknown key, or as another payload.
  */
 
-import { baseNameOf } from "../../../../model/run/writes.ts";
 import { inTurn, trialOf } from "../../../../plan/trials/trial-steps.ts";
+import { settled } from "../../../plans/planned-trial.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import { ANY_TABLE } from "../../../play/background/polls.ts";
 import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
 import type { Phase } from "../../journey-route.ts";
+import { AFTER_FAILURE } from "../common-gaps.ts";
+import { tryAll } from "../try-plans.ts";
+import { errorTrials } from "./candidates.ts";
 
-const POINTS_MAX = { quick: 2, whole: 8 };
-
-export const tryRetryErrors: Phase = async ({ request, run }, { isQuick }) => {
+export const tryRetryErrors: Phase = async ({ request, run }) => {
   const { name, plays } = run;
-  if (request.onceBy === undefined || run.hasFailed("repeat")) return;
+  if (request.onceBy === undefined) return;
+  if (run.hasFailed("repeat"))
+    return run.candidates.leaveOpen({ situation: "errors", id: "an error in a retry" }, AFTER_FAILURE);
   const { points } = await plays.of([name]);
   await plays.send(sequenceTrial("clean", [name, name]), async (play) => {
     await play.send([name], 0);
@@ -24,12 +26,9 @@ export const tryRetryErrors: Phase = async ({ request, run }, { isQuick }) => {
     plays.target.gate.reset();
     await play.send([name], 0);
   });
-  const keyTables = (run.facts.evidence?.holdsKey ?? []).map(baseNameOf);
-
-  const reads = plays.target.gate.observed.filter((one) => ["read", "write"].includes(one.at.kind) && !one.at.isLate);
-  const ofKey = reads.filter(({ tables }) => tables.some((table) => table === ANY_TABLE || keyTables.includes(table)));
-  for (const { at } of (isQuick && ofKey.length > 0 ? ofKey : reads).slice(-POINTS_MAX[isQuick ? "quick" : "whole"])) {
-    const failing = { do: "fail", member: name, fault: { id: "write-refused", at } } as const;
-    await run.try(trialOf("fault", [...inTurn([name]), failing], { expects: [[name]] }));
-  }
+  const ofRetry = plays.target.gate.observed.filter(({ at }) => ["read", "write"].includes(at.kind) && !at.isLate);
+  const plans = errorTrials({ member: name, points: ofRetry }).map(({ steps, settledBy }) =>
+    settled(trialOf("fault", [...inTurn([name]), ...steps], { expects: [[name]] }), settledBy),
+  );
+  await tryAll(run, plans);
 };

@@ -12,14 +12,15 @@ import { isSamePoint } from "../../../play/gate/point-names.ts";
 import { failAt } from "../../../play/steps/play-steps.ts";
 import type { Phase } from "../../journey-route.ts";
 import { effectPoint } from "../../keys/key-experiments.ts";
-import { handlerOf } from "../try-plans.ts";
+import { AFTER_FAILURE } from "../common-gaps.ts";
+import { handlerOf, listed } from "../try-plans.ts";
 
-const POINTS_MAX = { quick: 2, whole: 6 };
-
-export const tryRetryRaces: Phase = async ({ request, run }, { isQuick }) => {
+export const tryRetryRaces: Phase = async ({ request, run }) => {
   const { name, plays } = run;
-  const at = request.onceBy && !run.hasFailed("duplicate-race") ? await effectPoint(run) : undefined;
+  const at = request.onceBy ? await effectPoint(run) : undefined;
   if (at?.statement === undefined) return;
+  if (run.hasFailed("duplicate-race"))
+    return run.candidates.leaveOpen({ situation: "errors", id: "two retries at once" }, AFTER_FAILURE);
   const fault = { id: at.kind === "call" ? "call-failed" : "write-refused", at } as const;
   const failing = { do: "fail", member: name, fault } as const;
   let observed: readonly ObservedStep[] = [];
@@ -40,7 +41,7 @@ export const tryRetryRaces: Phase = async ({ request, run }, { isQuick }) => {
   const takeovers = takeoverWrites(observed, await handlerOf(run, name));
   const race = { do: "overtake", members: [name, name], ...aged } as const;
   // Try both timings, because a faulty takeover may respect a completed key and still steal one that is in progress.
-  const atTakeover = takeovers.slice(0, POINTS_MAX[isQuick ? "quick" : "whole"]).flatMap((one) => [
+  const atTakeover = takeovers.flatMap((one) => [
     { ...race, at: one.at },
     { ...race, at: one.at, untilPassed: true as const },
   ]);
@@ -48,5 +49,6 @@ export const tryRetryRaces: Phase = async ({ request, run }, { isQuick }) => {
   const atEffect = isTakeover && observed.some((one) => isSamePoint(one.at, at)) ? [{ ...race, at }] : [];
   // The breakpoint may never be hit, because a background job may take over the idempotency key before the retry does.
   const isGuess = aged !== undefined && plays.target.polls.size > 0;
-  for (const step of [...atTakeover, ...atEffect]) await run.try(trialOf("fault", [failing, step]), { isGuess });
+  const plans = [...atTakeover, ...atEffect].map((step) => trialOf("fault", [failing, step]));
+  for (const plan of listed(run, plans)) await run.try(plan, { isGuess });
 };

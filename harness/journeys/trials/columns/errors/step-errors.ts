@@ -1,33 +1,33 @@
 /** Fails the statements and calls of a request, one in each trial. */
 
 import { grouped } from "../../../../core/grouped.ts";
-import { baseNameOf, isPattern } from "../../../../model/run/writes.ts";
-import {
-  earlySuccessTrials,
-  errorTrials,
-  type Handler,
-  lostCommitTrials,
-  lostResponseTrial,
-} from "../../../plans/route-plans.ts";
+import { type CandidateRule, implied } from "../../../../model/run/candidates.ts";
+import { baseNameOf, isFile, isPattern } from "../../../../model/run/writes.ts";
+import { settled } from "../../../plans/planned-trial.ts";
+import type { Handler, ObservedStep } from "../../../plans/route-plans.ts";
 import { ANY_TABLE } from "../../../play/background/polls.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import type { Extent } from "../../journey-route.ts";
 import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
-import { handlerOf } from "../try-plans.ts";
+import { handlerOf, listed } from "../try-plans.ts";
+import { earlySuccessTrials, errorTrials, lostCommitTrials, lostResponseTrial } from "./candidates.ts";
+
+const AS_REPEAT = implied("lost-response-as-repeat", "without Toxiproxy, the plain repeat stands for a lost response");
+const WITH_STATEMENT = implied("fails-with-statement", "a trigger, a cascade, or a function fails with its statement");
 
 export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
-  await tryUnobservedWrites(run, handler, extent);
+  await tryUnobservedWrites(run, handler);
   await noteUntriedWrites(run, handler);
   const mayBeEarly = run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled;
   const plans = [
-    ...errorTrials(handler, extent.isQuick),
-    ...(mayBeEarly ? earlySuccessTrials(handler, extent.isQuick) : []),
+    ...errorTrials(handler),
+    ...(mayBeEarly ? earlySuccessTrials(handler) : []),
     // Lost commit replies come last, so that a defect which a plain error also shows keeps its name in known-failures files.
-    ...(extent.isQuick && run.plays.main.onceBy ? lostCommitTrials(handler) : []),
+    ...lostCommitTrials(handler),
   ];
   await extent.share(
-    withoutTriedJobs(plans, extent).map((plan) => ({
+    listed(run, withoutTriedJobs(plans, extent)).map((plan) => ({
       id: JSON.stringify(plan),
       play: () => run.try(plan),
       help: (helper) => helper.run.tryUnlessWrong(plan),
@@ -36,12 +36,12 @@ export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
 }
 
 export async function tryLostResponse(run: RouteRun): Promise<void> {
-  if (run.plays.tools.stage.running.clientLinks.length > 0) await run.try(lostResponseTrial(run.name));
-  else run.noteGap("errors", "partial", "no response was lost on its way, because this run has no Toxiproxy");
+  const { clientLinks } = run.plays.tools.stage.running;
+  await run.try(settled(lostResponseTrial(run.name), clientLinks.length === 0 && AS_REPEAT));
 }
 
 /** Injects errors into SQLite writes. No proxy observes them, so each write is identified by its table and verb. */
-async function tryUnobservedWrites(run: RouteRun, { member, points }: Handler, { isQuick }: Extent): Promise<void> {
+async function tryUnobservedWrites(run: RouteRun, { member, points }: Handler): Promise<void> {
   const { changes } = (await run.plays.of([member])).trial.end;
   const has = (place: string, kind: string): boolean => changes.some((one) => one.place === place && one.kind === kind);
   const writes = changes.flatMap(({ place, kind }) => {
@@ -53,15 +53,22 @@ async function tryUnobservedWrites(run: RouteRun, { member, points }: Handler, {
   if (writes.length === 0 || points.some(({ at }) => at.kind === "commit")) return;
   if (run.plays.tools.stage.running.controls.sqlite === undefined) {
     if (!points.some(({ at }) => at.kind === "write"))
-      run.noteGap("errors", "limit", "no write was held or failed, because Idemproof cannot listen to the database");
+      run.candidates.leaveOpen(
+        { situation: "errors", id: "an error at a write" },
+        "no write was held or failed, because Idemproof cannot listen to the database",
+      );
     return;
   }
+  run.candidates.leaveOpen(
+    { situation: "errors", id: "an error at a read of SQLite" },
+    "only writes got errors, because Idemproof cannot fail a read of SQLite",
+  );
   const distinct = new Map(writes.map((one) => [`${one.verb} ${one.place}`, one]));
   const unobserved = [...distinct.values()].map(
     (one) => ({ at: { kind: "write", ...one }, tables: [], isDurable: false }) as const,
   );
   for (const [place, same] of grouped(unobserved, ({ at }) => at.place)) {
-    const plans = errorTrials({ member, points: same }, isQuick);
+    const plans = errorTrials({ member, points: same });
     const isGuess = has(place, "delete") && has(place, "insert");
     const played = [];
     for (const plan of plans) played.push(await run.try(plan, { isGuess }));
@@ -69,17 +76,26 @@ async function tryUnobservedWrites(run: RouteRun, { member, points }: Handler, {
   }
 }
 
-/** Reports the writes at which no error could be injected, such as those of triggers, background jobs, or files. */
+/** Accounts for the writes that no step names, such as those of triggers or to files. */
 async function noteUntriedWrites(run: RouteRun, { member, points }: Handler): Promise<void> {
   const { changes } = (await run.plays.of([member])).trial.end;
-  const failed = run.trials.flatMap(({ fault }) => fault?.place ?? []);
-  const named = [
-    ...run.records,
-    ...failed,
-    ...points.flatMap(({ at, tables }) => (at.kind === "read" ? [] : [at.place, ...tables])),
-  ];
-  const isNamed = (place: string): boolean => [place, baseNameOf(place), ANY_TABLE].some((one) => named.includes(one));
-  const untried = new Set(changes.flatMap(({ place }) => (isNamed(place) ? [] : place)));
-  if (untried.size > 0)
-    run.noteGap("errors", "partial", `no error could be injected at the write to ${[...untried].join(", ")}`);
+  const named = [...run.records, ...run.trials.flatMap(({ fault }) => fault?.place ?? [])];
+  for (const place of new Set(changes.map((one) => one.place))) {
+    const [name, fate] = [
+      { situation: "errors", id: `an error at a write to ${place}` } as const,
+      fateOfWrite(place, points),
+    ];
+    if (fate === "named" || named.includes(place) || named.includes(baseNameOf(place))) continue;
+    if (fate) run.candidates.settle(name, fate);
+    else run.candidates.leaveOpen(name, `no error could be injected at the write to ${place}`);
+  }
+}
+
+/** Says whether a step names this place, or writes it in another way. Undefined if no error can reach that write. */
+export function fateOfWrite(place: string, points: readonly ObservedStep[]): "named" | CandidateRule | undefined {
+  if (isFile(place)) return undefined;
+  const names = [place, baseNameOf(place), ANY_TABLE];
+  const effects = points.filter(({ at }) => at.kind !== "read");
+  if (effects.some(({ at, tables }) => [at.place, ...tables].some((one) => names.includes(one)))) return "named";
+  return points.some(({ unnamed }) => unnamed?.some((one) => names.includes(one))) ? WITH_STATEMENT : undefined;
 }

@@ -3,6 +3,7 @@
 import { fieldsOf } from "../../../../actions/request/exact-request.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
+import { type PlannedTrial, toPlay } from "../../../plans/planned-trial.ts";
 import { heldTrials, sequenceTrial } from "../../../plans/route-plans.ts";
 import { changedRows, holds, tablesIn } from "../../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
@@ -15,7 +16,7 @@ import { mayBeEvent, tryAsEvent } from "./possible-events.ts";
 import { tryBetweenCommits, tryRace } from "./race.ts";
 
 /** Limits the later requests for one route, so that the number of trials grows linearly with the routes. */
-const PARTNERS_MAX = { quick: 3, whole: 8 };
+const PARTNERS_MAX = { quick: 12, whole: 40 };
 /** The minimum length of a value that counts as an id. A shorter one could appear in the stores by chance. */
 const ID_CHARACTERS_MIN = 12;
 
@@ -25,16 +26,14 @@ export async function tryOtherOrders(route: JourneyRoute, extent: Extent, isTest
   const { request, run } = route;
   const near = laterThan(route)
     .filter((one, at, all) => all.findIndex(({ shape }) => shape === one.shape) === at && isTested(one))
-    .filter((one) => conflictScore(request, one) > 0)
-    .sort((one, other) => conflictScore(request, other) - conflictScore(request, one));
-  for (const other of near.slice(0, PARTNERS_MAX[extent.isQuick ? "quick" : "whole"])) {
-    const isIdle = other.changes.length === 0 || other.response.status >= 400;
+    .filter((one) => triggersWebhook(request, one) || mayComeInOtherOrder(route, one));
+  for (const other of bounded(route, near, extent)) {
     if (triggersWebhook(request, other)) await tryEarlyEvent(route, join(route, other), extent);
-    else if (isIdle || request.onceBy === "event") {
+    else {
       const rivals = { anchor: run.name, rival: join(route, other), start: {} };
       const works = hasWorked(await run.plays.of([other.name]));
       if (!works && (await run.plays.of([run.name, other.name])).play.open.length > 0) continue;
-      if (isIdle) await (works ? tryRace : tryBetweenCommits)(route, rivals, extent);
+      if (isIdle(other)) await (works ? tryRace : tryBetweenCommits)(route, rivals, extent);
       if (request.onceBy === "event") await tryLateEvent(route, other);
     }
   }
@@ -54,11 +53,11 @@ async function tryPossibleEvents(route: JourneyRoute, extent: Extent, isTested: 
   const others = laterThan(route).filter(
     (one) => (isPeer(one) || (mayBeEvent(one, all) && isAboutCall(request, one))) && isTested(one),
   );
-  for (const other of others.slice(0, PARTNERS_MAX[extent.isQuick ? "quick" : "whole"])) {
+  for (const other of bounded(route, others, extent)) {
     const name = join(route, other);
     if (!isPeer(other)) {
       const { plans = [] } = (await earlyPlans(route, name, extent)) ?? {};
-      await tryAsEvent(route, other, plans, `before ${request.route} has ended`);
+      await tryAsEvent(route, other, toPlay(plans), `before ${request.route} has ended`);
     } else if ((await run.plays.of([name])).play.open.length === 0)
       await tryAsEvent(route, request, [latePlan(route, name)], `after ${name}`);
   }
@@ -84,7 +83,7 @@ async function earlyPlans({ run }: JourneyRoute, event: string, extent: Extent) 
   const { points } = await handlerOf(run, name);
   const ours = { member: name, points: points.slice(points.findIndex(({ at }) => at.kind === "call")) };
   const holds = heldTrials(ours, { member: event, points: both.points }, extent.isQuick);
-  return { ours, plans: holds.map((plan): TrialPlan => ({ ...plan, kind: "early", expects: [[name, event]] })) };
+  return { ours, plans: holds.map((plan): PlannedTrial => ({ ...plan, kind: "early", expects: [[name, event]] })) };
 }
 
 /** Delivers a webhook out of order, after the request or event that followed it in the recording. */
@@ -124,19 +123,33 @@ function idsOfCall(request: JourneyRequest, event: JourneyRequest): readonly str
   return [...fieldsOf(event.request).values()].filter(isNew);
 }
 
-/**
- * Scores how likely two requests are to conflict, from 0 to 4.
- * A webhook or a retry that wrote nothing in the recording still scores, because it may write if it arrives earlier.
- */
-function conflictScore(one: JourneyRequest, other: JourneyRequest): number {
-  if (triggersWebhook(one, other)) return 4;
-  if (other.changes.length === 0) return other.onceBy === "event" || other.route === one.route ? 2 : 0;
-  if (sharesRow(one, other)) return 3;
-  const isRead = (writer: JourneyRequest, reader: JourneyRequest) =>
-    writer.changes.some(({ place }) => reader.reads.includes(baseNameOf(place)));
-  const readEachOther = isRead(one, other) && isRead(other, one);
-  const areEvents = one.onceBy === "event" && other.onceBy === "event";
-  return readEachOther || areEvents || nameOneRow(one, other) ? 1 : 0;
+/** A webhook or a retry that wrote nothing in the recording may write if it arrives earlier. */
+function mayComeInOtherOrder(route: JourneyRoute, other: JourneyRequest): boolean {
+  const { request } = route;
+  if (other.changes.length === 0) return other.onceBy === "event" || other.route === request.route;
+  if (!isIdle(other) && request.onceBy !== "event") return false;
+  const isRead = (writer: JourneyRequest, { reads }: JourneyRequest) =>
+    writer.changes.some(({ place }) => reads.includes(baseNameOf(place)));
+  const areEvents = request.onceBy === "event" && other.onceBy === "event";
+  return (
+    areEvents ||
+    sharesRow(request, other) ||
+    nameOneRow(request, other) ||
+    (isRead(request, other) && isRead(other, request))
+  );
+}
+
+function isIdle({ changes, response }: JourneyRequest): boolean {
+  return changes.length === 0 || response.status >= 400;
+}
+
+function bounded({ run }: JourneyRoute, others: readonly JourneyRequest[], { isQuick }: Extent) {
+  return run.candidates.cut(others, {
+    situation: "races",
+    most: PARTNERS_MAX[isQuick ? "quick" : "whole"],
+    what: "other orders for a route",
+    idOf: ({ name }) => `another order with ${name}`,
+  });
 }
 
 function rowsOf(request: JourneyRequest): ReadonlySet<string> {

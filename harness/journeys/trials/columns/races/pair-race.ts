@@ -1,39 +1,45 @@
 /** Races one pair of requests on each of its conflicts, and says what has become of the pair. */
 
+import { implied } from "../../../../model/run/candidates.ts";
 import type { PairResult } from "../../../../model/run/rivals.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import { atLimit } from "../../experiments/limits/at-limit.ts";
 import { secondOperationsOf } from "../../experiments/requests/siblings.ts";
 import { usesNaming } from "../../experiments/rivals/aim.ts";
-import { type Conflict, commute } from "../../experiments/rivals/conflicts.ts";
+import type { Conflict } from "../../experiments/rivals/conflicts.ts";
 import type { Rivals } from "../../experiments/rivals/join-rival.ts";
 import { type Meeting, meetingOn } from "../../experiments/rivals/meeting.ts";
 import { hasWorked } from "../../experiments/rivals/probe.ts";
 import { recordingOf } from "../../experiments/rivals/recording.ts";
 import type { Extent } from "../../journey-route.ts";
 import { type JourneyRoute, join } from "../../journey-route.ts";
-import { isNeeded, type Pair } from "./pairs.ts";
+import type { Pair } from "./pairs.ts";
 import { tryBesideJob, tryBetweenCommits, tryRace } from "./race.ts";
 
 export type Outcome = Pick<PairResult, "result" | "reason">;
 
 const ONE_CUSTOMER = "the test has one customer, and no sign-up to repeat. Add a sign-up or a second user";
 
+const MET_BEFORE = implied("met-in-other-race", "the two requests have met there in their race for another row");
+
 export async function tryPair(route: JourneyRoute, { other, conflicts }: Pair, extent: Extent): Promise<Outcome> {
   const { request } = route;
   const isOwn = other === request;
-  if (!isOwn && commute(request, other)) return { result: "commutes" };
   const races = new Races(route, extent);
   if (isOwn) await races.ofSecondOperations();
   const outcomes = new Map<string, Outcome>();
   for (const conflict of await mostDistantFirst(route, conflicts)) {
-    if (races.covers(conflict)) continue;
+    if (races.covers(conflict)) {
+      const id = `a race with ${other.route} on ${conflict.sides[0].row?.place ?? "what it reads"}`;
+      if (route.run.facts.mayRace) route.run.candidates.settle({ situation: "races", id }, MET_BEFORE);
+      continue;
+    }
     const meeting = await meetingOn(route, conflict);
     const hasRaced = await races.of(conflict, meeting);
-    const reason = isOwn ? lackBesideItself(route, conflict, meeting, races) : lackOf(meeting, hasRaced);
+    const reason = isOwn ? lackBesideItself(route, conflict, meeting, races) : lackOf(conflict, meeting, hasRaced);
     // Of several rows in one table, such as those of a transfer, the rival may be able to name only one.
     const id = `${conflict.kind} ${conflict.sides[0].request.name} ${conflict.sides[0].row?.place}`;
-    if (isNeeded(conflict) && (outcomes.get(id)?.result ?? "unbuilt") === "unbuilt")
+    if ((outcomes.get(id)?.result ?? "unbuilt") === "unbuilt")
       outcomes.set(id, reason ? { result: "unbuilt", reason } : { result: hasRaced ? "raced" : "apart" });
   }
   const withResult = (wanted: Outcome["result"]) => [...outcomes.values()].find(({ result }) => result === wanted);
@@ -55,8 +61,15 @@ async function mostDistantFirst(route: JourneyRoute, conflicts: readonly Conflic
   return conflicts.toSorted((one, other) => (ranks.get(one) ?? all.length) - (ranks.get(other) ?? all.length));
 }
 
-function lackOf({ ready, isApart, problem, problemOfCustomer }: Meeting, hasRaced: boolean): string | undefined {
+/** Says why a conflict of two different requests stays open. */
+export function lackOf(
+  { kind, sides }: Conflict,
+  { ready, isApart, problem, problemOfCustomer }: Meeting,
+  hasRaced: boolean,
+): string | undefined {
   if (ready && !hasRaced) return "one of them ends the session that both use";
+  // One request creates the row, and the other can write it only afterwards.
+  if (kind === "row" && sides.some(({ row }) => !row?.before)) return undefined;
   return problemOfCustomer ?? (ready || isApart ? undefined : (problem ?? "no setup made both ready"));
 }
 

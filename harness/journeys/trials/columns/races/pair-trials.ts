@@ -9,6 +9,7 @@
  * 4. rivals/race.ts pauses one checkout after it has read the stock, and lets the other one run.
  */
 
+import { impossible } from "../../../../model/run/candidates.ts";
 import { redacted } from "../../../../model/target/secrets.ts";
 import { ALIAS_LEVELS } from "../../../play/service/aliases.ts";
 import { isSealed, NO_SIGNER } from "../../../record/identity/signers.ts";
@@ -16,56 +17,66 @@ import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { UnsteadyRival } from "../../experiments/rivals/probe.ts";
 import { recordingOf } from "../../experiments/rivals/recording.ts";
 import type { Extent, JourneyRoute, Part, Phase } from "../../journey-route.ts";
-import { LEFT_BY_QUICK } from "../common-gaps.ts";
 import { triggersWebhook, tryOtherOrders } from "./event-trials.ts";
 import { type Outcome, tryPair } from "./pair-race.ts";
-import { PARTNERS_MAX, type Pair, pairsOf } from "./pairs.ts";
+import { conflictFactsOf, type Pair, pairsOf, resultBeforePlays } from "./pairs.ts";
 
-const NO_RIVAL = "the test has no rival for it. Add a second user, or another request on the same object";
+/** The most other requests that one route races. Without a limit, the trials would grow with the square of the routes. */
+const PARTNERS_MAX = { quick: 24, whole: 100 };
 
-/** Counts the pairs that this route will probably play. The others are left to the route that the test sends first. */
-export function countPairs(route: JourneyRoute, isQuick: boolean): number {
-  const { all } = recordingOf(route);
-  const placeOf = (request: JourneyRequest): number => all.findIndex(({ shape }) => shape === request.shape);
-  return pairsOf(route, isQuick).filter(
-    ({ other, conflicts }) => conflicts.length > 0 && placeOf(other) >= placeOf(route.request),
-  ).length;
+const NO_CONFLICT = impossible("no-conflict", "no further request of the test writes what it uses");
+const ONLY_INSERTS = impossible("only-inserts", "it reads nothing, and only inserts rows");
+
+/** Counts the pairs that this route will probably play. */
+export function countPairs(route: JourneyRoute, _isQuick: boolean): number {
+  return pairsToPlay(route).filter(({ other }) => !comesEarlier(route, other)).length;
 }
 
 export const tryPairs: Phase = async (route, extent, routes) => {
   const { request, run } = route;
+  const leaveOpen = (id: string, reason: string) => run.candidates.leaveOpen({ situation: "races", id }, reason);
   const isTested = (one: JourneyRequest): boolean =>
     one.answer !== "untested" &&
     !routes.some((other) => other.request.shape === one.shape && other.run.facts.notTested);
-  if (!isTested(request))
-    return run.noteGap("races", "limit", "another request of this route differs from its recording");
-  const noRival = pairsOf(route, extent.isQuick).length < pairsOf(route, false).length ? LEFT_BY_QUICK : NO_RIVAL;
-  // The report turns this mark into "not tested" if the route may race, and no other route has raced with it either.
-  run.noteGap("races", "impossible", run.facts.mayRace ? noRival : "it reads nothing, and only inserts rows");
-  if (isSealed(request)) run.noteGap("races", "limit", `it did not race a second one of its kind: ${NO_SIGNER}`);
+  if (!isTested(request)) return leaveOpen("any race", "another request of this route differs from its recording");
+  // The report leaves the cell open if the route may race, and has found no rival at all.
+  run.candidates.settle(
+    { situation: "races", id: "a race with any other request" },
+    run.facts.mayRace ? NO_CONFLICT : ONLY_INSERTS,
+  );
+  if (isSealed(request))
+    leaveOpen("a race with a second one of its kind", `it did not race a second one of its kind: ${NO_SIGNER}`);
   // A webhook cannot come before the call that causes it. So the calling route plays that pair, as an early event.
   const isEarlyEvent = ({ other }: Pair): boolean =>
     triggersWebhook(request, other) ||
     (triggersWebhook(other, request) && routes.some((one) => one.request.shape === other.shape));
-  const pairs = pairsOf(route, extent.isQuick).filter((pair) => !isEarlyEvent(pair));
-  const parts = pairs.flatMap((pair) => {
-    const reason = obstacleOf(route, pair, isTested(pair.other), extent.isQuick);
+  const facts = conflictFactsOf(route);
+  const own = pairsOf(route).filter((pair) => {
+    if (isEarlyEvent(pair)) return false;
+    const result = resultBeforePlays(request, pair, facts);
+    const reason = result ? undefined : obstacleOf(route, pair, isTested(pair.other));
     // An earlier turn of this phase may have finished the pair.
-    if (!run.facts.pairs?.some(({ id, result }) => id === idOf(route, pair) && result !== "open"))
-      note(route, pair, { result: "open", ...(reason && { reason }) });
-    return reason || isLeftToEarlier(route, pair, routes, extent.isQuick) ? [] : partOf(route, pair, extent);
+    if (!run.facts.pairs?.some((one) => one.id === idOf(route, pair) && one.result !== "open"))
+      note(route, pair, { result: result ?? "open", ...(reason && { reason }) });
+    return !result && !reason && !isLeftToEarlier(route, pair, routes, extent);
+  });
+  const chosen = run.candidates.cut(own, {
+    situation: "races",
+    most: mostOf(extent),
+    what: "rivals for a route",
+    idOf: ({ other }) => `a race with ${other.name}`,
   });
   const unsteady = await withFreshCustomers(route, () => tryOtherOrders(route, extent, isTested));
-  if (unsteady) run.noteGap("races", "limit", unsteady.reason);
-  await extent.share(parts);
+  if (unsteady) leaveOpen("another order of events", unsteady.reason);
+  await extent.share(chosen.map((pair) => partOf(route, pair, extent)));
 };
 
 /** A failure in one pair changes no trial of another pair, so a helper also confirms it. */
 function partOf(route: JourneyRoute, pair: Pair, extent: Extent): Part {
   const { name } = pair.other;
   const help = async (helper: JourneyRoute): Promise<boolean> => {
-    const own = pairsOf(helper, extent.isQuick).find(({ other }) => other.name === name);
-    const isSame = own?.isNeeded === pair.isNeeded && own.conflicts.length === pair.conflicts.length;
+    const own = pairsOf(helper).find(({ other }) => other.name === name);
+    const isSame = own !== undefined && own.conflicts.length === pair.conflicts.length;
     if (isSame) await playPair(helper, own, extent);
     return isSame;
   };
@@ -90,7 +101,9 @@ function note(route: JourneyRoute, pair: Pair, { result, reason }: Outcome): voi
     result,
     ...(reason && { reason: redacted(reason, plays.tools.stage.secrets) }),
   };
-  if (pair.isNeeded) facts.pairs = [...(facts.pairs ?? []).filter((one) => one.id !== id), entry];
+  // The pair with its own copy stands for each further request of its kind.
+  if (pair.other === route.request || pair.other.shape !== route.request.shape)
+    facts.pairs = [...(facts.pairs ?? []).filter((one) => one.id !== id), entry];
 }
 
 function idOf(route: JourneyRoute, { other }: Pair): string {
@@ -100,8 +113,7 @@ function idOf(route: JourneyRoute, { other }: Pair): string {
     .join(" with ");
 }
 
-function obstacleOf({ request }: JourneyRoute, { other, isBeyondLimit }: Pair, isTested: boolean, isQuick: boolean) {
-  if (isBeyondLimit) return limitInWords(isQuick);
+function obstacleOf({ request }: JourneyRoute, { other }: Pair, isTested: boolean) {
   if (other.answer === "untested") return "the target file leaves that route out";
   if (!isTested) return "that request differs from its recording";
   return triggersWebhook(other, request) ? "that route causes this webhook, and is no part of the run" : undefined;
@@ -110,18 +122,29 @@ function obstacleOf({ request }: JourneyRoute, { other, isBeyondLimit }: Pair, i
 /** A pair is played once: by the route that the test sends first, if that is a part of the run. */
 function isLeftToEarlier(
   route: JourneyRoute,
-  { other, isNeeded }: Pair,
+  { other }: Pair,
   routes: readonly JourneyRoute[],
-  isQuick: boolean,
+  extent: Extent,
 ): boolean {
   const earlier = routes.find(({ request }) => request.shape === other.shape);
-  const placeOf = ({ run }: JourneyRoute): number => recordingOf(route).all.findIndex(({ name }) => name === run.name);
-  if (earlier === undefined || placeOf(earlier) >= placeOf(route)) return false;
+  if (earlier === undefined || !comesEarlier(route, other)) return false;
   // A route that needed a restart may have been tested after this one.
   if (route.run.plays.target.hasMemory || earlier.run.writesOnlyRecords || earlier.run.plays.isCostly) return false;
-  return pairsOf(earlier, isQuick).some(
-    (pair) => pair.other.shape === route.request.shape && !pair.isBeyondLimit && (pair.isNeeded || !isNeeded),
-  );
+  return pairsToPlay(earlier).some((pair, at) => pair.other.shape === route.request.shape && at < mostOf(extent));
+}
+
+function comesEarlier(route: JourneyRoute, other: JourneyRequest): boolean {
+  const placeOf = (one: JourneyRequest): number => recordingOf(route).all.findIndex(({ shape }) => shape === one.shape);
+  return placeOf(other) < placeOf(route.request);
+}
+
+function pairsToPlay(route: JourneyRoute): readonly Pair[] {
+  const facts = conflictFactsOf(route);
+  return pairsOf(route).filter((pair) => !resultBeforePlays(route.request, pair, facts));
+}
+
+function mostOf({ isQuick }: Extent): number {
+  return PARTNERS_MAX[isQuick ? "quick" : "whole"];
 }
 
 /** If a rival works only once, the service may cache its customer or its object. The work then begins again with aliases. */
@@ -145,11 +168,4 @@ async function withFreshCustomers<Result>({ run }: JourneyRoute, work: () => Pro
       plays.restoring = usual;
     }
   }
-}
-
-function limitInWords(isQuick: boolean): string {
-  const { quick, whole } = PARTNERS_MAX;
-  return isQuick
-    ? `--quick gives a route at most ${quick.needed} other writers of its rows. Run without it`
-    : `a route gets at most ${whole.needed} other writers of its rows`;
 }

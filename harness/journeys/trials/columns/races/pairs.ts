@@ -4,82 +4,68 @@ import { grouped } from "../../../../core/grouped.ts";
 import { onceFor } from "../../../../core/once-for.ts";
 import { isListed } from "../../../../model/run/writes.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
-import { isPage } from "../../../record/journey-requests.ts";
 import {
   CONFLICT_KINDS,
   type Conflict,
   type ConflictFacts,
+  commute,
   conflictsBetween,
   isSameRow,
+  seesInOneLook,
 } from "../../experiments/rivals/conflicts.ts";
-import { recordingOf } from "../../experiments/rivals/recording.ts";
+import { type Recording, recordingOf } from "../../experiments/rivals/recording.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 
 export interface Pair {
   /** The route's own request stands for a second operation of its kind. */
   readonly other: JourneyRequest;
   readonly conflicts: readonly Conflict[];
-  /** Whether the cell `races` needs this pair for its tick. */
-  readonly isNeeded: boolean;
-  readonly isBeyondLimit: boolean;
 }
 
-/** The most other requests for one route. Without a limit, the trials would grow with the square of the routes. */
-export const PARTNERS_MAX = { quick: { needed: 8, further: 3 }, whole: { needed: 24, further: 24 } };
+export const pairsOf = onceFor((route: JourneyRoute) => pairsAmong(route.request, conflictFactsOf(route)));
 
-/** Of several requests of one kind, only so many are compared with the route. */
-const ALIKE_MAX = 6;
-
-const known = {
-  quick: onceFor((route: JourneyRoute) => choose(route, true)),
-  whole: onceFor((route: JourneyRoute) => choose(route, false)),
-};
-
-export function pairsOf(route: JourneyRoute, isQuick: boolean): readonly Pair[] {
-  return known[isQuick ? "quick" : "whole"](route);
-}
-
-function choose(route: JourneyRoute, isQuick: boolean): readonly Pair[] {
-  const { all } = recordingOf(route);
-  const { request } = route;
-  const facts = conflictFactsOf(route);
-  const pairWith = (other: JourneyRequest): Pair => {
-    const hasPage = isPage(request) || isPage(other);
-    const conflicts = conflictsBetween(request, other, facts).filter(
-      ({ kind }) => !isQuick || kind === "column" || (kind !== "read" && !hasPage),
-    );
-    return { other, conflicts, isNeeded: !hasPage && conflicts.some(isNeeded), isBeyondLimit: false };
-  };
-  const others = [...new Set([...all.slice(all.indexOf(request)), ...all.toReversed()])].filter(
-    (one) => one !== request && one.changes.length > 0 && one.response.status < 400,
-  );
-  const closest = [...grouped(others, ({ shape }) => shape).values()]
-    .flatMap((alike) => alike.slice(0, ALIKE_MAX))
+/** Lists one pair for each kind of request that conflicts with this one, the closest conflict first. */
+export function pairsAmong(request: JourneyRequest, facts: ConflictFacts): readonly Pair[] {
+  const { all } = facts.recording;
+  const pairWith = (other: JourneyRequest): Pair => ({ other, conflicts: conflictsBetween(request, other, facts) });
+  const closest = [...new Set([...all.slice(all.indexOf(request)), ...all.toReversed()])]
+    .filter((one) => one !== request && one.changes.length > 0 && one.response.status < 400)
     .map(pairWith)
     .filter(({ conflicts }) => conflicts.length > 0)
     .sort((one, other) => rankOf(one) - rankOf(other));
   const pairs = [...grouped(closest, ({ other }) => other.shape).values()].map(([first]) => first);
-  const most = PARTNERS_MAX[isQuick ? "quick" : "whole"];
-  // A second request of the same kind adds little to the rivals that are built from the first.
-  const needed = pairs.filter((pair) => pair.isNeeded && pair.other.shape !== request.shape);
-  const further = pairs
-    .filter((pair) => !needed.includes(pair) && pair.other.answer !== "untested")
-    .slice(0, most.further);
+  const near = pairs.filter(
+    ({ other, conflicts }) =>
+      other.shape !== request.shape && conflicts.some(({ kind }) => kind === "column" || kind === "job"),
+  );
   const own = pairWith(request);
   // The race of two customers for one stock is the most common one.
   const isFirst = own.conflicts.some(
     ({ kind, sides: [{ row }] }) => kind === "column" && row && !facts.recording.owns(request, row),
   );
-  return [
-    ...(isFirst ? [own] : []),
-    ...needed.map((pair, at) => ({ ...pair, isBeyondLimit: at >= most.needed })),
-    ...(isFirst ? [] : [own]),
-    ...further.map((pair) => ({ ...pair, isNeeded: false })),
-  ];
+  return [...new Set([...(isFirst ? [own] : []), ...near, own, ...pairs])];
 }
 
-export function isNeeded({ kind }: Conflict): boolean {
-  return kind === "column" || kind === "job";
+/** Returns the result of a pair that needs no play. */
+export function resultBeforePlays(
+  request: JourneyRequest,
+  { other, conflicts }: Pair,
+  { isEffect, recording }: ConflictFacts,
+) {
+  if (other === request) return undefined;
+  if (commute(request, other)) return "commutes";
+  const isOneWay = conflicts.every(({ kind }) => kind === "read" || kind === "row");
+  if (isOneWay && (onlyCreatesFor(request, other, recording) || onlyCreatesFor(other, request, recording)))
+    return "apart";
+  const isOneLook = seesInOneLook(request, other, isEffect) || seesInOneLook(other, request, isEffect);
+  return isOneLook && conflicts.every(({ kind }) => kind === "read") ? "one-look" : undefined;
+}
+
+/** Whether `one` makes something out of nothing, in one commit, that `user` needs first. A sign-up does. */
+function onlyCreatesFor(one: JourneyRequest, user: JourneyRequest, recording: Recording): boolean {
+  const isAtomic = one.steps.filter(({ at, isDurable }) => isDurable && !at.isLate).length === 1;
+  const isNew = recording.rowsOf(one).every(({ before }) => !before) && recording.sourcesOf(one).length === 0;
+  return isAtomic && isNew && recording.withSources(recording.sourcesOf(user)).some(({ shape }) => shape === one.shape);
 }
 
 export function conflictFactsOf(route: JourneyRoute): ConflictFacts {

@@ -1,10 +1,11 @@
 /** Plays the races of two rivals: each one is paused in turn while the other runs. */
 
 import { bodyTextOf } from "../../../../actions/request/exact-request.ts";
+import { implied } from "../../../../model/run/candidates.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
-import { aroundCheck, jobInputTrials, pairTrials } from "../../../plans/pair-plans.ts";
-import { afterFirstEffect, burstTrials, type Handler, heldTrials, twoJobTrials } from "../../../plans/route-plans.ts";
+import { type PlannedTrial, settled } from "../../../plans/planned-trial.ts";
+import { afterFirstEffect, type Handler, twoJobTrials } from "../../../plans/route-plans.ts";
 import type { Start } from "../../../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../../../play/play.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
@@ -14,7 +15,18 @@ import type { Rivals } from "../../experiments/rivals/join-rival.ts";
 import { UnsteadyRival } from "../../experiments/rivals/probe.ts";
 import type { Extent, JourneyRoute } from "../../journey-route.ts";
 import { handlerOf, tryAll, tryHolds } from "../try-plans.ts";
+import {
+  betweenCommitTrials,
+  jobInputTrials,
+  pairTrials,
+  plainRaces,
+  readsBeforeWriting,
+  withoutJob,
+} from "./candidates.ts";
+import { ordersOf } from "./orders.ts";
 import { conflictFactsOf } from "./pairs.ts";
+
+const HAS_FAILED = implied("pair-has-failed", "a pause has already shown this race to fail");
 
 /** Races two requests that are both ready. Returns false if the first one ends the session that both use. */
 export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent): Promise<boolean> {
@@ -29,40 +41,45 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
   if (both.play.open.length > 0 && isDuplicate(plays.requestOf(anchor), plays.requestOf(rival))) return true;
   if (reversed.play.open.length > 0 && (await isRefusedForSession(route, [anchor, rival], start))) return false;
   const [ours, theirs] = [await handlerOf(run, anchor, start), await handlerOf(run, rival, start)];
-  const { isEffect } = conflictFactsOf(route);
+  const { isEffect, recording } = conflictFactsOf(route);
   const shared = alone.play.rows.filter(
     ({ place, id, before }) => before && theirsAlone.play.rows.some((one) => one.place === place && one.id === id),
   );
-  const tables = {
-    contested: shared.flatMap(({ place }) => (isEffect(place) ? baseNameOf(place) : [])),
-    records: start.setup ? run.records.map(baseNameOf) : [],
-  };
+  const written = shared.flatMap(({ place }) => (isEffect(place) ? baseNameOf(place) : []));
   // If both run the same code, only one of them needs to be paused.
   const runsSameCode = plays.requestOf(anchor).response === plays.requestOf(rival).response && !start.setup?.aim;
   const turns = [[ours, theirs] as const, ...(runsSameCode ? [] : [[theirs, ours] as const])];
-  const sum = [...alone.trial.end.changes, ...theirsAlone.trial.end.changes];
-  const areIndependent =
-    shared.length === 0 &&
-    [both, reversed].every(
-      ({ play, trial }) =>
-        play.open.length === 0 && plays.differences(trial.end.changes, sum, [anchor, rival]).length === 0,
-    );
-  // If each does the same after the other as alone, `--quick` keeps only the hold that finds shared memory.
-  const isBrief = extent.isQuick && areIndependent && (start.setup !== undefined || !runsSameCode);
+  const routes = [anchor, rival].map((one) => plays.requestOf(one).route);
+  const recorded = recording.all.flatMap((one) => (routes.includes(one.route) ? one.steps : []));
+  const orders = ordersOf(
+    {
+      alone: [alone.trial.end.changes, theirsAlone.trial.end.changes],
+      inTurn: [both.trial.end.changes, reversed.trial.end.changes],
+      hasRefusal: both.play.open.length + reversed.play.open.length > 0,
+      sharesRow: shared.length > 0,
+      steps: [...ours.points, ...theirs.points, ...recorded],
+    },
+    (one, other) => plays.differences(one, other, [anchor, rival]).length === 0,
+  );
+  // Two plain copies may compete for a value that no comparison shows, such as the next id.
+  const isCopy = start.setup === undefined && runsSameCode;
+  const facts = { records: start.setup ? run.records.map(baseNameOf) : [], orders: isCopy ? "different" : orders };
   for (const [held, other] of turns) {
-    const plans = pairTrials(withoutJob(held), other, tables, extent.isQuick);
-    const contested = tables.contested.filter((table) => aroundCheck(held.points, table).length > 0);
-    await tryHolds(
-      run,
-      from({ ...start, ...(start.setup && { contested }) }, plans.slice(isBrief ? -1 : 0)),
-      held,
-      extent,
-    );
+    const contested = written.filter((table) => readsBeforeWriting(held, table));
+    const plans = pairTrials(held, other, facts, extent.isQuick);
+    await tryHolds(run, from({ ...start, ...(start.setup && { contested }) }, plans), held, extent);
   }
   for (const [held, other] of turns)
     await tryHolds(run, from(start, twoJobTrials(held, other, extent.isQuick)), held, extent);
-  if (!ours.points.some(({ at }) => at.statement && at.kind === "write"))
-    await tryAll(run, from(start, burstTrials(ours, rival)));
+  // After a failure, chance could only add a result that the next run does not repeat.
+  const rule = run.findings.hasFailedWith(rival) && HAS_FAILED;
+  await tryAll(
+    run,
+    from(
+      start,
+      plainRaces(ours, theirs, facts).map((plan) => settled(plan, rule)),
+    ),
+  );
   return true;
 }
 
@@ -82,13 +99,10 @@ function isDuplicate(one: FixedRequest, other: FixedRequest): boolean {
 /** Sends a rival that is not ready before the anchor in between the anchor's commits, where a guard may admit it. */
 export async function tryBetweenCommits({ run }: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent) {
   const ours = withoutJob(await handlerOf(run, anchor, start));
-  const gaps = afterFirstEffect(ours.points).map(({ at }) => at);
-  if (gaps.length === 0) return;
+  if (afterFirstEffect(ours.points).length === 0) return;
   const { points } = await run.plays.of([anchor, rival], start);
   await run.plays.of([rival, anchor], start);
-  const holds = heldTrials(ours, { member: rival, points }, extent.isQuick).filter(
-    ({ steps: [step] }) => step?.do === "overtake" && gaps.includes(step.at),
-  );
+  const holds = betweenCommitTrials(ours, { member: rival, points }, extent.isQuick);
   await tryHolds(run, from(start, holds), ours, extent);
 }
 
@@ -98,7 +112,7 @@ export async function tryBesideJob({ run }: JourneyRoute, { anchor, rival, start
   const ours = await withJob(run, anchor, start);
   const { points } = await plays.of([anchor, rival], start, { isPatient: true });
   await playBeforeJob(run, [anchor, rival], start);
-  await tryHolds(run, from(start, jobInputTrials(ours, { member: rival, points }, extent.isQuick)), ours, extent);
+  await tryHolds(run, from(start, jobInputTrials(ours, { member: rival, points })), ours, extent);
 }
 
 /** Plays the baseline in which the second request comes before the job of the first. Later baselines keep that order too. */
@@ -118,10 +132,6 @@ async function withJob({ plays }: RouteRun, member: string, start: Start): Promi
   return { member, points };
 }
 
-function from(start: Partial<TrialPlan>, plans: readonly TrialPlan[]): readonly TrialPlan[] {
+function from(start: Partial<TrialPlan>, plans: readonly PlannedTrial[]): readonly PlannedTrial[] {
   return plans.map((plan) => ({ ...plan, ...start }));
-}
-
-function withoutJob({ member, points }: Handler): Handler {
-  return { member, points: points.filter(({ at }) => !at.isLate) };
 }

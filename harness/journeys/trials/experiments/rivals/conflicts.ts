@@ -2,8 +2,10 @@
  * Two actions conflict if one writes what the other reads or writes. Rows of one table count as one row here, because
  * a rival can be aimed at any of them. Plays then show whether both really meet.
  */
-import { baseNameOf } from "../../../../model/run/writes.ts";
+
+import { baseNameOf, isInRedis } from "../../../../model/run/writes.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
+import { hasQuery } from "../../../plans/route-plans.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { Recording, UsedRow } from "./recording.ts";
 
@@ -86,7 +88,7 @@ export function conflictsBetween(
   const reads = (reader: JourneyRequest, { changes }: JourneyRequest): boolean =>
     changes
       .filter(({ kind }) => kind !== "call" || reader.dependencies.length > 0)
-      .some(({ place }) => facts.isEffect(place) && !written.includes(place) && mayRead(reader, place));
+      .some(({ place }) => facts.isEffect(place) && !written.includes(place) && mayDependOn(reader, place));
   const areOfOneObject =
     (ofWrites.size === 0 && rows.some((pair) => pair.every(({ before }) => before))) ||
     (one.onceBy === "event" && other.onceBy === "event");
@@ -112,7 +114,10 @@ export function commute(one: JourneyRequest, other: JourneyRequest): boolean {
     const [update, ...more] = effects.filter((step) => !PLAIN_INSERT.test(textOf(step)));
     // A trigger or a function may read and write anything.
     const isPlain = changes.every(({ place }) => effects.some(({ tables }) => tables.includes(baseNameOf(place))));
-    const readsRival = reads.includes("*") || rival.changes.some(({ place }) => reads.includes(baseNameOf(place)));
+    const readsRival =
+      reads.includes("*") ||
+      steps.some(({ unnamed }) => unnamed?.includes("*")) ||
+      rival.changes.some(({ place }) => reads.includes(baseNameOf(place)));
     return isPlain && !readsRival && more.length === 0 && update !== undefined && INCREMENT.test(textOf(update));
   };
   return isBlind(one, other) && isBlind(other, one);
@@ -124,9 +129,32 @@ export function isSameRow(one: UsedRow, other: UsedRow): boolean {
 
 /** No proxy sees the statements of SQLite, and a function or a Redis command names no table. */
 export function mayRead({ reads, steps }: JourneyRequest, place: string): boolean {
-  const hasQuery = ({ at }: ObservedStep): boolean => !at.isLate && /\bselect\b/.test(at.statement?.name ?? "");
-  const read = [...reads, ...steps.filter(hasQuery).flatMap(({ tables }) => tables)];
+  const read = [...reads, ...steps.filter((one) => !one.at.isLate && hasQuery(one)).flatMap(({ tables }) => tables)];
   return read.includes(baseNameOf(place)) || steps.every(({ at }) => at.kind === "call" || at.kind === "lookup");
+}
+
+/** Whether one request takes a single look at what the other commits in one step. Each race then ends as one of their orders. */
+export function seesInOneLook(
+  reader: JourneyRequest,
+  writer: JourneyRequest,
+  isEffect: ConflictFacts["isEffect"],
+): boolean {
+  const places = writer.changes.flatMap(({ place }) => (isEffect(place) ? place : []));
+  const looks = reader.steps.filter((step) => places.some((place) => mayLookAt(step, place)));
+  const seen = places.filter((place) => looks.some((step) => mayLookAt(step, place))).map(baseNameOf);
+  const commits = writer.steps.filter(({ commits = [] }) => commits.some((one) => one === "*" || seen.includes(one)));
+  return looks.length === 1 && commits.length === 1;
+}
+
+function mayDependOn(reader: JourneyRequest, place: string): boolean {
+  return mayRead(reader, place) || reader.steps.some((step) => !step.at.isLate && mayLookAt(step, place));
+}
+
+/** The condition of an update reads too, and so may a view, a trigger, or a function. */
+function mayLookAt({ at, tables, unnamed = [] }: ObservedStep, place: string): boolean {
+  if (isInRedis({ table: place })) return at.kind === "read" && tables.includes("*") && unnamed.length === 0;
+  const read = PLAIN_INSERT.test(at.statement?.name ?? "") ? unnamed : [...tables, ...unnamed];
+  return read.includes(baseNameOf(place)) || unnamed.includes("*");
 }
 
 function columnsOf({ changes }: JourneyRequest, row: UsedRow, { isEffect }: ConflictFacts): readonly string[] {
@@ -139,7 +167,7 @@ function columnsOf({ changes }: JourneyRequest, row: UsedRow, { isEffect }: Conf
 }
 
 /** An ORM may save a whole row, and so write a column that it does not change. */
-function sets({ steps }: JourneyRequest, place: string, column: string): boolean {
+export function sets({ steps }: Pick<JourneyRequest, "steps">, place: string, column: string): boolean {
   return steps.some(({ at, tables }) => {
     const [, list = ""] = /^update .*? set (.*?)(?: where |$)/.exec(at.statement?.name ?? "") ?? [];
     return tables.includes(baseNameOf(place)) && list.match(/\w+(?= ?=)/g)?.includes(column.toLowerCase());

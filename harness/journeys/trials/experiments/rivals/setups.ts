@@ -75,7 +75,9 @@ class Setups {
     if (rival.row && !rival.row.before) {
       const taken = recording.actionOf(anchor.request).uses.filter(({ variable }) => "source" in variable);
       const isNewRow = this.#kind === "row" && recording.sourcesOf(anchor.request, taken).includes(rival.request);
-      return isNewRow ? [] : [this.#candidate("nothing", "values", this.#present)];
+      const hasRead = this.#kind === "mutual" || this.#kind === "read";
+      const onOwnObjects = hasRead ? [this.#candidate("objects", "rows", recording.signInOf(rival.request))] : [];
+      return isNewRow ? [] : [this.#candidate("nothing", "values", this.#present), ...onOwnObjects];
     }
     if (anchor.request === rival.request && this.#kind === "mutual") return this.#besideItself();
     const hasOneCustomer = recording.haveOneCustomer(anchor.request, rival.request);
@@ -119,7 +121,7 @@ class Setups {
     const keys = recording.actionOf(request).uses.filter(({ recorded }) => recorded === request.key);
     const used = recording.sourcesOf(request, keys).filter((one) => !common.includes(one));
     const present = this.#present.filter((one) => !used.includes(one));
-    const depths: readonly Depth[] = this.#kind === "column" || this.#kind === "job" ? ["rows", "all"] : ["rows"];
+    const depths: readonly Depth[] = ["rows", "all"];
     return [
       this.#candidate(sharesObject ? "nothing" : "objects", "values", present, customer),
       ...depths.map((depth) => this.#candidate("objects", depth, [...kept, this.#anchor.request], customer)),

@@ -1,0 +1,21 @@
+/** Finds the tables that a statement uses without naming them, so that other SQL with the same meaning gets the same trials. */
+
+import { type Catalogue, linkedTables } from "../../../store-proxy/catalogue.ts";
+import type { Statement } from "../../../store-proxy/statement.ts";
+import { ANY_TABLE } from "../background/polls.ts";
+
+/** These functions only take a lock. */
+const LOCKS = /^(pg_(try_)?advisory_\w+|(get|release)_lock|hashtext(extended)?)$/;
+
+/** Follows views, triggers, and cascades. `*` stands for the tables of a function, or of another body that we do not read. */
+export function unnamedTablesOf(statement: Statement, catalogue: Catalogue): readonly string[] {
+  const { reads, writes, namesKeys, touchesAll, calls = [] } = statement;
+  if (namesKeys) return [];
+  const onlyLocks = calls.length > 0 && calls.every((name) => LOCKS.test(name));
+  const used = new Set([
+    ...linkedTables(catalogue, "reads", [...reads, ...writes]),
+    ...linkedTables(catalogue, "writes", writes),
+    ...(touchesAll && !onlyLocks ? [ANY_TABLE] : []),
+  ]);
+  return [...used].filter((table) => !reads.includes(table) && !writes.includes(table));
+}

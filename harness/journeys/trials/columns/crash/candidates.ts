@@ -1,0 +1,72 @@
+/** Derives the kills of a request from the steps of its clean play. */
+
+import { type CandidateRule, implied } from "../../../../model/run/candidates.ts";
+import { type PlannedTrial, settled, toPlay } from "../../../plans/planned-trial.ts";
+import { faultTrial, type Handler, loopRuleOf, type ObservedStep } from "../../../plans/route-plans.ts";
+
+const NOTHING_DONE = implied("kill-before-any-effect", "a kill before the first effect leaves nothing behind");
+const AS_ERROR = implied("kill-as-error", "an error at that step has left the same state");
+const ONLY_RECORDS = implied("kill-at-records", "that commit has only logs or caches");
+const AS_LOST_RESPONSE = implied("kill-as-lost-response", "a kill after the last commit acts as a lost response");
+
+interface KillFacts {
+  readonly isOnce: boolean;
+  /**
+   * The counts of completed effects at which an injected error has already stopped the request.
+   * A kill there would leave the same state, so `--quick` skips it.
+   */
+  readonly stops: ReadonlySet<number>;
+  /** The request's log and cache tables. A kill leaves the same business effects before and after a commit of only these. */
+  readonly records: readonly string[];
+  /** Whether the request writes to a store. No proxy sees the commits of SQLite, so they may come before any call. */
+  readonly hasRows?: boolean;
+}
+
+/**
+ * Plans trials that kill the process. One kill between two commits or calls is enough, because any moment there leaves
+ * the same state. A kill before the first one matters only if the response was already sent. A kill after the last one
+ * acts as a lost response, which matters if the request must be idempotent.
+ */
+export function killTrials(
+  { member, points }: Handler,
+  isQuick: boolean,
+  { isOnce, stops, records, hasRows = false }: KillFacts,
+): readonly PlannedTrial[] {
+  const isOfRecords = ({ commits = [], at }: ObservedStep): boolean =>
+    isQuick && !isOnce && !at.isLate && commits.length > 0 && commits.every((table) => records.includes(table));
+  const durable = points.filter((one) => one.isDurable && one.at.statement);
+  const effects = durable.filter((one) => !isOfRecords(one));
+  const isTried = (effect: ObservedStep): boolean =>
+    stops.has(points.filter(({ isDurable }) => isDurable).indexOf(effect));
+  const isCall = (one: ObservedStep | undefined): boolean => one?.at.kind === "call";
+  // Between a commit and a call no error stands for a kill, because the service may recover that work when it starts.
+  const isBesideCall = (one: ObservedStep, index: number): boolean =>
+    effects.every(isCall) ? hasRows : index > 0 && isCall(one) !== isCall(effects[index - 1]);
+  const ruleOf = (one: ObservedStep): CandidateRule | false => {
+    const index = effects.indexOf(one);
+    if (index < 0) return ONLY_RECORDS;
+    if (!isQuick || one.at.isLate || isBesideCall(one, index)) return loopRuleOf(one, points);
+    return index === 0 ? NOTHING_DONE : isTried(one) ? AS_ERROR : loopRuleOf(one, points);
+  };
+  const before = durable.map((one) =>
+    settled(faultTrial(member, { id: "kill", at: one.at, isAfter: false }), ruleOf(one)),
+  );
+  const needsOneKill = isOnce && toPlay(before).length === 0;
+  return [
+    ...before,
+    // Fail a job's call and then kill the process, because the scheduled retry may exist only in memory.
+    ...effects
+      .filter(({ at }) => at.isLate && at.kind === "call")
+      .map((one) =>
+        settled(faultTrial(member, { id: "call-failed", at: one.at, thenKills: true }), loopRuleOf(one, points)),
+      ),
+    ...effects
+      .slice(-1)
+      .map(({ at }) =>
+        settled(
+          faultTrial(member, { id: "kill", at, isAfter: true }),
+          isQuick && at.kind !== "call" && !needsOneKill && AS_LOST_RESPONSE,
+        ),
+      ),
+  ];
+}

@@ -1,0 +1,82 @@
+/** Derives the errors of a request from the steps of its clean play. */
+
+import { implied, impossible } from "../../../../model/run/candidates.ts";
+import type { HandlerFault, HandlerPoint, TrialPlan } from "../../../../model/run/trial-plan.ts";
+import { trialOf } from "../../../../plan/trials/trial-steps.ts";
+import { type PlannedTrial, settled } from "../../../plans/planned-trial.ts";
+import {
+  afterFirstEffect,
+  faultTrial,
+  followsOpenWrite,
+  type Handler,
+  LONG_LOOP_TURNS,
+  loopRuleOf,
+  type ObservedStep,
+} from "../../../plans/route-plans.ts";
+
+const OF_QUEUE = impossible(
+  "script-of-queue",
+  "that script belongs to the library of the queue, and not to the service",
+);
+const LATER_DEADLOCK = implied(
+  "later-deadlock",
+  "a deadlock at a later statement of its transaction undoes this one too",
+);
+
+/** Plans an error at each statement and call, and the loss of the reply to each call. */
+export function errorTrials({ member, points }: Handler): readonly PlannedTrial[] {
+  // The service does not send an implicit commit, so that fails with its write.
+  return points
+    .filter(({ at }) => !at.isImplicit)
+    .flatMap((one) => {
+      const { at } = one;
+      // One ignored error inside a transaction loses all of its writes.
+      const inLoop = loopRuleOf(one, points, followsOpenWrite(one, points) ? LONG_LOOP_TURNS : undefined);
+      const rule = at.isLate && at.statement?.name === "eval" ? OF_QUEUE : inLoop;
+      const faults: readonly HandlerFault[] =
+        at.kind === "call" ? [errorAt(at), { id: "reply-lost", at }] : [errorAt(at)];
+      return faults.map((fault) => settled(faultTrial(member, fault), rule));
+    });
+}
+
+/** Plans trials that drop the database's reply to a commit. */
+export function lostCommitTrials({ member, points }: Handler): readonly PlannedTrial[] {
+  return points
+    .filter(({ at, isDurable }) => isDurable && at.statement && at.kind !== "call")
+    .map((one) => settled(faultTrial(member, { id: "reply-lost", at: one.at }), loopRuleOf(one, points)));
+}
+
+/**
+ * Plans trials in which a duplicate arrives while the first request is paused, and the first then fails.
+ * A success for the duplicate may be premature.
+ */
+export function earlySuccessTrials({ member, points }: Handler): readonly PlannedTrial[] {
+  return afterFirstEffect(points)
+    .filter(({ at }) => at.statement && !at.isLate && !at.isImplicit)
+    .map((one) =>
+      settled(
+        trialOf("fault", [{ do: "fail", member, fault: errorAt(one.at), hasDuplicate: true }]),
+        loopRuleOf(one, points),
+      ),
+    );
+}
+
+/** Plans a deadlock at each statement that can wait for a lock. `--quick` plays the last one of each transaction. */
+export function deadlockTrials({ member, points }: Handler, isQuick: boolean): readonly PlannedTrial[] {
+  const mayDeadlock = (one?: ObservedStep): boolean => one?.mayDeadlock === true && !one.at.isImplicit;
+  return points.flatMap((one, index) => {
+    if (!mayDeadlock(one) || !one.at.statement) return [];
+    const next = points.slice(index + 1).find((later) => later.isDurable || mayDeadlock(later));
+    const isUndone = isQuick && one.isLocking && mayDeadlock(next);
+    const plan = faultTrial(member, { id: "write-refused", form: "deadlock", at: one.at });
+    return settled(plan, isUndone ? LATER_DEADLOCK : loopRuleOf(one, points));
+  });
+}
+
+export function lostResponseTrial(member: string): TrialPlan {
+  return faultTrial(member, { id: "response-lost", at: { kind: "response", place: member } });
+}
+
+function errorAt(at: HandlerPoint): HandlerFault {
+  return { id: at.kind === "call" || at.kind === "lookup" ? "call-failed" : "write-refused", at };
+}

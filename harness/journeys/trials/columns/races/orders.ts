@@ -1,0 +1,47 @@
+/** Compares the two orders of a pair. How they end decides how many pauses `--quick` needs. */
+
+import type { StateChange } from "../../../../model/run/state-changes.ts";
+import { baseNameOf } from "../../../../model/run/writes.ts";
+import type { ObservedStep } from "../../../plans/route-plans.ts";
+import { sets } from "../../experiments/rivals/conflicts.ts";
+
+type Changes = readonly StateChange[];
+
+/**
+ * - `independent`: each does the same after the other as alone, on rows of its own.
+ * - `equal`: both write one row, and either order leaves the same data, as with two deposits.
+ * - `different`: one changes what the other does.
+ */
+export type Orders = "independent" | "equal" | "different";
+
+interface CleanPair {
+  readonly alone: readonly [Changes, Changes];
+  readonly inTurn: readonly [Changes, Changes];
+  readonly hasRefusal: boolean;
+  readonly sharesRow: boolean;
+  /** The steps of both requests, with their jobs. */
+  readonly steps: readonly ObservedStep[];
+}
+
+export function ordersOf(pair: CleanPair, isEqual: (one: Changes, other: Changes) => boolean): Orders {
+  const { alone, inTurn, steps } = pair;
+  const agree = (one: Changes, other: Changes): boolean => isEqual(withoutJobs(one, steps), withoutJobs(other, steps));
+  const insertsIn = (changes: Changes) => changes.filter(({ kind }) => kind === "insert" || kind === "call");
+  if (pair.hasRefusal) return "different";
+  if (!pair.sharesRow) return inTurn.every((one) => agree(one, alone.flat())) ? "independent" : "different";
+  return agree(...inTurn) && agree(insertsIn(inTurn[0]), insertsIn(alone.flat())) ? "equal" : "different";
+}
+
+/** A clean play may end before or after a poll, so what only jobs write is left out. Jobs have their own races. */
+function withoutJobs(changes: Changes, steps: readonly ObservedStep[]): Changes {
+  const [job, handler] = [steps.filter(({ at }) => at.isLate), steps.filter(({ at }) => !at.isLate)];
+  return changes.flatMap((change) => {
+    const { place, cells } = change;
+    const writes = ({ at, tables }: ObservedStep): boolean =>
+      at.kind !== "read" && (at.place === place || tables.includes(baseNameOf(place)));
+    if (!job.some(writes)) return change;
+    const isOfJob = (column: string) => sets({ steps: job }, place, column) && !sets({ steps: handler }, place, column);
+    const own = Object.entries(cells).filter(([column]) => !isOfJob(column));
+    return handler.some(writes) ? { ...change, cells: Object.fromEntries(own), times: {} } : [];
+  });
+}
