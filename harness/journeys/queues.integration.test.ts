@@ -37,6 +37,12 @@ test("a job that credits once passes if its queue redelivers", { timeout: 200_00
   expect(code, stdout + stderr).toBe(0);
 });
 
+test("a job that is freed after its last attempt does not pass", { timeout: 200_000 }, async () => {
+  const { code, stdout, stderr } = await run("one-try", "work-killed", { work: { redelivers: true } });
+  expect(code, stdout + stderr).toBe(3);
+  expect(stdout).toContain("no attempt left");
+});
+
 async function run(bug: string, only: string, more = {}) {
   const { start, ...rest } = studioTarget("", { BUG: bug }, "queue");
   const journeys = { smoke: { command: `${start.command} test` } };

@@ -4,6 +4,7 @@
  *
  * - `unguarded`: each run of a job credits again.
  * - `no-lease`: a claim stores no time, so no sweep could free it.
+ * - `one-try`: a job gets only one attempt.
  * - `mails`: one job sends two mails.
  */
 import { randomUUID } from "node:crypto";
@@ -16,12 +17,12 @@ const TABLES = `
   create table if not exists wallets (id int primary key, balance int);
   create table if not exists topups (key text primary key);
   create table if not exists credits (key text primary key);
-  create table if not exists t1 (id serial primary key, a jsonb, b text default 'x', c timestamptz);
+  create table if not exists t1 (id serial primary key, a jsonb, b text default 'x', c timestamptz, d int default 0);
   insert into wallets values (1, 0) on conflict do nothing`;
 const ENQUEUE = `with fresh as (insert into topups values ($1) on conflict do nothing returning key)
   insert into t1 (a) select jsonb_build_object('key', key) from fresh`;
-const CLAIM = `update t1 set b = 'y', c = ${BUG === "no-lease" ? "null" : "now()"}
-  where id = (select id from t1 where b = 'x' limit 1 for update skip locked) returning id, a`;
+const CLAIM = `update t1 set b = 'y', d = d + 1, c = ${BUG === "no-lease" ? "null" : "now()"}
+  where id = (select id from t1 where b = 'x' and d < ${BUG === "one-try" ? 1 : 99} limit 1 for update skip locked) returning id, a`;
 const CREDIT = `with fresh as (insert into credits values ($1) on conflict do nothing returning key)
   update wallets set balance = balance + 500 where $2 or exists (select from fresh)`;
 

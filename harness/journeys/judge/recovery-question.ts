@@ -13,14 +13,18 @@ import { assessmentsOf } from "./route-tallies.ts";
  */
 function unfinishedWorkOf(group: RouteGroup): string | undefined {
   const [trial] = [...assessmentsOf(group)].find(([{ end }, assessment]) => end.storedIn && isWrong(assessment)) ?? [];
-  return trial && `after ${trial.words}, the work stays unfinished in ${trial.end.storedIn}`;
+  const isUntaken = trial?.end.hasRedelivered && trial.end.hasAbandonedJob;
+  const hint = isUntaken ? ". Idemproof freed the job, but no worker took it, so it may have no attempt left" : "";
+  return trial && `after ${trial.words}, the work stays unfinished in ${trial.end.storedIn}${hint}`;
 }
 
 /** Returns at most one question about recovery time, because the setting applies to all routes. */
 export function recoveryQuestions(groups: readonly RouteGroup[]): readonly Question[] {
   const [first] = groups.flatMap((group) => unfinishedWorkOf(group) ?? []);
   if (first === undefined) return [];
-  const isOfQueue = groups.some(({ trials }) => trials.some(({ end }) => end.storedIn && end.hasAbandonedJob));
+  const isOfQueue = groups.some(({ trials }) =>
+    trials.some(({ end }) => end.storedIn && end.hasAbandonedJob && !end.hasRedelivered),
+  );
   const choices = [
     ...(isOfQueue ? [{ when: "if the queue runs an abandoned job again", line: "work: { redelivers: true }" }] : []),
     { when: "if a sweep finishes it within a time, such as 60 s", line: "work: { comesBackMs: 60000 }" },

@@ -107,6 +107,11 @@ export class Polls {
     return [...this.#polls.values()].some(({ tables, isChore }) => tables.includes(table) && !isChore);
   }
 
+  /** The statements of the polls that name this table. */
+  statementsOn(table: string): readonly string[] {
+    return [...this.#polls].flatMap(([name, { tables }]) => (tables.includes(table) ? name : []));
+  }
+
   isIdle(name: string, result: string): boolean {
     return this.#polls.get(name)?.idleResults.has(result) ?? false;
   }

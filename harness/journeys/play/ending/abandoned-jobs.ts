@@ -5,13 +5,20 @@
  */
 
 import type { TrialReview } from "../../../model/run/route-facts.ts";
+import type { Row } from "../../../model/run/store-state.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
 import type { JobClaim } from "../background/job-claims.ts";
+import { countersOf } from "../background/job-counters.ts";
 import { FOUND_JOB } from "../background/pauses.ts";
 import { ANY_TABLE } from "../background/polls.ts";
 import type { Play } from "../play.ts";
 import { withCells } from "../state/checkpoint.ts";
 import { AGES_MS, type Ending, isWrong } from "./ending.ts";
 import { settledReview } from "./settling.ts";
+
+interface AbandonedJob extends JobClaim {
+  readonly counters: readonly string[];
+}
 
 export async function endAbandonedJobs(ending: Ending, last: TrialReview): Promise<TrialReview> {
   const { play } = ending;
@@ -22,7 +29,12 @@ export async function endAbandonedJobs(ending: Ending, last: TrialReview): Promi
   // A claim that also finishes its job leaves the same row as in the baseline.
   const abandoned = claims
     .untouchedIn(await setting.target.checkpoint())
-    .filter(({ place }) => differences.some(({ change }) => change.place === place));
+    .filter(({ place }) => differences.some(({ change }) => change.place === place))
+    .map((job): AbandonedJob => {
+      const polls = setting.target.polls.statementsOn(baseNameOf(job.place));
+      const finishing = differences.flatMap(({ change, column }) => (change.place === job.place && column) || []);
+      return { ...job, counters: countersOf(job, { polls, finishing }) };
+    });
   if (abandoned.length === 0 || (comesBackMs === 0 && !redelivers)) {
     if ((end.agedMs ?? 0) >= AGES_MS.job) end.haveJobsEnded = true;
     return ending.review();
@@ -35,20 +47,32 @@ export async function endAbandonedJobs(ending: Ending, last: TrialReview): Promi
     return last;
   }
   const { length } = setting.target.gate.timeline;
-  await settledReview(ending);
+  const review = await settledReview(ending);
   if (setting.target.gate.timeline.slice(length).includes(FOUND_JOB)) end.haveJobsEnded = true;
   else play.abandonedIn = abandoned[0]?.place;
+  if (end.haveJobsEnded && isWrong(review)) await forgetFurtherAttempts(play, abandoned);
   return ending.review();
 }
 
-async function putBack({ end, setting }: Play, jobs: readonly JobClaim[]): Promise<boolean> {
+async function putBack({ end, setting }: Play, jobs: readonly AbandonedJob[]): Promise<boolean> {
   if (jobs.some(({ waiting }) => waiting === undefined)) return false;
   const isWritten = await setting.target.rewrite((now) =>
-    jobs.reduce((state, job) => withCells(state, job, job.waiting ?? {}), now),
+    jobs.reduce((state, job) => withCells(state, job, { ...job.waiting, ...countsOf(job) }), now),
   );
   if (!isWritten) return false;
   end.hasRedelivered = true;
   setting.target.polls.wrote([ANY_TABLE]);
   setting.target.polls.disturb();
   return true;
+}
+
+/** The second attempt is no effect, whatever its column is called. */
+async function forgetFurtherAttempts(play: Play, jobs: readonly AbandonedJob[]): Promise<void> {
+  if (jobs.every(({ counters }) => counters.length === 0)) return;
+  await play.setting.target.rewrite((now) => jobs.reduce((state, job) => withCells(state, job, countsOf(job)), now));
+  await play.look();
+}
+
+function countsOf({ counters, claimed }: AbandonedJob): Row {
+  return Object.fromEntries(counters.map((column) => [column, claimed[column] ?? null]));
 }
