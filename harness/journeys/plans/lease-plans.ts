@@ -2,27 +2,66 @@
  * Plans trials that pause the holder of a lease or lock until it expires.
  * A duplicate or another worker takes over, and then the holder resumes.
  */
+import { implied } from "../../model/run/candidates.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { trialOf } from "../../plan/trials/trial-steps.ts";
+import { type PlannedTrial, settled } from "./planned-trial.ts";
 import type { Handler, ObservedStep } from "./route-plans.ts";
 
 /** A margin past the end of a lease. It is one second, because stored timestamps are moved back in whole seconds. */
 export const AFTER_LEASE_MS = 1_000;
-const POINTS_MAX = { quick: 3, whole: 12 };
+
+const UNAFFECTED_READ = implied(
+  "unaffected-read",
+  "a takeover changes nothing that this statement reads, so the pause at the next step gives the same result",
+);
+
+export interface LeaseFacts {
+  /** Whether to pause the background job, and not the request. */
+  readonly isLate: boolean;
+  readonly pauseMs: number;
+  readonly isOnce: boolean;
+  /** The real tables that the request and its job leave unchanged. A view is not among them. */
+  readonly unchanged: readonly string[];
+}
+
+/** Plans a takeover at each step at which a lease can expire. */
+export function leaseTrials(handler: Handler, facts: LeaseFacts): readonly PlannedTrial[] {
+  const [{ member, points }, { isLate, pauseMs, isOnce, unchanged }] = [handler, facts];
+  const [held, likely] = [heldPoints(handler, isLate), leasePoints(handler, isLate)];
+  const written = points.flatMap(({ at, tables, claimed = [] }) => [
+    ...claimed,
+    ...(at.kind === "write" ? tables : []),
+  ]);
+  const isUnaffected = (point: ObservedStep): boolean =>
+    point.at.kind === "read" &&
+    !point.isLocking &&
+    point.tables.every((table) => unchanged.includes(table) && !written.includes(table)) &&
+    held.some((next) => next === points[points.indexOf(point) + 1]);
+  // The other steps come last, so that a defect keeps its name in known-failures files.
+  const others = held.filter((point) => !likely.includes(point));
+  return [
+    ...likely.map((point) => leaseTrial(member, point, pauseMs)),
+    ...(isOnce && !isLate ? likely.map((point) => lateFailureTrial(member, point, pauseMs)) : []),
+    ...others.map((point) => settled(leaseTrial(member, point, pauseMs), isUnaffected(point) && UNAFFECTED_READ)),
+  ];
+}
 
 /**
- * Lists the breakpoints at which a lease can expire: in the background job if `isLate` is set,
- * and otherwise in the request.
+ * Lists the steps at which an expired lease does most harm: the first one, where the holder has read nothing yet, and
+ * each write or call, where it has passed its checks.
  */
-export function leasePoints({ points: all }: Handler, isLate: boolean, isQuick: boolean): readonly ObservedStep[] {
+export function leasePoints(handler: Handler, isLate: boolean): readonly ObservedStep[] {
+  return heldPoints(handler, isLate).filter(
+    ({ at }, index) => index === 0 || at.kind === "write" || at.kind === "call",
+  );
+}
+
+function heldPoints({ points: all }: Handler, isLate: boolean): readonly ObservedStep[] {
   const points = all.filter(({ at }) => Boolean(at.isLate) === isLate);
-  const held = points.filter(
+  return points.filter(
     ({ at }, index) => at.statement && !at.isImplicit && canExpire(points.slice(0, index), points[0]?.claimed),
   );
-  // Pause at the first step, where the holder has read nothing yet, and before each write or call,
-  // where it has passed its checks.
-  const chosen = held.filter(({ at }, index) => index === 0 || at.kind === "write" || at.kind === "call");
-  return chosen.slice(0, POINTS_MAX[isQuick ? "quick" : "whole"]);
 }
 
 /** Finds the writes with which a retry takes over an idempotency key: those that a first request does not make. */
@@ -39,7 +78,7 @@ export function leaseTrial(member: string, { at }: ObservedStep, pauseMs: number
  * Plans a trial in which the old lease holder fails after its successor has finished.
  * It must not release the key or undo that work.
  */
-export function lateFailureTrial(member: string, { at }: ObservedStep, pauseMs: number): TrialPlan {
+function lateFailureTrial(member: string, { at }: ObservedStep, pauseMs: number): TrialPlan {
   return trialOf("interleaving", [{ do: "overtake", members: [member, member], at, pauseMs, thenFails: true }]);
 }
 

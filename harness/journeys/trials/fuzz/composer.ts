@@ -100,7 +100,7 @@ export class Composer {
   async #pause(move: Move, before: Steps, plain: GeneratedStep): Promise<GeneratedStep | undefined> {
     if (before.filter(({ pausesAt }) => pausesAt).length >= PAUSED_MAX) return undefined;
     const points = await this.#pointsOf(before, plain);
-    const ofLease = leasePoints({ member: this.#run.name, points }, false, false);
+    const ofLease = leasePoints({ member: this.#run.name, points }, false);
     const others = points.slice(1).filter(({ at }) => at.statement && !at.isImplicit && !at.isLate);
     // A breakpoint at which a lease can expire may be in both lists, which doubles its chance of being picked.
     const point = chosen(move, [...others, ...ofLease]);

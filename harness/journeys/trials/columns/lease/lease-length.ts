@@ -20,6 +20,8 @@ import { handlerOf } from "../try-plans.ts";
 /** A background recovery job counts as finished after this much idle time. */
 const SWEEP_MS = 300;
 
+const PROMISED_LEASE = { situation: "lease", id: "a retry after the promised lease" } as const;
+const RETRIES_WAIT = "each retry waits for the key, so only a whole run measures its lease";
 const NO_WAIT = "free at once after a crash";
 
 const lastLeaseOf = onceFor((_: RestorableTarget): { bounds?: Bounds } => ({}));
@@ -27,7 +29,11 @@ const lastLeaseOf = onceFor((_: RestorableTarget): { bounds?: Bounds } => ({}));
 export const tryLeaseLength: Phase = async (route, { isQuick }) => {
   const { run } = route;
   if (!hasClientKey(route)) return;
-  const leaveOut = (notChecked: string): void => noteCheck(route, "expired-lease", { notChecked });
+  const leaseMs = promisesOf(route)?.leaseMs;
+  const leaveOut = (notChecked: string): void => {
+    noteCheck(route, "expired-lease", { notChecked });
+    if (typeof leaseMs === "number") run.candidates.leaveOpen(PROMISED_LEASE, notChecked);
+  };
   const { points } = await handlerOf(run, run.name);
   if (run.plays.losesMemory || !points.some(({ commits }) => commits))
     return leaveOut("Idemproof cannot observe where the service claims its key");
@@ -37,9 +43,8 @@ export const tryLeaseLength: Phase = async (route, { isQuick }) => {
   if (abandoned === undefined) return leaveOut("the stores could not be read while the request held its key");
   const first = await retryAfter(route, abandoned, 0, 0);
   if (first.open.length === 0) return noteCheck(route, "expired-lease", { got: NO_WAIT });
-  if (first.isHanging && isQuick) leaveOut("each retry waits for the key, so only a whole run measures its lease");
+  if (first.isHanging && isQuick) noteCheck(route, "expired-lease", { notChecked: RETRIES_WAIT });
   else noteCheck(route, "expired-lease", { got: await lengthInWords(route, abandoned) });
-  const leaseMs = promisesOf(route)?.leaseMs;
   if (typeof leaseMs !== "number") return;
   const patienceMs = leaseMs + AFTER_LEASE_MS;
   if ((await retryAfter(route, abandoned, patienceMs, POLL_MS_MAX)).open.length === 0) return;
@@ -52,7 +57,7 @@ export const tryLeaseLength: Phase = async (route, { isQuick }) => {
  * Undefined if both commit together.
  */
 export async function claimedPoint({ run }: JourneyRoute): Promise<HandlerPoint | undefined> {
-  const held = leasePoints(await handlerOf(run, run.name), false, false).map(({ at }) => at);
+  const held = leasePoints(await handlerOf(run, run.name), false).map(({ at }) => at);
   const effect = await effectPoint(run);
   return held.find((at) => at === effect) ?? held.find(({ kind }) => kind === "call") ?? held[0];
 }

@@ -2,14 +2,15 @@
 
 import type { CellList } from "../listed-phase.ts";
 import { ifKey } from "../phase-sizes.ts";
+import { countLeaseTrials } from "./lease-candidates.ts";
 import { tryLeaseLength } from "./lease-length.ts";
-import { countLeaseTrials, tryExpiredLeases } from "./lease-trials.ts";
+import { tryExpiredLeases } from "./lease-trials.ts";
 
 export const LEASE: CellList["phases"] = [
   {
     title: "expired leases",
     play: tryExpiredLeases,
-    size: ({ handler, isQuick }) => countLeaseTrials(handler, isQuick),
+    size: ({ handler }) => countLeaseTrials(handler),
     after: ["old keys"],
     testsJob: true,
     scenarios: ["expired-lease", "zombie-wakes-after-takeover", "takeover-race", "work-paused"],

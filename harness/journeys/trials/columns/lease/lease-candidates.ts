@@ -1,0 +1,65 @@
+/** Derives the candidates of the column `lease` from a clean play. */
+
+import { type CandidateRule, impossible } from "../../../../model/run/candidates.ts";
+import { AFTER_LEASE_MS, type LeaseFacts, leasePoints, leaseTrials } from "../../../plans/lease-plans.ts";
+import type { PlannedTrial } from "../../../plans/planned-trial.ts";
+import type { Handler } from "../../../plans/route-plans.ts";
+import { AGES_MS } from "../../../play/ending/ending.ts";
+import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
+import { isObserved, UNOBSERVED } from "../common-gaps.ts";
+
+const NO_CLAIM = impossible("no-claim", "it commits no claim before its work");
+
+const [ANY, OF_REQUEST, OF_JOB] = [
+  "an expired lease",
+  "an expired lease of the request",
+  "an expired lease of the job",
+];
+const NO_PAUSE = "no lease expired while its owner was held, because pauseMs is 0";
+const IN_QUEUE = "no lease of a job expired while its worker was held, because a queue in Redis keeps those leases";
+
+interface Facts extends Omit<LeaseFacts, "isLate"> {
+  /** The longest pause after which the key is still known. Undefined if even `shortestMs` is too long. */
+  readonly safeMs: number | undefined;
+  readonly shortestMs: number;
+  readonly hasQueue: boolean;
+  readonly triesJob: boolean;
+}
+
+interface LeaseCandidates {
+  readonly plans: readonly PlannedTrial[];
+  /** The candidates without a plan, each with the rule that settles it, or the reason why it stays open. */
+  readonly unplanned: readonly { readonly id: string; readonly why: CandidateRule | string }[];
+}
+
+export function leaseCandidates(handler: Handler, facts: Facts): LeaseCandidates {
+  const { pauseMs, safeMs, shortestMs, hasQueue } = facts;
+  if (pauseMs === 0) return { plans: [], unplanned: [{ id: ANY, why: NO_PAUSE }] };
+  const ofRequest = leaseTrials(handler, { ...facts, isLate: false, pauseMs: safeMs ?? pauseMs });
+  const ofJob = leaseTrials(handler, { ...facts, isLate: true });
+  if (ofRequest.length + ofJob.length === 0)
+    return { plans: [], unplanned: [{ id: ANY, why: isObserved(handler) ? NO_CLAIM : UNOBSERVED }] };
+  return {
+    plans: [...(safeMs === undefined ? [] : ofRequest), ...(hasQueue ? [] : withoutTriedJobs(ofJob, facts))],
+    unplanned: [
+      ...(ofRequest.length > 0 && safeMs === undefined ? [{ id: OF_REQUEST, why: forgottenSoon(shortestMs) }] : []),
+      ...(ofJob.length > 0 && hasQueue ? [{ id: OF_JOB, why: IN_QUEUE }] : []),
+    ],
+  };
+}
+
+export function countLeaseTrials(handler: Handler): number {
+  return 2 * leasePoints(handler, false).length + leasePoints(handler, true).length;
+}
+
+/** The pauses to choose from, longest first. Only a promised lease may outlast the time for which a key is kept. */
+export function pausesOf(pauseMs: number, leaseMs: number | undefined, keptMs = Infinity): readonly number[] {
+  const promised = leaseMs === undefined ? [] : [leaseMs + AFTER_LEASE_MS];
+  return [pauseMs, AGES_MS.lease, ...promised]
+    .filter((ms) => ms > 0 && ms <= pauseMs && (ms <= keptMs || promised.includes(ms)))
+    .sort((one, other) => other - one);
+}
+
+function forgottenSoon(pauseMs: number): string {
+  return `no lease expired while its owner was held, because even a finished request is no longer replayed after ${pauseMs / 1000} s`;
+}
