@@ -196,7 +196,11 @@ async function startTarget(
   const beforeData = async (urls: readonly URL[] = []) =>
     options.beforeData?.({ ...given, names, urls, directory: shared.directory });
   const migrating = { ...shared, start, file, triedVariables: options.triedVariables };
-  await options.preparation.apply(reaper, migrating, beforeData);
+  const prepare = (route: Names = {}) =>
+    options.preparation.apply(reaper, { ...migrating, names: { ...names, ...route } }, beforeData);
+  // An installer may store its address for the service, whose statements a journey must see.
+  const proxy = file.journeys && stack === null ? storeProxies[0] : undefined;
+  await (proxy ? proxy.withoutReading(() => prepare(routes[0])) : prepare());
   await options.beforeReplicas?.();
   const { afterStart, isRestored } = await options.preparation.ofStart.apply(reaper, migrating);
   options.signal.throwIfAborted();

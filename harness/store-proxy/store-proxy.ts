@@ -3,7 +3,7 @@
  * proxy holds every statement until it is released.
  */
 import { once } from "node:events";
-import { type AddressInfo, createServer, type Server } from "node:net";
+import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { type HeldSession, mentions, type SessionEvents, type StatementTap, type Step } from "./held-session.ts";
 import { ProxiedSession, type ProxiedStore } from "./proxied-session.ts";
 import type { Statement } from "./statement.ts";
@@ -16,6 +16,9 @@ export class StoreProxy implements AsyncDisposable {
   /** The databases that the service has logged in to, by the name of their store. */
   readonly logins = new Map<string, Set<string>>();
   readonly #listeners: Server[] = [];
+  readonly #stores = new Set<string>();
+  readonly #unread = new Set<Socket>();
+  #isReading = true;
   readonly #sessions = new Set<HeldSession>();
   /**
    * The texts of background statements, which the replica sends without a request, such as a periodic cleanup. The
@@ -61,12 +64,29 @@ export class StoreProxy implements AsyncDisposable {
   /** Listens for connections to a store, and resolves to the port on this machine. */
   async addListener(store: ProxiedStore): Promise<number> {
     const listener = createServer({ noDelay: true }, (client) =>
-      this.admit((events) => new ProxiedSession(client, store, events)),
+      this.#isReading
+        ? this.admit((events) => new ProxiedSession(client, store, events))
+        : this.#forward(client, store),
     );
+    this.#stores.add(store.name);
     this.#listeners.push(listener);
     listener.listen(0, "127.0.0.1").unref();
     await once(listener, "listening");
     return (listener.address() as AddressInfo).port;
+  }
+
+  serves(store: string): boolean {
+    return this.#stores.has(store);
+  }
+
+  /** Forwards the connections that begin during `work` as plain bytes. A migration may use any part of a protocol. */
+  async withoutReading(work: () => Promise<void>): Promise<void> {
+    this.#isReading = false;
+    try {
+      await work();
+    } finally {
+      this.#isReading = true;
+    }
   }
 
   /** Whether the interleaving scheduler releases the steps, and not a `watcher`. */
@@ -164,7 +184,20 @@ export class StoreProxy implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const session of this.#sessions) session.cut();
+    for (const socket of this.#unread) socket.destroy();
     await Promise.all(this.#listeners.map((listener) => once(listener.close(), "close")));
+  }
+
+  #forward(client: Socket, { upstream }: ProxiedStore): void {
+    const store = connect({ ...upstream, noDelay: true });
+    for (const [from, to] of [
+      [client, store],
+      [store, client],
+    ] as const) {
+      this.#unread.add(from);
+      from.on("error", () => to.destroy()).on("close", () => this.#unread.delete(from));
+      from.pipe(to);
+    }
   }
 
   #isBackground({ text, writes, waitsInStore }: Statement, identity: string): boolean {

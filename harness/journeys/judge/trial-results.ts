@@ -13,6 +13,9 @@ import { OF_WHOLE_ROUTE } from "./policy.ts";
 import { providerDoubtIn } from "./provider-doubts.ts";
 import { assessmentsOf, countedTrials } from "./route-tallies.ts";
 
+const SLOW_RIVAL =
+  "the second request was too slow to run during a pause of the first. Shorten its delays for the test";
+
 export interface TrialResult {
   readonly state: CellState;
   readonly reason?: string;
@@ -61,6 +64,7 @@ function resultOf(
   if (assessment === undefined) return doubt(group, `no clean play could be compared with ${trial.words}`);
   const ofProvider = isWrong(assessment) ? undefined : providerDoubtIn(trial, assessment);
   if (ofProvider !== undefined) return ofProvider;
+  if (trial.end.hasSlowRival && !isWrong(assessment)) return { state: "limit", reason: SLOW_RIVAL };
   if (counted.has(trial)) return ofLevel(group, assessment);
   if (trial.end.isSecondPlay) return { state: "undecided", reason: awaitedRecovery(trial) };
   if (trial.end.isExplained) return undefined;

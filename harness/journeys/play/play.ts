@@ -17,6 +17,7 @@ import type { RestorableTarget } from "./service/restorable-target.ts";
 import type { ChangedRow, Checkpoint } from "./state/checkpoint.ts";
 import { changedRows } from "./state/checkpoint.ts";
 import type { PlayRules } from "./state/play-rules.ts";
+import type { Stall } from "./steps/rival-waits.ts";
 
 /** The client's timeout: `ms`, plus `times` the duration of the recorded request. */
 const GIVES_UP = { ms: 6_000, times: 5 };
@@ -91,6 +92,9 @@ export class Play {
   rivalCommits: readonly string[] = [];
   /** Whether the second request got its response while the first one was paused. */
   hasRivalEnded = false;
+  readonly stalls: Stall[] = [];
+  /** The least time for which a pause waits for a competitor that stalls. */
+  rivalPatienceMs = 0;
   /** Whether so much time was simulated after a success that the idempotency key may have expired. */
   hasAgedSuccess = false;
   /** Whether the most recent request timed out. */
@@ -115,6 +119,8 @@ export class Play {
   readonly sitesOnTheWay = new Set<string>();
   /** The rows that had changed at the latest call of `look`. */
   rows: readonly ChangedRow[] = [];
+  /** Gets each reading of `look`, with the time at which it began. */
+  onLook: ((at: number, checkpoint: Checkpoint) => void) | undefined;
   readonly #members = new Map<string, Member>();
   readonly #successes = new Map<string, Responded>();
   /** The successes whose ids no call of `look` has found in the stores yet. */
@@ -196,7 +202,7 @@ export class Play {
     const built = members.map((member, at) => {
       const one = this.trial.build(member, (replica + (isOneReplica ? 0 : at)) % replicas);
       const [{ attempt }, tookMs] = [this.setting.requestOf(member.name), this.setting.cleanMsOf(member.name)];
-      const abortAfterMs = GIVES_UP.ms + GIVES_UP.times * tookMs + delayMs;
+      const abortAfterMs = GIVES_UP.ms + GIVES_UP.times * tookMs + delayMs + 2 * this.rivalPatienceMs;
       const abort = hangsUp ? { abortAfterMs: 0, abortSince: hangsUp } : { abortAfterMs };
       return { ...one, attempt: { ...one.attempt, ...attempt }, ...abort, isThroughLink };
     });
@@ -251,7 +257,8 @@ export class Play {
   /** Reads the stores, and returns what has changed since the checkpoint. */
   async look(): Promise<TrialEnd["changes"]> {
     const { target, main } = this.setting;
-    const now = await target.checkpoint();
+    const [startedAt, now] = [performance.now(), await target.checkpoint()];
+    this.onLook?.(startedAt, now);
     const members = [...this.#members.keys()].map((name) => this.setting.requestOf(name));
     this.isDoubtful = target.noise.doubts.note(this.base, now, main, members);
     this.guesses = target.noise.guesses.between(this.base, now);

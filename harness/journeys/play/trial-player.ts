@@ -40,6 +40,8 @@ export interface Played {
   readonly review: TrialReview;
 }
 
+type PlayOptions = RestoreOptions & { readonly rivalPatienceMs?: number };
+
 interface PlayedRoute extends RouteSoFar {
   readonly findings: Findings;
   readonly judge: RouteJudge;
@@ -75,7 +77,7 @@ export class TrialPlayer {
   /** Runs a trial once. Resolves to null if it missed a breakpoint or cannot be judged. */
   async play(plan: TrialPlan, isSecond: boolean, options: RestoreOptions = {}): Promise<Played | null> {
     const { plays } = this.route;
-    const played = await this.#play(plan, isSecond, options);
+    const played = await this.#race(plan, isSecond, options);
     const guesses = played?.play.guesses ?? [];
     const guess = guesses.find(({ parameter }) => parameter === undefined) ?? guesses[0];
     if (played === null || guess === undefined || played.play.end.hasLookedUp) return played;
@@ -95,13 +97,29 @@ export class TrialPlayer {
     return { ...played, review: this.review(played.play) };
   }
 
-  async #play(plan: TrialPlan, isSecond: boolean, options: RestoreOptions = {}): Promise<Played | null> {
+  /** Plays the trial again if its competitor may have been too slow for the pause. */
+  async #race(plan: TrialPlan, isSecond: boolean, options: RestoreOptions): Promise<Played | null> {
+    const { played, hasRaced } = await this.route.plays.target.noise.rivalWaits.race({
+      play: (rivalPatienceMs) => this.#play(plan, isSecond, { ...options, rivalPatienceMs }),
+      stallsOf: async (one) => {
+        if (!one?.play.stalls.length) return [];
+        // Further baselines would overwrite the state that explains a confirmed failure.
+        const hasFailed = isWrong(one.review) && (isSecond || isWrong(await this.reviewInFull(one)));
+        return hasFailed ? [] : one.play.stalls;
+      },
+    });
+    if (played && !hasRaced) played.play.end.hasSlowRival = true;
+    return played;
+  }
+
+  async #play(plan: TrialPlan, isSecond: boolean, options: PlayOptions = {}): Promise<Played | null> {
     const { name, plays, facts, findings } = this.route;
     const { points } = await plays.of([name]);
     const paused = callsAfterPauses(plan, points);
     await prepareRepeats(plan, plays);
     const play = await plays.begin(plan, options);
     this.#lastPlay = play;
+    play.rivalPatienceMs = options.rivalPatienceMs ?? 0;
     if (points.some(({ claimed }) => claimed)) play.claims = new JobClaims(points);
     const earlier = earlierResponsesOf(play, plays);
     if (earlier.length > 0) play.end.earlier = earlier;
@@ -115,7 +133,8 @@ export class TrialPlayer {
     const isReached = await takeAllSteps(play, points);
     this.missedPlay = isReached ? undefined : play;
     // A rate limit may refuse the request before its breakpoint. A restart resets one that counts in memory.
-    if (!isReached && play.hasMetRateLimit && !options.restarts) return this.#play(plan, isSecond, { restarts: true });
+    if (!isReached && play.hasMetRateLimit && !options.restarts)
+      return this.#play(plan, isSecond, { ...options, restarts: true });
     if (!isReached) return null;
     if (play.end.hasLookedUp) return { play, review: this.review(play) };
     const isRepeated = facts.isScheduled && facts.repeat?.effect !== "runs-again";
@@ -140,7 +159,7 @@ export class TrialPlayer {
     if (mayBeOfStart && (await plays.learnStartWrites())) return this.#play(plan, isSecond, options);
     if (!play.hasMetRateLimit || this.#refusesWith429 || facts.repeat?.status === TOO_MANY_REQUESTS)
       return { play, review };
-    if (!options.restarts) return this.#play(plan, isSecond, { restarts: true });
+    if (!options.restarts) return this.#play(plan, isSecond, { ...options, restarts: true });
     this.#refusesWith429 = play.open.length === 0;
     return this.#refusesWith429 ? { play, review } : null;
   }

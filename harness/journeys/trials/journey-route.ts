@@ -36,7 +36,7 @@ export interface Part {
 
 export interface Extent {
   readonly isQuick: boolean;
-  /** Whether to test the route's background job too. `--quick` tests each job on only one of the routes that start it. */
+  /** Whether to test the route's background job too. `--quick` tests a job once for each shape of its data. */
   readonly triesJob: boolean;
   /** Plays the parts of a phase with the help of idle environments. A phase may call it once. */
   share(parts: readonly Part[]): Promise<void>;

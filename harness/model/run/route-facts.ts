@@ -238,6 +238,8 @@ export interface TrialEnd {
   readonly afterRefusal?: readonly StateChange[];
   /** The service was still waiting for a slow provider when the trial released the response. */
   readonly hasOutwaitedProvider?: true;
+  /** Even the longest pause ended before the competitor had finished, or was shown to wait for the paused request. */
+  readonly hasSlowRival?: true;
   /** The changes before the final retry. Set only if that retry changed more than an ordinary retry does. */
   readonly beforeRepeat?: readonly StateChange[];
   /** The trial let leases and locks expire while their owner was paused. */

@@ -26,6 +26,7 @@ import type { Checkpoint } from "../state/checkpoint.ts";
 import { PlayRules } from "../state/play-rules.ts";
 import { sendBeforeJob } from "../steps/delayed-job.ts";
 import { takeSteps } from "../steps/play-steps.ts";
+import type { UnseenWrite } from "./blind-spots.ts";
 import { CleanBreaches } from "./clean-breaches.ts";
 import { isSlight, shardedCountersIn } from "./noise.ts";
 import { SharedBaselines } from "./shared-baselines.ts";
@@ -86,6 +87,10 @@ export class CleanPlays implements PlaySetting {
   isInstallerOrSignIn = false;
   /** Keeps polls out of a baseline until its last response. A job that met a request by chance would put their race into it. */
   delaysPolls = false;
+  /** The writes of the request, or of its job, that go around the store proxies. */
+  unseenWrites: readonly UnseenWrite[] = [];
+  /** Whether the route has a job whose statements do not show which process runs it. */
+  hasUnknownWorker = false;
   lastControl: Play | undefined;
   latest: Play | undefined;
   /** Set once an experiment has shown that the request is a batch. */
@@ -109,7 +114,7 @@ export class CleanPlays implements PlaySetting {
     this.tools = tools;
     this.target = target;
     this.main = main;
-    this.#jobPeriodMs = Math.max(Math.min(target.polls.jobPeriodMs, POLL_MS_MAX), theirs ? theirs.#jobPeriodMs : 0);
+    this.#jobPeriodMs = Math.max(target.jobPeriodMs, theirs ? theirs.#jobPeriodMs : 0);
     this.#shared = theirs ? theirs.#shared : new SharedBaselines();
     this.varyingFields = theirs?.varyingFields ?? new Set();
     this.results = theirs?.results ?? new ResultFields();

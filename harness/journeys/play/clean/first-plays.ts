@@ -9,6 +9,7 @@ import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { beforeJob, lastLateStepOf, longestPauseMs } from "../background/pauses.ts";
 import { isSamePoint } from "../gate/point-names.ts";
 import { POLL_MS_MAX, QUIET_MS } from "../service/restorable-target.ts";
+import { type Reading, sharesOneProxy, unseenWritesIn } from "./blind-spots.ts";
 import type { CleanPlays } from "./clean-plays.ts";
 import { isSlight } from "./noise.ts";
 import { changesInWords, likelyCause, refusalInWords } from "./play-difference.ts";
@@ -97,6 +98,9 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs, steps }: Reco
   plays.replicas = plays.tools.stage.running.urls.length;
   // Use one replica if the request fails on the second, as when the login session is in the memory of the first.
   if (plays.replicas > 1 && !(await plays.control({}, 1))) plays.replicas = 1;
+  plays.hasUnknownWorker = first.isPolled && plays.replicas > 1 && sharesOneProxy(plays.tools.stage.running);
+  // A timer inside the database may meet one play by chance.
+  plays.unseenWrites = first.unseen.filter(({ place }) => second.unseen.some((one) => one.place === place));
   return { result: "equal", isWhole };
 }
 
@@ -109,7 +113,10 @@ async function playUntil(
 ) {
   const { target } = plays;
   const { gate } = target;
+  const beganAt = performance.now();
   const play = await plays.begin(sequenceTrial("clean", sequence), { skipsIds });
+  const readings: Reading[] = [{ at: beganAt, checkpoint: play.base }];
+  play.onLook = (at, checkpoint) => readings.push({ at, checkpoint });
   for (const member of sequence) await play.send([member], 0);
   await plays.lookBeforeJobs(play);
   const [atOnce, earlySteps] = [play.end.changes, gate.timeline.length];
@@ -131,7 +138,9 @@ async function playUntil(
   // The handler was still running when `beforeJobs` was read, so that state is not a valid outcome.
   if (beforeJob(gate.timeline).some((one, at) => at >= earlySteps && !one.isHousekeeping)) delete play.end.beforeJobs;
   const isPolled = gate.job.worker !== undefined;
-  return { play, atOnce, isPolled, unobservedMs, timeline: [...gate.timeline], points: [...gate.observed] };
+  const [timeline, points] = [[...gate.timeline], [...gate.observed]];
+  play.onLook = undefined;
+  return { play, atOnce, isPolled, unobservedMs, timeline, points, unseen: await unseenWritesIn(plays, readings) };
 }
 
 type FirstPlay = Awaited<ReturnType<typeof playUntil>>;

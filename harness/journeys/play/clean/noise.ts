@@ -9,6 +9,7 @@ import { differencesBetween, isNumeric } from "../../../model/run/state-changes.
 import { isListed } from "../../../model/run/writes.ts";
 import { Doubts } from "../responses/doubts.ts";
 import { GuessedReplies } from "../responses/guessed-replies.ts";
+import { RivalWaits } from "../steps/rival-waits.ts";
 
 type Growing = Record<string, Varying[string]>;
 
@@ -27,10 +28,11 @@ export function mayFillCache({ isPage }: Pick<MemberFacts, "isPage">, { kind, ce
 export class Noise {
   /** For each route: the `rules` that its recorded request breaks by itself. Trials with that route leave them out. */
   readonly brokenRules = new Map<string, readonly string[]>();
+  readonly rivalWaits = new RivalWaits();
   readonly doubts = new Doubts();
   readonly guesses = new GuessedReplies();
-  /** The dependency routes for whose slow response the service has waited longer than a trial does. */
-  readonly outwaited = new Set<string>();
+  /** For each route of a dependency: the first request that has waited longer for it than a trial does. */
+  readonly outwaited = new Map<string, string>();
   /** Each route with the places that it has left wrong in a race. Plain races have shown how likely that is. */
   readonly racedPlainly = new Set<string>();
   /** For each request and field: the largest amount that a rival could send, and the smallest that it could not. */
@@ -54,6 +56,10 @@ export class Noise {
 
   constructor(ignored: readonly string[]) {
     this.#ignored = ignored;
+  }
+
+  isIgnored(place: string): boolean {
+    return isListed(this.#ignored, { table: place });
   }
 
   /** The nondeterministic columns of a route. With `other`: those that vary only when both routes get a request. */
@@ -122,7 +128,7 @@ export class Noise {
   leaveOut(differences: readonly StateDifference[], changes: readonly StateChange[], isLastResort: boolean): void {
     const places = new Set(differences.map(({ change }) => change.place));
     for (const place of this.#hasRest(changes, places) ? places : []) {
-      const isIgnored = isListed(this.#ignored, { table: place });
+      const isIgnored = this.isIgnored(place);
       if (isIgnored || isLastResort) this.varying[place] = "write";
       if (!isIgnored && isLastResort) this.unsteady.add(place);
     }

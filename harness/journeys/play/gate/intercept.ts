@@ -1,13 +1,16 @@
 /** Hooks into the database proxies and the mocks, so that each statement and outgoing call waits for a handler. */
+
 import type { CallFaults, Passage } from "../../../environment/dependencies/call-faults.ts";
 import type { SeenCall } from "../../../environment/dependencies/seen-call.ts";
 import type { RunningTarget } from "../../../environment/running-target.ts";
 import type { HeldSession, StepResult } from "../../../store-proxy/held-session.ts";
 import { type Decision, type Passing, type Position, StatementWatch } from "../../../store-proxy/statement-watch.ts";
 import type { Process } from "../background/job-pace.ts";
+import type { SeenWrites } from "../service/seen-writes.ts";
 import type { Action } from "./breakpoints.ts";
 
 interface Interceptor {
+  readonly seenWrites: SeenWrites;
   beforeStatement(passing: Passing, process: Process): Promise<Action>;
   afterStatement(passing: Passing, result: StepResult): Promise<Action>;
   statementFailed(session: HeldSession): void;
@@ -24,12 +27,17 @@ export function intercept(running: RunningTarget, interceptor: Interceptor): () 
     likelyOwnerOf: () => null,
     holdsBackground: true,
     decide: async (passing, _, result): Promise<Decision> => {
+      if (result) interceptor.seenWrites.note(passing.step.session, passing.step.statement, result.result);
       const action = await (result
         ? interceptor.afterStatement(passing, result)
         : interceptor.beforeStatement(passing, processOf(passing)));
       return action === "go" || action === "cut" || action === "deadlock" ? action : "refuse";
     },
-    failed: ({ step }) => interceptor.statementFailed(step.session),
+    failed: ({ step }) => {
+      // A part of a failed batch may have been committed.
+      interceptor.seenWrites.note(step.session, step.statement);
+      interceptor.statementFailed(step.session);
+    },
   }).begin();
   const faults = dependencies?.faults ?? processor?.faults;
   if (faults) faults.decide = (call, position) => interceptor.atCall(call, position, faults);

@@ -11,6 +11,8 @@ import type { UserRights } from "./user-rights.ts";
 export interface OpenedStores {
   /** The caller must dispose of each store. */
   readonly stores: readonly RestorableStore[];
+  /** The names of the database servers in the target file, by their positions in `stores`. */
+  readonly servers: ReadonlyMap<number, { readonly store: string; readonly isFurther: boolean }>;
   /** One message for each store that a restore does not reset. The list can grow while the service runs. */
   readonly unrestored: readonly string[];
   /** One message for each item that is restored but has no rows to compare. These do not prevent a pass. */
@@ -28,6 +30,7 @@ export async function openStores(
   logsWrites = true,
 ): Promise<OpenedStores> {
   const stores: RestorableStore[] = [];
+  const servers = new Map<number, { store: string; isFurther: boolean }>();
   const refused: string[] = [];
   const further: FurtherDatabases[] = [];
   const folders: FolderStore[] = [];
@@ -46,13 +49,16 @@ export async function openStores(
       urls.set(name, (await rights?.limit(name, url, { running, target, signal })) ?? url);
     for (const [name, url] of urls) {
       const mayLog = logsWrites && running.ownServers?.includes(name);
-      await add(name, (await storeAt(url)?.restorable?.(url, signal, mayLog)) ?? NO_SUPPORT);
+      const opened = (await storeAt(url)?.restorable?.(url, signal, mayLog)) ?? NO_SUPPORT;
+      if (typeof opened !== "string") servers.set(stores.length, { store: name, isFurther: false });
+      await add(name, opened);
     }
     for (const [name, url] of urls) {
       const list = running.ownServers?.includes(name) && (await storeAt(url)?.databaseList?.(url, signal));
       if (!list) continue;
       const databases = new FurtherDatabases(list, owners);
       further.push(databases);
+      servers.set(stores.length, { store: name, isFurther: true });
       stores.push(databases);
       await databases.read();
     }
@@ -68,6 +74,7 @@ export async function openStores(
   }
   return {
     stores,
+    servers,
     sqliteFiles: async () => (await Promise.all(folders.map((one) => one.sqliteFiles?.() ?? []))).flat(),
     get uncompared() {
       return folders.flatMap((one) => one.uncompared?.() ?? []);

@@ -11,12 +11,14 @@ interface Options {
   /** The first step of the job. A job that no poll starts waits there. */
   readonly at?: HandlerPoint | undefined;
   readonly replica?: number;
+  /** Runs after the last request, while the job still waits. */
+  beforeJob?(): Promise<void>;
 }
 
 export async function sendBeforeJob(
   play: Play,
   members: readonly string[],
-  { at, replica = 0 }: Options,
+  { at, replica = 0, beforeJob }: Options,
 ): Promise<void> {
   const { gate } = play.setting.target;
   const { promise, resolve } = deferred();
@@ -34,6 +36,7 @@ export async function sendBeforeJob(
       // The next request may send the same statement.
       disarm?.();
     }
+    await beforeJob?.();
   } finally {
     disarm?.();
     clearTimeout(timer);

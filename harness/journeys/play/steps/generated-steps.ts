@@ -5,7 +5,7 @@ import { expiredPauses, type GeneratedStep } from "../../../model/run/generated-
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
 import type { Play } from "../play.ts";
 import { QUIET_MS } from "../service/restorable-target.ts";
-import { failAt } from "./play-steps.ts";
+import { failAt } from "./fail-at.ts";
 
 /** A request that is inactive for this long beyond its usual duration counts as blocked by a paused request. */
 const BLOCKED_AFTER_MS = 400;

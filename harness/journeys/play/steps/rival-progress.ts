@@ -15,6 +15,8 @@ const COMPUTING_SHARE = 0.15;
 const endlessLoopsOf = onceFor((_: PlaySetting) => new Set<string>());
 
 export class RivalProgress {
+  /** Whether the request has stopped in a loop that asks for the same thing again and again. */
+  isInLoop = false;
   readonly #play: Play;
   readonly #replica: number;
   readonly #stillMs: number;
@@ -36,12 +38,19 @@ export class RivalProgress {
     this.#from = play.setting.target.gate.timeline.length;
   }
 
+  /** Names how far the request has come. */
+  get place(): string {
+    const sent = this.#play.setting.target.gate.timeline.slice(this.#from);
+    return JSON.stringify([this.#replica, ...new Set(sent.flatMap((one) => (one.isHousekeeping ? [] : one.kind)))]);
+  }
+
   hasStopped(): boolean {
     const { target, tools } = this.#play.setting;
     const [now, sent] = [performance.now(), target.gate.timeline.slice(this.#from)];
     const loops = endlessLoopsOf(this.#play.setting);
     const loop = this.#member === undefined ? undefined : loopOf(this.#member, sent);
-    if (loop !== undefined && loops.has(loop) && !this.#play.end.isSecondPlay) return true;
+    this.isInLoop = loop !== undefined && loops.has(loop) && !this.#play.end.isSecondPlay;
+    if (this.isInLoop) return true;
     const steps = new Set(sent.map(({ name }) => name)).size;
     if (steps > this.#steps) [this.#steps, this.#movedAt, this.#cpu] = [steps, now, undefined];
     // Reading the CPU time is slow, so it begins only when the request has been still for a while.
@@ -52,6 +61,7 @@ export class RivalProgress {
     const isPolling = sent.length > this.#cpu.sent + 1;
     const isComputing = cpuMs() - this.#cpu.ms > COMPUTING_SHARE * (now - this.#cpu.at);
     this.#cpu = undefined;
+    this.isInLoop = isPolling && loop !== undefined;
     if (isPolling && loop !== undefined) loops.add(loop);
     return isPolling || !isComputing;
   }

@@ -17,7 +17,7 @@ import {
 } from "../../../model/target/operation.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { Play } from "../../play/play.ts";
-import { failAt } from "../../play/steps/play-steps.ts";
+import { failAt } from "../../play/steps/fail-at.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { copyOf } from "../experiments/requests/variants.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";

@@ -3,12 +3,11 @@
 import { isPage } from "../../record/journey-requests.ts";
 import { PHASES } from "../columns/list.ts";
 import type { CleanFacts, ListedPhase } from "../columns/listed-phase.ts";
-import { handlerOf } from "../columns/try-plans.ts";
 import { hasOwnKey, type JourneyRoute } from "../journey-route.ts";
 import type { Agenda } from "./agenda.ts";
 import { isPhaseChosen } from "./chosen-phases.ts";
 import { urgencyOf } from "./route-order.ts";
-import { jobOf } from "./shared-jobs.ts";
+import { haveSameJob, learnJob } from "./shared-jobs.ts";
 
 /** The time of a restore, and of the readings of the stores. */
 const AROUND_REQUEST_MS = 60;
@@ -31,6 +30,7 @@ export async function deriveList({ agenda, routes }: Listing, route: JourneyRout
   const urgency = urgencyOf(request, all);
   list.weight = Math.max(list.weight, 1 + urgency);
   list.isLast = urgency < 0 || isPage(request) || run.writesOnlyRecords;
+  if (isQuick && hasJob && gets(route, {}, isQuick)) await learnJob(run);
   const owner = isQuick && hasJob ? await jobOwnerOf(route, [...routes.values()]) : undefined;
   const own = points.filter(({ at }) => !owner || !at.isLate);
   const clean: CleanFacts = {
@@ -55,11 +55,9 @@ export function gets({ run }: JourneyRoute, { isBasic }: Pick<ListedPhase, "isBa
 
 /** Finds the earlier route that starts the same job, and on which `--quick` tests it. */
 export async function jobOwnerOf(route: JourneyRoute, all: readonly JourneyRoute[]): Promise<JourneyRoute | undefined> {
-  if ((await handlerOf(route.run, route.run.name)).points.every(({ at }) => !at.isLate)) return undefined;
-  const job = await jobOf(route.run);
   const place = all.findIndex(({ run }) => run.name === route.run.name);
   // A failed repeat explains the later failures of its route, and so may hide those of the job.
   const able = all.slice(0, place).filter(({ run }) => !run.facts.notTested && !run.hasFailed("repeat"));
-  for (const one of able) if ((await jobOf(one.run)) === job && gets(one, {}, true)) return one;
-  return undefined;
+  const own = all[place];
+  return own && able.find((one) => haveSameJob(own.run, one.run) && gets(one, {}, true));
 }

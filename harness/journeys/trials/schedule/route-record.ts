@@ -14,6 +14,7 @@ import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { listedCalls } from "../../record/suite/suite-gaps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { withScripts } from "../replay/trial-scripts.ts";
+import { blindGaps, blindObstacles } from "./blind-routes.ts";
 import { leftMsOf } from "./cell-count.ts";
 import type { JourneyRun } from "./journey-run.ts";
 import { failedJobCells, gapInWords, unfinishedCells } from "./open-cells.ts";
@@ -37,7 +38,13 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
   const undeclared = refusedCallsOf(journey, route);
   const tested = [...journey.routes.values()].map(({ request }) => request.route);
   const doubts = journey.target.noise.doubts.of(group.facts.route, tested);
-  const obstacles = new Set([...journey.obstacles, ...journey.target.unrestored, ...undeclared, ...doubts]);
+  const obstacles = new Set([
+    ...journey.obstacles,
+    ...journey.target.unrestored,
+    ...blindObstacles(run),
+    ...undeclared,
+    ...doubts,
+  ]);
   const [unsteady, ofTimers] = [[...journey.target.noise.unsteady], [...journey.target.noise.ofTimers]];
   const writesUnsteady = ({ run: one }: JourneyRoute): boolean =>
     [...one.plays.trials, ...one.trials].some(({ end }) => end.changes.some(({ place }) => unsteady.includes(place)));
@@ -62,7 +69,11 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
     ...group,
     facts: {
       ...group.facts,
-      gaps: [...run.gaps, ...unplayedGaps(journey, route, isWhole, problem && redacted(problem, secrets))],
+      gaps: [
+        ...run.gaps,
+        ...blindGaps(run),
+        ...unplayedGaps(journey, route, isWhole, problem && redacted(problem, secrets)),
+      ],
       ...(isWhole && run.name === first && journey.lostRoutes.length > 0 && { lostRoutes: journey.lostRoutes }),
       ...(run.name === first && journey.gaps && { notReplayed: journey.gaps.unreplayed }),
       ...(key && { key }),
@@ -106,10 +117,11 @@ function unplayedGaps(
 ): readonly CellGap[] {
   const list = agenda.listOf(run.name);
   const unfinished = unfinishedCells(list).map(({ situation, kind, ...rest }): CellGap => {
-    if (problem) return { situation, kind, reason: problem };
+    const candidate = "the remaining trials";
+    if (problem) return { situation, kind, candidate, reason: problem };
     return isWhole
-      ? { situation, kind, ...rest }
-      : { situation, kind: "partial", reason: "this command plays only some trials" };
+      ? { situation, kind, candidate, ...rest }
+      : { situation, kind: "limit", candidate, reason: "this command plays only some trials" };
   });
   return [...unfinished, ...failedJobCells(list)];
 }

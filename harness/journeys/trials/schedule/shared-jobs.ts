@@ -1,17 +1,19 @@
 /** Decides which of the routes that start one job test it. */
 
+import { digestOf } from "../../../environment/processor/keyed-request.ts";
 import { implied } from "../../../model/run/candidates.ts";
 import { type PlannedTrial, settled } from "../../plans/planned-trial.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
 import { isInJob } from "../../play/findings.ts";
 import type { RouteRun } from "../../play/route-run.ts";
-import { handlerOf } from "../columns/try-plans.ts";
+import { type ChangedRow, changedRows, holds } from "../../play/state/checkpoint.ts";
+import { cellsOf } from "../../play/state/row-cells.ts";
+import { sendBeforeJob } from "../../play/steps/delayed-job.ts";
 import type { Extent } from "../journey-route.ts";
+import { type JobRun, shapeOf } from "./job-shape.ts";
 
-/** Returns a signature of the request's background job, which is equal for requests that start the same job. */
-export async function jobOf(run: RouteRun): Promise<string> {
-  const { points } = await handlerOf(run, run.name);
-  return JSON.stringify(points.flatMap(({ at }) => (at.isLate ? at.statement?.name : [])));
-}
+/** The shape of each route's job. Undefined if the route must test its job itself. */
+const shapes = new WeakMap<RouteRun, string | undefined>();
 
 export const SHARED_JOB = implied("shared-job", "another route tests the same job with data of the same shape");
 
@@ -21,4 +23,45 @@ export function withoutTriedJobs(
   { triesJob }: Pick<Extent, "triesJob">,
 ): readonly PlannedTrial[] {
   return plans.map((plan) => settled(plan, !triesJob && isInJob(plan) && SHARED_JOB));
+}
+
+/** Whether two routes of the first environment give one job data of the same shape. */
+export function haveSameJob(one: RouteRun, other: RouteRun): boolean {
+  return shapes.get(one) !== undefined && shapes.get(one) === shapes.get(other);
+}
+
+export async function learnJob(run: RouteRun): Promise<void> {
+  if (shapes.has(run)) return;
+  const job = await watchJob(run);
+  shapes.set(run, job && shapeOf(job));
+}
+
+/** Holds the job back to read its input, which it may delete. Undefined if the job then runs otherwise than usual. */
+async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> {
+  const { target, tools } = plays;
+  const steps = (await plays.of([name])).points.filter(({ at }) => at.isLate);
+  const calls = tools.stage.running.dependencies?.log.calls ?? [];
+  const play = await plays.begin(sequenceTrial("clean", [name]));
+  let [queued, callCount] = [play.base, calls.length];
+  const beforeJob = async (): Promise<void> => {
+    // A job that has locked a whole table shows no input.
+    queued = await target.checkpoint().catch(() => play.base);
+    callCount = calls.length - Number([...target.gate.open.held].some((one) => "key" in one));
+  };
+  await sendBeforeJob(play, [name], { at: steps[0]?.at, beforeJob });
+  await target.drain(plays.quietMs);
+  await target.settle(plays.quietMs, target.jobPeriodMs);
+  const own = calls.slice(callCount).filter(({ noun }) => noun !== null);
+  if (play.open.length > 0 || own.length !== steps.filter(({ at }) => at.kind === "call").length) return undefined;
+  const written = changedRows(play.base, queued).filter(({ table }) => !table.dependency);
+  const valuesIn = (rows: readonly ChangedRow[]) => rows.flatMap(({ after = {} }) => Object.values(cellsOf(after)));
+  // A mock keeps only the digest of a key that the target file does not declare.
+  const plain = (digest: string): string => valuesIn(written).find((one) => one && digestOf(one) === digest) ?? digest;
+  return {
+    steps,
+    written,
+    sent: valuesIn(changedRows(queued, await target.checkpoint()).filter(({ table }) => table.dependency)),
+    keys: own.map(({ key, undeclaredKey }) => (undeclaredKey ? plain(undeclaredKey) : key)),
+    isOld: (value) => holds(play.base, value),
+  };
 }

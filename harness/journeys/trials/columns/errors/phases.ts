@@ -57,6 +57,7 @@ export const ERRORS: CellList["phases"] = [
     play: tryTimeouts,
     size: ({ calls }) => calls + RARE,
     effort: 8,
+    testsJob: true,
     scenarios: ["processor-faults"],
   },
   {

@@ -9,7 +9,7 @@ import { takeoverWrites } from "../../../plans/lease-plans.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
 import { AGES_MS } from "../../../play/ending/ending.ts";
 import { isSamePoint } from "../../../play/gate/point-names.ts";
-import { failAt } from "../../../play/steps/play-steps.ts";
+import { failAt } from "../../../play/steps/fail-at.ts";
 import type { Phase } from "../../journey-route.ts";
 import { effectPoint } from "../../keys/key-experiments.ts";
 import { AFTER_FAILURE } from "../common-gaps.ts";

@@ -4,7 +4,6 @@ import { onceFor } from "../../../../core/once-for.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { Play } from "../../../play/play.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
-import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
 import { withCells } from "../../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
@@ -73,7 +72,7 @@ async function playSetup(route: JourneyRoute, play: Play, setup: Setup): Promise
     if (problem) failed.set(step, problem);
     else if (exchange) sent.push(exchange);
   }
-  if (leftJobs.length > 0) await target.settle(quietMs, Math.min(target.polls.jobPeriodMs, POLL_MS_MAX));
+  if (leftJobs.length > 0) await target.settle(quietMs, target.jobPeriodMs);
   const lack = problemOfSource(action) ?? (await writeCell(route, setup));
   if (lack) return { ...built, problem: lack };
   client.renewAction();

@@ -77,8 +77,8 @@ export async function sendAction(
  */
 async function endsAsRecorded({ setting }: Play, recorded: JourneyRequest, before: Checkpoint): Promise<boolean> {
   const { target, quietMs } = setting;
-  const { jobPeriodMs } = target.polls;
-  if (jobPeriodMs === 0 || jobPeriodMs >= POLL_MS_MAX) return false;
+  const { jobPeriodMs } = target;
+  if (jobPeriodMs === 0) return false;
   await target.settle(quietMs, jobPeriodMs);
   if (target.isSettled(quietMs, POLL_MS_MAX)) return true;
   const writesOf = (changes: readonly StateChange[]): string =>

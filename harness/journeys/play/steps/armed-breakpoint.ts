@@ -1,0 +1,41 @@
+/** A breakpoint of one play, which knows whether it was hit. */
+
+import { until } from "../../../environment/until.ts";
+import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
+import type { Breakpoint } from "../gate/breakpoints.ts";
+import type { Play } from "../play.ts";
+import { POLL_MS_MAX } from "../service/restorable-target.ts";
+
+/** The extra time that background work gets to reach a breakpoint on a busy machine. */
+const LATE_MS = 300;
+
+export class ArmedBreakpoint {
+  readonly disarm: () => void;
+  readonly #play: Play;
+  readonly #at: HandlerPoint;
+  #hit: Promise<unknown> | undefined;
+
+  constructor(play: Play, breakpoint: Breakpoint) {
+    this.#play = play;
+    this.#at = breakpoint.at;
+    const onHit: Breakpoint["onHit"] = (process) => {
+      if (breakpoint.at.isLate) play.end.isInJob = true;
+      const action = breakpoint.onHit(process);
+      this.#hit = action;
+      // Let the statement continue after an error. `untilHit` rethrows that error.
+      return action.catch(() => "go");
+    };
+    this.disarm = play.setting.target.gate.arm({ ...breakpoint, onHit });
+  }
+
+  /** Waits, after the response, until the breakpoint is hit. Returns false if the service becomes idle first. */
+  async untilHit(): Promise<boolean> {
+    const { target, quietMs } = this.#play.setting;
+    // Always allow extra time: on a busy machine,
+    // the baseline may have mistaken background work for a part of the request.
+    const isOver = () => target.isSettled(quietMs + LATE_MS, this.#at.isLate ? POLL_MS_MAX : 0);
+    await until(() => this.#hit !== undefined || isOver(), 3 * (quietMs + POLL_MS_MAX));
+    this.disarm();
+    return (await this.#hit) !== undefined;
+  }
+}

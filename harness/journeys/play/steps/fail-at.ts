@@ -1,0 +1,131 @@
+/** Injects the fault of a trial at its statement or call. */
+
+import { deferred } from "../../../environment/deferred.ts";
+import { until } from "../../../environment/until.ts";
+import { isGenerated } from "../../../model/run/generated-plan.ts";
+import type { HandlerFault, HandlerPoint } from "../../../model/run/trial-plan.ts";
+import type { Arm } from "../../../runner/faults/placed-fault.ts";
+import { underFault } from "../../../runner/trials/handler-fault.ts";
+import type { Process } from "../background/job-pace.ts";
+import { ANY_TABLE } from "../background/polls.ts";
+import { outlastJob, retryAfterDecline } from "../follow-up/final-failures.ts";
+import type { Breakpoint } from "../gate/breakpoints.ts";
+import type { Play } from "../play.ts";
+import { ArmedBreakpoint } from "./armed-breakpoint.ts";
+import { watchClaims } from "./claim-watch.ts";
+import { Rival } from "./rival.ts";
+import { HOLD_MS } from "./rival-waits.ts";
+import { givesUpOnCall } from "./slow-provider.ts";
+import { actionOf, callsInDoubtOf, faultStepOf, OTHER_REPLICA, type StepOf } from "./step-choices.ts";
+
+/** The delay before a kill, in which a response that is already on its way can reach the client. */
+const BEFORE_KILL_MS = 30;
+/** A server notices a closed connection in this time. */
+const AFTER_DISCONNECT_MS = 50;
+
+/** Sends a request, and injects the fault. Returns false if the request never reached the step to fail. */
+export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf<"fail">): Promise<boolean> {
+  const { tools, target } = play.setting;
+  const { trial } = play;
+  const { id, form, at, isAfter = id === "reply-lost", holdsMs = 0 } = fault;
+  if (fault.isStrict) play.end.isStrict = true;
+  if (form === "disconnect") return disconnectAt(play, member, at);
+  const names = trial.namesOf(play.memberOf(member));
+  const send = () =>
+    play.send([member], 0, { isThroughLink: id === "response-lost", isFaulted: !at.isLate, delayMs: holdsMs });
+  if (at.verb !== undefined) return underFault(tools, { trial, member: play.memberOf(member), fault, send });
+  const step = faultStepOf(fault, names.operation);
+  if (id === "response-lost") return tools.faults.around(step, names, send);
+  const rival = new Rival(play, member);
+  using _ = at.isLate || id === "kill" ? watchClaims(play) : undefined;
+  let breakpoint: ArmedBreakpoint | undefined;
+  let isReached = false;
+  let hit: Process = 0;
+  let effectsBefore: number | undefined;
+  const effects = (): number => target.gate.observed.filter(({ isDurable }) => isDurable).length;
+  const arm: Arm = (strike) => {
+    const onHit: Breakpoint["onHit"] = async (process) => {
+      hit = process;
+      effectsBefore = effects();
+      if (hasDuplicate) await rival.run(OTHER_REPLICA);
+      if (id === "kill") await until(() => play.outcomes.length > 0, BEFORE_KILL_MS);
+      const words = id === "kill" ? `${isAfter ? "after" : "before"} ${at.place}` : at.place;
+      await strikeAt(process, words, strike);
+      noteCallsInDoubt(play, id, at);
+      if (form === "timeout" && !(await givesUpOnCall(play, at, holdsMs))) play.end.hasOutwaitedProvider = true;
+      if (form === "outage") target.gate.outage = { place: at.place, failed: 1 };
+      return actionOf(fault);
+    };
+    breakpoint = new ArmedBreakpoint(play, { at, isAfter, onHit });
+    return breakpoint.disarm;
+  };
+  const work = async (): Promise<void> => {
+    await send();
+    isReached = (await breakpoint?.untilHit()) ?? false;
+    await rival.ended;
+    if (!hasDuplicate && !form && play.open.length > 0 && effects() === effectsBefore)
+      play.stoppedAfter = effectsBefore;
+    if (id === "kill") await target.beforeStart();
+  };
+  // `asking` keeps the startup statements of a restarted process from being mistaken for polling.
+  await target.gate.asking(() => tools.faults.around(step, names, work, arm));
+  if (id === "kill") await target.afterStart();
+  if (isReached && fault.thenKills) {
+    await target.settle(BEFORE_KILL_MS);
+    let killed: Promise<unknown> = Promise.resolve();
+    const kill: Arm = (strike) => {
+      killed = strikeAt(hit, `after ${at.place} had failed`, strike).then(() => noteCallsInDoubt(play, "kill", at));
+      return () => undefined;
+    };
+    const untilStart = () => killed.then(() => target.beforeStart());
+    await target.gate.asking(() => tools.faults.around({ fault: "kill-worker" }, names, untilStart, kill));
+    await target.afterStart();
+  }
+  // An interrupted job may be picked up again, so the trial must wait for every poll.
+  if (at.isLate) target.polls.wrote([ANY_TABLE]);
+  if (isReached && form === "decline") await retryAfterDecline(play, member);
+  if (isReached && form === "outage") await outlastJob(play, member, at.place);
+  return isReached;
+}
+
+function noteCallsInDoubt({ end, setting, trial }: Play, id: HandlerFault["id"], at: HandlerPoint): void {
+  // The other disturbances of a generated sequence may excuse calls too.
+  if (isGenerated(trial.plan)) return;
+  end.callsInDoubt = [...(end.callsInDoubt ?? []), ...callsInDoubtOf(id, at, setting.target.gate.begunCalls)];
+}
+
+/** Disconnects the client while its request is paused at `at`, sends a retry, and then resumes the first request. */
+async function disconnectAt(play: Play, member: string, at: HandlerPoint): Promise<boolean> {
+  const { target, quietMs } = play.setting;
+  const { promise: hangsUp, resolve: hangUp } = deferred();
+  const rival = new Rival(play, member);
+  const onHit = async (): Promise<"go"> => {
+    hangUp();
+    await until(() => play.outcomes.length > 0, HOLD_MS.least);
+    target.gate.touch();
+    await until(() => target.isSettled(AFTER_DISCONNECT_MS), HOLD_MS.least);
+    const { length } = target.gate.observed;
+    await rival.run(OTHER_REPLICA);
+    const next = target.gate.observed
+      .slice(length)
+      .find((one) => one.at.kind === "lookup" || one.at.place === at.place);
+    if (next?.at.kind === "call") play.end.hasBlindCall = true;
+    return "go";
+  };
+  const breakpoint = new ArmedBreakpoint(play, { at, isAfter: at.kind === "call", onHit });
+  // The handler keeps running after the disconnect, and its statements must not count as background work.
+  return target.gate.asking(async () => {
+    try {
+      await play.send([member], 0, { hangsUp });
+      return await breakpoint.untilHit();
+    } finally {
+      breakpoint.disarm();
+      await rival.ended;
+      await target.settle(quietMs + AFTER_DISCONNECT_MS + play.setting.requestOf(member).tookMs);
+    }
+  });
+}
+
+function strikeAt(process: Process, words: string, strike: Parameters<Arm>[0]): Promise<unknown> {
+  return typeof process === "number" ? strike(process, words) : strike(null, words, process);
+}

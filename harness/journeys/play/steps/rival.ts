@@ -1,0 +1,94 @@
+/** Runs a competitor while a request or a job is paused, and decides when that pause may end. */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { until } from "../../../environment/until.ts";
+import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
+import type { ObservedStep } from "../../plans/route-plans.ts";
+import { ANY_TABLE } from "../background/polls.ts";
+import type { Play } from "../play.ts";
+import { POLL_MS_MAX, QUIET_MS } from "../service/restorable-target.ts";
+import { ArmedBreakpoint } from "./armed-breakpoint.ts";
+import { RivalProgress } from "./rival-progress.ts";
+import { HOLD_MS, type Stall } from "./rival-waits.ts";
+import { OTHER_REPLICA } from "./step-choices.ts";
+
+/** The job of a competing request counts as finished after this silence. If it wrote last, it could hide a stale write. */
+const OTHER_JOB_MS = 80;
+
+/** The competitor that runs while a handler is paused: another request, or else the next background poll. */
+export class Rival {
+  ended: Promise<unknown> | undefined;
+  hasWaited = false;
+  readonly #play: Play;
+  readonly #member: string | undefined;
+  readonly #isFirst: boolean;
+
+  /** `isFirst` is false if an earlier competitor may still run. */
+  constructor(play: Play, member: string | undefined, isFirst = true) {
+    this.#isFirst = isFirst;
+    this.#play = play;
+    this.#member = member;
+  }
+
+  /**
+   * Runs the competing request, and pauses it before `at` until `resumes`.
+   * The pause is limited, because it may hold a lock that the first request needs.
+   */
+  async runUpTo(at: HandlerPoint, resumes: Promise<void>): Promise<void> {
+    const onHit = async (): Promise<"go"> => {
+      this.hasWaited = true;
+      await Promise.race([resumes, sleep(HOLD_MS.most, undefined, { ref: false })]);
+      return "go";
+    };
+    const { disarm } = new ArmedBreakpoint(this.#play, { at, isAfter: false, onHit });
+    await this.run(OTHER_REPLICA).finally(disarm);
+  }
+
+  /** Resolves when the competitor has finished, is waiting for a lock, has stalled, or has passed the statement `goal`. */
+  async run(replica: number, goal?: HandlerPoint): Promise<void> {
+    const [play, member] = [this.#play, this.#member];
+    const { target, quietMs } = play.setting;
+    let isDone = member === undefined;
+    const sentAt = performance.now();
+    let stall: Stall | undefined;
+    const { length } = target.gate.observed;
+    // If the competing request has committed, wait for polling:
+    // it may have enqueued a job that must race with the paused job.
+    const needsPolls = (): boolean =>
+      member === undefined ||
+      (play.end.isInJob === true && target.gate.observed.slice(length).some((one) => one.isDurable));
+    if (member === undefined) target.polls.wrote([ANY_TABLE]);
+    else {
+      this.ended = play.send([member], replica).finally(() => {
+        isDone = true;
+        if (stall) stall.tookMs = performance.now() - sentAt;
+      });
+      // Avoid an unhandled rejection. The caller awaits `ended` later, and gets the error there.
+      this.ended.catch(() => undefined);
+    }
+    const tookMs = member === undefined ? 0 : play.setting.cleanMsOf(member);
+    const progress = new RivalProgress(play, replica, HOLD_MS.least + 2 * tookMs, this.#isFirst ? member : undefined);
+    let endsAt = Infinity;
+    const isAtGoal = ({ at }: ObservedStep): boolean => at.statement?.name === goal?.statement?.name;
+    const hasArrived = (): boolean =>
+      this.hasWaited || (goal !== undefined && target.gate.observed.slice(length).some(isAtGoal));
+    const hasStopped = (): boolean =>
+      progress.hasStopped() && (progress.isInLoop || performance.now() - sentAt >= play.rivalPatienceMs);
+    const isOver = async (): Promise<boolean> => {
+      if (hasArrived()) return true;
+      const stillMs = quietMs - QUIET_MS + (member !== undefined && needsPolls() ? OTHER_JOB_MS : 0);
+      if (isDone && target.isSettled(stillMs, needsPolls() ? POLL_MS_MAX : 0)) return true;
+      play.wasBlocked = target.gate.silentMs > QUIET_MS / 2 && (await target.isBlocked());
+      if (isDone) endsAt = Math.min(endsAt, performance.now() + HOLD_MS.most);
+      return play.wasBlocked || (isDone ? performance.now() > endsAt : hasStopped());
+    };
+    await until(isOver, Math.max(HOLD_MS.atWork + 4 * tookMs, play.rivalPatienceMs));
+    if (member !== undefined && !(isDone || hasArrived() || play.wasBlocked || progress.isInLoop)) {
+      const place = `${play.setting.requestOf(member).route} ${progress.place}`;
+      stall = { place, heldMs: performance.now() - sentAt, tookMs: Infinity };
+      play.stalls.push(stall);
+    }
+    play.hasRivalEnded = isDone;
+    if (!play.end.isInJob) play.end.heldUntil = play.setting.tools.stage.now();
+  }
+}

@@ -1,0 +1,27 @@
+/** Takes the ticks that rest on statements which Idemproof could not see, or could not trace to their process. */
+
+import type { CellGap } from "../../../model/run/scorecard.ts";
+import { unseenInWords } from "../../play/clean/blind-spots.ts";
+import type { RouteRun } from "../../play/route-run.ts";
+
+const UNKNOWN_WORKER: CellGap = {
+  situation: "crash",
+  kind: "limit",
+  candidate: "a kill of the process that runs the job",
+  reason:
+    "all processes share one address of the store, so a kill may miss the job. Pass the address in `start.env` or `start.files`",
+};
+
+/** Says why the route cannot pass, if one of its compared writes goes around the store proxies. */
+export function blindObstacles({ plays, facts }: RouteRun): readonly string[] {
+  const changes = plays.trials[0]?.end.changes ?? [];
+  const compared = plays.differences(changes, []).map(({ change }) => change.place);
+  const unseen = plays.unseenWrites.find(
+    ({ place }) => compared.includes(place) && !plays.target.noise.isIgnored(place),
+  );
+  return unseen && facts.answer !== "untested" ? [unseenInWords(unseen)] : [];
+}
+
+export function blindGaps({ plays }: RouteRun): readonly CellGap[] {
+  return plays.hasUnknownWorker ? [UNKNOWN_WORKER] : [];
+}

@@ -1,0 +1,64 @@
+/** Describes a run of a background job, without the values that cannot change its course. */
+
+import { TIME } from "../../../core/timestamps.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
+import type { ObservedStep } from "../../plans/route-plans.ts";
+import { ANY_TABLE } from "../../play/background/polls.ts";
+import type { ChangedRow } from "../../play/state/checkpoint.ts";
+import { cellsOf, RANDOM_ID } from "../../play/state/row-cells.ts";
+
+export interface JobRun {
+  /** The statements and calls of the job. */
+  readonly steps: readonly ObservedStep[];
+  /** What the request had written before the job began. */
+  readonly written: readonly ChangedRow[];
+  /** The values in the job's calls. */
+  readonly sent: readonly (string | null)[];
+  /** The idempotency key of each call. */
+  readonly keys: readonly (string | null)[];
+  /** Whether the stores had this value before the request. */
+  isOld(value: string): boolean;
+}
+
+/** A word or a flag may choose a branch, even if the job also sends it. */
+const CHOICE = /^([\p{L}_.:-]*|[01])$/u;
+
+/** Is equal for two runs with the same steps, input, and keys. Undefined if no store shows the input. */
+export function shapeOf(job: JobRun): string | undefined {
+  const tables = job.steps.flatMap(({ tables, claimed = [] }) => [...tables, ...claimed]);
+  const input = job.written.filter(({ place }) => tables.includes(baseNameOf(place)) || tables.includes(ANY_TABLE));
+  if (input.length === 0) return undefined;
+  return JSON.stringify([
+    job.steps.map(({ at, path }) => [at.statement?.name, at.kind, path]),
+    input.map((row) => JSON.stringify([row.place, row.before === undefined, columnsOf(row, job)])).sort(),
+    job.keys.map((key) => key && recipeOf(key, input, job)),
+  ]);
+}
+
+function columnsOf({ table, after = {} }: ChangedRow, { sent }: JobRun): readonly unknown[] {
+  return Object.entries(after).map(([column, whole]) => {
+    const cells = Object.entries(cellsOf({ [column]: whole }));
+    const isDocument = cells.some(([name]) => name !== column);
+    if (isDocument && cells.every(([, value]) => sent.includes(value))) return [column, "<sent whole>"];
+    const isId = table.key.includes(column) || table.types?.[column] === "id";
+    return cells.map(([name, value]) => {
+      if (value === null) return [name, null];
+      if (isId && /^\d+$/.test(value)) return [name, "<id>"];
+      if (sent.includes(value) && !CHOICE.test(value)) return [name, "<sent>"];
+      return [name, value.replace(RANDOM_ID, "<id>").replace(TIME, "<time>")];
+    });
+  });
+}
+
+/** Replaces each stored value in a key by its column. A random or hashed key stays, and so equals no other one. */
+function recipeOf(key: string, input: readonly ChangedRow[], { isOld }: JobRun): string {
+  const wordsOf = (text: string): string => ` ${text.replace(/[^\p{L}\d]+/gu, " ").trim()} `;
+  const cells = input.flatMap(({ after = {} }) => Object.entries(cellsOf(after)));
+  return cells
+    .flatMap(([name, value]) => (value && wordsOf(key).includes(wordsOf(value)) ? { name, value } : []))
+    .sort((one, other) => other.value.length - one.value.length)
+    .reduce((text, { name, value }) => {
+      const age = value.match(RANDOM_ID) && isOld(value) ? "old:" : "";
+      return text.replace(wordsOf(value), () => ` <${age}${name}> `);
+    }, wordsOf(key));
+}
