@@ -14,6 +14,7 @@ const releases: Record<string, string[]>[] = [
   "e2d76d39",
   "b8c462a7",
   "e88784bf",
+  "7ec009f5",
 ].map((release) => JSON.parse(readFileSync(join(FIXTURES, release, "options.json"), "utf8")));
 
 test.each([...new Set(releases.flatMap(Object.keys))])("%s has every flag that a release gave it", async (command) => {

@@ -73,13 +73,37 @@ test("the known races of e88784bf with made-up rivals are neither new nor fixed"
   expect(code).toBe(0);
 });
 
+test("the known races of 7ec009f5 are neither new nor fixed", async () => {
+  const args = ["run", "target.yaml", "--quick", "--seed", "7", "--only", "race", "--json"];
+  const { code, stdout, stderr } = await idemproof(args, { directory: await projectOf("7ec009f5", "rivals") });
+  expect(JSON.parse(stdout).known, stderr).toMatchObject({ result: "pass", new: [], fixed: [] });
+  expect(code).toBe(0);
+});
+
+test.each([
+  ["pass their service", "order.refunded + amount >", /^PASS /m],
+  ["fail a weakened guard", "amount >", /^✗ POST .orders.:id.refund.*^FAIL /ms],
+])("the saved states of 7ec009f5 %s", async (_, guard, expected) => {
+  const project = await projectOf("7ec009f5", "states");
+  const server = join(project, "server.mjs");
+  await writeFile(server, (await readFile(server, "utf8")).replace("order.refunded + amount >", guard));
+  const args = ["run", "target.yaml", "--quick", "--seed", "7", "--only", "same-fact"];
+  const { stdout, stderr } = await idemproof(args, { directory: project });
+  expect(stdout, stderr).toMatch(expected);
+});
+
+async function projectOf(release: string, folder: string): Promise<string> {
+  const project = await mkdtemp(join(directory, `${folder}-`));
+  await cp(join(FIXTURES, release, folder), project, { recursive: true });
+  await symlink(join(PROJECT, "node_modules"), join(project, "node_modules"));
+  return project;
+}
+
 /** Its failures have a rival "with a new key", one "as the user of" another request, and one "for the same object". */
 async function rivalsProject(): Promise<string> {
   const kept = join(FIXTURES, "e88784bf", "rivals");
-  const project = await mkdtemp(join(directory, "rivals-"));
+  const project = await projectOf("e88784bf", "rivals");
   const failures = join(project, ".idemproof", "failures", "rivals");
-  await cp(kept, project, { recursive: true });
-  await symlink(join(PROJECT, "node_modules"), join(project, "node_modules"));
   await cp(join(kept, "open.json"), join(failures, "open.json"));
   const [{ run }] = JSON.parse(await readFile(join(kept, "open.json"), "utf8"));
   for (const name of ["report.json", "history.ndjson"]) await cp(await unpacked(kept, name), join(failures, run, name));

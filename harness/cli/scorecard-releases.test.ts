@@ -1,4 +1,5 @@
 /** Known-failure files, journeys with contracts, and published schemas must stay compatible with earlier releases. */
+import { readdirSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -9,17 +10,20 @@ import { PROJECT } from "../dev/testing/command.ts";
 import { FIXTURES, unpacked } from "../dev/testing/released-files.ts";
 import { differencesBetween } from "../dev/verdicts/differences.ts";
 import { comparedWith } from "../report/known.ts";
+import { runSummaryOf } from "../report/reporters/run-summary.ts";
+import { type RunSummary, runSummarySchema } from "../report/run-summary-schema.ts";
 import { readTarget } from "../target-file/target-file.ts";
 
 const jsonAt = async (path: string) => JSON.parse(await readFile(path, "utf8"));
 
 describe.each([
-  ["e2d76d39", []],
-  ["b8c462a7", []],
-  ["e88784bf", ["rivals"]],
-])("%s", (release, further) => {
-  const FAILING = ["defects", "contract", ...further];
-  const RUNS = ["wallet", ...FAILING];
+  ["e2d76d39", [], []],
+  ["b8c462a7", [], []],
+  ["e88784bf", ["rivals"], []],
+  ["7ec009f5", ["rivals"], ["states"]],
+])("%s", (release, failing, passing) => {
+  const FAILING = ["defects", "contract", ...failing];
+  const RUNS = ["wallet", ...passing, ...FAILING];
   const KEPT = join(FIXTURES, release);
 
   test.each(RUNS)("the report in %s is read whole", async (folder) => {
@@ -47,7 +51,7 @@ describe.each([
     expect(comparedWith(report, known)).toMatchObject({ result: "pass", new: [], fixed: [] });
   });
 
-  test.each(["target", "report", "client", "load", "bench"])(
+  test.each(readdirSync(join(KEPT, "schemas")).map((file) => file.split(".")[0]))(
     "the %s schema keeps each key, type, and value",
     async (kind) => {
       const name = `${kind}.schema.json`;
@@ -58,6 +62,18 @@ describe.each([
     },
   );
 });
+
+test.each(["wallet", "defects", "contract", "rivals"])(
+  "the summary of 7ec009f5 in %s keeps its fields and ids",
+  async (folder) => {
+    const kept = join(FIXTURES, "7ec009f5", folder);
+    const before: RunSummary = await jsonAt(await unpacked(kept, "summary.json"));
+    expect(runSummarySchema.parse(before)).toEqual(before);
+    const { report } = await storedRun(await unpacked(kept, "history.ndjson"));
+    const findings = before.findings.map(({ id, state, routes }) => ({ id, state, routes }));
+    expect(runSummaryOf(report)).toMatchObject({ format: 1, passed: before.passed, result: before.result, findings });
+  },
+);
 
 interface Schema {
   readonly $ref?: string;
