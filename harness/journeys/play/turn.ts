@@ -31,9 +31,8 @@ export class Turn<Result> {
     }
   }
 
-  /** Ends the turn if its time is over. The caller must remember the work that it has done. */
-  yieldIfLate(): void {
-    if (this.#slice?.isOver()) throw new TurnOver();
+  get isOver(): boolean {
+    return this.#slice?.isOver() ?? false;
   }
 
   /** Ends the turn now. The caller must remember the work that it has done. */
@@ -47,7 +46,7 @@ export class Turn<Result> {
     const earlier = slice.earlier.get(id) ?? [];
     if (earlier.length > 0) return earlier.shift() as Result;
     // Each turn plays a trial, because the probes before it may take longer than a turn.
-    if (slice.hasPlayed && slice.isOver()) throw new TurnOver();
+    if (slice.hasPlayed && this.isOver) this.yield();
     const result = await work();
     slice.hasPlayed = true;
     slice.onTrial?.();

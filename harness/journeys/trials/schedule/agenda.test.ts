@@ -126,8 +126,20 @@ test("a cell is undecided until its list is done, and says how far it got", () =
   finish(list, "repeats", "held duplicates", "races with other requests");
   list.workOn(phase("errors")).trials = 3;
   expect(unfinishedCells(list)).toEqual([
-    { situation: "errors", kind: "undecided", reason: "the run ended during these trials", trialsLeft: 7 },
-    { situation: "crash", kind: "undecided", reason: "the run ended before these trials", trialsLeft: 2 },
+    {
+      situation: "errors",
+      candidate: "errors",
+      kind: "undecided",
+      reason: "the run ended during these trials",
+      trialsLeft: 7,
+    },
+    {
+      situation: "crash",
+      candidate: "kills",
+      kind: "undecided",
+      reason: "the run ended before these trials",
+      trialsLeft: 2,
+    },
   ]);
   expect(gapInWords(list)).toBe("not finished: errors (3 trials, about 7 left), crash (0 trials, about 2 left)");
   finish(list, "errors", "kills");
@@ -144,7 +156,7 @@ test("a cell waits for the route that tests its job, and gets no tick if that jo
   fail(owner, "errors");
   expect([unfinishedCells(list), failedJobCells(list)]).toEqual([[], []]);
   fail(owner, "errors", true);
-  expect(failedJobCells(list)).toEqual([
+  expect(failedJobCells(list)).toMatchObject([
     { situation: "errors", kind: "limit", reason: "it starts the job that has failed with POST /a" },
   ]);
 });

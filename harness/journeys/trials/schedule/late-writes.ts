@@ -53,11 +53,11 @@ async function trace(observation: Observation, observer: RouteRun, runs: readonl
     runs.flatMap((run) => (run.name === one.route ? { ...one, run } : [])),
   );
   const situation = suspects.map(({ run, plan }) => run.player.situationOf(plan)).at(-1) ?? "retry";
+  const candidate = { situation, id: `a late write to ${places}` };
   await observer.player.awaitTimers();
   if (await reproduces([], waitMsOf(suspects))) {
-    observer.noteGap(
-      situation,
-      "partial",
+    observer.candidates.leaveOpen(
+      candidate,
       `${places} also changes seconds after a clean request, and that write got no trial`,
     );
     return true;
@@ -83,10 +83,10 @@ async function trace(observation: Observation, observer: RouteRun, runs: readonl
     isExtra(one) && !target.noise.mayBeOfTimer({ kind: "insert", place: placeOfWrong(one), cells: {} });
   // If the delayed write spoiled a trial (`victim`), the scorecard already shows that trial and needs no further entry.
   if (victim === undefined && wrong.some(isEffect))
-    observer.noteGap(
-      situation,
-      "undecided",
+    observer.candidates.leaveOpen(
+      candidate,
       `a write to ${places} came after its trial had ended, and no trial caused it again. Look for a timer that writes there`,
+      { blocksPass: true },
     );
   return false;
 }

@@ -5,9 +5,10 @@ import { mayBeEvent, senderQuestion } from "../columns/races/possible-events.ts"
 import { ask, gapOf } from "../experiments/unpromised.ts";
 import { type JourneyRoute, laterThan } from "../journey-route.ts";
 
-const REPAIRS_MAX = 4;
-
-/** A repair by a request whose sender is unknown raises a question. Such requests come last. */
+/**
+ * The list has no bound, because a missed repair would fail a correct service. Only a trial that was wrong twice uses it.
+ * A repair by a request whose sender is unknown raises a question. Such requests come last.
+ */
 export function laterRepairsOf(route: JourneyRoute): readonly Healer[] {
   const { request, all } = route;
   const healers = laterThan(route).flatMap((one): Healer | [] => {
@@ -17,7 +18,7 @@ export function laterRepairsOf(route: JourneyRoute): readonly Healer[] {
     const message = `after a fault or a race, ${request.route} leaves wrong data until ${one.route} comes`;
     return { ...one, doubt: gapOf(route, "errors", senderQuestion(route, one, sender, message)) };
   });
-  return healers.sort((one, other) => Number("doubt" in one) - Number("doubt" in other)).slice(0, REPAIRS_MAX);
+  return healers.sort((one, other) => Number("doubt" in one) - Number("doubt" in other));
 }
 
 /** The trials let the next run of a task finish its work. A name alone must not allow that. */

@@ -10,14 +10,15 @@ export const NOT_BEGUN = "the run ended before its first trial";
 
 const TEST_JOBS = new Set(PHASES.flatMap(({ situation, testsJob }) => (testsJob ? situation : [])));
 
-/** Returns a gap for each cell whose list is not done. The list includes the trials of a job that another route tests. */
+/** Returns an open candidate for each unfinished phase. That includes the trials of a job that another route tests. */
 export function unfinishedCells(list: RouteList): readonly CellGap[] {
-  return SITUATION_IDS.flatMap((situation): CellGap | [] => {
+  return SITUATION_IDS.flatMap((situation): readonly CellGap[] => {
     const open = [list, jobListOf(list, situation)].find((one) => one?.openIn(situation).length);
     if (open === undefined) return [];
     const reason = `the run ended ${list.progressOf(situation).played > 0 ? "during" : "before"} these trials`;
     const { left } = open.progressOf(situation);
-    return { situation, kind: "undecided", reason, ...(open.sizes.size > 0 && { trialsLeft: left }) };
+    const gap = { situation, kind: "undecided", reason, ...(open.sizes.size > 0 && { trialsLeft: left }) } as const;
+    return open.openIn(situation).map(({ title }) => ({ ...gap, candidate: title }));
   });
 }
 
@@ -26,6 +27,7 @@ export function failedJobCells(list: RouteList): readonly CellGap[] {
   return SITUATION_IDS.filter((one) => jobListOf(list, one)?.findings.hasJobFailedIn(one)).map((situation) => ({
     situation,
     kind: "limit",
+    candidate: "the trials of its job",
     reason: `it starts the job that has failed with ${list.jobOwner?.name}`,
   }));
 }
@@ -38,7 +40,7 @@ export function gapInWords(list: RouteList): string | undefined {
     return `${SITUATIONS[situation].title} (${counted(played, "trial")}${left})`;
   });
   if (cells.length === 0) return undefined;
-  return list.done.has(REPEATS) ? `not finished: ${cells.join(", ")}` : NOT_BEGUN;
+  return list.done.has(REPEATS) ? `not finished: ${[...new Set(cells)].join(", ")}` : NOT_BEGUN;
 }
 
 function jobListOf({ jobOwner }: RouteList, situation: SituationId): RouteList | undefined {

@@ -1,5 +1,6 @@
 /** Plays one turn of a phase on a route, and keeps its trials only if the recorded request still works. */
 
+import type { CandidateName } from "../../play/candidate-log.ts";
 import { ControlLost } from "../../play/clean/control.ts";
 import { expiredTokenIn } from "../../play/clean/expired-token.ts";
 import { LEFT_BY_QUICK } from "../columns/common-gaps.ts";
@@ -43,8 +44,8 @@ export class PhasePlayer {
     const [{ generation }, before] = [list, markOf(route)];
     let isDone = true;
     if (!isPhaseChosen(phase, choice))
-      run.noteGap(phase.situation, "partial", `${choice?.only ? "--only" : "--except"} leaves trials out`);
-    else if (!gets(route, phase, this.#isQuick)) run.noteGap(phase.situation, "partial", LEFT_BY_QUICK);
+      run.candidates.leaveOpen(candidateOf(phase), `${choice?.only ? "--only" : "--except"} leaves trials out`);
+    else if (!gets(route, phase, this.#isQuick)) run.candidates.leaveOpen(candidateOf(phase), LEFT_BY_QUICK);
     else isDone = await this.#playTurn(task);
     if (isDone && !run.facts.notTested && list.generation === generation) list.done.add(phase.title);
     const { titles = [], before: first = before } = this.#unchecked.get(route) ?? {};
@@ -197,7 +198,7 @@ export class PhasePlayer {
     const isSignedOut = SIGNED_OUT.includes(status);
     const isPromised = route.request.onceBy !== undefined || status === 0 || status >= 500;
     const reason = `after a restart, the service no longer accepts the recorded requests. Keep its sessions and other state in a store`;
-    run.noteGap(phase.situation, isPromised && !isSignedOut ? "undecided" : "limit", reason);
+    run.candidates.leaveOpen(candidateOf(phase), reason, { blocksPass: isPromised && !isSignedOut });
   }
 
   async #unlessControlIsLost(route: JourneyRoute, title: string, work: () => Promise<unknown>): Promise<void> {
@@ -220,6 +221,11 @@ export class PhasePlayer {
       list.release(run.plays.target);
     }
   }
+}
+
+/** A phase that does not run derives no candidates, so its title stands for them. */
+function candidateOf({ situation, title }: Task["phase"]): CandidateName {
+  return { situation, id: title };
 }
 
 function markOf({ run: { trials, gaps, facts } }: JourneyRoute) {

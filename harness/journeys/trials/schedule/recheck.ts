@@ -97,7 +97,9 @@ export class Recheck {
     const runs = () => this.#requestsOf(trial).flatMap((name) => this.#journey.routes.get(name)?.run ?? []);
     const isPlayed = () => runs().some(({ trials }) => trials.some(({ end }) => end.identity?.name === trial.name));
     for (const phase of PHASES) if (!isPlayed()) await this.#play(trial, phase);
-    if (!isPlayed()) for (const cell of trial.cells) runs()[0]?.noteGap(cell, "undecided", reason);
+    if (isPlayed()) return;
+    for (const situation of trial.cells)
+      runs()[0]?.candidates.leaveOpen({ situation, id: trial.name }, reason, { blocksPass: true });
   }
 
   async #play(trial: SavedTrial, phase: ListedPhase): Promise<void> {

@@ -84,7 +84,7 @@ export class Walker {
 
   async #send(from: Visit, step: Step): Promise<Passage | undefined> {
     const { sender } = this;
-    sender.route.run.turn.yieldIfLate();
+    if (sender.route.run.turn.isOver) sender.route.run.turn.yield();
     const { action, way } = step;
     const earlier = from.path.filter((one) => one.step.action === action);
     const use =
