@@ -17,7 +17,7 @@ import type { JourneyReport } from "./journey-report.ts";
 import type { KnownFile } from "./known-file.ts";
 import { routesToday, withRenames } from "./known-renames.ts";
 import { isKnownIn } from "./known-routes.ts";
-import { summaryOf } from "./make-summary.ts";
+import { besideOpenCells, summaryOf } from "./make-summary.ts";
 import { shardNote } from "./parts/shard-report.ts";
 import { raceOf } from "./race.ts";
 import { excusedIn } from "./remarks/excused.ts";
@@ -51,7 +51,7 @@ export function makeReport(judgement: Judgement, journeys: JourneyReport, known?
       proof: judgement.proof,
     }),
   };
-  const whole = { ...summed, ...routesIn(judgement, summed, journeys) };
+  const whole = besideOpenCells({ ...summed, ...routesIn(judgement, summed, journeys) });
   const files = known && withRenames(known, routesToday(whole)).files;
   return files === known ? whole : makeReport(judgement, journeys, files);
 }

@@ -8,6 +8,7 @@ import { combine, INVARIANT_IDS, type InvariantId } from "../model/run/invariant
 import type { PlaceProof } from "../model/run/proof.ts";
 import type { Harm } from "../model/target/harm.ts";
 import type { Found } from "./failures/found.ts";
+import { IN_TRIALS, mayHideWrongAnswers } from "./not-covered.ts";
 import { isKeylessRun } from "./parts/report-parts.ts";
 import { sourcesOf } from "./remarks/sources.ts";
 import type { Report } from "./report.ts";
@@ -69,6 +70,14 @@ export function summaryOf(report: Report, seen: Seen): Summary {
     "fails-for-good": resultOf("fails-for-good"),
     promises: { scenarios: [], ...promises, questions: [] },
   };
+}
+
+/** Corrects the summary by the scorecard, which is made after it. */
+export function besideOpenCells(report: Report): Report {
+  const { summary } = report;
+  if (summary?.["wrong-answer"].state !== "held" || !mayHideWrongAnswers(report)) return report;
+  const partial: SummaryResult = { ...summary["wrong-answer"], state: "partial", reason: IN_TRIALS };
+  return { ...report, summary: { ...summary, "wrong-answer": partial } };
 }
 
 /** Downgrades a clean result to `partial` if a scenario was inconclusive, because it may hide a defect. */

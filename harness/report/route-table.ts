@@ -62,7 +62,10 @@ function unreachedRows(groups: readonly RouteGroup[], listed: readonly string[])
     .map((route) => ({ route, result: "skip", reason: UNREACHED, isUnreached: true, operations: [] }));
 }
 
-/** Marks a cell without trials as partly tested and passed if another row of the same route passed that situation. */
+/**
+ * Marks a cell without trials as partly tested and passed if another row of the same route passed that situation.
+ * A cell with an open candidate keeps its dash, because the other row has sent other requests.
+ */
 export function withSharedTicks(rows: readonly ReportedRoute[]): readonly ReportedRoute[] {
   return rows.map((row) => {
     const ticks = rows
@@ -72,6 +75,7 @@ export function withSharedTicks(rows: readonly ReportedRoute[]): readonly Report
       const isShared =
         cell.state === "limit" &&
         cell.trials.length === 0 &&
+        !cell.candidates?.some(({ state }) => state === "open") &&
         ticks.some(({ situation }) => situation === cell.situation);
       return isShared ? { ...cell, state: "pass" as const, reason: PARTLY } : cell;
     });

@@ -54,6 +54,10 @@ export const runSummarySchema = z.object({
     }),
   ),
   reasons: z.array(z.string()).describe("What else keeps the gate from passing"),
+  notCovered: z
+    .array(z.string())
+    .optional()
+    .describe("The columns with a dash or a `?`, and `some routes` if a route got no request. A defect may hide there"),
   error: z.object({ exitCode: z.int(), message: z.string() }).optional().describe("What ended the command"),
 });
 

@@ -54,9 +54,9 @@ test("a claim of a day fails the run", () => {
 test("a claim that ends in time is no failure, and the summary says that the run did not see its end", () => {
   expect(judged(claim(300_000))).toMatchObject({
     verdict: "pass",
-    stuck: "none found apart from 1 key whose claim ends after 5 min; the run did not wait for that",
+    stuck: expect.stringMatching(/^none apart from 1 key whose claim ends after 5 min; the run did not wait for that/),
   });
-  expect(judged(claim(300_000), { retries: answer(500) }).fails).toBe("none found");
+  expect(judged(claim(300_000), { retries: answer(500) }).fails).toMatch(/^none in the trials that ran/);
 });
 
 test.each([

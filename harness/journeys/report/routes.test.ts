@@ -45,7 +45,7 @@ test("a pass shows its first five server errors, and --verbose has the other not
     Array.from({ length: 14 }, (_, index) => ({ route: `POST /r${index}`, statuses: [201, 500], trial: RACE.trial })),
   );
   const brief = briefReport(report, PLAIN);
-  expect(brief).toMatch(/--verbose has \d\d more notes\n(note: .*\n){5}report: .*\nPASS /);
+  expect(brief).toMatch(/--verbose has 9 more notes\n(note: .*\n){5}report: .*\nPASS /);
   expect(terminalReport(report, PLAIN).match(/^note: .*gets 500/gm)).toHaveLength(14);
   expect(report.watched?.omitted.join()).not.toContain("500");
 });

@@ -2,7 +2,9 @@
  * Describes which contract fits the service: harm, the promises that the run assumed, and the contract to choose. Every
  * format prints these rows.
  */
+
 import { HARMS, type Harm } from "../../model/target/harm.ts";
+import { noneFound, notCovered } from "../not-covered.ts";
 import type { Report } from "../report.ts";
 import type { ReportedDifference, ReportedFit, ReportedStanding } from "../reported-fit.ts";
 import { counted } from "./counted.ts";
@@ -24,12 +26,13 @@ const MAY_IGNORE_KEYS =
 
 const OUTCOMES = { pass: "pass", fail: "fail", inconclusive: "are inconclusive", skip: "prove nothing" };
 
-export function fitRows({ fit }: Report): readonly FitRow[] {
+export function fitRows(report: Report): readonly FitRow[] {
+  const { fit } = report;
   if (fit === undefined) return [];
   const { best, ietf, neutral, anyway } = fit;
   const others = { label: "other defects", text: "they count under any contract", details: anyway.map(differenceText) };
   return [
-    harmRow(fit),
+    harmRow(fit, notCovered(report)),
     ...(anyway.length > 0 ? [others] : []),
     assumedRow(fit),
     bestRow(fit),
@@ -43,11 +46,11 @@ export function isOnlyAssumed({ fit }: Report, { lead }: ToldCause): boolean {
   return lead.harm === undefined && (fit?.assumed.differences.some(({ check }) => check === lead.invariant) ?? false);
 }
 
-function harmRow({ harms, best, ietf }: ReportedFit): FitRow {
+function harmRow({ harms, best, ietf }: ReportedFit, open: readonly string[]): FitRow {
   const label = "harm";
   if (harms.length > 0) return { label, text: harmText(harms), details: [] };
   const mayIgnoreKeys = best === null && ietf.differences.some(({ check }) => check === "replay-is-identical");
-  return { label, text: mayIgnoreKeys ? MAY_IGNORE_KEYS : "none found in the responses", details: [] };
+  return { label, text: mayIgnoreKeys ? MAY_IGNORE_KEYS : noneFound(open, "in the responses"), details: [] };
 }
 
 function harmText(harms: readonly Harm[]): string {

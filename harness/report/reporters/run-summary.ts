@@ -1,4 +1,5 @@
 /** Makes `summary.json`, from a report or from the error that prevented one. */
+import { notCovered } from "../not-covered.ts";
 import type { Report } from "../report.ts";
 import type { RunSummary } from "../run-summary-schema.ts";
 import { resultOf } from "./failures/known-text.ts";
@@ -13,16 +14,18 @@ export function runSummaryOf(report: Report): RunSummary {
   const result = resultOf(report);
   const questions = questionsOf(report).map(({ message, choices }) => ({ text: message, answers: choices }));
   const reasons = result === "pass" ? [] : reasonsOf(report);
+  const open = notCovered(report);
   return summaryWith(result, {
     findings: findingsOf(report),
     questions,
     reasons: [...new Set(reasons)].filter((reason) => questions.every(({ text }) => text !== reason)),
+    ...(open.length > 0 && { notCovered: [...open] }),
   });
 }
 
 export function summaryWith(
   given: Report["verdict"] | "error",
-  content: Partial<Pick<RunSummary, "findings" | "questions" | "reasons" | "error">>,
+  content: Partial<Pick<RunSummary, "findings" | "questions" | "reasons" | "notCovered" | "error">>,
 ): RunSummary {
   const result = given === "skip" ? "inconclusive" : given;
   return { format: 1, passed: result === "pass", result, findings: [], questions: [], reasons: [], ...content };

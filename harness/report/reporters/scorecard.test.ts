@@ -1,10 +1,12 @@
 import { expect, test } from "vitest";
 import { reportOfRoutes } from "../../dev/testing/route-sketch.ts";
 import { FAULT, row } from "../../dev/testing/trial-sketch.ts";
+import { type Candidate, implied, openCandidate, settledCandidate } from "../../model/run/candidates.ts";
 import { type ScoreCell, SITUATION_IDS } from "../../model/run/scorecard.ts";
 import { comparedWith, knownFileOf } from "../known.ts";
 import type { Report } from "../report.ts";
 import type { ReportedRoute } from "../reported-route.ts";
+import { joinedRoutes, withSharedTicks } from "../route-table.ts";
 import { withoutPass } from "../without-pass.ts";
 import { htmlReport } from "./html/report-page.tsx";
 import { keyRows } from "./key-table.ts";
@@ -137,6 +139,42 @@ test("the terminal has five notes that ask for something, and the page and --ver
   expect(brief).toContain("--verbose has 6 more notes");
   for (const view of [terminalReport(report, PLAIN), htmlReport(report, [])])
     for (const text of [...reasons, "of the run", "ote: seen"]) expect(view).toContain(text);
+});
+
+test("each dash has its reason, however many there are", () => {
+  const reasons = Array.from({ length: 12 }, (_, index) => `fact ${index} is plain`);
+  const routes = reasons.map((reason, index) => routeWith(`POST /r${index}`, { state: "limit", reason }));
+  const report = { ...passed, routes: [...routes, routeWith("POST /old", { state: "limit" })], notes: ["of the run"] };
+  for (const view of textsOf(report))
+    for (const text of [...reasons, "no trial was played", "of the run"]) expect(view).toContain(text);
+});
+
+test("a scorecard that is too long keeps a row with a dash before one with only ticks", () => {
+  const routes = [...Array.from({ length: 150 }, (_, index) => routeWith(`POST /r${index}`, {})), routeWith("PUT /z")];
+  expect(briefReport({ ...passed, routes }, PLAIN)).toMatch(/PUT .z .*–1 .*1 the test has one user/s);
+});
+
+test("the page lists the candidates of a cell, failed and open ones first, with each rule and reason once", () => {
+  const spared = Array.from({ length: 300 }, (_, at) =>
+    settledCandidate(`hold ${at}`, implied("locked", "it <waits>")),
+  );
+  const candidates: Candidate[] = [
+    ...spared,
+    { id: "a burst", state: "passed" },
+    openCandidate("<img>", "no <user>"),
+    { id: "a kill", state: "failed" },
+  ];
+  const page = htmlReport({ ...passed, routes: [routeWith("POST /a", { candidates })] }, []);
+  expect(page).toMatch(/1 failed.*a kill.*1 open.*no &lt;user.*&lt;img.*1 passed.*300 implied.*\(locked\).*hold 299/s);
+  expect(page.match(/it &lt;waits/g)).toHaveLength(1);
+  expect(page.match(/lists no candidates/g)).toHaveLength(SITUATION_IDS.length - 1);
+});
+
+test("a tick of another row covers a cell of operations, but never an open candidate", () => {
+  const stateBesideTick = (user: Partial<ScoreCell>) =>
+    joinedRoutes(withSharedTicks([routeWith("POST /a", {}), routeWith("POST /a", user)]))[0]?.cells?.[3]?.state;
+  expect(stateBesideTick(ONE_USER)).toBe("pass");
+  expect(stateBesideTick({ ...ONE_USER, candidates: [openCandidate("other users", "one user")] })).toBe("limit");
 });
 
 test("a route that was not tested at all has its reason in place of its cells", () => {

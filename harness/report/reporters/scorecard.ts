@@ -3,6 +3,7 @@
 import {
   type CellState,
   type CellTrial,
+  NO_TRIAL,
   type ScoreCell,
   SITUATION_IDS,
   SITUATIONS,
@@ -46,6 +47,8 @@ export interface ShownCell extends Column {
   /** The footnote number, starting at 1. */
   readonly footnote: number | undefined;
   readonly trials: readonly CellTrial[];
+  /** Absent for `operations`, and in older reports. */
+  readonly candidates: ScoreCell["candidates"];
 }
 
 export interface ScoreRow extends Pick<RouteRow, "route" | "mark" | "text" | "repeat"> {
@@ -80,13 +83,15 @@ export function scorecardOf(report: Report, isWhole = false): Scorecard {
     const footnote = numberOf(reasonOfRow(row, headlines, report));
     const cells = ids.map((situation): ShownCell => {
       const cell = row.cells.find((one) => one.situation === situation) ?? { situation, state: "limit", trials: [] };
-      const { reason, trials } = cell;
+      const { reason, trials, candidates } = cell;
+      const shown = markOf(cell, row, report);
       return {
         ...SITUATIONS[situation],
-        mark: markOf(cell, row, report),
+        mark: shown,
         reason,
-        footnote: isSaidByRepeat(cell, row) ? undefined : numberOf(footnoteOf(cell)),
+        footnote: numberOf(shown === "skip" ? reasonOfDash(cell) : footnoteOf(cell)),
         trials,
+        candidates,
       };
     });
     return { ...row, mark: cells.some((one) => one.mark === "fail") ? "fail" : mark, cells, footnote };
@@ -109,7 +114,7 @@ export function isSaidIn({ footnotes, rows }: Scorecard, text: string): boolean 
  */
 export function withoutScorecard({ routes, starts, attempts }: Report): readonly string[] {
   const isLacking = routes === undefined && starts === undefined && attempts > 0;
-  return isLacking ? ["no scorecard: this report has no results by route"] : [];
+  return isLacking ? ["no scorecard: this report has no results by route, and no candidates"] : [];
 }
 
 /**
@@ -121,10 +126,8 @@ function situationsIn(routes: readonly RouteRow[], report: Report): readonly Sit
   return SITUATION_IDS.filter((id) => cells.some(({ situation }) => situation === id));
 }
 
-/** Whether the cell needs no footnote, because the last column already shows that the repeat is unsafe. */
-function isSaidByRepeat({ situation, state }: ScoreCell, { count }: RouteRow): boolean {
-  const isUnsafe = count === "runs-again" || count === "server-error";
-  return isUnsafe && situation === "retry" && state === "limit";
+function reasonOfDash({ state, reason }: ScoreCell): string {
+  return reason ?? (state === "fail" ? "a trial has failed, which does not fail this run" : NO_TRIAL);
 }
 
 function marksIn(rows: readonly ScoreRow[]): readonly Mark[] {

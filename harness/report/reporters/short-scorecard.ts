@@ -5,7 +5,7 @@ import type { Scorecard, ScoreRow } from "./scorecard.ts";
 
 export const SUMMARY_LINES_MAX = 40;
 
-/** Drops scorecard rows until the output fits into `room` lines. Rows that passed are dropped first. */
+/** Drops scorecard rows until the output fits into `room` lines. Rows with only ticks are dropped first. */
 export function fittedLines(
   card: Scorecard,
   room: number,
@@ -13,15 +13,15 @@ export function fittedLines(
 ): readonly string[] {
   const ranked = card.rows.toSorted((one, other) => rankOf(one) - rankOf(other));
   let lines = linesOf(card);
-  for (let count = Math.min(ranked.length - 1, room); count > 0 && lines.length > room; count -= 1)
+  for (let count = Math.min(ranked.length - 1, room); count >= 0 && lines.length > room; count -= 1)
     lines = linesOf(withRows(card, ranked.slice(0, count)));
   return lines;
 }
 
 const RANKS: readonly ScoreRow["mark"][] = ["fail", "known", "inconclusive", "skip", "pass"];
 
-function rankOf({ mark }: ScoreRow): number {
-  return RANKS.indexOf(mark);
+function rankOf({ mark, cells }: ScoreRow): number {
+  return 2 * RANKS.indexOf(mark) + Number(cells.every((one) => one.mark !== "skip"));
 }
 
 function withRows(card: Scorecard, kept: readonly ScoreRow[]): Scorecard {

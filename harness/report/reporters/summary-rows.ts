@@ -6,6 +6,7 @@
 import { blockedText } from "../../core/span-text.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
 import { firstSentence } from "../first-sentence.ts";
+import { mayHideWrongAnswers, noneFound, notCovered } from "../not-covered.ts";
 import { isKeylessRun } from "../parts/report-parts.ts";
 import type { Report } from "../report.ts";
 import type { Summary, SummaryResult } from "../summary.ts";
@@ -109,9 +110,11 @@ function wordsOf(id: keyof Summary, { state, scenarios, reason, isUnproved }: Su
   const found = `found in ${counted(scenarios.length, "scenario")}${state === "broken" ? which : ""}`;
   switch (state) {
     case "held":
-      return { state: "pass", text: `none found${withoutProof(id, report)}` };
-    case "partial":
-      return { state: "pass", text: `none found ${reason}${withoutProof(id, report)}` };
+    case "partial": {
+      const open = id === "promises" ? [] : notCovered(report, id);
+      const text = noneFound(open, state === "partial" ? reason : undefined) + withoutProof(id, report);
+      return { state: id === "wrong-answer" && mayHideWrongAnswers(report) ? "skip" : "pass", text };
+    }
     case "unchecked": {
       if (isUnproved) return { state: "skip", text: `not proved: ${reason}` };
       const isMoot = id === "wrong-answer" && watched?.isReceiver;

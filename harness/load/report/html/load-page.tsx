@@ -76,6 +76,7 @@ export function loadPage(given: LoadReport): string {
               Target: `${target} (${report.operation}, contract ${report.contract})`,
               Run: `${dateText(report.startedAt)}, ${modeText(report)}, ${clockText(report.total.durationMs)}, seed ${report.seed}`,
               Ended: report.endingMessage,
+              Scorecard: "A load has no cells and no candidates. idemproof run tests each route in each situation",
               Machine: machineText(report),
               Again: <code>{report.command}</code>,
               "Made by": `Idemproof ${report.version}`,

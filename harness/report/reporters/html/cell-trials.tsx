@@ -1,7 +1,10 @@
-/** The details of a scorecard cell: its situation, its reason, and its trials, worst first. */
+/** The details of a scorecard cell: its situation, its candidates, and its trials, worst first. */
+
 import type { VNode } from "preact";
+import { counted } from "../counted.ts";
 import { sentence } from "../failures/told-causes.ts";
 import { MEANINGS, type ShownCell } from "../scorecard.ts";
+import { CellCandidates } from "./cell-candidates.tsx";
 
 const RESULTS = {
   failed: { mark: "fail", words: "failed" },
@@ -11,7 +14,7 @@ const RESULTS = {
 };
 
 export function CellTrials({ cell, rowId, trialsMax }: { cell: ShownCell; rowId: string; trialsMax: number }): VNode {
-  const { title, meaning, mark, reason } = cell;
+  const { title, meaning, mark, reason, candidates } = cell;
   const trials = Object.keys(RESULTS).flatMap((result) => cell.trials.filter((one) => one.result === result));
   return (
     <div>
@@ -20,19 +23,23 @@ export function CellTrials({ cell, rowId, trialsMax }: { cell: ShownCell; rowId:
         {` ${meaning}. `}
         <a href={`#${rowId}`}>Close</a>
       </p>
-      {reason && <p>{reason}</p>}
+      {reason && !candidates?.some((one) => one.reason === reason) && <p>{reason}</p>}
+      <CellCandidates candidates={candidates} most={trialsMax} />
       {trials.length > 0 && (
-        <ul>
-          {trials.slice(0, trialsMax).map(({ name, result, detail }) => (
-            <li key={name}>
-              <b class={RESULTS[result].mark}>{RESULTS[result].words}</b>
-              {` ${name}`}
-              {detail && <span class="soft">{` (${detail})`}</span>}
-            </li>
-          ))}
-        </ul>
+        <details open={candidates === undefined || mark === "fail"}>
+          <summary>{`The results of ${counted(trials.length, "trial")}`}</summary>
+          <ul>
+            {trials.slice(0, trialsMax).map(({ name, result, detail }) => (
+              <li key={name}>
+                <b class={RESULTS[result].mark}>{RESULTS[result].words}</b>
+                {` ${name}`}
+                {detail && <span class="soft">{` (${detail})`}</span>}
+              </li>
+            ))}
+          </ul>
+          {trials.length > trialsMax && <p class="soft">{`and ${trials.length - trialsMax} more in report.json`}</p>}
+        </details>
       )}
-      {trials.length > trialsMax && <p class="soft">{`and ${trials.length - trialsMax} more in report.json`}</p>}
     </div>
   );
 }

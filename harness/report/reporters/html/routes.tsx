@@ -62,7 +62,7 @@ export function Routes({ report }: { report: Report }): VNode {
               {` ${MEANINGS[one]}`}
             </span>
           ))}
-          <span>Each mark opens its trials.</span>
+          <span>Each mark opens its candidates and trials.</span>
         </p>
       )}
       {footnotes.length > 0 && (

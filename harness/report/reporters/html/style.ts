@@ -148,6 +148,8 @@ h1.route { font-size: 24px; line-height: 30px; -webkit-line-clamp: 6; }
 #routes .trials:not(:target) { display: none; }
 #routes .trials { background: var(--raised); }
 .trials div { position: sticky; left: 0; max-width: calc(100vw - 48px); padding: 8px 12px; overflow-wrap: anywhere; }
+.trials details { margin-top: 6px; }
+.trials ul { margin: 0 0 0 20px; }
 .trials li { margin-top: 4px; }
 .scorecard b { color: var(--fault); }
 .scorecard b.pass { color: var(--held); }

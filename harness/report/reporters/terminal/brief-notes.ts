@@ -23,7 +23,7 @@ import { causeLine, limitLines } from "./terminal-cause.ts";
 import type { Colors } from "./terminal-style.ts";
 import { inconclusiveReason } from "./terminal-summary.ts";
 
-/** Footnotes and notes together. */
+/** Footnotes and notes together. The reasons of dashes and question marks come on top. */
 const NOTES_MAX = 5;
 
 type Note = string | number;
@@ -44,7 +44,7 @@ export function briefNotes(
 ): BriefNotes {
   const card = withMergedCells(withFewFootnotes(scorecardOf(report)));
   const lists = noteLists(report, card, result, options, colors);
-  const chosen = inTurns(lists, NOTES_MAX);
+  const chosen = [...pressingFootnotes(card).open, ...inTurns(lists, NOTES_MAX)];
   const all = [...card.footnotes, ...lists.flat().filter((one) => typeof one === "string"), ...detailsOf(report)];
   return {
     card: withFootnotes(
@@ -88,7 +88,6 @@ function noteLists(
   const footnotes = pressingFootnotes(shown);
   return [
     unwatchedLines(report),
-    footnotes.undecided,
     noted(notesOfRoutes(report).serverErrors, colors),
     [...tolerated.map((cause) => causeLine(cause, options, colors)), ...limitLines(report, colors), ...footnotes.known],
     ofOperations(inconclusive.map((gap) => `${colors.yellow("inconclusive:")} ${gap}`)),

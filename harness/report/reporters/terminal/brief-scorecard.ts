@@ -17,14 +17,16 @@ export function withMergedCells(card: Scorecard): Scorecard {
   return withFootnotes({ ...card, rows }, footnotesOf(rows));
 }
 
-/** The footnotes that ask something of the user, by their numbers. */
-export function pressingFootnotes({ rows, footnotes }: Scorecard): Record<"undecided" | "known" | "advised", number[]> {
+/** The numbers of the footnotes that explain a dash or a `?`, that name a known failure, or that give advice. */
+export function pressingFootnotes({ rows, footnotes }: Scorecard): Record<"open" | "known" | "advised", number[]> {
   const marked = rows.flatMap((row) => [row, ...row.cells]);
-  const numbersOf = (mark: string) => [...new Set(marked.flatMap((one) => (one.mark === mark && one.footnote) || []))];
-  const undecided = numbersOf("inconclusive");
-  const known = numbersOf("known").filter((one) => !undecided.includes(one));
-  const others = footnotesOf(rows).filter((one) => ![...undecided, ...known].includes(one));
-  return { undecided, known, advised: others.filter((one) => ADVICE.test(footnotes[one - 1] ?? "")) };
+  const numbersOf = (...marks: readonly string[]) => [
+    ...new Set(marked.flatMap((one) => (marks.includes(one.mark) && one.footnote) || [])),
+  ];
+  const open = numbersOf("inconclusive", "skip");
+  const known = numbersOf("known").filter((one) => !open.includes(one));
+  const others = footnotesOf(rows).filter((one) => ![...open, ...known].includes(one));
+  return { open, known, advised: others.filter((one) => ADVICE.test(footnotes[one - 1] ?? "")) };
 }
 
 /** A reason gives its advice after an arrow, or in a second sentence. */

@@ -1,5 +1,5 @@
 /**
- * Merges footnotes of passing cells that differ only in a list of names, such as field names. The brief report uses
+ * Merges footnotes of ticks and dashes that differ only in a list of names, such as field names. The brief report uses
  * this.
  */
 
@@ -12,8 +12,8 @@ const AROUND_NAMES = /^((?:[^\s,.]+ ){4,}?)((?:[^\s,]+, )*[^\s,]+)(\. .*)$/;
 export function withFewFootnotes(card: Scorecard): Scorecard {
   const cells = card.rows.flatMap((row) => row.cells);
   const parts = card.footnotes.map((text, index) => {
-    const isOfTick = cells.some(({ footnote, mark }) => footnote === index + 1 && mark === "pass");
-    const [, start = text, names = "", end = ""] = (isOfTick && AROUND_NAMES.exec(text)) || [];
+    const mayMerge = cells.some(({ footnote, mark }) => footnote === index + 1 && ["pass", "skip"].includes(mark));
+    const [, start = text, names = "", end = ""] = (mayMerge && AROUND_NAMES.exec(text)) || [];
     return { number: index + 1, start, names: names.split(", "), end };
   });
   const groups = [...grouped(parts, ({ start, end }) => start + end).values()];

@@ -1,0 +1,47 @@
+/** Names what a run has not tried in full, so that no report says "none found" about it. */
+
+import { SITUATION_IDS, SITUATIONS, type SituationId } from "../model/run/scorecard.ts";
+import type { Harm } from "../model/target/harm.ts";
+import { splitId } from "./parts/report-parts.ts";
+import type { Report } from "./report.ts";
+
+/** Only these columns send a used key with another request. The other harms can show in any column. */
+const OF_WRONG_ANSWERS: readonly SituationId[] = ["payload", "user"];
+
+/** The column `payload` of operations can pass without these scenarios. */
+const OTHER_URLS = new Map([
+  ["same-key-other-query", "another query"],
+  ["same-key-other-resource", "another object"],
+  ["same-key-other-route", "another route"],
+]);
+
+export const IN_TRIALS = "in the trials that ran";
+
+/** Lists where this harm, or any harm, may have gone unseen. */
+export function notCovered(report: Report, harm?: Harm): readonly string[] {
+  const isOfAnswers = harm === "wrong-answer";
+  const skipped = report.scenarios.filter(({ verdict }) => verdict === "skip");
+  const urls = skipped.flatMap(({ id }) => OTHER_URLS.get(splitId(id)[1]) ?? []);
+  const hasUntested = report.routes?.some(({ operations }) => operations.length === 0);
+  return [
+    ...openColumns(report, isOfAnswers ? OF_WRONG_ANSWERS : SITUATION_IDS),
+    ...(isOfAnswers ? new Set(urls) : []),
+    ...(hasUntested ? ["some routes"] : []),
+  ];
+}
+
+/** The words for a harm that no trial has shown. `where` narrows them, such as `in the responses`. */
+export function noneFound(open: readonly string[], where?: string): string {
+  if (open.length > 0) return `none ${where ?? IN_TRIALS}; not covered: ${open.join(", ")}`;
+  return where === undefined ? "none found" : `none found ${where}`;
+}
+
+/** Whether a route may replay its response to another user, or for another payload, without a trial showing it. */
+export function mayHideWrongAnswers(report: Report): boolean {
+  return openColumns(report, OF_WRONG_ANSWERS).length > 0;
+}
+
+function openColumns({ routes = [] }: Report, columns: readonly SituationId[]): readonly string[] {
+  const open = routes.flatMap(({ cells = [] }) => cells).filter(({ state }) => ["limit", "undecided"].includes(state));
+  return columns.filter((id) => open.some(({ situation }) => situation === id)).map((id) => SITUATIONS[id].title);
+}

@@ -1,0 +1,52 @@
+/** The candidates of a cell, failed and open ones first. Those with one state and one reason share a fold. */
+import type { VNode } from "preact";
+import { grouped } from "../../../core/grouped.ts";
+import type { ShownCell } from "../scorecard.ts";
+
+type Candidate = NonNullable<ShownCell["candidates"]>[number];
+
+const MARKS = { failed: "fail", open: "skip", passed: "pass", implied: "impossible", impossible: "impossible" };
+const NO_CANDIDATES =
+  "This cell lists no candidates, because it comes from operations or from an older report. Its mark rests on its trials alone.";
+/** A longer list begins folded, so that it does not push the other reasons off the screen. */
+const UNFOLDED_MAX = 12;
+
+interface Props {
+  readonly candidates: readonly Candidate[] | undefined;
+  /** The most names in one fold. Failed and open candidates are always named. */
+  readonly most: number;
+}
+
+export function CellCandidates({ candidates, most }: Props): VNode {
+  if (candidates === undefined) return <p class="soft">{NO_CANDIDATES}</p>;
+  const sorted = Object.keys(MARKS).flatMap((state) => candidates.filter((one) => one.state === state));
+  const folds = grouped(sorted, ({ state, rule, reason, blocksPass }) => `${state} ${blocksPass} ${rule} ${reason}`);
+  return (
+    <>
+      {[...folds].map(([key, same]) => (
+        <Fold key={key} same={same} most={most} />
+      ))}
+    </>
+  );
+}
+
+function Fold({ same, most }: { same: readonly [Candidate, ...Candidate[]]; most: number }): VNode {
+  const [{ state, rule, reason, blocksPass }] = same;
+  const isPressing = state === "failed" || state === "open";
+  const named = isPressing ? same : same.slice(0, most);
+  return (
+    <details open={isPressing && same.length <= UNFOLDED_MAX}>
+      <summary>
+        <b class={blocksPass ? "inconclusive" : MARKS[state]}>{`${same.length} ${state}`}</b>
+        {reason && `: ${reason} `}
+        {rule && <code>{`(${rule})`}</code>}
+      </summary>
+      <ul>
+        {named.map(({ id }) => (
+          <li key={id}>{id}</li>
+        ))}
+      </ul>
+      {same.length > named.length && <p class="soft">{`and ${same.length - named.length} more in report.json`}</p>}
+    </details>
+  );
+}
