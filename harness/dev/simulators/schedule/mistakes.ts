@@ -1,0 +1,99 @@
+/** What a schedule must never do. Each function lists the trials that it has treated wrongly. */
+
+import { CELLS, PHASES } from "../../../journeys/trials/columns/list.ts";
+import { REPEATS } from "../../../journeys/trials/columns/retry/phases.ts";
+import { unfinishedCells } from "../../../journeys/trials/schedule/open-cells.ts";
+import type { CellGap } from "../../../model/run/scorecard.ts";
+import type { Simulation } from "./simulate.ts";
+import { routeName, type WorldTrial } from "./world.ts";
+
+export type Mistakes = (simulation: Simulation) => readonly string[];
+
+/** A trial did not run, or was only refused, and no candidate of its cell is open. */
+export const falseTicks = ofTrials(
+  "has a false tick",
+  (all, trial) => playsOf(all, trial) === 0 && gapsOf(all, trial).length === 0,
+);
+
+/** An option leaves a phase out. It must then be open under its title, play nothing, and let the run pass. */
+export const wronglyLeftOut = ofTrials(
+  "is not left out as the options say",
+  (all, trial) => isLeftOut(all, trial) && (playsOf(all, trial) > 0 || !hasGap(all, trial, trial.phase.title, "limit")),
+);
+
+/** Only kills may stay open, and only if a session has ended. A missed breakpoint must keep the run from passing. */
+export const unplayed = ofTrials("was not played", (all, trial) => {
+  const mayEndSession = all.world.restartEndsSessions || all.world.tokensMs.some(Number.isFinite);
+  const isExcused = trial.phase.restarts && mayEndSession && hasGap(all, trial, trial.phase.title, "limit");
+  if (isLeftOut(all, trial) || isExcused) return false;
+  return trial.outcome === "unreached" ? !hasGap(all, trial, trial.id, "undecided") : playsOf(all, trial) === 0;
+});
+
+export const needlesslyOpen = ofTrials(
+  "is open without a cause",
+  (all, trial) =>
+    hasGap(all, trial, trial.phase.title, "undecided") ||
+    (trial.outcome !== "unreached" && hasGap(all, trial, trial.id, "undecided")),
+);
+
+export const playedTwice = ofTrials("was recorded twice", (all, trial) => playsOf(all, trial) > 1);
+
+export const unconfirmed = ofTrials(
+  "was wrong, and has not failed",
+  (all, trial) =>
+    trial.outcome === "wrong" && playsOf(all, trial) > 0 && !all.agenda.findingsOf(trial.route).hasFailedAt(trial.id),
+);
+
+export const misplaced = ofTrials(
+  "has left the first environment",
+  ({ log }, trial) =>
+    trial.phase.needsFirstEnvironment === true && log.some((one) => one.trial === trial && one.environment > 0),
+);
+
+export const tooEarly = ofTrials("ran before a trial that it must follow", (all, trial) => {
+  const { route, phase } = trial;
+  const mustFollow = ({ route: theirs, phase: other }: WorldTrial): boolean => {
+    if (all.world.restartEndsSessions && phase.restarts && !other.restarts) return true;
+    if (theirs !== route || other === phase) return false;
+    if (other.situation === phase.situation) return PHASES.indexOf(other) < PHASES.indexOf(phase);
+    const simpler = all.agenda.findingsOf(route).hasFailedIn(other.situation) ? [] : CELLS[phase.situation].follows;
+    return [REPEATS, phase.after, simpler].flat().includes(other.title);
+  };
+  const first = all.log.findIndex((one) => one.trial === trial);
+  return first >= 0 && all.log.slice(first).some((one) => one.trial && mustFollow(one.trial));
+});
+
+/** Other work, or the end of the run, would erase the late write of an error. */
+export const unawaited: Mistakes = ({ log }) =>
+  log.flatMap(({ trial, environment }, at) => {
+    if (!trial?.phase.awaitsLateWrites) return [];
+    const next = log.slice(at).find((one) => one.environment === environment && !one.trial?.phase.awaitsLateWrites);
+    return next && !next.trial ? [] : `${trial.id} got no wait for late writes`;
+  });
+
+function ofTrials(words: string, isWrong: (simulation: Simulation, trial: WorldTrial) => boolean): Mistakes {
+  return (all) => [...all.trials.values()].filter((one) => isWrong(all, one)).map(({ id }) => `${id} ${words}`);
+}
+
+/** Counts the recorded plays that the service has accepted. */
+function playsOf({ runs }: Simulation, { id }: WorldTrial): number {
+  const own = runs.flatMap(({ trials }) => trials.filter(({ words }) => words === id));
+  return own.filter(({ end }) => end.responses[0]?.status === 200).length;
+}
+
+function gapsOf({ runs, agenda }: Simulation, { route, phase }: WorldTrial): readonly CellGap[] {
+  const noted = runs.flatMap(({ name, gaps }) => (name === route ? gaps : []));
+  return [...noted, ...unfinishedCells(agenda.listOf(route))].filter((one) => one.situation === phase.situation);
+}
+
+function hasGap(all: Simulation, trial: WorldTrial, candidate: string, kind: CellGap["kind"]): boolean {
+  return gapsOf(all, trial).some((one) => one.candidate === candidate && one.kind === kind);
+}
+
+function isLeftOut({ world }: Simulation, { route, phase: { scenarios, isBasic } }: WorldTrial): boolean {
+  const isMinor = world.routes.some((one, index) => one.isMinor && routeName(index) === route);
+  if (world.isQuick && isMinor && !isBasic) return true;
+  const { only, except = [] } = world.choice ?? {};
+  if (scenarios === undefined) return false;
+  return only ? !scenarios.some((id) => only.includes(id)) : except.some((id) => id === scenarios[0]);
+}

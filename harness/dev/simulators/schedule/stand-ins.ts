@@ -1,0 +1,123 @@
+/** Stands in for a service, and for the code that plays one trial on it. `RouteRun` and all above it are real. */
+
+import type { Random } from "../../../core/random.ts";
+import { LATE_WRITE_MS, StrayWrites } from "../../../journeys/play/background/stray-writes.ts";
+import type { CleanPlays } from "../../../journeys/play/clean/clean-plays.ts";
+import { ControlLost } from "../../../journeys/play/clean/control.ts";
+import type { Findings } from "../../../journeys/play/findings.ts";
+import type { Facts } from "../../../journeys/play/recorded-group.ts";
+import { RouteRun } from "../../../journeys/play/route-run.ts";
+import type { JourneyRoute } from "../../../journeys/trials/journey-route.ts";
+import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import type { VirtualTime } from "./virtual-time.ts";
+import type { World, WorldTrial } from "./world.ts";
+
+const CLEAN_MS = 300;
+const PLAY_MS_MAX = 3_000;
+
+export interface Stage {
+  readonly world: World;
+  readonly trials: ReadonlyMap<string, WorldTrial>;
+  readonly time: VirtualTime;
+  readonly random: Random;
+  /** Each play as it begins. An entry without a trial is a wait for late writes. */
+  readonly log: { readonly environment: number; readonly trial?: WorldTrial }[];
+}
+
+export type Environment = ReturnType<typeof environmentOf>;
+
+export function environmentOf(index: number) {
+  return { index, kills: 0, trialPlans: new Set<object>(), strays: new StrayWrites(), settle: () => undefined };
+}
+
+/** Gives an object with only some members the type of the whole. A missing member fails the simulation when it is used. */
+export function standIn<Whole>(members: { readonly [Key in keyof Whole]?: unknown }): Whole {
+  return members as Whole;
+}
+
+interface Recorded {
+  readonly name: string;
+  readonly isMinor: boolean;
+  readonly findings: Findings;
+  /** Whether the service still accepts the recorded request. If not, each trial is refused, and looks right. */
+  works(): boolean;
+}
+
+export function routeIn(stage: Stage, target: Environment, recorded: Recorded): JourneyRoute {
+  const { name, isMinor, findings, works } = recorded;
+  const request = {
+    name,
+    route: name,
+    onceBy: "key",
+    changes: [],
+    request: { method: "POST", path: "/", headers: {}, body: "" },
+  };
+  const plays = standIn<CleanPlays>({
+    target,
+    tools: { stage: { state: target, secrets: [] } },
+    main: request,
+    restoring: {},
+    replicas: stage.world.restartEndsSessions ? 1 : 2,
+    restartCount: 0,
+    keptTimes: [],
+    breaches: { plans: () => [] },
+    requestOf: () => request,
+    of: async () => ({ points: [], tookMs: PLAY_MS_MAX }),
+    send: () => ({ look: () => undefined }),
+    control: () => stage.time.sleep(CLEAN_MS).then(works),
+    lastControl: { end: { responses: [{ status: 401 }] } },
+  });
+  const run = new RouteRun(plays, standIn<Facts>({ route: name, repeat: { effect: "same-response" } }), findings);
+  const player = playerOf(stage, target, run, works);
+  const confirm = async (plan: TrialPlan) => {
+    await run.control();
+    return player.play(plan, true);
+  };
+  Object.defineProperty(run, "writesOnlyRecords", { value: isMinor });
+  return standIn<JourneyRoute>({ run: Object.assign(run, { player, confirm }), request, all: [request] });
+}
+
+function playerOf(stage: Stage, target: Environment, run: RouteRun, works: () => boolean) {
+  const { trials, time, random, log } = stage;
+  const tried = new Set<WorldTrial>();
+  return {
+    route: run,
+    async play({ words }: TrialPlan, isSecondPlay: boolean) {
+      const trial = trials.get(words) as WorldTrial;
+      const isMissed = trial.outcome === "unreached" || (trial.outcome === "unlucky" && !tried.has(trial));
+      tried.add(trial);
+      log.push({ environment: target.index, trial });
+      await time.sleep(CLEAN_MS + random.below(PLAY_MS_MAX));
+      if (trial.phase.restarts) target.kills += 1;
+      const played = resultOf(trial, isSecondPlay, works(), works() && random.below(2) === 0);
+      target.trialPlans.add(played);
+      Object.assign(run.plays, { latest: played.play });
+      return isMissed ? null : played;
+    },
+    async control() {
+      if (!(await run.plays.control())) throw new ControlLost("the request gets 401");
+    },
+    awaitTimers() {
+      log.push({ environment: target.index });
+      return time.sleep(LATE_WRITE_MS);
+    },
+    named: (plan: TrialPlan) => ({ plan, identity: { family: plan.words, name: plan.words } }),
+    situationOf: ({ words }: TrialPlan) => trials.get(words)?.phase.situation,
+    review: ({ review }: { review: unknown }) => review,
+    reviewInFull: ({ review }: { review: unknown }) => review,
+    wrongWritesOf: () => [],
+  };
+}
+
+function resultOf({ id, route, outcome }: WorldTrial, isSecondPlay: boolean, isAccepted: boolean, hasEffect: boolean) {
+  const wrong = isAccepted && outcome === "wrong" ? [id] : [];
+  const review = {
+    level: wrong.length > 0 ? "failure" : "right",
+    wrong,
+    sites: wrong,
+    nearest: hasEffect ? [route] : [],
+  };
+  const end = { isSecondPlay, responses: [{ status: isAccepted ? 200 : 401 }] };
+  const record = () => ({ words: id, end });
+  return { review, play: { review, end, record, open: [], base: {}, trial: {}, hasTakenEffect: () => hasEffect } };
+}

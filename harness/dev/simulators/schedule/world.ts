@@ -1,0 +1,72 @@
+/** The input of one simulated run: its routes with their trials, its environments, and its options. */
+
+import fc from "fast-check";
+import { PHASES } from "../../../journeys/trials/columns/list.ts";
+import type { ListedPhase } from "../../../journeys/trials/columns/listed-phase.ts";
+import type { ScenarioChoice } from "../../../model/run/route-choice.ts";
+
+/** `unreached` never hits its breakpoint, and `unlucky` misses it once. */
+type Outcome = "right" | "wrong" | "unreached" | "unlucky";
+
+export interface WorldTrial {
+  readonly id: string;
+  readonly route: string;
+  readonly phase: ListedPhase;
+  readonly outcome: Outcome;
+}
+
+export interface World {
+  /** `isMinor`: it writes only logs. `trials` has the outcomes by the title of their phase. */
+  readonly routes: readonly { readonly isMinor: boolean; readonly trials: Readonly<Record<string, Outcome[]>> }[];
+  /** How long the token of the first recording works in each environment. The first entry is the first environment. */
+  readonly tokensMs: readonly number[];
+  readonly restartEndsSessions: boolean;
+  readonly isQuick: boolean;
+  readonly choice: Omit<ScenarioChoice, "headings"> | undefined;
+  readonly budgetMs: number | undefined;
+  /** Decides how long each play takes, and whether its request takes effect. */
+  readonly seed: number;
+}
+
+const seldom = <Usual, Rare>(usual: Usual, rare: fc.Arbitrary<Rare>, weight = 3) =>
+  fc.oneof({ withCrossShrink: true }, { arbitrary: fc.constant(usual), weight }, { arbitrary: rare, weight: 1 });
+const outcome = seldom("right" as const, fc.constantFrom<Outcome>("wrong", "unreached", "unlucky"), 12);
+const outcomes = (maxLength: number) => fc.array(outcome, { maxLength, size: "max" });
+const outcomesOf = ({ hasParts, restarts }: ListedPhase) =>
+  hasParts ? outcomes(20) : restarts ? outcomes(2) : seldom([] as Outcome[], outcomes(6));
+const scenarios = fc.subarray([...new Set(PHASES.flatMap((one) => one.scenarios ?? []))], { minLength: 1 });
+
+export const momentMs = fc.noBias(fc.nat(120_000));
+
+/** Nothing expires in these worlds, unless `more` says so. */
+export function worlds(more: { readonly [Key in keyof World]?: fc.Arbitrary<World[Key]> } = {}): fc.Arbitrary<World> {
+  const trials = fc.record(Object.fromEntries(PHASES.map((one) => [one.title, outcomesOf(one)])));
+  return fc.record<World>({
+    routes: fc.array(fc.record({ isMinor: seldom(false, fc.constant(true)), trials }), { minLength: 1, maxLength: 2 }),
+    tokensMs: fc.array(fc.constant(Infinity), { minLength: 1, maxLength: 4 }),
+    restartEndsSessions: fc.constant(false),
+    isQuick: fc.boolean(),
+    choice: seldom(undefined, fc.oneof(fc.record({ only: scenarios }), fc.record({ except: scenarios }))),
+    budgetMs: fc.constant(undefined),
+    seed: fc.nat(),
+    ...more,
+  });
+}
+
+export function routeName(index: number): string {
+  return `POST /r${index}`;
+}
+
+export function trialsOf({ routes }: World): readonly WorldTrial[] {
+  return routes.flatMap(({ trials }, index) => {
+    const route = routeName(index);
+    return PHASES.flatMap((phase) =>
+      (trials[phase.title] ?? []).map((outcome, at) => ({
+        id: `${route}: ${phase.title} ${at}`,
+        route,
+        phase,
+        outcome,
+      })),
+    );
+  });
+}
