@@ -14,8 +14,9 @@ import { folderOf } from "./project-folder.ts";
 import { isNewMistake, type Result, resultOf, totalsOf } from "./score.ts";
 import { readService, SERVICE_NAMES } from "./service.ts";
 import { CHECKED } from "./styles/checked.ts";
+import { falseTicks } from "./styles/false-ticks.ts";
 import { rewritten, rewrittenNames } from "./styles/rewrite.ts";
-import { runAsUser } from "./user-run.ts";
+import { cellsOfRun, runAsUser } from "./user-run.ts";
 
 interface Options {
   readonly seed: number;
@@ -127,13 +128,16 @@ async function score(mutant: Mutant, root: string): Promise<Result> {
   // The label stands for the verdict of the original. So that one runs only to explain a surprise.
   const isSurprise = verdict === "invalid" || isNewMistake(mutant, resultOf(mutant, verdict));
   const before = mutant.original && isSurprise ? (await run(mutant.original)).verdict : undefined;
-  const result = resultOf(mutant, verdict, before);
+  if (mutant.unhidden) await run(mutant.unhidden);
+  const ticks = mutant.unhidden ? falseTicks(cellsOfRun(mutant.unhidden, root), cellsOfRun(mutant, root)) : [];
+  const result = ticks.length > 0 ? "passed wrongly" : resultOf(mutant, verdict, before);
   const isWrong = isNewMistake(mutant, result);
   const seconds = Math.round((performance.now() - began) / 1000);
   print(
     `${result}: ${mutant.name} (${seconds} s)`,
     mutant.does,
     line,
+    ...ticks.map((cell) => `the rewrite has turned a failure into a tick: ${cell}`),
     ...(before ? [`before the rewrite: ${resultOf(mutant, before)}`] : []),
     ...labelsOf(mutant),
     ...(isWrong ? [`see ${folderOf(mutant, root)}.*.txt`] : []),

@@ -23,6 +23,8 @@ export interface Mutant {
   readonly missed?: string | undefined;
   /** For a mutant in another style: the mutant before that rewrite. */
   readonly original?: Mutant;
+  /** The same mutant without the rewrites that may hide a defect. Its failed cells must get no tick here. */
+  readonly unhidden?: Mutant;
   /** The seed of its style, which is also that of its run. */
   readonly seed?: number;
   /** The verdict is that of one route, in a run with `--route`. */

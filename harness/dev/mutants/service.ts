@@ -14,6 +14,9 @@ const SERVICES = join(PROJECT, "harness", "dev", "mutants", "services");
 const TEXTS = z.record(z.string(), z.string());
 const WORDS = z.array(z.string()).default([]);
 
+/** The rewrites that a service spells out, because they depend on what its routes and numbers mean. */
+export const SCALES = ["more-routes", "smaller-amounts", "larger-limits"] as const;
+
 /** README.md explains each key. */
 const MANIFEST = z.strictObject({
   copy: TEXTS.default({}),
@@ -33,6 +36,7 @@ const MANIFEST = z.strictObject({
       words: WORDS,
       keep: WORDS,
       secondCustomer: TEXTS.optional(),
+      scales: z.partialRecord(z.enum(SCALES), z.record(z.string(), TEXTS)).default({}),
       answers: z.record(z.string(), z.unknown()).default({}),
     })
     .prefault({}),

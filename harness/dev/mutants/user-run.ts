@@ -3,13 +3,14 @@
  * add to the target file, `init --run` does both.
  */
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parse, parseDocument } from "yaml";
 import { randomOf } from "../../core/random.ts";
 import { runProcess } from "../testing/command.ts";
 import { type Mutant, shuffled } from "./mutant.ts";
 import { folderOf, writeProject } from "./project-folder.ts";
+import { type Cells, cellsIn } from "./styles/false-ticks.ts";
 
 /** `invalid` means that the mutant does not compile or fails its smoke test. `error` means that there is no verdict. */
 export type Verdict = "pass" | "fail" | "ask" | "invalid" | "error";
@@ -66,6 +67,12 @@ export async function runAsUser(mutant: Mutant, { root, main, seed }: RunOptions
   const ofAll = await run();
   const blamed = routes.find((route) => ofAll.line.startsWith(`✗ ${route}:`));
   return blamed === undefined ? ofAll : run("--route", blamed);
+}
+
+/** The cells of the mutant's last run. Empty if it has left no report. */
+export function cellsOfRun(mutant: Mutant, root: string): Cells {
+  const path = join(folderOf(mutant, root), "reports", "latest", "report.json");
+  return cellsIn(existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : {});
 }
 
 function judgementOf(output: string): Judgement {

@@ -4,11 +4,13 @@
  */
 import { randomOf } from "../../../core/random.ts";
 import { type Mutant, shuffled } from "../mutant.ts";
-import type { Files, Service } from "../service.ts";
+import { withTexts } from "../mutations.ts";
+import { type Files, SCALES, type Service } from "../service.ts";
 import { withTwoCustomers } from "./customers.ts";
 import { enveloped } from "./envelope.ts";
 import { LANGUAGES, translated } from "./messages.ts";
 import { renamerOf, withNumberedStates } from "./names.ts";
+import { hasPlainReads, OTHER_SQL } from "./other-sql.ts";
 
 const HOOKS = "/webhooks/";
 const ORDERS = ["in-turn", "interleaved"] as const;
@@ -21,8 +23,15 @@ const SHARES = {
   "in-turn": 0.2,
   interleaved: 0.25,
   alone: 0.4,
+  "more-routes": 0.4,
+  "smaller-amounts": 0.4,
+  "larger-limits": 0.4,
+  "other-sql": 0.4,
 };
 type Rewrite = keyof typeof SHARES;
+
+/** These leave a defect in place, but put more candidates or more work before it. */
+const HIDING: readonly string[] = [...SCALES, "other-sql"];
 
 /** Every third mutant of a service is harmless. */
 const HARMLESS_EVERY = 3;
@@ -35,24 +44,33 @@ export function rewritten(original: Mutant, service: Service, style: string): Mu
     throw new Error(`found @${style}, expected a seed and some of: +${fitting.join(" +")}`);
   const has = (rewrite: Rewrite): boolean => chosen.includes(rewrite);
   const random = randomOf(Number(seed)).fork(original.name);
-  const { secondCustomer = {}, states } = service.styles;
+  const { secondCustomer = {}, states, scales } = service.styles;
   const rename = has("names") ? renamerOf(service, random.fork("names")) : String;
   const order = ORDERS.find(has);
 
-  let files = order ? withTwoCustomers(original.files, order, secondCustomer) : original.files;
+  let { files } = original;
+  for (const [path, edits] of SCALES.filter(has).flatMap((one) => Object.entries(scales[one] ?? {})))
+    files = { ...files, [path]: withTexts(files[path] ?? "", edits, path) };
+  if (order) files = withTwoCustomers(files, order, secondCustomer);
   if (has("language")) files = inCode(files, (code) => translated(code, random.fork("language").pick(LANGUAGES)));
   if (has("numbers")) files = inCode(files, (code) => withNumberedStates(code, shuffled(states, random)));
   files = inCode(files, rename);
+  if (has("other-sql")) files = inCode(files, random.fork("other-sql").pick(OTHER_SQL));
   if (has("envelope")) files = enveloped(files, service.mutate[0] ?? "", rename(HOOKS), random.fork("envelope"));
 
   const answers = JSON.stringify({ ...service.answers, ...(has("names") && service.styles.answers) });
   const inRoutes = answers.replace(/(?<=\/)[a-z-]+/g, (word) => rename(word));
+  const plainer = [seed, ...chosen.filter((one) => !HIDING.includes(one))].join("+");
   return {
     ...original,
     name: `${original.name}@${style}`,
     service: { ...service, answers: JSON.parse(inRoutes) },
     files,
     original,
+    ...(plainer !== style &&
+      !original.harmless && {
+        unhidden: { ...rewritten(original, service, plainer), name: `${original.name}@${style} before` },
+      }),
     seed: Number(seed),
     isRouteAlone: has("alone"),
   };
@@ -82,7 +100,7 @@ function mutationsInOrder({ name, mutations, harmless, unrelated, missed }: Serv
   return order;
 }
 
-export function rewritesOf({ styles, files }: Service): readonly Rewrite[] {
+export function rewritesOf({ styles, files, mutate: [main = ""] }: Service): readonly Rewrite[] {
   const paths = new Set(files["smoke.mjs"]?.match(/["`]\/[^"`]+/g));
   return [
     "names",
@@ -91,6 +109,8 @@ export function rewritesOf({ styles, files }: Service): readonly Rewrite[] {
     ...(styles.states.length > 0 ? (["numbers"] as const) : []),
     ...(styles.secondCustomer ? ORDERS : []),
     ...(paths.size > 1 ? (["alone"] as const) : []),
+    ...SCALES.filter((one) => one in styles.scales),
+    ...(hasPlainReads(files[main] ?? "") ? (["other-sql"] as const) : []),
   ];
 }
 

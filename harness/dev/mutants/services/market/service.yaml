@@ -10,6 +10,28 @@ styles:
   states: [open, charging, paid, cancelled]
   words: [charges]
   secondCustomer: {}
+  scales:
+    more-routes:
+      server.mjs:
+        "total int,": "total int, note text, label text, wrapping text,"
+        "async function handle(": |-
+          for (const part of ["note", "label", "wrapping"])
+            ROUTES[`/orders/:id/${part}`] = ({ id, body }) =>
+              transaction(async (db) => {
+                await locked(db, "orders", id);
+                await db.query(`update orders set ${part} = $2 where id = $1`, [id, String(body.text)]);
+              });
+
+          async function handle(
+      smoke.mjs:
+        "const first = await order();": |-
+          const first = await order();
+          for (const part of ["note", "label", "wrapping"]) await send(`/orders/${first}/${part}`, { text: "blue" });
+    smaller-amounts:
+      server.mjs: { "(1, 700, 0)": "(1, 7, 0)" }
+      smoke.mjs: { "quantity: 2 }": "quantity: 1 }" }
+    larger-limits:
+      smoke.mjs: { "quantity: 20 }": "quantity: 5000 }", "amount: 1500": "amount: 90000" }
 defects:
   own-lock-order:
     does: pays from the wallet under another lock than the other routes of an order

@@ -15,6 +15,24 @@ styles:
   states: [paid, refunded]
   words: [transfer, received, to]
   secondCustomer: { '"ann"': '"bea"' }
+  scales:
+    more-routes:
+      server.mjs:
+        "balance int default 0": "balance int default 0, note text, label text, colour text"
+        "const app = Fastify();": |-
+          const app = Fastify();
+          for (const part of ["note", "label", "colour"])
+            app.post(`/wallets/:id/${part}`, ({ params, body }) =>
+              one(pool, `update wallets set ${part} = $2 where id = $1`, params.id, String(body.text)).then(() => ({})),
+            );
+      smoke.mjs:
+        "const payment =": |-
+          for (const part of ["note", "label", "colour"]) await send(`/wallets/${wallet.id}/${part}`, { text: "blue" });
+          const payment =
+    smaller-amounts:
+      smoke.mjs: { "amount: 300": "amount: 3" }
+    larger-limits:
+      smoke.mjs: { "amount: 1000": "amount: 500000", "balance, 1000": "balance, 500000" }
   answers:
     journeys.smoke.differentRequest:
       POST /webhooks/bank: ignored

@@ -1,0 +1,25 @@
+/** Lets a service read the same rows, with the same locks, through a view or a common table expression. */
+
+/** The one string that creates all tables, under a lock that replicas share. */
+const SCHEMA = /(?<=`)\s*select pg_advisory_xact_lock\(1\);[^`]*/;
+/** A whole string that reads from one table. */
+const READ = /(["`])(select [\w*, ]+ from (?:\w+|\$\{\w+\}))( where (?:(?!\1).)*)\1/g;
+
+export const OTHER_SQL = [throughViews, throughCtes] as const;
+
+export function hasPlainReads(code: string): boolean {
+  return code.includes('from "pg"') && SCHEMA.test(code) && code.search(READ) >= 0;
+}
+
+function throughViews(code: string): string {
+  const views = (code.match(/(?<=create table if not exists )\w+/g) ?? []).map(
+    // Replacing a view would make a restart wait for the transactions of other replicas.
+    (table) =>
+      `;\n  do $$ begin create view ${table}_view as select * from ${table}; exception when duplicate_table then null; end $$`,
+  );
+  return code.replace(READ, "$1$2_view$3$1").replace(SCHEMA, (schema) => schema + views.join(""));
+}
+
+function throughCtes(code: string): string {
+  return code.replace(READ, "$1with found as ($2$3) select * from found$1");
+}
