@@ -1,11 +1,13 @@
 /** Parses durations such as `250ms`, `2s`, `1m30s`, `1.5 min`, `24 hours`, and `7d`. */
 
+export const DAY_MS = 86_400_000;
+
 const UNITS: readonly (readonly [names: string, ms: number])[] = [
   ["ms|msecs?|milliseconds?", 1],
   ["s|secs?|seconds?", 1_000],
   ["m|mins?|minutes?", 60_000],
   ["h|hrs?|hours?", 3_600_000],
-  ["d|days?", 86_400_000],
+  ["d|days?", DAY_MS],
   ["w|weeks?", 604_800_000],
 ];
 

@@ -2,12 +2,11 @@
  * Asks the user what no experiment can tell: how long clients retry, and whether a failure releases the idempotency
  * key. One answer covers all routes of a recorded test.
  */
+import { DAY_MS } from "../../core/duration.ts";
 import { grouped } from "../../core/grouped.ts";
 import { spanText } from "../../core/span-text.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
-
-const DAY_MS = 86_400_000;
 
 export function keyLifeQuestions(groups: readonly RouteGroup[]): readonly Question[] {
   const keptMsOf = ({ facts }: RouteGroup): number => facts.keyLife?.forgotten?.keptMs ?? DAY_MS;

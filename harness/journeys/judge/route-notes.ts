@@ -49,8 +49,9 @@ export function routeNotes(group: RouteGroup): Record<"notes" | "serverErrors", 
     ];
   });
   const distinct = [...grouped(all, ({ topic }) => topic).values()].map(([first]) => first);
+  const remarks = (group.facts.remarks ?? []).map((text) => `${group.facts.route}: ${text}`);
   return {
-    notes: [...unsaved(group), ...distinct.map(({ text }) => text), ...halfDone(group)].map(plainPlaces),
+    notes: [...unsaved(group), ...distinct.map(({ text }) => text), ...halfDone(group), ...remarks].map(plainPlaces),
     serverErrors: distinct.flatMap(({ topic, text }) => (topic === "server-error" ? plainPlaces(text) : [])),
   };
 }

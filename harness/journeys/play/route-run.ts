@@ -86,6 +86,7 @@ export class RouteRun {
     this.gaps.push(...earlier.gaps);
     this.facts.pairs = earlier.facts.pairs ?? [];
     if (earlier.facts.objects) this.facts.objects = earlier.facts.objects;
+    if (earlier.facts.remarks) this.facts.remarks = earlier.facts.remarks;
     if (earlier.facts.keyLife) this.facts.keyLife = earlier.facts.keyLife;
     for (const text of earlier.omitted) this.omitted.add(text);
   }

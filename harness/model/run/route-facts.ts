@@ -117,6 +117,8 @@ export interface RouteFacts {
   /** The results of the contract checks. Set only for the route's first request with an idempotency key. */
   readonly key?: RouteKey;
   readonly keyLife?: KeyLife;
+  /** Notes about behaviour that was played, and that is allowed. */
+  readonly remarks?: readonly string[];
   /** The fields that make up the result of the request, the id of its main object first. Absent in older histories. */
   readonly results?: readonly ResultField[];
   /** The dependency routes that the target file lists as `optional` or `required`. Absent in older histories. */

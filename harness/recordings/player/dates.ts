@@ -1,4 +1,5 @@
 /** Shifts the dates of a recorded request, so that a booking for tomorrow is still for tomorrow on each replay. */
+import { DAY_MS } from "../../core/duration.ts";
 import type { SetupRequest } from "../../model/target/setup.ts";
 
 /**
@@ -14,7 +15,6 @@ export interface Shift {
   readonly move: Move;
 }
 
-const DAY_MS = 86_400_000;
 /**
  * Only dates in this range are shifted. An older date is fixed, such as a birthday. A number further ahead is not a
  * timestamp.

@@ -3,10 +3,12 @@
  * a cache. So each token and random id that the service has issued gets a new alias, in the rows and in the requests.
  * The service then misses its cache, and reads the restored rows. All other code sees only the recorded values.
  */
-import { hash, randomInt } from "node:crypto";
+
+import { hash } from "node:crypto";
 import { replyOf } from "../../../actions/action.ts";
 import { offersIn } from "../../../actions/offers.ts";
 import { bodyTextOf, changed, headersOf } from "../../../actions/request/exact-request.ts";
+import { scrambled } from "../../../core/scrambled.ts";
 import { differingIds, firstOf, withEdits } from "../../../model/run/layered-rows.ts";
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
 import { withRowMap } from "../../../model/run/table-state.ts";
@@ -158,9 +160,5 @@ function renaming(pairs: readonly (readonly [from: string, to: string])[]): Rena
 
 /** Keeps the format, and the start, by which rows may be sorted. */
 function aliasOf(value: string): string {
-  const end = value.slice(-CHANGED_CHARACTERS).replace(/[a-z\d]/gi, (one) => {
-    const alphabet = /\d/.test(one) ? "0123456789" : /[a-z]/.test(one) ? "abcdef" : "ABCDEF";
-    return alphabet.charAt(randomInt(alphabet.length));
-  });
-  return value.slice(0, -CHANGED_CHARACTERS) + end;
+  return value.slice(0, -CHANGED_CHARACTERS) + scrambled(value.slice(-CHANGED_CHARACTERS));
 }

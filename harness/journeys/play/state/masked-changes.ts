@@ -1,5 +1,6 @@
 /** Lists the changes between two checkpoints with random ids, times, and secrets masked, so that identical runs compare equal. */
 
+import { DAY_MS } from "../../../core/duration.ts";
 import { epochMsOf, TIME } from "../../../core/timestamps.ts";
 import { isLargeCell } from "../../../model/run/large-cells.ts";
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
@@ -17,7 +18,6 @@ import { cellsOf, RANDOM_ID } from "./row-cells.ts";
 /** The values that are shown unhashed: a single word, a recent date, or a placeholder. Other text may be personal data. */
 const READABLE = /^([a-z_.-]{0,24}|[A-Z_]{1,24}|<[\w ]+>|20[2-9]\d-\d\d-\d\d)$/;
 const STATE = /(status|state)=[a-z_ -]{1,32}$/i;
-const DAY_MS = 86_400_000;
 /** Timestamps are rounded to days. This odd fraction keeps the rounding boundary away from usual periods and simulated delays. */
 const DAY_OFFSET = 0.31;
 /** A number is read as a Unix timestamp only if it is within this many days of now. */

@@ -1,6 +1,6 @@
 /** Finds the values of a request that its client may have made up as an id. Only an experiment shows which is a key. */
 
-import { randomInt } from "node:crypto";
+import { scrambled } from "../../../core/scrambled.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import { isCardField, isSecretField, snakeCased } from "../../../model/target/secret-names.ts";
 import { type Checkpoint, changedRows, holds, tablesIn } from "../../play/state/checkpoint.ts";
@@ -121,12 +121,7 @@ export function isOfCaller({ place, name }: RequestPart): boolean {
 export function freshId({ value }: Pick<RequestPart, "value">): string {
   const old = String(value);
   if (/^[1-9]\d{0,14}$|^0$/.test(old)) return String(Number(old) + 1);
-  const end = old.slice(-CHANGED_CHARACTERS).replace(/[a-z\d]/gi, (one) => {
-    const alphabet = /\d/.test(one) ? "123456789" : /[a-z]/.test(one) ? "abcdef" : "ABCDEF";
-    const others = alphabet.replace(one, "");
-    return others.charAt(randomInt(others.length));
-  });
   // A prefix such as `ref-` stays, because the service may check it.
   const kept = Math.max(old.length - CHANGED_CHARACTERS, old.search(/[a-z\d]+[^a-z\d]*$/i), 0);
-  return old.slice(0, kept) + end.slice(kept - old.length);
+  return old.slice(0, kept) + scrambled(old.slice(kept));
 }

@@ -31,9 +31,9 @@ export function replays(route: KeyedRoute): Promise<boolean> {
   return playWithKey(unjudged(route), async (play) => isReplay(await play.send(), await play.send()));
 }
 
-/** Returns up to `most` valid copies of the request, each with one changed field that changes the effect. */
-export async function otherPayloads(route: KeyedRoute, most: number): Promise<readonly FixedRequest[]> {
-  return (await otherFieldsOf(route)).requests.slice(0, most);
+/** Returns valid copies of the request, each with one changed field that changes the effect. */
+export async function otherPayloads(route: KeyedRoute): Promise<readonly FixedRequest[]> {
+  return (await otherFieldsOf(route)).requests;
 }
 
 /**

@@ -7,11 +7,6 @@ import { playWithKey, type Sent } from "./key-play.ts";
 import { gotAll, isDocumented, type KeyScenario } from "./key-scenario.ts";
 import { meetInFlight, retried } from "./retry-scenarios.ts";
 
-/**
- * Limits the fields whose mismatch response is checked against the contract.
- * payload-plans.ts checks more fields for wrong effects.
- */
-const FIELDS_MAX = 6;
 const INVALID_AT_ONCE = 6;
 const NO_OTHER = { notChecked: "no other value of a field was accepted and changed the effect" };
 const NO_INVALID = { notChecked: "no negative number or empty text in its body got 400 or 422" };
@@ -23,7 +18,7 @@ export const otherPayload: KeyScenario = {
   isPromised: refusesMismatch,
   families: ["other-payload"],
   async play(route) {
-    const [other] = await otherPayloads(route, 1);
+    const [other] = await otherPayloads(route);
     if (other === undefined) return NO_OTHER;
     return playWithKey(route, async (play) => {
       const first = await play.send();
@@ -39,7 +34,7 @@ export const otherPayloadInFlight: KeyScenario = {
   isPromised: (contract) => refusesMismatch(contract) && isDocumented(contract.mismatchInFlight),
   families: ["other-payload", "duplicate-race"],
   async play(route) {
-    const [other] = await otherPayloads(route, 1);
+    const [other] = await otherPayloads(route);
     return other ? meetInFlight(route, { request: other.request, payload: { kind: "other" } }) : NO_OTHER;
   },
 };
@@ -50,7 +45,7 @@ export const changedField: KeyScenario = {
   isPromised: (contract) => refusesMismatch(contract) && isDocumented(contract.fingerprint),
   families: ["other-payload"],
   async play(route) {
-    const changed = (await otherPayloads(route, FIELDS_MAX)).map(
+    const changed = (await otherPayloads(route)).map(
       ({ request, otherField }): Sent => ({ request, payload: { kind: "changed", field: `/${otherField}` } }),
     );
     return changed.length === 0 ? NO_OTHER : retried(route, {}, [...changed, ...(await similarPayloads(route))]);

@@ -1,12 +1,13 @@
 /** Scenarios that reuse an idempotency key in a different scope: from another user, or on another route. */
+import { grouped } from "../../../core/grouped.ts";
 import { haveOneUser } from "../experiments/requests/variants.ts";
 import { acceptsSecond, otherUser } from "./key-experiments.ts";
 import { playWithKey, type Sent, unjudged } from "./key-play.ts";
 import { isDocumented, type KeyScenario, onlyForOperations } from "./key-scenario.ts";
 import { retried } from "./retry-scenarios.ts";
 
-/** Limits the other routes on which the key is reused, because each one costs a restore and two requests. */
-const OTHER_ROUTES_MAX = 2;
+/** Limits the attempts for each other route, because each one costs a restore and two requests. */
+const ATTEMPTS_MAX = 2;
 
 export const otherCaller: KeyScenario = {
   id: "same-key-other-caller",
@@ -37,7 +38,7 @@ export const otherRoute: KeyScenario = {
     const keyedAlike = all.filter((one) => one.key && one.onceBy === request.onceBy);
     const others = keyedAlike.filter((one) => one.route !== request.route && haveOneUser(one, request));
     if (others.length === 0) return { notChecked: "its user sends a key to no other route" };
-    for (const of of others.slice(0, OTHER_ROUTES_MAX))
+    for (const of of [...grouped(others, (one) => one.route).values()].flatMap((same) => same.slice(0, ATTEMPTS_MAX)))
       if (await acceptsSecond(route, { of })) return retried(route, { of }, [{}]);
     return { notChecked: "no other route with a key succeeds right before this one" };
   },

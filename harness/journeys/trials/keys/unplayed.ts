@@ -11,3 +11,16 @@ export function noteUnplayed({ run }: JourneyRoute, situation: SituationId, id: 
   if (typeof why === "string") run.candidates.leaveOpen({ situation, id }, why);
   else run.candidates.settle({ situation, id }, why);
 }
+
+/** Settles the items that have a rule, and returns those to play. */
+export function unsettled<Item extends { readonly rule: CandidateRule | undefined }>(
+  route: JourneyRoute,
+  items: readonly Item[],
+  bound: Parameters<typeof route.run.candidates.cut<Item>>[1],
+): readonly Item[] {
+  for (const item of items) if (item.rule) noteUnplayed(route, bound.situation, bound.idOf(item), item.rule);
+  return route.run.candidates.cut(
+    items.filter(({ rule }) => rule === undefined),
+    bound,
+  );
+}

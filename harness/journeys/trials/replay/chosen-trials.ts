@@ -13,7 +13,7 @@ import { afterCrash } from "../columns/crash/database-crash.ts";
 import { agedAnew } from "../columns/expiry/aged-key.ts";
 import { playBeforeJob } from "../columns/races/race.ts";
 import { answerPlans } from "../columns/retry/answer-trials.ts";
-import { batchPlans } from "../columns/retry/batch-trials.ts";
+import { prepareBatch } from "../columns/retry/batch-trials.ts";
 import { secondOperationPlans } from "../columns/retry/second-operation.ts";
 import { tryAll } from "../columns/try-plans.ts";
 import { prepareBound } from "../experiments/bounds/bound-trials.ts";
@@ -68,13 +68,12 @@ export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]):
     const { start, story, steps, expects = [] } = plan;
     if (plan.setup) await prepareRival(route, plan.setup, story);
     if (plan.walk) await prepareWalk(route, story ?? "", plan.walk);
-    else if (plan.batch) await batchPlans(route);
+    else if (plan.batch) await prepareBatch(route, plan);
     else if (plan.bound) {
       await prepareBound(route, plan.bound);
       await answerPlans(route);
       known.push(...olderUsesOf(route, plan));
-    } else if (plan.kind === "variation" || (plan.kind === "repeat" && !start))
-      await prepareKeyTrials(route, steps.flatMap(membersIn));
+    } else if (plan.kind === "variation" || (plan.kind === "repeat" && !start)) await prepareKeyTrials(route, plan);
     if (plan.kind === "variation" && steps.flatMap(membersIn).some((one) => !run.plays.requests.has(one)))
       await secondOperationPlans(route);
     if (start && "hasCrashed" in start) run.plays.checkpoints.set(story, await afterCrash(route));

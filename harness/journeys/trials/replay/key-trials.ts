@@ -1,23 +1,34 @@
 /** Makes the requests of a saved trial that reuses a key. */
 
 import { formIn } from "../../../model/run/route-identity.ts";
+import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import { membersIn } from "../../../plan/trials/trial-steps.ts";
 import { differentOperationPlans } from "../columns/payload/different-operations.ts";
-import { namesObject } from "../columns/payload/other-payloads.ts";
-import { objectPlans, payloadPlans, usedKeyPlans } from "../columns/payload/payload-plans.ts";
+import { objectPlans } from "../columns/payload/object-plans.ts";
+import { payloadPlans, usedKeyPlans } from "../columns/payload/payload-plans.ts";
 import { otherFormPlans } from "../columns/retry/other-forms.ts";
 import { otherUserPlans, secondCredentialPlans } from "../columns/user/user-plans.ts";
 import { hasOwnKey, type JourneyRoute } from "../journey-route.ts";
 
-/** Recreates the request variants and checkpoints of the key-reuse trials, until every request named in `members` exists. */
-export async function prepareKeyTrials(route: JourneyRoute, members: readonly string[]): Promise<void> {
+/** Recreates the request variants and checkpoints of the key-reuse trials, until every request of the saved one exists. */
+export async function prepareKeyTrials(route: JourneyRoute, saved: TrialPlan): Promise<void> {
+  const { requests, checkpoints } = route.run.plays;
+  const members = saved.steps.flatMap(membersIn);
   if (formIn({ sent: members })) for (const plan of [otherFormPlans, differentOperationPlans]) await plan(route);
-  const planners = [
-    usedKeyPlans,
-    otherUserPlans,
-    payloadPlans,
-    ...(namesObject(route) ? [objectPlans] : []),
-    secondCredentialPlans,
-  ];
-  for (const plan of hasOwnKey(route) ? planners : [])
-    if (!members.every((member) => route.run.plays.requests.has(member))) await plan(route);
+  const planners = [usedKeyPlans, otherUserPlans, payloadPlans, objectPlans, secondCredentialPlans];
+  for (const plan of hasOwnKey(route) ? planners : []) {
+    const hasStart = saved.start !== undefined || checkpoints.has(saved.story);
+    if (hasStart && members.every((member) => requests.has(member))) return;
+    const same = (await plan(route)).find(({ steps }) => steps.flatMap(membersIn).at(-1) === members.at(-1));
+    if (same === undefined || saved.start !== undefined || saved.story === undefined) continue;
+    // The request needs the objects of its present setup, whose checkpoint had another name in earlier releases.
+    const isAfterFirst = members.length === 1 && same.steps.length > 1;
+    const checkpoint = isAfterFirst ? await afterRequest(route, same) : checkpoints.get(same.story);
+    if (checkpoint) checkpoints.set(saved.story, checkpoint);
+  }
+}
+
+async function afterRequest({ run: { plays, name } }: JourneyRoute, plan: TrialPlan) {
+  await plays.send({ ...plan, kind: "clean" }, (play) => play.send([name], 0));
+  return plays.keepAs(`${plan.story} and ${name}`);
 }

@@ -92,7 +92,8 @@ function scriptOf(route: JourneyRoute, plan: TrialPlan, reference: string): Tria
   // If the trial reuses an earlier request or its key, the script must compare with that request, so it is no setup.
   const isReused = ({ name, key }: FixedRequest) => sent.some((one) => one.name === name || (key && one.key === key));
   const from = needed.findIndex(isReused);
-  const reused = from < 0 || series.length > 0 || plan.setup ? [] : needed.slice(from);
+  const isOfRivals = plan.setup !== undefined && plan.kind !== "variation";
+  const reused = from < 0 || series.length > 0 || isOfRivals ? [] : needed.slice(from);
   const order = [...new Set([...reused.map(({ name }) => name), ...members])];
   const first = reused[0] ?? sent[0];
   scriptMemoryOf(tools.stage.journal).variables.set(reference, values.variables);

@@ -12,7 +12,7 @@ import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
 import { noteCheck, noteLife, noteQuestion, promisesOf, settingsOf } from "../../experiments/life/key-life.ts";
 import { type Bounds, LONGEST_MS, narrowed } from "../../experiments/life/usual-times.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
-import { noteUnplayed } from "../../keys/unplayed.ts";
+import { noteUnplayed, type Unplayed } from "../../keys/unplayed.ts";
 import { aged, CLEANUP_MS_MAX, hasCleanupInSource, justCompleted, sweepsOf } from "./aged-key.ts";
 import { SLOW_CLEANUP, unplayedCleanup } from "./cleanup.ts";
 
@@ -33,9 +33,8 @@ const OLD_KEY = "a repeat with an old key";
 const NO_KEY = impossible("no-key-to-expire", "the request has no key");
 
 export const tryRetention: Phase = async (route, { isQuick }, routes) => {
-  const { request, run } = route;
-  if (request.key === undefined || !request.onceBy) return noteUnplayed(route, "expiry", OLD_KEY, NO_KEY);
-  const obstacle = obstacleOf(route);
+  const { run } = route;
+  const obstacle = whyNoOldKey(route);
   if (obstacle !== undefined) return leaveOut(route, obstacle);
   const waitMs = CLEANUP_MS_MAX[isQuick ? "quick" : "whole"];
   const likely = routes.map((one) => one.run.facts.keyLife?.forgotten).find(Boolean);
@@ -58,14 +57,15 @@ export const tryRetention: Phase = async (route, { isQuick }, routes) => {
   await repeatWithin(route, typeof promised === "number" ? promised : AGES_MS.claim, waitMs);
 };
 
-function obstacleOf({ run }: JourneyRoute): string | undefined {
+export function whyNoOldKey({ request, run }: JourneyRoute): Unplayed | undefined {
+  if (request.key === undefined || !request.onceBy) return NO_KEY;
   if (run.hasFailed("repeat") || run.hasFailed("late-repeat")) return "even a repeat with a young key fails";
   return run.plays.losesMemory ? "keys in the memory of a process cannot be made older" : undefined;
 }
 
-function leaveOut(route: JourneyRoute, reason: string): void {
+function leaveOut(route: JourneyRoute, reason: Unplayed): void {
   noteUnplayed(route, "expiry", OLD_KEY, reason);
-  noteCheck(route, "expired-retention", { notChecked: reason });
+  if (typeof reason === "string") noteCheck(route, "expired-retention", { notChecked: reason });
 }
 
 /** Finds bounds for the age at which the service forgets an idempotency key. Undefined if it remembers even the oldest key. */

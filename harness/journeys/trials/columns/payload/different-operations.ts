@@ -11,11 +11,12 @@ import { withId } from "../../../record/identity/request-parts.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
 import { mustRun } from "../../experiments/bounds/answers.ts";
 import { createsObjects, noteIdentity, probeFor } from "../../experiments/identity/route-identity.ts";
-import { noteQuestion } from "../../experiments/life/key-life.ts";
+import { noteQuestion, noteRemark } from "../../experiments/life/key-life.ts";
 import { otherFieldsOf } from "../../experiments/requests/other-fields.ts";
 import { copyOf, withNewKey } from "../../experiments/requests/variants.ts";
 import { hasOwnKey, type JourneyRoute, join, type Phase } from "../../journey-route.ts";
 import { withKey } from "../../keys/key-place.ts";
+import { noteUnplayed } from "../../keys/unplayed.ts";
 import { tryAll } from "../try-plans.ts";
 
 export const tryDifferentOperations: Phase = async (route) => tryAll(route.run, await differentOperationPlans(route));
@@ -48,11 +49,7 @@ async function withoutKeyPlans(route: JourneyRoute, probe: Probe): Promise<reado
   const first = await probe.send(bare(request).request, before);
   // If even an equal request runs again, the service keeps no record for a missing key.
   if (!probe.hasRun(first) || probe.hasRun(await probe.send(bare(request).request, first.end))) return [];
-  route.run.noteGap(
-    "payload",
-    "partial",
-    "a second, equal request without a key does not run, even if the client means a new one",
-  );
+  noteRemark(route, "a second, equal request without a key does not run, even if the client means a new one");
   const { requests } = await otherFieldsOf(route);
   const lost: { readonly other: FixedRequest; readonly isSuccess: boolean }[] = [];
   let hasRun = false;
@@ -67,7 +64,7 @@ async function withoutKeyPlans(route: JourneyRoute, probe: Probe): Promise<reado
   if (hasRun) return asAnswered(route, bare(request), ignored);
   // A refusal loses nothing, because the client hears of it.
   if (ignored.length < lost.length)
-    route.run.noteGap("payload", "partial", "only the first request without a key runs, and the next one is refused");
+    noteRemark(route, "only the first request without a key runs, and the next one is refused");
   return ignored.slice(0, 1).map((other) => planOf(route, bare(request), other));
 }
 
@@ -79,7 +76,6 @@ async function keylessPlans(route: JourneyRoute, probe: Probe): Promise<readonly
   const withNewIds = clientIdsOf(request)
     .filter((id) => id.place === "field" && suggestsKey(id))
     .filter((id) => requests.every(({ otherField }) => otherField !== id.name))
-    .slice(0, 1)
     .map((id) => ({
       ...copyOf(request, `with another ${id.name}`, withId(request.request, id, freshId(id))),
       otherField: id.name,
@@ -110,11 +106,11 @@ function asAnswered(route: JourneyRoute, first: FixedRequest, ignored: readonly 
   if (lost) return [planOf(route, first, lost)];
   const fields = ignored.flatMap(({ otherField }) => otherField ?? []);
   const reason = `a request without a key is ignored if only ${fields.join(" or ")} differs`;
-  if (mustOf(first) !== undefined) route.run.noteGap("payload", "partial", reason);
-  else {
+  if (mustOf(first) === undefined) {
     noteIdentity(route, { ignored: fields });
     noteQuestion(route, "payload", reason);
-  }
+  } else if (hasOwnKey(route)) noteRemark(route, reason);
+  else noteUnplayed(route, "payload", "a different request without a key", reason);
   return [];
 }
 

@@ -2,17 +2,19 @@
  * Sends different requests under a used key. If that key was only measured, it may be the id of an event or an object,
  * whose first version rightly wins. So a success without an effect raises a question.
  */
+
 import { answerLine } from "../../../../model/run/answer-line.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { valueFor } from "../../../../model/target/journeys.ts";
 import { settingsOf } from "../../experiments/life/key-life.ts";
 import { ask } from "../../experiments/unpromised.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
+import { listed } from "../try-plans.ts";
 
 export async function tryOtherRequests(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {
   const { request, run } = route;
   const isOpen = request.measuredKey && !request.scope && !valueFor(request.route, settingsOf(route).differentRequest);
-  for (const plan of plans) {
+  for (const plan of listed(run, plans)) {
     const { review, play } = (await run.try(plan)) ?? {};
     if (!isOpen || review?.level !== "note" || !review.sites.includes("not-refused")) continue;
     const { otherField } = run.plays.requestOf(play?.end.responses.at(-1)?.member ?? run.name);

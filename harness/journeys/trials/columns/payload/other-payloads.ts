@@ -1,29 +1,27 @@
 /** Sends a used key with another payload, object, or route. */
 
-import { hasOwnKey, isShared, type JourneyRoute, type Phase } from "../../journey-route.ts";
+import { SAME_EFFECT } from "../../experiments/requests/field-list.ts";
+import { otherFieldsOf } from "../../experiments/requests/other-fields.ts";
+import { hasOwnKey, isShared, type Phase } from "../../journey-route.ts";
+import { noteUnplayed } from "../../keys/unplayed.ts";
 import { tryOtherRequests } from "./measured-payloads.ts";
-import { objectPlans, payloadPlans, untriedFields, usedKeyPlans } from "./payload-plans.ts";
+import { objectPlans } from "./object-plans.ts";
+import { payloadPlans, usedKeyPlans } from "./payload-plans.ts";
 import { whyNoKey } from "./without-key.ts";
 
 export const tryOtherPayloads: Phase = async (route) => {
-  const { run, contract } = route;
-  if (!hasOwnKey(route)) return run.noteGap("payload", ...whyNoKey(route));
+  const id = "its key with another payload";
+  if (!hasOwnKey(route)) return noteUnplayed(route, "payload", id, whyNoKey(route));
   const plans = await payloadPlans(route);
   await tryOtherRequests(route, plans);
-  const untried = await untriedFields(route, plans);
-  if (contract?.fingerprint === "none") run.noteGap("payload", "limit", "the contract does not compare payloads");
-  else if (untried.length > 0) {
-    const reason = `no other valid value was found for ${untried.join(", ")}. Let the test send one`;
-    run.noteGap("payload", plans.length > 0 ? "partial" : "limit", reason);
-  } else if (plans.length === 0) run.noteGap("payload", "impossible", "no field changes the effect");
+  if (route.contract?.fingerprint === "none")
+    noteUnplayed(route, "payload", id, "the contract does not compare payloads");
+  else if (plans.length === 0 && (await otherFieldsOf(route)).unvaried.length === 0)
+    noteUnplayed(route, "payload", id, SAME_EFFECT);
 };
 
 export const tryUsedKeys: Phase = async (route) => {
   if (!hasOwnKey(route) || isShared(route, "endpoint")) return;
   await tryOtherRequests(route, usedKeyPlans(route));
-  if (namesObject(route)) await tryOtherRequests(route, await objectPlans(route));
+  await tryOtherRequests(route, await objectPlans(route));
 };
-
-export function namesObject({ request: { route, request, key = "" } }: JourneyRoute): boolean {
-  return route.split("/").includes(":id") && !request.path.split(/[/?]/).includes(key);
-}

@@ -1,21 +1,23 @@
 /** Explains why a route gets no trials of its key. */
 
-import type { CellGap } from "../../../../model/run/scorecard.ts";
+import { impossible } from "../../../../model/run/candidates.ts";
 import { clientIdsOf, isNamedAsId, isRandom } from "../../../record/identity/client-ids.ts";
 import { isSealed, NO_SIGNER } from "../../../record/identity/signers.ts";
 import { EVENT_ROUTE } from "../../../record/once-evidence.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
+import type { Unplayed } from "../../keys/unplayed.ts";
+
+const FIXED_EVENT = impossible("fixed-event", "an event keeps its payload and its sender");
+const ALWAYS_NEW = impossible("always-new", "each request is a new operation");
+const NO_KEY = impossible("no-client-key", "the client chooses no key");
 
 /** Explains an empty column that needs a key. "Cannot occur" needs evidence that the request has none. */
-export function whyNoKey({ request, run }: JourneyRoute): readonly [CellGap["kind"], string] {
+export function whyNoKey({ request, run }: JourneyRoute): Unplayed {
   const mayBeOfClient = isSealed(request) && request.key === undefined && !EVENT_ROUTE.test(request.route);
-  if (request.onceBy === "event" && !mayBeOfClient) return ["impossible", "an event keeps its payload and its sender"];
-  if (isSealed(request)) return ["partial", NO_SIGNER];
-  if (run.facts.repeat?.effect === "runs-again") return ["impossible", "each request is a new operation"];
+  if (request.onceBy === "event" && !mayBeOfClient) return FIXED_EVENT;
+  if (isSealed(request)) return NO_SIGNER;
+  if (run.facts.repeat?.effect === "runs-again") return ALWAYS_NEW;
   const id = clientIdsOf(request).find((one) => one.place === "field" && (isNamedAsId(one) || isRandom(one)));
-  if (id === undefined || request.request.method !== "POST") return ["impossible", "the client chooses no key"];
-  return [
-    "partial",
-    `no experiment showed that ${id.name} is a key. If it is one, let the test leave room for a second operation`,
-  ];
+  if (id === undefined || request.request.method !== "POST") return NO_KEY;
+  return `no experiment showed that ${id.name} is a key. If it is one, let the test leave room for a second operation`;
 }

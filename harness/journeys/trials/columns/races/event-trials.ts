@@ -5,9 +5,10 @@ import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { type PlannedTrial, toPlay } from "../../../plans/planned-trial.ts";
 import { heldTrials, sequenceTrial } from "../../../plans/route-plans.ts";
-import { changedRows, holds, tablesIn } from "../../../play/state/checkpoint.ts";
+import { holds, tablesIn } from "../../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { nameOneRow } from "../../experiments/requests/named-rows.ts";
+import { sharesRow } from "../../experiments/requests/shared-rows.ts";
 import { hasWorked } from "../../experiments/rivals/probe.ts";
 import type { Extent } from "../../journey-route.ts";
 import { type JourneyRoute, join, laterThan } from "../../journey-route.ts";
@@ -19,8 +20,6 @@ import { tryBetweenCommits, tryRace } from "./race.ts";
 const PARTNERS_MAX = { quick: 12, whole: 40 };
 /** The minimum length of a value that counts as an id. A shorter one could appear in the stores by chance. */
 const ID_CHARACTERS_MIN = 12;
-
-const rowsByRequest = new WeakMap<JourneyRequest, ReadonlySet<string>>();
 
 export async function tryOtherOrders(route: JourneyRoute, extent: Extent, isTested: (one: JourneyRequest) => boolean) {
   const { request, run } = route;
@@ -63,9 +62,7 @@ async function tryPossibleEvents(route: JourneyRoute, extent: Extent, isTested: 
   }
 }
 
-export function sharesRow(one: JourneyRequest, other: JourneyRequest): boolean {
-  return [...rowsOf(one)].some((row) => rowsOf(other).has(row));
-}
+export { sharesRow };
 
 /**
  * Delivers a provider's webhook early: after the outgoing call that triggers it,
@@ -150,17 +147,4 @@ function bounded({ run }: JourneyRoute, others: readonly JourneyRequest[], { isQ
     what: "other orders for a route",
     idOf: ({ name }) => `another order with ${name}`,
   });
-}
-
-function rowsOf(request: JourneyRequest): ReadonlySet<string> {
-  const isChanged = (place: string): boolean => request.changes.some((one) => one.place === place);
-  const rows =
-    rowsByRequest.get(request) ??
-    new Set(
-      changedRows(request.before, request.settled).flatMap(({ place, id }) =>
-        isChanged(place) ? `${place} ${id}` : [],
-      ),
-    );
-  rowsByRequest.set(request, rows);
-  return rows;
 }

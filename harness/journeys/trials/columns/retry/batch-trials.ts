@@ -4,7 +4,7 @@
  */
 
 import { bodyTextOf } from "../../../../actions/request/exact-request.ts";
-import { listsIn } from "../../../../core/item-lists.ts";
+import { type ItemList, listsIn } from "../../../../core/item-lists.ts";
 import { onceFor } from "../../../../core/once-for.ts";
 import type { BatchTrial } from "../../../../model/run/batch.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
@@ -17,61 +17,86 @@ import { batchProbe } from "../../experiments/batches/batch-probe.ts";
 import { type Envelope, envelopesOf } from "../../experiments/batches/envelopes.ts";
 import { hasOwnId } from "../../experiments/batches/other-items.ts";
 import { type JourneyRoute, join, type Phase } from "../../journey-route.ts";
+import { IN_MEMORY } from "../../keys/second-request.ts";
+import { noteUnplayed } from "../../keys/unplayed.ts";
 import { tryAll } from "../try-plans.ts";
 
 /** Each list costs at least two plays. */
-const LISTS_MAX = 3;
+const LISTS_MAX = 24;
 
 type Letters = readonly (keyof Batch["items"])[];
 
-/** New ids are random, so a second search would give other items the same names. */
-const searches = onceFor((_: RouteRun) => ({}) as { plans?: readonly TrialPlan[] });
-
-export const tryBatches: Phase = async (route) => {
-  if (!route.run.hasFailed("repeat")) await tryAll(route.run, await batchPlans(route));
-};
-
-/** Plans the trials of the first list whose items are operations, and registers their requests. */
-export async function batchPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
-  const search = searches(route.run);
-  search.plans ??= await searchedPlans(route);
-  return search.plans;
+interface ListPlans {
+  readonly work: Batch["work"];
+  readonly plans: readonly TrialPlan[];
 }
 
-async function searchedPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
+/** New ids are random, so a second search would give other items the same names. */
+const searches = onceFor((_: RouteRun) => ({}) as { lists?: readonly ListPlans[] });
+
+export const tryBatches: Phase = async (route) => {
+  if (route.run.hasFailed("repeat")) return;
+  for (const { work, plans } of await batchLists(route)) {
+    route.run.plays.itemWork = work;
+    await tryAll(route.run, plans);
+  }
+};
+
+/** Registers the requests of a saved trial. */
+export async function prepareBatch(route: JourneyRoute, { words }: TrialPlan): Promise<void> {
+  const lists = await batchLists(route);
+  route.run.plays.itemWork = (lists.find(({ plans }) => plans.some((one) => one.words === words)) ?? lists[0])?.work;
+}
+
+/** Plans the trials of each list whose items are operations. */
+async function batchLists(route: JourneyRoute): Promise<readonly ListPlans[]> {
+  const search = searches(route.run);
+  search.lists ??= await searchedLists(route);
+  return search.lists;
+}
+
+async function searchedLists(route: JourneyRoute): Promise<readonly ListPlans[]> {
   const { request, run } = route;
   const all = listsIn(bodyTextOf(request.request), request.request.headers["content-type"]);
   if (all.length === 0) return [];
   const withIds = all.filter(({ items: [first = ""] }) => hasOwnId(request, first));
   const obstacle = obstacleOf(route);
-  let doubt = withIds.length > 0 ? obstacle : undefined;
   const hasJob =
     !run.plays.isEqual(run.plays.target.changes(request.responded, request.settled), []) ||
     (await run.plays.of([run.name])).points.some(({ at }) => at.isLate);
-  for (const list of obstacle ? [] : [...new Set([...withIds, ...all])].slice(0, LISTS_MAX)) {
-    let batch: Batch | string | undefined;
-    for (const envelope of envelopesOf(request, list)) {
-      batch = await batchIn(route, batchProbe(route, envelope, hasJob), list.items);
-      if (typeof batch === "object") return plansOf(route, envelope, batch, hasJob);
-    }
-    if (typeof batch === "string") doubt ??= batch;
+  const idOf = (list: ItemList): string => `a repeated item of list ${all.indexOf(list) + 1}`;
+  const bound = { situation: "retry", most: LISTS_MAX, what: "lists of a payload", idOf } as const;
+  const found: ListPlans[] = [];
+  for (const list of run.candidates.cut(obstacle ? withIds : [...new Set([...withIds, ...all])], bound)) {
+    const result = obstacle ?? (await searchedList(route, list, hasJob));
+    if (typeof result === "object") found.push(result);
+    else if (result) noteUnplayed(route, "retry", idOf(list), `no single item of its list was repeated: ${result}`);
   }
-  if (doubt !== undefined) run.noteGap("retry", "partial", `no single item of its list was repeated: ${doubt}`);
-  return [];
+  return found;
+}
+
+/** Undefined if the list is no batch. A text says why the experiment could not decide. */
+async function searchedList(route: JourneyRoute, list: ItemList, hasJob: boolean) {
+  let doubt: string | undefined;
+  for (const envelope of envelopesOf(route.request, list)) {
+    const batch = await batchIn(route, batchProbe(route, envelope, hasJob), list.items);
+    if (typeof batch === "object") return { work: batch.work, plans: plansOf(route, envelope, batch, hasJob) };
+    doubt = batch;
+  }
+  return doubt;
 }
 
 function obstacleOf({ request, run }: JourneyRoute): string | undefined {
   if (isSealed(request)) return NO_SIGNER;
-  return run.plays.losesMemory ? "the service keeps state in memory" : undefined;
+  return run.plays.losesMemory ? IN_MEMORY : undefined;
 }
 
 function plansOf(
   route: JourneyRoute,
   envelope: Envelope,
-  { items, work, countsPieces }: Batch,
+  { items, countsPieces }: Batch,
   hasJob: boolean,
 ): readonly TrialPlan[] {
-  route.run.plays.itemWork = work;
   const nameOf = (letters: Letters, position: number): string =>
     join(
       route,

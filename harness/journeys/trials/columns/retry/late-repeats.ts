@@ -1,29 +1,39 @@
 /** Retries a request that must take effect only once, long after its response. */
 
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import { holds } from "../../../play/state/checkpoint.ts";
 import { laterThan, type Phase, startAfterRequest } from "../../journey-route.ts";
-import { sharesRow } from "../races/event-trials.ts";
+import { IN_MEMORY } from "../../keys/second-request.ts";
+import { noteUnplayed, unsettled } from "../../keys/unplayed.ts";
+import { tryAll } from "../try-plans.ts";
+import { type LatePoint, latePoints, tablesOfRepeat } from "./late-points.ts";
 
 /** Limits the later requests after which a retry is sent, because a large test suite has hundreds. */
-const LATE_REPEATS_MAX = { quick: 4, whole: 20 };
+const LATE_REPEATS_MAX = { quick: 40, whole: 200 };
 
 /** Retries the request after its background jobs, after later requests, and at the end of the recorded test. */
 export const tryLateRepeats: Phase = async (route, { isQuick }) => {
   const { request, run } = route;
-  // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state back.
-  if (request.onceBy === undefined || run.plays.losesMemory) return;
-  const later = laterThan(route).filter(({ changes }) => changes.length > 0);
-  const near = later
-    .filter((one) => !isQuick || sharesRow(request, one))
-    .slice(0, LATE_REPEATS_MAX[isQuick ? "quick" : "whole"]);
-  for (const earlier of new Set([request, ...near, ...later.slice(-1)])) {
-    const { name, after } = earlier;
-    // An id that names an object is free again once the test has deleted that object.
-    if (request.mayNameObject && holds(request.after, request.key ?? "") && !holds(after, request.key ?? "")) continue;
-    const words = `${request.name} again, ${name === request.name ? "when its work had ended" : `later than ${name}`}`;
-    await run.try(
-      sequenceTrial("repeat", [request.name], { ...startAfterRequest(route, earlier), expects: [[]], words }),
-    );
-  }
+  const { name, plays, records } = run;
+  if (request.onceBy === undefined) return;
+  const maySpare = isQuick && !plays.losesMemory && laterThan(route).length > 1;
+  const repeat = maySpare ? await plays.of([name], startAfterRequest(route, request)) : undefined;
+  const tables = repeat && tablesOfRepeat(request, repeat.points);
+  const wordsOf = ({ after }: LatePoint): string =>
+    `${name} again, ${after === request ? "when its work had ended" : `later than ${after.name}`}`;
+  const all = latePoints(request, laterThan(route), { tables, records });
+  // A cut must spare the repeat at the end of the test.
+  const kept = unsettled(route, [...all.slice(-1), ...all.slice(0, -1)], {
+    situation: "retry",
+    most: LATE_REPEATS_MAX[isQuick ? "quick" : "whole"],
+    what: "late repeats",
+    idOf: wordsOf,
+  });
+  const points = all.filter((one) => kept.includes(one));
+  const planOf = (point: LatePoint) =>
+    sequenceTrial("repeat", [name], { ...startAfterRequest(route, point.after), expects: [[]], words: wordsOf(point) });
+  if (!plays.losesMemory) return tryAll(run, points.map(planOf));
+  // A later checkpoint lacks the memory of the process. Without a job, the plain repeat follows the end of the work.
+  for (const point of points)
+    if (point.after !== request || request.steps.some(({ at }) => at.isLate))
+      noteUnplayed(route, "retry", wordsOf(point), `no late repeat was sent: ${IN_MEMORY}`);
 };

@@ -12,9 +12,10 @@ import { isSealed, NO_SIGNER } from "../../../record/identity/signers.ts";
 import { askAboutDeliveries } from "../../experiments/identity/delivery-fields.ts";
 import { movablePartsOf, redelivered } from "../../experiments/identity/redelivery.ts";
 import { noteIdentity, probeFor } from "../../experiments/identity/route-identity.ts";
-import { settingsOf } from "../../experiments/life/key-life.ts";
+import { noteRemark, settingsOf } from "../../experiments/life/key-life.ts";
 import { copyOf } from "../../experiments/requests/variants.ts";
 import { type JourneyRoute, join, type Phase } from "../../journey-route.ts";
+import { noteUnplayed } from "../../keys/unplayed.ts";
 import { tryAll } from "../try-plans.ts";
 
 /** A signature has its time in whole seconds. */
@@ -54,7 +55,7 @@ async function headerTwicePlans(route: JourneyRoute): Promise<readonly TrialPlan
     });
     const line = `journeys.${run.facts.journey}.repeatedHeader: same-key`;
     if (hasRun && repeatedHeader === undefined)
-      run.omitted.add(`a retry with its key's header twice runs again. To fail that, add \`${line}\``);
+      noteRemark(route, `a retry with its key's header twice runs again. To fail that, add \`${line}\``);
   }
   if (repeatedHeader !== "same-key") return [];
   return [sequenceTrial("repeat", [run.name, join(route, twice)], { expects: [[run.name]] })];
@@ -63,7 +64,7 @@ async function headerTwicePlans(route: JourneyRoute): Promise<readonly TrialPlan
 async function redeliveryPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
   const { request, run } = route;
   const leaveOut = (reason: string): readonly TrialPlan[] => {
-    run.noteGap("retry", "partial", `a repeat with a new time and signature was not tested: ${reason}`);
+    noteUnplayed(route, "retry", "a new delivery", `a repeat with a new time and signature was not tested: ${reason}`);
     return [];
   };
   if (isSealed(request)) return leaveOut(NO_SIGNER);
@@ -71,9 +72,10 @@ async function redeliveryPlans(route: JourneyRoute): Promise<readonly TrialPlan[
   const listed = deliveryFieldsOf(route);
   const absent = listed?.find((field) => movablePartsOf(request.request).every(({ name }) => name !== field));
   if (absent !== undefined)
-    run.noteGap(
+    noteUnplayed(
+      route,
       "retry",
-      "partial",
+      `a new delivery with another ${absent}`,
       `deliveryFields names ${absent}, but the request has no such counter, time, or flag`,
     );
   // Without an id, the time in the body may be all that tells two events apart.

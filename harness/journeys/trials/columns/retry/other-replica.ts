@@ -1,7 +1,12 @@
 /** Retries on a replica that may have its own database. */
 
+import { type CandidateRule, impossible } from "../../../../model/run/candidates.ts";
+import { settled } from "../../../plans/planned-trial.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
+import type { Play } from "../../../play/play.ts";
 import type { Phase } from "../../journey-route.ts";
+
+const ONE_REPLICA = impossible("bound-to-replica", "the other replica refuses even the first request");
 
 /**
  * Sends the retry to a replica that other trials skip because it behaves differently.
@@ -15,7 +20,12 @@ export const tryOtherReplica: Phase = async ({ run, request }) => {
     one.send([name], 1),
   );
   await plays.lookBeforeJobs(alone);
-  if (alone.open.length > 0) return;
   const words = `${name}, then again on another replica`;
-  await run.try(sequenceTrial("repeat", [name, name], { crossesReplicas: true, expects: [[name]], words }));
+  const plan = sequenceTrial("repeat", [name, name], { crossesReplicas: true, expects: [[name]], words });
+  await run.try(settled(plan, ruleOfReplica(alone)));
 };
+
+/** Takes the play in which the request went only to the other replica. */
+export function ruleOfReplica({ open }: Pick<Play, "open">): CandidateRule | undefined {
+  return open.length > 0 ? ONE_REPLICA : undefined;
+}

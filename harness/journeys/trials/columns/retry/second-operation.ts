@@ -61,8 +61,12 @@ async function ignoredKeyPlans(route: JourneyRoute, both: CleanPlay): Promise<re
   const { run } = route;
   const { name, plays } = run;
   if (run.hasFailed("other-payload")) return [];
-  const { requests, untried } = await otherFieldsOf(route);
-  if (requests.length === 0 || untried.length > 0 || !haveSameResult(route, both, await plays.of([name, name])))
+  const { requests, untried, inner } = await otherFieldsOf(route);
+  if (
+    requests.length === 0 ||
+    untried.length + inner.length > 0 ||
+    !haveSameResult(route, both, await plays.of([name, name]))
+  )
     return [];
   for (const other of requests) if (!(await treatsNewKeyAsUsed(route, other))) return [];
   return (await usesKeys(route)) ? [planOf(both.trial.sent)] : [];

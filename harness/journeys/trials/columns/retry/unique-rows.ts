@@ -3,6 +3,7 @@
  * A second comment is usual, so the run asks only about a row with such a sign.
  */
 
+import { grouped } from "../../../../core/grouped.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { snakeCased } from "../../../../model/target/secret-names.ts";
@@ -15,6 +16,7 @@ import { cellsNamedBy } from "../../experiments/requests/named-rows.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { join, laterThan } from "../../journey-route.ts";
 
+/** Limits the attempts for each route that reads the row. */
 const READERS_MAX = 2;
 const NAME_WORDS_MAX = 2;
 const DATE = /^\d{4}-\d\d-\d\d/;
@@ -94,7 +96,7 @@ async function brokenReader(route: JourneyRoute, place: string): Promise<string 
   const readers = laterThan(route).filter(
     (one) => one.reads.includes(baseNameOf(place)) && one.response.status < 400 && one.answer !== "untested",
   );
-  for (const reader of readers.slice(0, READERS_MAX)) {
+  for (const reader of [...grouped(readers, (one) => one.route).values()].flatMap((all) => all.slice(0, READERS_MAX))) {
     const story = `before ${join(route, reader)}`;
     plays.checkpoints.set(story, reader.before);
     const statusAfter = async (first: readonly string[]): Promise<number> =>

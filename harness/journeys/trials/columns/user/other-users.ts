@@ -1,6 +1,7 @@
 /** Lets another user send a used key. */
 
 import { hasOwnKey, isShared, type JourneyRoute } from "../../journey-route.ts";
+import { noteUnplayed } from "../../keys/unplayed.ts";
 import { whyNoKey } from "../payload/without-key.ts";
 import { tryAll } from "../try-plans.ts";
 import { askAboutUserHeaders } from "./user-headers.ts";
@@ -8,10 +9,12 @@ import { otherUserPlans, secondCredentialPlans } from "./user-plans.ts";
 
 export async function tryOtherUsers(route: JourneyRoute): Promise<void> {
   const { run } = route;
-  if (!hasOwnKey(route)) return run.noteGap("user", ...whyNoKey(route));
-  const plans = isShared(route, "caller") ? "the contract lets users share their keys" : await otherUserPlans(route);
-  if (typeof plans === "string") run.noteGap("user", "limit", plans);
-  else await tryAll(run, plans);
-  if (!isShared(route, "caller")) await askAboutUserHeaders(route);
+  const id = "its key from another user";
+  if (!hasOwnKey(route)) return noteUnplayed(route, "user", id, whyNoKey(route));
+  if (isShared(route, "caller")) noteUnplayed(route, "user", id, "the contract lets users share their keys");
+  else {
+    await tryAll(run, await otherUserPlans(route));
+    await askAboutUserHeaders(route);
+  }
   if (!run.hasFailed("repeat")) await tryAll(run, await secondCredentialPlans(route));
 }

@@ -13,35 +13,74 @@ import type { FixedRequest } from "../../../play/play.ts";
 import { storesOwnerOfBoth } from "../../experiments/requests/credential-rows.ts";
 import { AFTER_SIGN_IN, afterSecondSignIn, userOf } from "../../experiments/requests/credentials.ts";
 import { effectAlone, UNAUTHORIZED } from "../../experiments/requests/lone-effect.ts";
-import { asOtherUsers, copyOf, type OfOtherUser, withNewKey } from "../../experiments/requests/variants.ts";
+import {
+  asOtherUsers,
+  copyOf,
+  type OfOtherUser,
+  withCredentialsOf,
+  withKey,
+  withNewKey,
+} from "../../experiments/requests/variants.ts";
 import { type JourneyRoute, join, laterThan } from "../../journey-route.ts";
+import { noteUnplayed } from "../../keys/unplayed.ts";
+import { afterFirst, type SecondUser, secondUser } from "./second-user.ts";
 
-const ONE_USER = "the test has one user. Let a second user send the request";
+const ONE_USER = "the test has one user. Add a sign-up, or let a second user send the request";
 const SIGNED_OUT = "the other user gets 401. Sign in both users before the request";
+const REFUSED = "the request is refused for each other user. Let a second user send the request";
 const OWNER = /^(user|account|owner|customer|merchant|tenant)(_id)?$|^created_by/;
 
-/** Plans trials in which another user sends the same idempotency key. Returns the reason as a string if none is possible. */
-export async function otherUserPlans(route: JourneyRoute): Promise<readonly TrialPlan[] | string> {
+/** Plans trials in which another user sends the same idempotency key. */
+export async function otherUserPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
   const { request, run } = route;
   const { name } = request;
   const others = (await othersOf(route)).filter(({ isSameUser }) => !isSameUser);
   const plans: TrialPlan[] = [];
+  let wouldRun = false;
   for (const { other, effect, isSameUser } of others.filter((one) => one.effect !== "unknown-user")) {
     // Credentials with the same effect may be those of the same user, who rightly gets a replay.
     const isUnclear = effect === "same" && isSameUser === undefined;
-    if (effect !== "same" || (await takesEffect(route, isUnclear ? other : withNewKey({ ...request, ...other }, 1))))
+    if (effect !== "same" || (await takesEffect(route, isUnclear ? other : withNewKey({ ...request, ...other }, 1)))) {
       plans.push(await planOf(route, [name], other));
-    if (effect === "other") plans.push(...(await retryPlans(route, other)));
+      wouldRun ||= effect !== "refused";
+    }
+    if (effect === "other" && (await takesEffect(route, other))) plans.push(retryPlan(name, join(route, other)));
   }
   const later = others.some(({ effect }) => effect === "other")
     ? []
     : others.filter(({ effect }) => effect === "unknown-user");
   // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state back.
   for (const { other } of run.plays.losesMemory ? [] : later) {
-    const plan = await laterUserPlan(route, other);
-    if (plan !== undefined) return [...plans, plan];
+    const found = await laterUserPlan(route, other);
+    if (found === undefined) continue;
+    plans.push(found.plan);
+    wouldRun ||= found.wouldRun;
+    break;
   }
-  return plans.length > 0 ? plans : later.length > 0 ? SIGNED_OUT : ONE_USER;
+  if (wouldRun) return plans;
+  // A service may refuse an empty cart before it looks at the key, so a refusal alone earns no tick.
+  const { second, unplayed } = await secondUser(route);
+  if (second) return [...plans, ...(await secondUserPlans(route, second, plans.length > 0))];
+  const lack = plans.length > 0 ? REFUSED : later.length > 0 ? SIGNED_OUT : ONE_USER;
+  const why = typeof unplayed === "object" && plans.length === 0 ? REFUSED : (unplayed ?? lack);
+  noteUnplayed(route, "user", "its key from another user whose request would run", why);
+  return plans;
+}
+
+/** `hasCopy`: another user already sends the recorded payload. */
+async function secondUserPlans(route: JourneyRoute, { sent, rival, start, joinCopy }: SecondUser, hasCopy: boolean) {
+  const { request } = route;
+  const { name, key = "" } = request;
+  const own = { ...withKey(sent, "", key), name: `${name} as the user of a setup with their own data` };
+  const second = joinCopy(own);
+  const plans = [await planOf(route, [name], own, start, rival)];
+  if ((await afterFirst(route, second, start)) === "runs") plans.push(retryPlan(name, second, start));
+  const copy = copyOf(request, "as the user of a setup", withCredentialsOf(sent, request.request));
+  if (copy.request.body === own.request.body && copy.request.path === own.request.path) return plans;
+  const control = await afterFirst(route, join(route, withNewKey({ ...request, ...copy }, 1)), start);
+  if (control === "nothing" || (control === "refused" && hasCopy)) return plans;
+  joinCopy(copy);
+  return [...plans, await planOf(route, [name], copy, start)];
 }
 
 /**
@@ -56,7 +95,10 @@ export async function secondCredentialPlans(route: JourneyRoute): Promise<readon
     return [sequenceTrial("repeat", [name, second], { expects: [[name]] })];
   }
   const second = await afterSecondSignIn(route);
-  return second ? [sequenceTrial("repeat", [join(route, second)], { story: AFTER_SIGN_IN, expects: [[]] })] : [];
+  if (typeof second === "string") noteUnplayed(route, "retry", `${name} ${SECOND_CREDENTIAL}`, second);
+  return typeof second === "object"
+    ? [sequenceTrial("repeat", [join(route, second)], { story: AFTER_SIGN_IN, expects: [[]] })]
+    : [];
 }
 
 /** Tries the request with other credentials from the recording. `isSameUser` is undefined if their owner is unknown. */
@@ -93,7 +135,13 @@ async function takesEffect(route: JourneyRoute, other: FixedRequest): Promise<bo
  * Plans a trial in which another user reuses the key.
  * If that causes outgoing calls, an extra baseline with a fresh key shows how many calls to expect.
  */
-async function planOf(route: JourneyRoute, first: readonly string[], other: OfOtherUser, from: Start = {}) {
+async function planOf(
+  route: JourneyRoute,
+  first: readonly string[],
+  other: FixedRequest,
+  from: Start = {},
+  withOwnKey?: string,
+) {
   const { request, run } = route;
   const sent = [...first, join(route, other)];
   const expects = [first, sent];
@@ -101,7 +149,8 @@ async function planOf(route: JourneyRoute, first: readonly string[], other: OfOt
     const [before, both] = [await run.plays.of(first, from), await run.plays.of(sent, from)];
     const callsIn = ({ points }: CleanPlay) =>
       points.filter(({ at }) => at.kind === "call" || at.kind === "lookup").length;
-    if (callsIn(both) > callsIn(before)) expects.push([...first, join(route, withNewKey({ ...request, ...other }, 1))]);
+    if (callsIn(both) > callsIn(before))
+      expects.push([...first, withOwnKey ?? join(route, withNewKey({ ...request, ...other }, 1))]);
   }
   return sequenceTrial("variation", sent, { ...from, expects });
 }
@@ -110,15 +159,12 @@ async function planOf(route: JourneyRoute, first: readonly string[], other: OfOt
  * Plans a retry by the second user.
  * A service may store keys for each user, and still look up the saved response by the key alone.
  */
-async function retryPlans(route: JourneyRoute, other: OfOtherUser): Promise<readonly TrialPlan[]> {
-  const { name } = route.run;
-  const second = join(route, other);
-  if (!(await takesEffect(route, other))) return [];
-  return [sequenceTrial("variation", [name, second, second], { expects: [[name], [name, second]] })];
+function retryPlan(first: string, second: string, from: Start = {}): TrialPlan {
+  return sequenceTrial("variation", [first, second, second], { ...from, expects: [[first], [first, second]] });
 }
 
 /** Plans key reuse by a user who signs in later in the test. The trial starts after a recorded request of that user. */
-async function laterUserPlan(route: JourneyRoute, other: OfOtherUser): Promise<TrialPlan | undefined> {
+async function laterUserPlan(route: JourneyRoute, other: OfOtherUser) {
   const {
     request,
     run: { plays },
@@ -132,5 +178,6 @@ async function laterUserPlan(route: JourneyRoute, other: OfOtherUser): Promise<T
   const isNamed = [request, other.donor].every((one) => userOf(one, route.all) !== undefined);
   // Only a different effect proves a different user, because a second session of the same user would write the same rows.
   const differs = ours.play.open.length === 0 && !plays.isEqual(ours.trial.end.changes, theirs.trial.end.changes);
-  return differs || (isNamed && theirs.play.open.length > 0) ? planOf(route, [], other, from) : undefined;
+  const wouldRun = theirs.play.open.length === 0;
+  return differs || (isNamed && !wouldRun) ? { plan: await planOf(route, [], other, from), wouldRun } : undefined;
 }

@@ -14,8 +14,8 @@ import { ask } from "../unpromised.ts";
 import { advanced, movablePartsOf } from "./redelivery.ts";
 import { probeFor } from "./route-identity.ts";
 
-/** Each field costs a request, and an event may have hundreds. */
-const FIELDS_MAX = 12;
+/** Each field costs a request, and an event may have hundreds. So one request tries all fields after the first ones. */
+const FIELDS = { first: 12, most: 200 };
 
 export async function askAboutDeliveries(route: JourneyRoute): Promise<void> {
   const { request, run, all } = route;
@@ -25,7 +25,16 @@ export async function askAboutDeliveries(route: JourneyRoute): Promise<void> {
   const probe = hasId && parts.length > 0 ? await probeFor(route) : undefined;
   if (probe === undefined) return;
   const fields: string[] = [];
-  for (const part of parts.slice(0, FIELDS_MAX)) {
+  const tried = run.candidates.cut(parts, {
+    situation: "retry",
+    most: FIELDS.most,
+    what: "fields of an event",
+    idOf: ({ name }) => `a new delivery with another ${name}`,
+  });
+  const further = tried.slice(FIELDS.first);
+  const areIgnored =
+    further.length === 0 || (await probe.reactionTo(further.reduce(advanced, request.request))) === "same";
+  for (const part of areIgnored ? tried.slice(0, FIELDS.first) : tried) {
     const copy = copyOf(request, `with the next ${part.name}`, advanced(request.request, part));
     if (probe.hasRun(await probe.send(copy.request)) && (await repeatsWork(route, copy))) fields.push(part.name);
   }

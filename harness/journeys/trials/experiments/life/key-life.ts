@@ -5,6 +5,7 @@ import { joinedLives, type KeyLife } from "../../../../model/run/key-life.ts";
 import type { SituationId } from "../../../../model/run/scorecard.ts";
 import type { Contract } from "../../../../model/target/contract.ts";
 import type { JourneyFile } from "../../../../model/target/journeys.ts";
+import { redacted } from "../../../../model/target/secrets.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 
 export function settingsOf({ run }: JourneyRoute): Partial<JourneyFile> {
@@ -35,4 +36,9 @@ export function noteCheck(route: JourneyRoute, id: KeySituation, seen: Seen): vo
 export function noteQuestion({ run }: JourneyRoute, situation: SituationId, reason: string): void {
   const blocksPass = !run.facts.acceptsQuestions;
   run.candidates.leaveOpen({ situation, id: reason }, `${reason}: answer the question`, { blocksPass });
+}
+
+/** Adds a note about behaviour that was played, and that is allowed. */
+export function noteRemark({ run: { facts, plays } }: JourneyRoute, text: string): void {
+  facts.remarks = [...new Set([...(facts.remarks ?? []), redacted(text, plays.tools.stage.secrets)])];
 }

@@ -44,15 +44,17 @@ export function userOf(request: JourneyRequest, all: readonly JourneyRequest[]):
 /**
  * Signs the user in again after the request, and saves that state as the checkpoint `AFTER_SIGN_IN`.
  * Returns the request with the new credential, or undefined if there is no sign-in or it returns the same credential.
+ * A text says why the sign-in was not repeated.
  */
-export async function afterSecondSignIn(route: JourneyRoute): Promise<FixedRequest | undefined> {
+export async function afterSecondSignIn(route: JourneyRoute): Promise<FixedRequest | string | undefined> {
   const { request, run, all } = route;
   const { plays } = run;
   const known = plays.requests.get(`${request.name} ${SECOND_CREDENTIAL}`);
   if (known !== undefined) return known;
   const issuer = issuerOf(request, all);
-  if (issuer === undefined || issuer.answer === "untested" || plays.losesMemory) return undefined;
+  if (issuer === undefined || issuer.answer === "untested") return undefined;
   if (!SIGN_IN.test(issuer.route) && storedUserIn(issuer) === undefined) return undefined;
+  if (plays.losesMemory) return "no second sign-in was tried: the service keeps state in memory";
   plays.checkpoints.set(AFTER_SIGN_IN, request.after);
   const member = join(route, issuer);
   const play = await plays.send(sequenceTrial("clean", [member], { story: AFTER_SIGN_IN }), (one) =>

@@ -23,7 +23,7 @@ export async function effectAlone(route: JourneyRoute, request: FixedRequest): P
 export async function playedAlone(
   { run }: JourneyRoute,
   request: FixedRequest,
-): Promise<{ effect: Effect; refusal?: string }> {
+): Promise<{ effect: Effect; refusal?: string; status?: number }> {
   const { plays } = run;
   const name = `${request.name}, alone`;
   plays.requests.set(name, { ...request, name });
@@ -31,9 +31,10 @@ export async function playedAlone(
     const play = await plays.send(sequenceTrial("clean", [name]), (one) => one.send([name], 0));
     await plays.lookBeforeJobs(play);
     const [outcome] = play.outcomes;
-    if (play.end.responses[0]?.status === UNAUTHORIZED) return { effect: "unknown-user" };
+    const status = play.end.responses[0]?.status ?? 0;
+    if (status === UNAUTHORIZED) return { effect: "unknown-user", status };
     if (play.open.length > 0)
-      return { effect: "refused", refusal: outcome?.kind === "responded" ? outcome.body.text : "" };
+      return { effect: "refused", status, refusal: outcome?.kind === "responded" ? outcome.body.text : "" };
     return {
       effect: play.end.changes.length > 0 && run.judge.hasOtherEffect(run.record(), play.record()) ? "other" : "same",
     };

@@ -1,9 +1,10 @@
 /** Recognises two updates of one object that carry their own order, as the events of a provider do. */
+
 import { fieldsOf } from "../../../../actions/request/exact-request.ts";
 import { epochMsOf, WHOLE_TIME } from "../../../../core/timestamps.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
-import { changedRows } from "../../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { sharesRow } from "./shared-rows.ts";
 
 /** A later time is a deadline that a user has chosen. */
 const AHEAD_MS_MAX = 3_600_000;
@@ -23,12 +24,5 @@ export function areInOrder(first: JourneyRequest, second: JourneyRequest): boole
     WHOLE_TIME.test(was) && WHOLE_TIME.test(now)
       ? epochMsOf(was) < epochMsOf(now) && epochMsOf(now) < Date.now() + AHEAD_MS_MAX
       : isNumeric(was) && Number(now) - Number(was) === 1;
-  return pairs.length > 1 && pairs.some(isLater) && shareRow(first, second);
-}
-
-function shareRow(first: JourneyRequest, second: JourneyRequest): boolean {
-  const written = changedRows(first.before, first.settled);
-  return changedRows(second.before, second.settled).some(
-    ({ place, id, before }) => before !== undefined && written.some((row) => row.place === place && row.id === id),
-  );
+  return pairs.length > 1 && pairs.some(isLater) && sharesRow(first, second);
 }

@@ -3,19 +3,20 @@
  * The idempotency key stays the same.
  */
 
-import { type BodyField, bodyFieldsOf, partFieldsOf, queryFieldsOf } from "../../../../actions/request/body-fields.ts";
+import { type BodyField, bodyFieldsOf } from "../../../../actions/request/body-fields.ts";
 import { onceFor } from "../../../../core/once-for.ts";
 import { isSecretField } from "../../../../model/target/secret-names.ts";
 import type { FixedRequest } from "../../../play/play.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
 import { isShared, type JourneyRoute, join } from "../../journey-route.ts";
+import { fieldCandidate, payloadFieldsOf, splitFields } from "./field-list.ts";
 import { playedAlone } from "./lone-effect.ts";
 import { leafOf, nextValue, otherValues } from "./other-values.ts";
 import { unsentFieldsOf, withAllChanged, withUnknownField } from "./unsent-fields.ts";
 import { copyOf } from "./variants.ts";
 
-const FIELDS_MAX = 40;
+const FIELDS = { situation: "payload", most: 120, what: "fields of a payload", idOf: fieldCandidate } as const;
 /** Each guessed field costs a few plays. So one play shows whether the service reads any field after these. */
 const UNSENT_FIRST = 4;
 /**
@@ -26,10 +27,19 @@ const VALUES_MAX = { afterRefusal: 8, afterSameEffect: 2 };
 /** Limits the rows of each table that are searched for candidate values. */
 const ROWS_MAX = 200;
 
+/** A field whose other values have had no other effect. */
+export interface UnvariedField extends BodyField {
+  /** The first of them, if the service has refused them all. */
+  readonly invalid?: { readonly request: FixedRequest; readonly status: number };
+}
+
 export interface OtherFields {
   readonly requests: readonly FixedRequest[];
   /** The fields for which no other valid value was found. */
   readonly untried: readonly string[];
+  readonly unvaried: readonly UnvariedField[];
+  /** The fields in the middle of a long list. */
+  readonly inner: readonly string[];
 }
 
 const known = onceFor((_: RouteRun) => ({}) as { found?: OtherFields });
@@ -43,30 +53,28 @@ export async function otherFieldsOf(route: JourneyRoute): Promise<OtherFields> {
 
 async function search(route: JourneyRoute): Promise<OtherFields> {
   const { request, key } = route.request;
-  const inQuery = isShared(route, "query") ? [] : queryFieldsOf(request);
-  const fields = [...bodyFieldsOf(request), ...partFieldsOf(request), ...inQuery].filter(
-    ({ value }) => String(value) !== key,
-  );
-  // Sort array items after the first to the end, so that a long array does not use up the limit on fields.
-  const isOfLaterItem = ({ name }: BodyField): number => Number(/\/[1-9]\d*(\/|$)/.test(name));
-  const ordered = fields.toSorted((one, other) => isOfLaterItem(one) - isOfLaterItem(other));
+  const fields = payloadFieldsOf(request, !isShared(route, "query")).filter(({ value }) => String(value) !== key);
+  const { own, inner } = splitFields(fields);
   const requests: FixedRequest[] = [];
-  const untried = ordered.slice(FIELDS_MAX).map(({ name }) => name.replace(/\/\d+/g, "/*"));
-  for (const field of ordered.slice(0, FIELDS_MAX)) {
+  const unvaried: UnvariedField[] = [];
+  const tried = route.run.candidates.cut(own, FIELDS);
+  for (const field of tried) {
     const variant = await withOtherValue(route, field);
-    if (typeof variant !== "string") requests.push(variant);
-    else if (variant === "refused" && !isSecretField(field.name)) untried.push(field.name);
+    if ("request" in variant) requests.push(variant);
+    else unvaried.push(variant);
   }
-  return { requests: [...requests, ...(await withUnsentFields(route))], untried: [...new Set(untried)] };
+  const refused = unvaried.filter(({ name, invalid }) => invalid && !isSecretField(name));
+  const untried = [...refused, ...own.slice(tried.length)].map(({ name }) => name);
+  return { requests: [...requests, ...(await withUnsentFields(route))], untried, unvaried, inner };
 }
 
-async function withOtherValue(route: JourneyRoute, field: BodyField): Promise<FixedRequest | "same" | "refused"> {
+async function withOtherValue(route: JourneyRoute, field: BodyField): Promise<FixedRequest | UnvariedField> {
   const copyWith = (value: unknown): FixedRequest => ({
     ...copyOf(route.request, `with another ${field.name}`, field.set(value)),
     otherField: field.name,
   });
   const first = copyWith(nextValue(field.value));
-  const { effect, refusal = "" } = await playedAlone(route, first);
+  const { effect, refusal = "", status = 0 } = await playedAlone(route, first);
   if (effect === "other") return first;
   let isAccepted = effect === "same";
   const values = otherValues(field.name, field.value, {
@@ -84,7 +92,7 @@ async function withOtherValue(route: JourneyRoute, field: BodyField): Promise<Fi
     if (played.effect === "other") return other;
     isAccepted ||= played.effect === "same";
   }
-  return isAccepted ? "same" : "refused";
+  return isAccepted ? field : { ...field, invalid: { request: first, status } };
 }
 
 async function withUnsentFields(route: JourneyRoute): Promise<readonly FixedRequest[]> {
@@ -93,9 +101,9 @@ async function withUnsentFields(route: JourneyRoute): Promise<readonly FixedRequ
   const further = fields.slice(UNSENT_FIRST);
   const isIgnored =
     further.length > 0 && (await playedAlone(route, withAllChanged(route.request, further))).effect === "same";
-  for (const field of isIgnored ? fields.slice(0, UNSENT_FIRST) : fields) {
+  for (const field of isIgnored ? fields.slice(0, UNSENT_FIRST) : route.run.candidates.cut(fields, FIELDS)) {
     const other = await withOtherValue(route, field);
-    if (typeof other !== "string" && (await endsOtherwise(route, other))) accepted.push(other);
+    if ("request" in other && (await endsOtherwise(route, other))) accepted.push(other);
   }
   // If even a made-up field changes the effect, the service stores the whole body, and the guessed fields prove nothing.
   const storesAll =

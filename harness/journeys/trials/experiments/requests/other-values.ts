@@ -2,6 +2,7 @@
  * Suggests other values for a request field.
  * The caller must send each one to learn whether it is valid and changes the effect.
  */
+import { DAY_MS } from "../../../../core/duration.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { snakeCased } from "../../../../model/target/secret-names.ts";
 import type { SourceText } from "../../../../model/target/target.ts";
@@ -12,7 +13,6 @@ const VALUES_MAX = 3;
 const NEAR_CHARACTERS = 120;
 const PLACES_MAX = 20;
 const NEXT = "01234567890abcdefaghijklmnopqrstuvwxyzgABCDEFAGHIJKLMNOPQRSTUVWXYZG";
-const DAY_MS = 86_400_000;
 /** Well-known codes, such as currencies, each with the form of a value that may be such a code. */
 const CODES: readonly (readonly [RegExp, string])[] = [
   [/^[a-z]{3}$/i, "USD EUR GBP CAD JPY CHF AUD INR BRL"],

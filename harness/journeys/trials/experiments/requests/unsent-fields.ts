@@ -18,8 +18,6 @@ import type { JourneyRoute } from "../../journey-route.ts";
 import { leafOf, nextValue } from "./other-values.ts";
 import { copyOf } from "./variants.ts";
 
-/** Limits the guessed fields of a very wide table. */
-const FIELDS_MAX = 16;
 /** Such columns come last. */
 const SET_BY_SERVICE = /(^|_)(id|at|by|key|status|state|attempts|error|version)$/;
 const DEFAULT = /^([a-z_]{0,16}|[01])$/i;
@@ -52,7 +50,7 @@ export function unsentFieldsOf({ request: { request, before, settled }, run }: J
     return { name, value: typed(cell), set: (value) => withField(request, name, value) };
   });
   const rankOf = ({ name }: BodyField): number => Number(SET_BY_SERVICE.test(snakeCased(name)));
-  return fields.sort((one, other) => rankOf(one) - rankOf(other)).slice(0, FIELDS_MAX);
+  return fields.sort((one, other) => rankOf(one) - rankOf(other));
 }
 
 export function withUnknownField(one: JourneyRequest): FixedRequest {

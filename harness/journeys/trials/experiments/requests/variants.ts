@@ -12,6 +12,7 @@ import { withFreshKey } from "../../keys/key-place.ts";
 import { forSameRow } from "./named-rows.ts";
 import { nudged } from "./other-values.ts";
 
+/** Limits the attempts to borrow a second user. */
 const USERS_MAX = 2;
 /** The number of a new key that neither a series of requests nor a counting client has used. */
 export const UNUSED_KEY = 99;
@@ -46,16 +47,6 @@ export function withCredentialsOf(user: JourneyRequest, request: HttpRequest): H
     !isCredentialOf(user, name) || (user.key !== undefined && user.request.headers[name.toLowerCase()] === user.key);
   const headers = [...headersOf(request).filter(([name]) => isKept(name)), ...credentialsOf(user)];
   return changed(request, { headers });
-}
-
-/** Copies the request with idempotency keys that earlier requests used on another URL or for another user. */
-export function withUsedKeys(one: JourneyRequest, all: readonly JourneyRequest[]): readonly FixedRequest[] {
-  const scopeOf = (other: JourneyRequest): string => `${other.request.path} ${credentialsOf(other)}`;
-  return all
-    .slice(0, all.indexOf(one))
-    .filter((other) => other.onceBy === one.onceBy && other.key !== one.key && scopeOf(other) !== scopeOf(one))
-    .slice(-USERS_MAX)
-    .flatMap(({ name, key }) => (key ? { ...withKey(one, `with the key of ${name}`, key), keyOwner: name } : []));
 }
 
 export function haveOneUser(one: JourneyRequest, other: JourneyRequest): boolean {

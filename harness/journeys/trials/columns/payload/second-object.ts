@@ -1,0 +1,110 @@
+/** Repeats the actions that made an object of a request, to get a second valid id for one of its values. */
+
+import { type CandidateRule, implied } from "../../../../model/run/candidates.ts";
+import type { HttpRequest } from "../../../../model/target/operation.ts";
+import type { FixedRequest } from "../../../play/play.ts";
+import { writtenRows } from "../../../record/journey-actions.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { storedFormsOf } from "../../../record/stored-ids.ts";
+import { SAME_EFFECT } from "../../experiments/requests/field-list.ts";
+import { copyOf, withCredentialsOf, withKey } from "../../experiments/requests/variants.ts";
+import { type BuiltRival, buildRival } from "../../experiments/rivals/build-rival.ts";
+import { type Recording, recordingOf } from "../../experiments/rivals/recording.ts";
+import { type JourneyRoute, join } from "../../journey-route.ts";
+import { effectsOf, IN_MEMORY, joinSecond, type SecondRequest } from "../../keys/second-request.ts";
+import { objectSetups, sourcesOfValue } from "../../keys/second-setups.ts";
+import type { Unplayed } from "../../keys/unplayed.ts";
+
+/** A field, or a segment of the path. */
+export interface IdPlace {
+  readonly name: string;
+  /** Whether the service refuses a value that is made up. */
+  readonly isChecked: boolean;
+  valueIn(request: HttpRequest): unknown;
+  /** Copies the recorded request with this value. */
+  set(value: unknown): HttpRequest;
+}
+
+export interface SecondObject extends SecondRequest {
+  /** The request for the second object, with the used key. It still needs a name. */
+  readonly other: FixedRequest;
+  /** What the trial sends first. Empty if the setup has used the key. */
+  readonly first: readonly string[];
+}
+
+/** With both, the second object refuses the request, as an empty wallet does. */
+export interface ObjectSearch {
+  readonly second?: SecondObject;
+  readonly unplayed?: Unplayed;
+}
+
+const OF_USER = implied("id-of-user", "this id comes with the user's sign-in, and the column user tries another user");
+
+/** Applies once the service has refused such an id of another user. */
+export function ruleOfRefusedId(recording: Recording, request: JourneyRequest, id: string): CandidateRule | undefined {
+  const signIn = recording.signInOf(request);
+  return sourcesOfValue(recording, request, id).some((one) => signIn.includes(one)) ? OF_USER : undefined;
+}
+
+/** Finds nothing if no request of the test has made the value. */
+export async function secondObject(route: JourneyRoute, place: IdPlace): Promise<ObjectSearch> {
+  const [{ request, run }, recording] = [route, recordingOf(route)];
+  const id = String(place.valueIn(request.request));
+  let best: ObjectSearch = {};
+  for (const [attempt, setup] of objectSetups(recording, request, id).entries()) {
+    if (run.plays.losesMemory) return { unplayed: unbuilt(place, IN_MEMORY) };
+    const found = await objectIn(route, place, await buildRival(route, setup), attempt);
+    if (typeof found.unplayed !== "string") return found;
+    const rule = found.second && ruleOfRefusedId(recording, request, id);
+    if (rule) return { ...found, unplayed: rule };
+    if (!best.second) best = found;
+  }
+  return best;
+}
+
+async function objectIn(
+  route: JourneyRoute,
+  place: IdPlace,
+  built: BuiltRival,
+  attempt: number,
+): Promise<ObjectSearch> {
+  const [{ request, run }, { rival, problem, setup, sent }] = [route, built];
+  const id = rival && place.valueIn(rival.request);
+  if (rival === undefined || id === undefined || id === place.valueIn(request.request))
+    return { unplayed: unbuilt(place, problem ?? "the same requests gave the same value") };
+  const second = joinSecond(route, built, rival, { words: `for a second ${place.name}`, attempt });
+  const first = setup.prerequisites[0] === request.name ? [] : [request.name];
+  const used = first.length > 0 ? request : sent[0];
+  const ours = await effectsOf(route, first, second.start);
+  if (ours === undefined || used?.route !== request.route)
+    return { unplayed: unbuilt(place, "the request is refused after that setup") };
+  const withUsedKey = (one: JourneyRequest): FixedRequest => withKey(one, "", used.key ?? "");
+  // A second change could get the refusal that this one lacks. But two ids may be valid only together.
+  const alone = { ...request, request: place.set(id) };
+  const whole = { ...rival, request: withCredentialsOf(request, rival.request) };
+  for (const copy of [alone, whole]) {
+    const theirs = await effectsOf(route, [join(route, copyOf(copy, "with a second id", copy.request))], second.start);
+    if (theirs === undefined || theirs.length === 0) continue;
+    const differs = first.length > 0 && !run.plays.isEqual(ours, theirs);
+    const namesObject = differs || (place.isChecked && sent.some((one) => createsRow(one, String(id))));
+    if (namesObject) return { second: { ...second, first, other: withUsedKey(copy) } };
+    return { unplayed: first.length > 0 ? SAME_EFFECT : unbuilt(place, "the new value names no stored row") };
+  }
+  const probe = join(route, copyOf(alone, "with a second id", alone.request));
+  if (await effectsOf(route, [probe], second.start))
+    return { unplayed: unbuilt(place, "the request then does nothing") };
+  return {
+    second: { ...second, first, other: withUsedKey(alone) },
+    unplayed: unbuilt(place, problem ?? "the request is refused for it"),
+  };
+}
+
+function createsRow(request: JourneyRequest, id: string): boolean {
+  return writtenRows(request).some(
+    ({ before, after = {} }) => !before && storedFormsOf(id).some((form) => Object.values(after).includes(form)),
+  );
+}
+
+function unbuilt({ name }: IdPlace, problem: string): string {
+  return `no second ${name} could be made: ${problem}. Let the test use a second one`;
+}

@@ -1,0 +1,85 @@
+/** Makes a second user from the actions of the test, with the cart, order, or funds that the request needs. */
+
+import { fieldsOf } from "../../../../actions/request/exact-request.ts";
+import { type CandidateRule, impossible } from "../../../../model/run/candidates.ts";
+import { meantStatus } from "../../../../model/target/inner-error.ts";
+import type { Start } from "../../../play/clean/clean-plays.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { storesOwnerOfBoth } from "../../experiments/requests/credential-rows.ts";
+import { userOf } from "../../experiments/requests/credentials.ts";
+import { copyOf, haveOneUser, withCredentialsOf } from "../../experiments/requests/variants.ts";
+import { type BuiltRival, buildRival } from "../../experiments/rivals/build-rival.ts";
+import { recordingOf } from "../../experiments/rivals/recording.ts";
+import { type JourneyRoute, join } from "../../journey-route.ts";
+import { effectsOf, IN_MEMORY, joinSecond, type SecondRequest } from "../../keys/second-request.ts";
+import { userSetups } from "../../keys/second-setups.ts";
+import type { Unplayed } from "../../keys/unplayed.ts";
+
+export interface SecondUser extends SecondRequest {
+  /** That user's request, with a key of its own. */
+  readonly sent: JourneyRequest;
+}
+
+const NOT_PERMITTED = impossible("one-permitted-user", "no other user of the test is permitted to send this request");
+
+/** Finds nothing if the test has neither a sign-up nor another user. */
+export async function secondUser(route: JourneyRoute): Promise<{ second?: SecondUser; unplayed?: Unplayed }> {
+  const failed: BuiltRival[] = [];
+  for (const [attempt, setup] of userSetups(recordingOf(route), route.request).entries()) {
+    if (route.run.plays.losesMemory) return { unplayed: unbuilt(IN_MEMORY) };
+    const built = await buildRival(route, setup);
+    const { rival, problem } = built;
+    if (rival === undefined || problem !== undefined) {
+      failed.push(built);
+      continue;
+    }
+    const second = { ...joinSecond(route, built, rival, { words: "of a second user", attempt }), sent: rival };
+    if (!(await isOtherUser(route, built, second))) continue;
+    if ((await afterFirst(route, second.rival, second.start)) === "runs") return { second };
+    failed.push({ ...built, problem: "it does not run after that of the first user" });
+  }
+  const { problem } = failed.findLast(({ setup }) => setup.isNewCustomer) ?? failed.at(-1) ?? {};
+  return problem === undefined ? {} : { unplayed: ruleOfRefusals(failed) ?? unbuilt(problem) };
+}
+
+/** A service may hide the objects of others with a 404. After a failed step, that status may mean a missing object. */
+export function ruleOfRefusals(
+  failed: readonly Pick<BuiltRival, "setup" | "sent" | "rival">[],
+): CandidateRule | undefined {
+  const areForbidden = failed.every(({ setup, sent, rival }) => {
+    const status = rival && meantStatus(rival.response);
+    return status === 403 || (status === 404 && sent.length === setup.prerequisites.length);
+  });
+  return failed.length > 0 && areForbidden ? NOT_PERMITTED : undefined;
+}
+
+/** What a request does after the recorded one. */
+export async function afterFirst(route: JourneyRoute, other: string, from: Start) {
+  const { name, plays } = route.run;
+  const [once, both] = [await effectsOf(route, [name], from), await effectsOf(route, [name, other], from)];
+  if (once === undefined || both === undefined) return "refused";
+  return plays.isEqual(once, both) ? "nothing" : "runs";
+}
+
+/** A repeated sign-in may give a second credential of the same user, who rightly gets a replay. */
+async function isOtherUser(route: JourneyRoute, built: BuiltRival, { sent, rival, start }: SecondUser) {
+  const [{ request, run, all }, recording] = [route, recordingOf(route)];
+  if (haveOneUser(request, sent)) return false;
+  const [ours, theirs] = [userOf(request, all), userOf(sent, [...recording.before(request), ...built.sent, sent])];
+  if (ours && theirs) return ours !== theirs;
+  if (storesOwnerOfBoth(sent, request, run.records)) return false;
+  if (built.setup.isNewCustomer && repeatsSignIn(recording.signInOf(request), built.sent)) return false;
+  const asFirst = join(route, copyOf(sent, "from the first user", withCredentialsOf(request, sent.request)));
+  const [first, second = []] = [await effectsOf(route, [asFirst], start), await effectsOf(route, [rival], start)];
+  return first === undefined || !run.plays.isEqual(first, second);
+}
+
+/** Whether the setup has signed in with the recorded fields. A sign-in without fields makes a new guest. */
+export function repeatsSignIn(signIn: readonly JourneyRequest[], sent: readonly JourneyRequest[]): boolean {
+  const named = signIn.filter(({ request }) => fieldsOf(request).size > 0);
+  return named.length > 0 && named.every(({ request }) => sent.some((one) => one.request.body === request.body));
+}
+
+function unbuilt(problem: string): string {
+  return `no request of a second user could be made: ${problem}. Let a second user send the request`;
+}

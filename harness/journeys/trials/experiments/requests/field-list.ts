@@ -1,0 +1,63 @@
+/** Lists the fields of a payload as candidates, and has the rules that spare a field its trial. */
+
+import { type BodyField, bodyFieldsOf, partFieldsOf, queryFieldsOf } from "../../../../actions/request/body-fields.ts";
+import { grouped } from "../../../../core/grouped.ts";
+import { type CandidateRule, implied, impossible } from "../../../../model/run/candidates.ts";
+import type { HttpRequest } from "../../../../model/target/operation.ts";
+import { CSRF_NAME, isSecretField } from "../../../../model/target/secret-names.ts";
+import { TOO_MANY_REQUESTS } from "../../../play/play.ts";
+import { writtenRows } from "../../../record/journey-actions.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+
+/** Up to this many fields, each item of a list gets its own trials. */
+const FEW_FIELDS = 40;
+
+export const INNER_ITEM = implied("inner-item", "this field is changed in the first and the last item of its list");
+export const SAME_EFFECT = impossible("same-effect", "no other value changes the effect");
+const PROOF = impossible("proof-of-sender", "the service only checks this secret, and neither stores nor forwards it");
+const COMPARED = implied("compared-field", "a used key is refused for another value before that value is checked");
+
+export function payloadFieldsOf(request: HttpRequest, hasQuery = true): readonly BodyField[] {
+  return [...bodyFieldsOf(request), ...partFieldsOf(request), ...(hasQuery ? queryFieldsOf(request) : [])];
+}
+
+export function fieldCandidate({ name }: Pick<BodyField, "name">): string {
+  return `its key with another ${name}`;
+}
+
+/** `inner` names the fields that `INNER_ITEM` settles, with a star for the position. */
+export function splitFields<Field extends Pick<BodyField, "name">>(fields: readonly Field[]) {
+  const kindOf = ({ name }: Field): string => name.replace(/(?<=^|[/[])\d+(?=$|[/\]])/g, "*");
+  const kinds = [...grouped(fields, kindOf).values()];
+  const outer = new Set([...kinds.map(([first]) => first), ...kinds.flatMap((all) => all.slice(-1))]);
+  const ordered = [...new Set([...outer, ...fields])];
+  const count = Math.max(outer.size, FEW_FIELDS);
+  return { own: ordered.slice(0, count), inner: [...new Set(ordered.slice(count).map(kindOf))] };
+}
+
+/** The rule for a field whose other values have had no other effect. */
+export function ruleOfField(
+  request: JourneyRequest,
+  { name, value }: Pick<BodyField, "name" | "value">,
+  { isRefused, records }: { readonly isRefused: boolean; readonly records: readonly string[] },
+): CandidateRule | undefined {
+  if (!isRefused) return SAME_EFFECT;
+  const isProof = isSecretField(name) || CSRF_NAME.test(name);
+  return isProof && !writesValue(request, String(value), records) ? PROOF : undefined;
+}
+
+/** Whether the value is new in a row or a call of the request, apart from logs and keys. */
+export function writesValue(request: JourneyRequest, value: string, records: readonly string[]): boolean {
+  const has = (row = {}): boolean =>
+    Object.values(row).some((cell) => cell === value || `${cell}`.includes(`"${value}"`));
+  return writtenRows(request).some(
+    ({ place, before, after }) => !records.includes(place) && has(after) && !has(before),
+  );
+}
+
+/** Takes the statuses of an invalid value alone and under the used key, and that of a plain repeat. */
+export function ruleOfInvalidValue(statuses: Record<"alone" | "used" | "repeat", number>): CandidateRule | undefined {
+  const { alone, used, repeat } = statuses;
+  const isRefusal = used >= 400 && used < 500 && used !== TOO_MANY_REQUESTS;
+  return isRefusal && used !== alone && used !== repeat ? COMPARED : undefined;
+}
