@@ -1,7 +1,7 @@
 /** Retries a request that must take effect only once, long after its response. */
 
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import { laterThan, type Phase, startAfterRequest } from "../../journey-route.ts";
+import { type JourneyRoute, laterThan, type Phase, startAfterRequest } from "../../journey-route.ts";
 import { IN_MEMORY } from "../../keys/second-request.ts";
 import { noteUnplayed, unsettled } from "../../keys/unplayed.ts";
 import { tryAll } from "../try-plans.ts";
@@ -16,8 +16,7 @@ export const tryLateRepeats: Phase = async (route, { isQuick }) => {
   const { name, plays, records } = run;
   if (request.onceBy === undefined) return;
   const maySpare = isQuick && !plays.losesMemory && laterThan(route).length > 1;
-  const repeat = maySpare ? await plays.of([name], startAfterRequest(route, request)) : undefined;
-  const tables = repeat && tablesOfRepeat(request, repeat.points);
+  const tables = maySpare ? tablesOfRepeat(request, await stepsOfRepeat(route)) : undefined;
   const wordsOf = ({ after }: LatePoint): string =>
     `${name} again, ${after === request ? "when its work had ended" : `later than ${after.name}`}`;
   const all = latePoints(request, laterThan(route), { tables, records });
@@ -37,3 +36,11 @@ export const tryLateRepeats: Phase = async (route, { isQuick }) => {
     if (point.after !== request || request.steps.some(({ at }) => at.isLate))
       noteUnplayed(route, "retry", wordsOf(point), `no late repeat was sent: ${IN_MEMORY}`);
 };
+
+/** This play is no baseline, because the repeat may be wrong. */
+async function stepsOfRepeat(route: JourneyRoute) {
+  const { name, plays } = route.run;
+  const plan = sequenceTrial("clean", [name], startAfterRequest(route, route.request));
+  await plays.lookBeforeJobs(await plays.send(plan, (play) => play.send([name], 0)));
+  return [...plays.target.gate.observed];
+}

@@ -57,7 +57,7 @@ async function search(route: JourneyRoute): Promise<OtherFields> {
   const { own, inner } = splitFields(fields);
   const requests: FixedRequest[] = [];
   const unvaried: UnvariedField[] = [];
-  const tried = route.run.candidates.cut(own, FIELDS);
+  const tried = route.run.candidates.cut<BodyField>(own, FIELDS);
   for (const field of tried) {
     const variant = await withOtherValue(route, field);
     if ("request" in variant) requests.push(variant);
@@ -101,7 +101,7 @@ async function withUnsentFields(route: JourneyRoute): Promise<readonly FixedRequ
   const further = fields.slice(UNSENT_FIRST);
   const isIgnored =
     further.length > 0 && (await playedAlone(route, withAllChanged(route.request, further))).effect === "same";
-  for (const field of isIgnored ? fields.slice(0, UNSENT_FIRST) : route.run.candidates.cut(fields, FIELDS)) {
+  for (const field of isIgnored ? fields.slice(0, UNSENT_FIRST) : route.run.candidates.cut<BodyField>(fields, FIELDS)) {
     const other = await withOtherValue(route, field);
     if ("request" in other && (await endsOtherwise(route, other))) accepted.push(other);
   }
