@@ -72,6 +72,8 @@ export interface PlaySetting {
   readonly results: ResultFields;
   /** The timestamp columns that must not be backdated, because the service derives keys or signatures from them. */
   readonly keptTimes: ReadonlySet<string>;
+  /** Whether edited rows have caused a 429 that outlasted a restart. On such rows, a 429 is then a plain refusal. */
+  readonly hasQuota?: boolean;
   requestOf(member: string): FixedRequest;
   /** How long the request takes without a fault, at the present load of the machine. */
   cleanMsOf(member: string): number;
@@ -167,6 +169,7 @@ export class Play {
   }
 
   get hasMetRateLimit(): boolean {
+    if (this.setting.hasQuota && this.setting.target.isEdited) return false;
     // A service may pass on the 429 of its provider.
     if (this.trial.plan.steps.some((step) => step.do === "fail" && step.fault.form === "throttle")) return false;
     return this.end.responses.some(({ status }) => status === TOO_MANY_REQUESTS);

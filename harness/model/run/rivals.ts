@@ -6,6 +6,14 @@ export interface RowAt {
   readonly nth: number;
 }
 
+/** Stored numbers and rows that Idemproof writes itself, so that a limit has room for one request. */
+export interface StoredEdit {
+  /** By how many steps each dial is turned, such as `falling products.stock` or `rows of seats`. */
+  readonly positions: Readonly<Record<string, number>>;
+  /** The result, such as `with products.stock set to 2`. */
+  readonly words: string;
+}
+
 /** How to make a rival ready. It names requests of the recording, so it works on each new recording too. */
 export interface RivalSetup {
   /** The name of the rival in the steps of a trial. */
@@ -26,7 +34,9 @@ export interface RivalSetup {
   readonly hasOtherValues?: true;
   /** The rival and its prerequisites send the amount `to` in place of `from`, so that it uses up a limit. */
   readonly amount?: { readonly field: string; readonly from: number; readonly to: number };
-  /** If no amount reaches the limit, this number of a row of the anchor is written to the store before the race. */
+  /** If no amount reaches the limit, this is written to the stores before the race. */
+  readonly edit?: StoredEdit;
+  /** Plans of 0.10.0 have this number of a row of the anchor in place of `edit`. */
   readonly cell?: RowAt & { readonly column: string; readonly value: number };
   /** The race needs new aliases for its tokens or ids in each play, because the service caches by them. */
   readonly aliases?: "customers" | "objects";

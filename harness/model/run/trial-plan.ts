@@ -6,7 +6,7 @@ import type { EffectBound } from "./effect-bound.ts";
 import type { FaultForm } from "./fault-form.ts";
 import type { Walk } from "./object-states.ts";
 import type { RelatedTrial, TrialKind } from "./related.ts";
-import type { RivalSetup } from "./rivals.ts";
+import type { RivalSetup, StoredEdit } from "./rivals.ts";
 
 /**
  * How a trial modifies its events. `unknown-type` gives an event a type that no receiver knows. `equal-times` gives all
@@ -200,6 +200,8 @@ export interface AfterRequest {
 export interface AfterRepeats {
   readonly repeats: number;
   readonly raised?: RaisedAmount;
+  /** Takes the place of the earlier requests, if the limit is too far away for them. */
+  readonly edit?: StoredEdit;
   /** The number of objects to create, one for each request. `raised` then applies to the request that creates them. */
   readonly objects?: number;
   /**

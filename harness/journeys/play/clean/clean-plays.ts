@@ -91,6 +91,7 @@ export class CleanPlays implements PlaySetting {
   unseenWrites: readonly UnseenWrite[] = [];
   /** Whether the route has a job whose statements do not show which process runs it. */
   hasUnknownWorker = false;
+  hasQuota = false;
   lastControl: Play | undefined;
   latest: Play | undefined;
   /** Set once an experiment has shown that the request is a batch. */
@@ -268,6 +269,7 @@ export class CleanPlays implements PlaySetting {
   async send(plan: TrialPlan, work: (play: Play) => Promise<unknown>, options: RestoreOptions = {}): Promise<Play> {
     const play = await this.begin(plan, options);
     await work(play);
+    if (options.restarts && play.hasMetRateLimit && this.target.isEdited) this.hasQuota = true;
     return play.hasMetRateLimit && !options.restarts ? this.send(plan, work, { ...options, restarts: true }) : play;
   }
 

@@ -35,8 +35,6 @@ export class Noise {
   readonly outwaited = new Map<string, string>();
   /** Each route with the places that it has left wrong in a race. Plain races have shown how likely that is. */
   readonly racedPlainly = new Set<string>();
-  /** For each request and field: the largest amount that a rival could send, and the smallest that it could not. */
-  readonly amountBounds = new Map<string, readonly number[]>();
   /** The tables that change although no request writes them, and are therefore attributed to timers. */
   readonly ofTimers = new Set<string>();
   /**

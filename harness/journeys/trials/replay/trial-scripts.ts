@@ -162,7 +162,7 @@ function requestsBefore(
 /** The requests that use up a limit. Each has the name of `next` with another number. Undefined if one is not known. */
 function seriesBefore({ start }: TrialPlan, next: FixedRequest | undefined, known: ReadonlyMap<string, FixedRequest>) {
   if (start === undefined || "after" in start) return [];
-  if (start.objects !== undefined || next === undefined) return undefined;
+  if (start.objects !== undefined || start.edit || next === undefined) return undefined;
   const nameOf = (number: number): string =>
     next.name.replace(new RegExp(`(?<= )${start.repeats + 1}$`), String(number)).replace(/new key 1$/, "a new key");
   const series = Array.from({ length: start.repeats }, (_, at) => known.get(nameOf(at + 1)) ?? []).flat();

@@ -1,24 +1,20 @@
 /** Races of different requests for one limit or one row, such as two payments from a wallet that covers only one. */
 
-import type { AfterRepeats, RaisedAmount } from "../../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
-import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { ANY_TABLE } from "../../../play/background/polls.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
-import { hasUsualSize, raisedAmountsOf } from "../../experiments/limits/raised-amounts.ts";
-import { acceptedOf, raceAfter, type SeriesKind, seriesOf, startAfter } from "../../experiments/limits/series.ts";
+import { raceAfter, seriesOf, startAfter } from "../../experiments/limits/series.ts";
+import { seriesLimits } from "../../experiments/limits/series-limits.ts";
 import { makerOf, shareState } from "../../experiments/requests/further-objects.ts";
-import type { Series } from "../../experiments/requests/siblings.ts";
-import type { Extent } from "../../journey-route.ts";
-import { type JourneyRoute, join, type Phase } from "../../journey-route.ts";
+import type { Extent, JourneyRoute, Phase } from "../../journey-route.ts";
 
 /**
  * How many requests are sent to reach a business limit, such as an empty balance.
- * If that is too few, the amount is raised.
+ * If that is too few, the search turns its other dials.
  */
 const REPEATS_MAX = { quick: 12, whole: 50 };
 
-export const tryLastAllowed: Phase = (route, extent) => raceForLast(route, route.request, {}, extent);
+export const tryLastAllowed: Phase = (route, extent) => raceForLast(route, extent);
 
 /**
  * Races two requests after a first one has created their shared row, such as a monthly invoice.
@@ -46,47 +42,20 @@ export const tryOtherObjects: Phase = async (route, extent) => {
   const [maker, two] = [makerOf(route), await seriesOf(route, { objects: 2 })];
   if (maker === undefined || two === null || !(await shareState(route, two))) return;
   await raceAfter(route, two, { repeats: 0, objects: 2, hasRoom: true }, extent);
-  await raceForLast(route, maker.request, { objects: mostOf(extent) }, extent);
+  await raceForLast(route, extent, maker.request);
 };
 
-/**
- * Repeats the request until a limit leaves room for one more, and then races two.
- * If no limit is reached, it raises the amounts in `withAmount`.
- */
-async function raceForLast(
-  route: JourneyRoute,
-  withAmount: JourneyRequest,
-  kind: SeriesKind,
-  extent: Extent,
-): Promise<void> {
-  const findsLimit = async (tried: SeriesKind): Promise<boolean> => {
-    const series = await seriesOf(route, tried);
-    const heldFor = new Map<string, number>();
-    const repeats = series ? (await acceptedOf(route, series, mostOf(extent), heldFor)) - 1 : -1;
-    if (series)
-      for (const count of new Set(heldFor.values()))
-        await tryBreach(route, series, { ...tried, repeats: count, hasRoom: true });
-    // If the limit allows only one request with the recorded amount, other trials already cover that race.
-    if (series && repeats < Infinity && repeats >= (tried.raised ? 0 : 1))
-      await raceAfter(route, series, { ...tried, repeats }, extent);
-    return repeats < Infinity;
-  };
-  const fits = async (raised: RaisedAmount): Promise<boolean> => {
-    const series = await seriesOf(route, { raised, ...(kind.objects && { objects: 2 }) });
-    if (series === null) return false;
-    const plan = sequenceTrial("clean", [], series.from);
-    const play = await route.run.plays.send(plan, (one) => one.send([join(route, series.nth(2))], 0));
-    return play.open.length === 0 && (await hasUsualSize(play, route.request));
-  };
-  if ((await findsLimit(kind)) || !(await readsWhatItWrites(route, () => true))) return;
-  for await (const raised of raisedAmountsOf(withAmount, fits)) if (await findsLimit({ ...kind, raised })) return;
-}
-
-/** Checks the request of a series that has seemed to break one of the `rules`, as a payment beyond the balance may. */
-async function tryBreach(route: JourneyRoute, series: Series, after: AfterRepeats): Promise<void> {
-  const { one, story, start } = await startAfter(route, series, after);
-  await route.run.plays.of([one], { story, start });
-  await route.run.tryCleanBreaches();
+/** Races two requests at each limit. With `maker`, each request has an object of its own. */
+async function raceForLast(route: JourneyRoute, extent: Extent, maker?: JourneyRequest): Promise<void> {
+  const limits = await seriesLimits(route, {
+    ...(maker && { maker }),
+    most: REPEATS_MAX[extent.isQuick ? "quick" : "whole"],
+    readsWhatItWrites: await readsWhatItWrites(route, () => true),
+  });
+  for (const limit of limits) {
+    const series = await seriesOf(route, limit);
+    if (series) await raceAfter(route, series, limit, extent);
+  }
 }
 
 /**
@@ -101,8 +70,4 @@ async function readsWhatItWrites({ run }: JourneyRoute, isWanted: (place: string
   // Assume a read if reads cannot be attributed: SQLite statements are not observed, and Redis commands name no table.
   const isUnknown = !points.some(({ at }) => at.kind === "commit") || reads.includes(ANY_TABLE);
   return places.some((place) => isUnknown || reads.includes(baseNameOf(place)));
-}
-
-function mostOf({ isQuick }: Extent): number {
-  return REPEATS_MAX[isQuick ? "quick" : "whole"];
 }

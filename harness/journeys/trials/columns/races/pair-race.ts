@@ -3,7 +3,7 @@
 import { implied } from "../../../../model/run/candidates.ts";
 import type { PairResult } from "../../../../model/run/rivals.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
-import { atLimit } from "../../experiments/limits/at-limit.ts";
+import { atLimits } from "../../experiments/limits/rival-limits.ts";
 import { secondOperationsOf } from "../../experiments/requests/siblings.ts";
 import { usesNaming } from "../../experiments/rivals/aim.ts";
 import type { Conflict } from "../../experiments/rivals/conflicts.ts";
@@ -142,8 +142,8 @@ class Races {
     if (ready === undefined) return false;
     if (!(await this.#once(tryRace, ready.rivals))) return false;
     this.#raced.push(ready);
-    const last = !findings.hasFailedWith(ready.rivals.rival) && (await atLimit(this.#route, ready));
-    if (last) await this.#once(tryRace, last);
+    if (!findings.hasFailedWith(ready.rivals.rival))
+      for (const last of await atLimits(this.#route, ready)) await this.#once(tryRace, last);
     return true;
   }
 

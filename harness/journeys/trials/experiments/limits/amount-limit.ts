@@ -15,6 +15,7 @@ import type { ObjectKind, Sample } from "../states/object-kinds.ts";
 import { numbersAt, recordedPosition } from "../states/position.ts";
 import type { Sender } from "../states/sender.ts";
 import { subjectsOf } from "../states/subjects.ts";
+import { edgeOf } from "./edge.ts";
 
 export interface AmountLimit {
   readonly use: Use;
@@ -74,7 +75,10 @@ export async function amountLimitOf(
     .filter((value) => value === recorded || (value > recorded && value < most))
     .sort((one, other) => one - other);
   const huge = 3 * (values.at(-1) ?? recorded);
-  const largest = (await accepts(huge)) ? huge : await lastOf(values, accepts);
+  const amounts = [...values, huge];
+  const scale = { reach: values.length, marks: [[...values.keys()]] };
+  const { accepted } = await edgeOf(scale, async (at) => ((await accepts(amounts[at] ?? huge)) ? "both" : "none"));
+  const largest = amounts[accepted] ?? recorded;
   const equal = [...numbers.keys()].filter((site) => numbers.get(site) === largest);
   const exact = equal.length > 0 && !(await accepts(largest + unitOf(field))) ? equal : [];
   const site = savedSite !== undefined && numbers.has(savedSite) ? savedSite : exact[0];
@@ -113,11 +117,4 @@ function amountFieldOf(route: JourneyRoute, { request }: Sample) {
     )
     .filter(({ use, recorded }) => isNumeric(use.recorded) && recorded > 0 && booked.includes(recorded))
     .sort((one, other) => one.scale - other.scale || other.recorded - one.recorded)[0];
-}
-
-/** Bisects rising values, of which the first is known to hold. */
-async function lastOf(values: readonly number[], holds: (value: number) => Promise<boolean>): Promise<number> {
-  if (values.length <= 1) return values[0] ?? 0;
-  const middle = Math.floor(values.length / 2);
-  return lastOf((await holds(values[middle] ?? 0)) ? values.slice(middle) : values.slice(0, middle), holds);
 }

@@ -1,41 +1,38 @@
-/**
- * Searches for a larger amount that the service still accepts.
- * If a test spends 5 of a balance of 10,000, a few repeats would never reach the limit.
- */
+/** The numbers in the body of a request, as dials of the search for limits. */
 
+import { isId } from "../../../../actions/origins.ts";
 import { bodyFieldsOf } from "../../../../actions/request/body-fields.ts";
 import { Failure } from "../../../../core/fail.ts";
-import { isNumeric } from "../../../../model/run/state-changes.ts";
+import { grouped } from "../../../../core/grouped.ts";
+import { isNumeric, type StateChange } from "../../../../model/run/state-changes.ts";
 import type { RaisedAmount } from "../../../../model/run/trial-plan.ts";
 import { isShortSecret } from "../../../../model/target/short-secrets.ts";
 import type { Play } from "../../../play/play.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { copyOf } from "../requests/variants.ts";
 
-/**
- * The factor by which an amount grows in each step.
- * Fewer than this many requests with the largest accepted amount reach the limit.
- */
-const STEP = 8;
-/** The largest amount to try. Sums of larger amounts could overflow common column types. */
-const AMOUNT_MAX = 5_000_000;
-const FIELDS_MAX = 4;
+/** An amount grows only by this factor until a play has shown that the rows do not grow with it. */
+export const FEW_TIMES = 8;
+/** The largest amount to send. Sums of larger amounts could overflow common column types. */
+export const AMOUNT_MAX = 5_000_000;
 
-/** For each number in the request body, yields the largest tried multiplier that the service accepts. */
-export async function* raisedAmountsOf(
-  { request, key }: JourneyRequest,
-  fits: (raised: RaisedAmount) => Promise<boolean>,
-): AsyncGenerator<RaisedAmount> {
-  const mustStay = (name: string, text: string): boolean => text === key || isShortSecret(name, text);
+/** Position 1 doubles the amount. The items of a list are alike, so one of them stands for all. */
+export function amountDialsOf({ request, key, changes }: Pick<JourneyRequest, "request" | "key" | "changes">) {
+  const mustStay = (name: string, text: string): boolean => text === key || isShortSecret(name, text) || isId(name);
   const numbers = bodyFieldsOf(request).filter(
     ({ name, value }) => isNumeric(String(value)) && Number(value) !== 0 && !mustStay(name, String(value)),
   );
-  for (const { name: field, value } of numbers.slice(0, FIELDS_MAX)) {
-    let times = 1;
-    const mayGrow = (): boolean => Math.abs(Number(value)) * times * STEP <= AMOUNT_MAX;
-    while (mayGrow() && (await fits({ field, times: times * STEP }))) times *= STEP;
-    if (times > 1) yield { field, times };
-  }
+  return [...grouped(numbers, ({ name }) => name.replace(/\b\d+\b/g, "")).values()].map(([{ name, value }]) => ({
+    id: name,
+    reach: Math.floor(AMOUNT_MAX / Math.abs(Number(value))) - 1,
+    // Two accepted amounts fit into the limit, so a single one of that size has met another refusal.
+    isNarrow: (accepted: number, refused: number) => refused + 1 <= 2 * (accepted + 1),
+    isRisky: mayInsertEachUnit(changes, Number(value)),
+  }));
+}
+
+export function mayInsertEachUnit(changes: readonly StateChange[], amount: number): boolean {
+  return changes.length >= Math.abs(amount);
 }
 
 export function withRaised(request: JourneyRequest, raised: RaisedAmount | undefined): JourneyRequest {
@@ -53,9 +50,9 @@ export function withRaised(request: JourneyRequest, raised: RaisedAmount | undef
  * Whether the request wrote about as many rows as in the recording.
  * A quantity that inserts one row for each unit must not be raised.
  */
-export async function hasUsualSize(play: Play, recorded: JourneyRequest): Promise<boolean> {
+export async function hasUsualSize(play: Play, recorded: JourneyRequest, requests = 1): Promise<boolean> {
   const { target, quietMs } = play.setting;
   await target.settle(quietMs);
   const { length } = (await play.look()).filter((one) => !target.isEqual([one], []));
-  return length > 0 && length < recorded.changes.length + STEP - 1;
+  return length > 0 && length < requests * recorded.changes.length + FEW_TIMES - 1;
 }

@@ -14,9 +14,10 @@ import { furtherObjects } from "../requests/further-objects.ts";
 import { type Series, siblingsOf } from "../requests/siblings.ts";
 import { isRefusedForSession } from "../requests/used-sessions.ts";
 import { withRaised } from "./raised-amounts.ts";
+import { LATE_COMMIT } from "./room.ts";
+import { editedState, type Stored, storedOf } from "./stored-probe.ts";
 
-const LATE_COMMIT_MS = 400;
-const LOOK_EVERY_MS = 20;
+const UNSTEADY = "its last allowed request was refused after a restore. The service probably counts in memory";
 
 export type SeriesKind = Pick<AfterRepeats, "raised" | "objects">;
 
@@ -24,7 +25,18 @@ export type SeriesKind = Pick<AfterRepeats, "raised" | "objects">;
 export async function prepareSeries(route: JourneyRoute, limit: AfterRepeats): Promise<void> {
   const series = await seriesOf(route, limit);
   if (series === null) throw new Failure("usage", `${route.run.name} can no longer be varied: run all of it again`);
-  await startAfter(route, series, limit);
+  const { one, other, ...start } = await startAfter(route, series, limit);
+  if (limit.edit) await route.run.plays.of([one, other], start);
+}
+
+/** The stored numbers that the two requests after the first `repeats` ones move. */
+export async function storedOfSeries(route: JourneyRoute, series: Series, start: AfterRepeats): Promise<Stored> {
+  const { nth, from } = series;
+  const { repeats, objects } = start;
+  // The recorded request stands for the first one, because other trials need its baselines too.
+  if (repeats === 0) return storedOf(route, { members: [route.run.name, join(route, nth(objects ? 2 : 1))], from });
+  const { one, other, ...after } = await startAfter(route, series, { repeats, hasRoom: true });
+  return storedOf(route, { members: [one, other], from: after });
 }
 
 export async function seriesOf(route: JourneyRoute, { raised, objects }: SeriesKind): Promise<Series | null> {
@@ -43,13 +55,16 @@ export async function raceAfter(
   const { plays } = run;
   const { one, other, ...start } = await startAfter(route, series, limit);
   const alone = await plays.of([one], start);
-  if (alone.play.open.length > 0) return;
+  if (alone.play.open.length > 0) {
+    if (!limit.hasRoom) run.candidates.leaveOpen({ situation: "races", id: `a race ${start.story}` }, UNSTEADY);
+    return;
+  }
   const { responses, changes } = (await plays.of([one, other], start)).trial.end;
   const { reading } = responses.at(-1) ?? {};
-  // If both requests take effect in sequence, the limit was not really reached, so there is nothing to race for.
-  if (!limit.hasRoom && reading === "success" && !plays.target.isEqual(changes, alone.trial.end.changes)) return;
-  // With a raised amount, only a clear refusal shows a limit.
-  // A server error may mean that the amount is too large to handle.
+  const takesEffect = reading === "success" && !plays.target.isEqual(changes, alone.trial.end.changes);
+  // The search has confirmed an edited limit, at which a job may refuse after a success.
+  if (!limit.hasRoom && !limit.edit && takesEffect) return;
+  // A server error may mean that the raised amount is too large to handle, which is no limit.
   if (limit.raised && reading !== "refusal") return;
   if (await isRefusedForSession(route, [one, other], { story: start.story })) return;
   const handler = await handlerOf(run, one, start);
@@ -57,7 +72,7 @@ export async function raceAfter(
   const plans: readonly TrialPlan[] = [
     // A request beyond the limit must write nothing.
     // Skip this if each request has its own object, which it may mark as failed.
-    ...(limit.objects || limit.hasRoom || reading === "success"
+    ...(limit.objects || limit.hasRoom || reading === "success" || (limit.edit && reading !== "refusal")
       ? []
       : [sequenceTrial("repeat", [one, other], { expects: [[one]] })]),
     // Retry the last accepted request.
@@ -84,10 +99,13 @@ export async function raceAfter(
 /** Creates a checkpoint after `start.repeats` requests of the series, and returns the names of the next two requests. */
 export async function startAfter(route: JourneyRoute, series: Series, start: AfterRepeats) {
   const { plays } = route.run;
-  const { repeats, objects, hasRoom } = start;
+  const { repeats, objects, hasRoom, edit } = start;
   const earlier = counted(repeats, objects ? "other object" : "such request");
   const after = hasRoom ? `after ${earlier}` : `when ${earlier} had left room for one more`;
-  const story = repeats > 0 ? after : (series.from.story ?? "when there was room for one");
+  const reached = repeats > 0 ? after : (series.from.story ?? "when there was room for one");
+  const story = edit ? `${reached}, ${edit.words}` : reached;
+  if (edit && !plays.checkpoints.has(story))
+    plays.checkpoints.set(story, await editedState(route, await storedOfSeries(route, series, start), edit.positions));
   if (!plays.checkpoints.has(story)) {
     await acceptedOf(route, series, repeats);
     await plays.keepAs(story);
@@ -130,7 +148,8 @@ async function repeatUntilRefused(
     // An HTML page may refuse with status 200, so check that the state changed.
     // Wait briefly, since the commit may follow the response.
     const hasChanged = async (): Promise<boolean> => !plays.target.isEqual(await play.look(), before);
-    if (count > 0 && before.length > 0 && !(await until(hasChanged, LATE_COMMIT_MS, LOOK_EVERY_MS))) return count;
+    if (count > 0 && before.length > 0 && !(await until(hasChanged, LATE_COMMIT.waitMs, LATE_COMMIT.lookEveryMs)))
+      return count;
     if (count === 0 || play.rules) await play.look();
     const broken = play.rules?.broken.map(({ rule }) => rule) ?? [];
     for (const rule of heldFor.keys()) if (!broken.includes(rule)) heldFor.delete(rule);

@@ -1,11 +1,13 @@
 /** Gives a built rival a name and a checkpoint, so that the trials of a route can send it. */
 import { Failure } from "../../../../core/fail.ts";
-import type { RivalSetup } from "../../../../model/run/rivals.ts";
+import { onceFor } from "../../../../core/once-for.ts";
+import type { RivalSetup, StoredEdit } from "../../../../model/run/rivals.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
 import type { FixedRequest } from "../../../play/play.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { type JourneyRoute, join, unusedName } from "../../journey-route.ts";
+import { editedState, storedOf } from "../limits/stored-probe.ts";
 import { type BuiltRival, buildRival, startBefore } from "./build-rival.ts";
 import { recordingOf } from "./recording.ts";
 import { requestsUpToRival } from "./setup-requests.ts";
@@ -24,7 +26,8 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
   if (known && (savedName ?? known.rival) === known.rival) return known;
   const [recording, { setup, client }, { plays }] = [recordingOf(route), built, route.run];
   const [anchor, action] = [recording.named(setup.anchor), recording.named(setup.action)];
-  const hasOwnState = built.sent.length > 0 || setup.cell !== undefined;
+  const isEdited = setup.cell !== undefined || setup.edit !== undefined;
+  const hasOwnState = built.sent.length > 0 || isEdited;
   const isRecorded = sent.request === action.request && !hasOwnState && !setup.followsAnchor;
   const name =
     savedName ?? (isRecorded ? action.name : unusedName(route, `${action.name} ${wordsOf(route, built, sent)}`));
@@ -55,16 +58,35 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
     start: isPlain ? {} : { ...from, setup: { name, ...setup, ...(aliases && { aliases }) } },
   };
   // No script can write to the store.
-  if (!isPlain && !setup.cell)
+  if (!isPlain && !isEdited)
     requestsUpToRival.set(plays.requestOf(name), [...recording.before(anchor), ...built.sent, { ...sent, name }]);
   joined.set(built, rivals);
+  return rivals;
+}
+
+const editsOf = onceFor((_: BuiltRival) => new Map<string, BuiltRival>());
+
+/** Joins the rival once more, with stored numbers that leave room for only one of the two requests. */
+export async function joinEdited(route: JourneyRoute, usual: BuiltRival, edit: StoredEdit, savedName?: string) {
+  if (usual.rival === undefined) return undefined;
+  let built = editsOf(usual).get(edit.words);
+  if (built === undefined) {
+    const { anchor, rival, start } = joinRival(route, usual, usual.rival);
+    const stored = await storedOf(route, { members: [anchor, rival], from: start });
+    const before = await editedState(route, stored, edit.positions);
+    built = { ...usual, setup: { ...usual.setup, edit }, rival: { ...usual.rival, before } };
+    editsOf(usual).set(edit.words, built);
+  }
+  const rivals = joinRival(route, built, built.rival ?? usual.rival, savedName);
+  // This baseline shows whether the limit refuses with 429.
+  await route.run.plays.of([rivals.anchor, rivals.rival], rivals.start);
   return rivals;
 }
 
 /** Makes the rival of a saved plan ready on a new recording. */
 export async function prepareRival(
   route: JourneyRoute,
-  { name, aliases, ...setup }: RivalSetup,
+  { name, aliases, edit, ...setup }: RivalSetup,
   story: string | undefined,
 ) {
   const { plays } = route.run;
@@ -73,7 +95,8 @@ export async function prepareRival(
   const built = await buildRival(route, setup);
   if (built.rival === undefined)
     throw new Failure("usage", `the setup of ${name} no longer works, because ${built.problem}: run all of it again`);
-  joinRival(route, built, built.rival, name);
+  if (edit) await joinEdited(route, built, edit, name);
+  else joinRival(route, built, built.rival, name);
   if (story !== undefined && !plays.checkpoints.has(story)) plays.checkpoints.set(story, built.rival.before);
 }
 
@@ -87,6 +110,7 @@ function wordsOf(route: JourneyRoute, { setup, sent: steps }: BuiltRival, { key 
     hasOtherValues && "with other values",
     amount && `with the ${amount.field} ${amount.to}`,
     cell && `with ${cell.place}.${cell.column} set to ${cell.value}`,
+    setup.edit?.words,
   ].filter(Boolean);
   const hasNewKey = key !== recordingOf(route).named(setup.action).key;
   // The trials of `user` send a request of this name with the recorded key, and a name stands for one request only.

@@ -66,7 +66,7 @@ test("an edit races the job of an earlier edit, and that of the request which ha
 
 test("rivals race at a limit that is a count or a sum of rows", async () => {
   const { output } = await run("seats points", SPEND, ...PAIRS);
-  expect(output).toMatch(/trigger .* as a new user with courses\.size set to 1/);
+  expect(output).toMatch(/trigger .* as a new user with 39 more rows in seats/);
   expect(output).toMatch(/trigger .*POST \/prizes with the amount \d+/);
 });
 

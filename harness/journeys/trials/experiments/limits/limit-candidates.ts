@@ -1,0 +1,27 @@
+/** Accounts for a search for limits in the column `races`. Each limit that it has found gets trials instead. */
+
+import { impossible } from "../../../../model/run/candidates.ts";
+import type { CandidateLog, CandidateName } from "../../../play/candidate-log.ts";
+import type { Found } from "./search.ts";
+
+const NEVER_REFUSED = impossible(
+  "never-refused",
+  "the request still worked with this number near the end of its column, or with over 1,000 more rows",
+);
+
+/** `found.free` counts only for `gauges`, since a request may read many other numbers. */
+export function accountFor(
+  log: CandidateLog,
+  { id: whose, partner }: Omit<CandidateName, "situation">,
+  { free, open }: Pick<Found, "free" | "open">,
+  gauges: readonly string[],
+): void {
+  const nameOf = (gauge: string): CandidateName => ({
+    situation: "races",
+    id: `a limit on the ${gauge} for ${whose}`,
+    partner,
+  });
+  for (const id of free) if (gauges.includes(id)) log.settle(nameOf(id), NEVER_REFUSED);
+  for (const id of open)
+    log.leaveOpen(nameOf(id), `the ${id} could not be raised to find its limit. Let the test come close to that limit`);
+}

@@ -1,0 +1,55 @@
+/** All that the search for limits knows about two requests: the dials that it may turn, and a way to try a setting. */
+
+import type { StoredEdit } from "../../../../model/run/rivals.ts";
+import type { Room, Scale } from "./edge.ts";
+
+export type Positions = StoredEdit["positions"];
+
+export interface Dial extends Scale {
+  readonly id: string;
+}
+
+/** Something that the requests move. Equal positions of all gauges stand for the same number of earlier requests. */
+export interface Gauge extends Dial {
+  /** The position below 0 that makes room for both requests. A count of rows has none. */
+  readonly refill?: number;
+  /** A recorded request moves this gauge back, and no other one. */
+  readonly isRefilled?: boolean;
+  /** A statement computes this sum or count. */
+  readonly isTotalled?: boolean;
+}
+
+/** A number that the requests only read. Each position lowers it by 1. */
+export interface Ceiling extends Dial {
+  /** Whether a gauge at this position may have reached the number. */
+  isReachedAt(position: number): boolean;
+}
+
+export interface Setting {
+  readonly amount?: { readonly id: string; readonly position: number };
+  readonly stored?: Positions;
+}
+
+/** A state with room for one request. */
+export interface Limit extends Setting {
+  /** The number of real requests that come first. */
+  readonly repeats?: number;
+}
+
+export interface LimitProbe {
+  readonly gauges: readonly Gauge[];
+  readonly ceilings: readonly Ceiling[];
+  /** The numbers that the client sends. Each position adds one step of the gauges. */
+  readonly amounts: readonly Dial[];
+  /** Whether both requests work in turn in the recorded state. */
+  readonly hasRoom: boolean;
+  /** Whether the requests may check something that they move, and that is no gauge. */
+  readonly mayHideGauge: boolean;
+  room(setting: Setting): Promise<Room>;
+  /** Sends a short series, and counts the requests before the first refusal. Infinity if none is refused. */
+  repeat?(setting: Setting): Promise<number>;
+}
+
+export function turnedTo(dials: readonly Dial[], position: number): Positions {
+  return Object.fromEntries(dials.map(({ id, reach }) => [id, Math.min(position, reach)]));
+}

@@ -1,0 +1,119 @@
+/** Reads from the clean plays of two requests what the first one moves: numbers in rows, and sums and counts of rows. */
+
+import { isId } from "../../../../actions/origins.ts";
+import { grouped } from "../../../../core/grouped.ts";
+import { isNumeric } from "../../../../model/run/state-changes.ts";
+import type { Row, TableState } from "../../../../model/run/store-state.ts";
+import { isInRedis } from "../../../../model/run/writes.ts";
+import type { ChangedRow } from "../../../play/state/checkpoint.ts";
+import { cellsOf } from "../../../play/state/row-cells.ts";
+
+/** The rows that each request changes alone, and that both change in turn. `both` is absent if one is refused then. */
+export interface Changes {
+  readonly ours: readonly ChangedRow[];
+  readonly theirs: readonly ChangedRow[];
+  readonly both: readonly ChangedRow[] | undefined;
+  readonly atMs: number;
+  /** The index of the store that has this table. */
+  storeOf(place: string): number;
+}
+
+export interface Move {
+  readonly kind: "cell" | "sum" | "count";
+  /** The id of its gauge. Equal moves of several rows share one. */
+  readonly id: string;
+  readonly row: ChangedRow;
+  /** Empty for a count. */
+  readonly column: string;
+  readonly step: number;
+  /** By how much the second request moves the same thing. */
+  readonly theirStep: number;
+}
+
+/** A number so close to the present, as a share of it, is a Unix time. */
+const NEAR_NOW = 0.02;
+
+export function movesOf(changes: Changes): readonly Move[] {
+  return [...grouped(changes.ours, ({ place }) => place).values()].flatMap((rows) => {
+    const cells = rows.flatMap((row) => cellMovesOf(row, changes));
+    const added = rows.filter(({ before }) => !before);
+    // An update may bring a row into a total, as the approval of an expense does.
+    const counted = added.length > 0 || cells.some(({ theirStep }) => theirStep !== 0) ? added : rows;
+    return [...cells, ...counted.flatMap((row) => rowMovesOf(row, changes))];
+  });
+}
+
+function cellMovesOf(row: ChangedRow, { theirs, both, atMs }: Changes): readonly Move[] {
+  const same = (rows: readonly ChangedRow[]) => rows.find(({ place, id }) => place === row.place && id === row.id);
+  return [...numbersOf(row.table, row.before, atMs).keys()].flatMap((column) => {
+    const [step, theirStep] = [stepOf(row, column), stepOf(same(theirs), column)];
+    // A state or an overwritten value does not add up.
+    const addsUp = both ? exact(step + theirStep) === stepOf(same(both), column) : theirStep !== 0;
+    const id = `${step > 0 ? "rising" : "falling"} ${row.place}.${column}`;
+    return step !== 0 && addsUp ? { kind: "cell", id, row, column, step, theirStep } : [];
+  });
+}
+
+function rowMovesOf(row: ChangedRow, changes: Changes): readonly Move[] {
+  const { place, table, after } = row;
+  const isShared = isSharedRow(row, changes);
+  // A restore can change the keys of Redis, but cannot add any.
+  if (!after || (isShared && row.before) || isInRedis({ table: place })) return [];
+  const theirs = changes.theirs.filter((one) => one.place === place && one.after);
+  const sums = [...numbersOf(table, after, changes.atMs)].flatMap(([column, step]): Move | [] => {
+    const steps = theirs.map((one) => numberIn(one.after, column) || 0);
+    const theirStep = steps.find((one) => one * step > 0) ?? steps[0] ?? 0;
+    const addsUp = changes.both?.some(
+      (one) => one.place === place && numberIn(one.after, column) === exact(step + theirStep),
+    );
+    if (step === 0 || (isShared && !addsUp)) return [];
+    return { kind: "sum", id: `sum of ${place}.${column}`, row, column, step, theirStep };
+  });
+  const theirStep = Math.sign(theirs.length);
+  return isShared ? sums : [...sums, { kind: "count", id: `rows of ${place}`, row, column: "", step: 1, theirStep }];
+}
+
+/** Whether both requests write this one row. The first one may create it, as for the usage of a day. */
+export function isSharedRow({ place, id, before }: ChangedRow, { ours, theirs, both }: Changes): boolean {
+  if (before) return theirs.some((one) => one.place === place && one.id === id);
+  const added = (rows: readonly ChangedRow[]) => rows.filter((one) => one.place === place && !one.before).length;
+  return both !== undefined && added(theirs) > 0 && added(both) === added(ours);
+}
+
+/** Such a counter becomes a gauge only after a real request has created it. */
+export function createsRedisCounter(changes: Changes): boolean {
+  return changes.ours.some((row) => !row.before && isInRedis({ table: row.place }) && isSharedRow(row, changes));
+}
+
+/** Whether the second row depends on the first one in this column, as a running balance does. */
+export function isCarried({ kind, row, column, theirStep }: Move, { both }: Changes): boolean {
+  const isAsAlone = ({ place, after }: ChangedRow) => place === row.place && numberIn(after, column) === theirStep;
+  const expected = numberIn(row.after, column) === theirStep ? 2 : 1;
+  return kind === "sum" && theirStep !== 0 && both !== undefined && both.filter(isAsAlone).length < expected;
+}
+
+/** The numbers of a row that may be quantities, also those inside JSON. */
+export function numbersOf(table: TableState, row: Row | undefined, atMs: number): ReadonlyMap<string, number> {
+  const isTime = (value: number) => [1e-3, 1, 1e3].some((unit) => Math.abs(value / (atMs * unit) - 1) < NEAR_NOW);
+  const isName = (column: string): boolean =>
+    [...table.key, ...(table.unique ?? [])].includes(column) || table.types?.[column] === "id" || isId(column);
+  return new Map(
+    Object.entries(cellsOf(row ?? {}))
+      .filter(([column, text]) => isNumeric(text) && !isName(column))
+      .map(([column, text]) => [column, Number(text)] as const)
+      .filter(([, value]) => !isTime(value) && Number.isSafeInteger(Math.round(4 * value))),
+  );
+}
+
+export function numberIn(row: Row | undefined, column: string): number {
+  return Number(cellsOf(row ?? {})[column] ?? Number.NaN);
+}
+
+function stepOf(row: ChangedRow | undefined, column: string): number {
+  return exact(numberIn(row?.after, column) - numberIn(row?.before, column)) || 0;
+}
+
+/** A decimal amount has no exact binary form. */
+export function exact(number: number): number {
+  return Number(number.toFixed(Math.abs(number) < 1e-3 ? 9 : 6));
+}

@@ -1,0 +1,92 @@
+/** Brings two rivals to each limit that both use up. With a hundred items in stock, a check without a lock does no harm. */
+
+import type { Use } from "../../../../actions/recorded-actions.ts";
+import { isNumeric } from "../../../../model/run/state-changes.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { type BuiltRival, buildRival } from "../rivals/build-rival.ts";
+import { joinEdited, joinRival, type Rivals } from "../rivals/join-rival.ts";
+import type { Meeting } from "../rivals/meeting.ts";
+import { hasWorked } from "../rivals/probe.ts";
+import { recordingOf } from "../rivals/recording.ts";
+import type { Room } from "./edge.ts";
+import type { Setting } from "./limit-probe.ts";
+import { exact, isCarried } from "./moves.ts";
+import { AMOUNT_MAX, FEW_TIMES, mayInsertEachUnit } from "./raised-amounts.ts";
+import { storedRoom } from "./room.ts";
+import { limitsOf } from "./route-limits.ts";
+import { editOf } from "./stored-edits.ts";
+import { type Stored, storedOf } from "./stored-probe.ts";
+
+/** Returns rivals of which each works alone, but not after the other. The given ones are not among them. */
+export async function atLimits(
+  route: JourneyRoute,
+  { rivals, built }: Pick<NonNullable<Meeting["ready"]>, "rivals" | "built">,
+): Promise<readonly Rivals[]> {
+  const { plays, facts } = route.run;
+  const members = [rivals.anchor, rivals.rival] as const;
+  const stored = await storedOf(route, { members, from: rivals.start });
+  if (stored.checked.length === 0) return [];
+  const amounts = amountsOf(route, built, stored);
+  const raised = async ({ id, position }: NonNullable<Setting["amount"]>) => {
+    const { field = "", from = 0, step = 0 } = amounts.find((one) => one.id === id) ?? {};
+    return withAmount(route, built, { field, from, to: exact(from + position * step) });
+  };
+  const routes = members.map((name) => plays.requestOf(name).route);
+  const limits = await limitsOf(route, {
+    name: { id: routes.join(" with "), partner: routes.find((one) => one !== facts.route) },
+    stored,
+    moves: stored.checked,
+    amounts,
+    mayHideGauge: stored.checked.some((move) => isCarried(move, stored.numbers.changes)),
+    room: async ({ amount, stored: positions = {} }) =>
+      amount ? roomOf(route, await raised(amount)) : storedRoom(route, stored, members, positions),
+  });
+  const all: Rivals[] = [];
+  for (const { amount, stored: positions = {} } of limits) {
+    const edit = { positions, words: editOf(stored.numbers, positions).words };
+    const last = amount ? await raised(amount) : await joinEdited(route, built, edit);
+    if (last) all.push(last);
+  }
+  return all;
+}
+
+/** The numbers that the client chooses in a setup, and by which the rival moves a gauge. */
+function amountsOf(route: JourneyRoute, { setup }: BuiltRival, { checked, numbers }: Stored) {
+  const recording = recordingOf(route);
+  const isChosen = ({ slot, variable, recorded }: Use): boolean =>
+    slot.kind === "field" && "kind" in variable && isNumeric(recorded) && Number(recorded) > 0;
+  const uses = [setup.action, ...setup.prerequisites.toReversed()].flatMap((name) =>
+    recording.actionOf(recording.named(name)).uses.filter(isChosen),
+  );
+  return [...new Map(uses.map((use) => [`${use.slot.name} ${use.recorded}`, use]))].flatMap(([id, use]) => {
+    const from = Number(use.recorded);
+    const move = checked.find(({ kind, theirStep }) => kind !== "count" && Math.abs(theirStep) === from);
+    if (move === undefined) return [];
+    const step = Math.abs(move.step) * numbers.grain;
+    return { id, field: use.slot.name, from, step, reach: Math.floor((AMOUNT_MAX - from) / step) };
+  });
+}
+
+/** Undefined if the service refuses that amount, or inserts a row for each unit. */
+async function withAmount(
+  route: JourneyRoute,
+  usual: BuiltRival,
+  amount: NonNullable<BuiltRival["setup"]["amount"]>,
+): Promise<Rivals | undefined> {
+  const [{ changes = [] } = {}, few] = [usual.rival, FEW_TIMES * amount.from];
+  const isRisky = amount.to > few && mayInsertEachUnit(changes, amount.from);
+  if (isRisky && !(await withAmount(route, usual, { ...amount, to: few }))) return undefined;
+  const built = await buildRival(route, { ...usual.setup, amount });
+  const { rival, problem } = built;
+  const isUsual = rival && !problem && rival.changes.length < changes.length + FEW_TIMES - 1;
+  return isUsual ? joinRival(route, built, rival) : undefined;
+}
+
+async function roomOf({ run: { plays } }: JourneyRoute, rivals: Rivals | undefined): Promise<Room> {
+  if (rivals === undefined) return "none";
+  const { anchor, rival, start } = rivals;
+  const { play, trial } = await plays.of([anchor, rival], start);
+  if (play.open.length === 0) return "both";
+  const isRefused = trial.end.responses[1]?.reading === "refusal" && !play.hasMetRateLimit;
+  return isRefused && hasWorked(await plays.of([anchor], start)) ? "one" : "none";
+}

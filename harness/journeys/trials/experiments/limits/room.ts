@@ -1,0 +1,69 @@
+/** Sends two requests in turn on edited rows, and says for how many of them there was room. */
+
+import { until } from "../../../../environment/until.ts";
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import type { Play } from "../../../play/play.ts";
+import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
+import { changedRows } from "../../../play/state/checkpoint.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import type { Room } from "./edge.ts";
+import type { Positions } from "./limit-probe.ts";
+import { type Stored, type Two, writeEdit } from "./stored-probe.ts";
+
+export const LATE_COMMIT = { waitMs: 400, lookEveryMs: 20 };
+
+type Reply = "accepted" | "refused" | "error" | "unknown";
+
+export async function storedRoom(
+  route: JourneyRoute,
+  stored: Stored,
+  members: Two["members"],
+  positions: Positions,
+): Promise<Room> {
+  const [first, second] = await repliesOf(route, stored, members, positions);
+  if (first === "unknown" || second === "unknown") return "unknown";
+  if (first !== "accepted") return "none";
+  if (second === "accepted") return "both";
+  if (second === "error") {
+    // Some services refuse with a server error. They do so beyond the limit too, where a full column takes no edit.
+    const steps = Math.ceil(2 / stored.numbers.grain);
+    const beyond = Object.fromEntries(Object.entries(positions).map(([id, at]) => [id, at > 0 ? at + steps : at]));
+    if ((await repliesOf(route, stored, [members[0]], beyond))[0] !== "error") return "none";
+  }
+  return (await repliesOf(route, stored, [members[1]], positions))[0] === "accepted" ? "one" : "none";
+}
+
+async function repliesOf(
+  { run: { plays } }: JourneyRoute,
+  stored: Stored,
+  members: readonly string[],
+  positions: Positions,
+) {
+  let replies: Reply[] = [];
+  await plays.send(sequenceTrial("clean", members, stored.from), async (play) => {
+    replies = (await writeEdit(plays.target, stored.numbers, positions)) ? [] : ["unknown"];
+    for (const member of members)
+      if ((replies.at(-1) ?? "accepted") === "accepted") replies.push(await replyOf(play, member, stored));
+    await plays.target.settle(plays.quietMs);
+  });
+  return replies;
+}
+
+/** A page or a job may refuse after a success. The request then leaves the gauges as they were. */
+async function replyOf(play: Play, member: string, { checked, members, numbers }: Stored): Promise<Reply> {
+  const { target, quietMs } = play.setting;
+  const before = await target.checkpoint();
+  const [response] = await play.send([member], 0);
+  if (!response?.status) return "unknown";
+  if (response.reading !== "success") return response.reading === "refusal" ? "refused" : "error";
+  const usual = numbers.changes[member === members[0] ? "ours" : "theirs"].map(({ place }) => place);
+  const places = checked.map(({ row }) => row.place).filter((place) => usual.includes(place));
+  const hasMoved = async (): Promise<boolean> => {
+    const rows = changedRows(before, await target.checkpoint());
+    return places.every((place) => rows.some((row) => row.place === place));
+  };
+  if (await hasMoved()) return "accepted";
+  await target.drain(quietMs);
+  await target.settle(quietMs, Math.min(target.polls.jobPeriodMs, POLL_MS_MAX));
+  return (await until(hasMoved, LATE_COMMIT.waitMs, LATE_COMMIT.lookEveryMs)) ? "accepted" : "refused";
+}

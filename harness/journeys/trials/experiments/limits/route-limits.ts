@@ -1,0 +1,58 @@
+/** Runs each search for limits once for a route, and passes on what it has learned to the next one. */
+
+import { onceFor } from "../../../../core/once-for.ts";
+import type { CandidateName } from "../../../play/candidate-log.ts";
+import type { RouteRun } from "../../../play/route-run.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { accountFor } from "./limit-candidates.ts";
+import type { Limit, LimitProbe } from "./limit-probe.ts";
+import type { Move } from "./moves.ts";
+import { type Found, searchLimits } from "./search.ts";
+import { levelOf } from "./stored-dials.ts";
+import { dialsOf, type Stored } from "./stored-probe.ts";
+
+interface Wanted extends Pick<LimitProbe, "amounts" | "mayHideGauge" | "room" | "repeat"> {
+  readonly name: Omit<CandidateName, "situation">;
+  readonly stored: Stored;
+  readonly moves: readonly Move[];
+}
+
+const memoryOf = onceFor((_: RouteRun) => ({
+  /** A phase that was interrupted asks again. */
+  searches: new Map<string, Found>(),
+  /** For each gauge: the values at which it has met a limit. */
+  levels: new Map<string, number[]>(),
+  /** Each request with a cell or a ceiling that it has ignored. It cannot race any rival for that number. */
+  ignored: new Set<string>(),
+}));
+
+export async function limitsOf(
+  route: JourneyRoute,
+  { name, stored, moves, ...probe }: Wanted,
+): Promise<readonly Limit[]> {
+  const { plays, candidates } = route.run;
+  const { searches, levels, ignored } = memoryOf(route.run);
+  const { members, from, hasRoom, tables, numbers } = stored;
+  const id = JSON.stringify([name, members, from.story, plays.restoring]);
+  const known = searches.get(id);
+  if (known) return known.limits;
+  const { gauges, ceilings } = dialsOf(route, stored, moves, levels);
+  const factsOf = (dial: string): readonly string[] => {
+    const own = moves.filter((move) => move.id === dial);
+    // Copies of rows depend on the rival, so they prove nothing for another one.
+    if (own.some(({ kind, theirStep }) => kind !== "cell" || theirStep === 0)) return [];
+    return members.slice(own.length > 0 ? 0 : 1).map((member) => `${member} ${dial} ${own.map(({ row }) => row.id)}`);
+  };
+  const isIgnored = (dial: { readonly id: string }): boolean => factsOf(dial.id).some((fact) => ignored.has(fact));
+  const [ids, areIgnored] = [gauges.map((one) => one.id), gauges.every(isIgnored)];
+  const dials = { gauges: areIgnored ? [] : gauges, ceilings: ceilings.filter((one) => !isIgnored(one)) };
+  const found = await searchLimits({ ...probe, ...dials, hasRoom });
+  searches.set(id, found);
+  for (const fact of found.free.flatMap(factsOf)) ignored.add(fact);
+  for (const move of moves.filter((one) => one.id in found.stops)) {
+    const requests = (found.stops[move.id] ?? 0) * numbers.grain + Math.max(1, move.theirStep / move.step);
+    levels.set(move.id, [...(levels.get(move.id) ?? []), levelOf(move, tables) + requests * move.step]);
+  }
+  accountFor(candidates, name, areIgnored ? { ...found, free: ids } : found, ids);
+  return found.limits;
+}

@@ -1,0 +1,51 @@
+/** Makes the rows that earlier requests would have left, from the row of one such request. */
+
+import { createHash } from "node:crypto";
+import { isId } from "../../../../actions/origins.ts";
+import type { Row } from "../../../../model/run/store-state.ts";
+import type { ChangedRow } from "../../../play/state/checkpoint.ts";
+import { type Changes, isSharedRow } from "./moves.ts";
+
+/** Added to the id of a customer or an object, so that a copy belongs to neither request. */
+const UNUSED_IDS = 1_000_000;
+const DATE = /^\d{4}-\d\d-\d\d/;
+const FRESH_CHARACTERS = 10;
+
+/**
+ * A copy keeps what the rows of both requests have in common, such as the course of two enrolments.
+ * `isOneRoute`: each text in which they differ is a name, and not the kind of the row.
+ */
+export function copierOf(row: ChangedRow, changes: Changes, isOneRoute: boolean): (nth: number) => Row {
+  const { place, table, after = {} } = row;
+  if (isSharedRow(row, changes)) return () => after;
+  const ofPlace = (rows: readonly ChangedRow[]) => rows.filter((one) => one.place === place && one.after);
+  const [ours, theirs, both] = [ofPlace(changes.ours), ofPlace(changes.theirs), ofPlace(changes.both ?? [])];
+  const added = changes.ours.filter(({ before }) => !before);
+  const renewals = Object.entries(after).flatMap(([column, text]): (readonly [string, (nth: number) => string])[] => {
+    if (text === null || DATE.test(text)) return [];
+    const countIn = (rows: readonly ChangedRow[]) => rows.filter((one) => one.after?.[column] === text).length;
+    const isUnique = [...table.key, ...(table.unique ?? [])].includes(column);
+    const isReference = table.types?.[column] === "id" || isId(column);
+    const parent = added.find(({ id }) => id === text);
+    // Alone, each request gets the same next number. Only a play of both shows that it differs.
+    const isNext = both.length > ours.length && countIn(theirs) > 0 && countIn(both) === countIn(ours);
+    const differs = theirs.length > 0 ? isNext || countIn(theirs) === 0 : isUnique && !isReference;
+    const isKey = table.key.join() === column;
+    if (!isKey && !differs) return [];
+    if (/^\d+$/.test(text)) {
+      if (!isUnique && !isReference) return [];
+      const isSerial = isNext || (isKey && !row.before && (theirs.length === 0 || countIn(theirs) > 0));
+      const stride = isKey || !parent || !isReference ? ours.length : 1;
+      return [[column, (nth) => String(BigInt(text) + BigInt((isSerial ? 0 : UNUSED_IDS) + nth * stride))]];
+    }
+    const isName = isUnique || isReference || (isOneRoute && /^[\w@.+-]*[a-z][\w@.+-]{2,}$/i.test(text));
+    return isName ? [[column, (nth) => freshText(text, nth)]] : [];
+  });
+  return (nth) => ({ ...after, ...Object.fromEntries(renewals.map(([column, at]) => [column, at(nth)])) });
+}
+
+/** Keeps the form of a UUID. Equal texts stay equal, so that copies in two tables still refer to each other. */
+function freshText(text: string, nth: number): string {
+  const digits = createHash("sha256").update(`${text} ${nth}`).digest("hex");
+  return text.slice(0, -FRESH_CHARACTERS) + digits.slice(0, FRESH_CHARACTERS);
+}

@@ -1,0 +1,170 @@
+/**
+ * The search for limits. It looks for states in which each of two requests works alone, but not after the other.
+ *
+ * Two requests can race only for something that they move: a stored number, or a sum or count of rows. Each of these
+ * is a gauge. Take a payment of 10 from a balance of 500, with a daily cap of 2,000.
+ *
+ * 1. All gauges advance together, as earlier payments would move them. After 49 steps, there is room for one.
+ * 2. With the balance put back, both work again. So that limit was the balance, which now stays funded.
+ * 3. The other gauges go on. After 199 steps, the sum of today's payments leaves room for one.
+ * 4. The remaining gauges meet no refusal, so there is no further limit.
+ */
+
+import { edgeOf, type Room } from "./edge.ts";
+import { type Dial, type Gauge, type Limit, type LimitProbe, type Positions, turnedTo } from "./limit-probe.ts";
+import { stoppersOf } from "./stoppers.ts";
+
+export interface Found {
+  readonly limits: readonly Limit[];
+  /** The dials that were turned to their end without a refusal. */
+  readonly free: readonly string[];
+  /** The gauges behind which a limit may still hide. */
+  readonly open: readonly string[];
+  /** The position at which each gauge has met its limit. */
+  readonly stops: Positions;
+}
+
+export async function searchLimits(probe: LimitProbe): Promise<Found> {
+  const search = new Search(probe);
+  await search.run();
+  const { limits, free, open, stops } = search;
+  return { limits, free, open, stops };
+}
+
+class Search {
+  readonly limits: Limit[] = [];
+  readonly free: string[] = [];
+  readonly stops: Record<string, number> = {};
+  open: string[] = [];
+  readonly #probe: LimitProbe;
+  readonly #rooms = new Map<string, Room>();
+  /** The gauges that have stopped the requests, at positions where they no longer do. */
+  #funds: Positions = {};
+  /** How many real requests in turn the service accepts. */
+  #accepted = Infinity;
+
+  constructor(probe: LimitProbe) {
+    this.#probe = probe;
+  }
+
+  async run(): Promise<void> {
+    const { hasRoom, repeat } = this.#probe;
+    this.#accepted = (await repeat?.({})) ?? (hasRoom ? Infinity : 1);
+    if (this.#accepted === 0) return;
+    // Other trials race in the recorded state.
+    if (this.#accepted > 1 && this.#accepted < Infinity) this.limits.push({ repeats: this.#accepted - 1 });
+    await this.#advanceGauges();
+    if (this.#accepted === Infinity) await this.#preferAmount();
+    const { length } = this.limits;
+    await this.#lowerCeilings();
+    if (this.limits.length === 0 && this.#accepted > 1) await this.#raiseAmounts();
+    if (this.limits.length - length >= this.open.length) this.open = [];
+  }
+
+  async #advanceGauges(): Promise<void> {
+    let left = this.#accepted > 1 ? this.#probe.gauges : await this.#fundStart();
+    while (left.length > 0) {
+      const gauges = left;
+      const { position, room } = await edgeOf(this.#scaleOf(gauges), (to) => this.#roomAt(turnedTo(gauges, to)));
+      if (room === "both") return void this.free.push(...gauges.map(({ id }) => id));
+      const stoppers = await stoppersOf(gauges, position, async (to) => (await this.#roomAt(to)) === "both");
+      if (room === "one") await this.#keep(gauges, stoppers, position);
+      if (room === "unknown") this.open.push(...stoppers.flatMap(({ id, isTotalled }) => (isTotalled ? id : [])));
+      // Numbers that run out together may have to agree. They part only if the service itself refills one alone.
+      const refilled = stoppers.filter(({ isRefilled }) => isRefilled);
+      const funded = refilled.length > 0 ? refilled : stoppers;
+      this.#funds = { ...this.#funds, ...turnedTo(funded, 0) };
+      left = gauges.filter((one) => !funded.includes(one));
+    }
+  }
+
+  /** The recorded state has room for one. If funds change that, this returns the other gauges. */
+  async #fundStart(): Promise<readonly Gauge[]> {
+    const { gauges } = this.#probe;
+    const funds = gauges.filter(({ refill }) => refill !== undefined);
+    for (const some of [...funds.map((one) => [one]), funds]) {
+      const positions = Object.fromEntries(some.map(({ id, refill = 0 }) => [id, refill]));
+      if (some.length === 0 || some.length === gauges.length || (await this.#roomAt(positions)) !== "both") continue;
+      this.#funds = positions;
+      Object.assign(this.stops, turnedTo(some, 0));
+      return gauges.filter((one) => !some.includes(one));
+    }
+    return [];
+  }
+
+  #scaleOf(gauges: readonly Gauge[]) {
+    const length = Math.max(...gauges.map(({ marks = [] }) => marks.length));
+    const lists = Array.from({ length }, (_, at) => gauges.flatMap(({ marks }) => marks?.[at] ?? []));
+    const known = this.#isFirst ? [this.#accepted - 1] : [];
+    const reaches = gauges.map(({ reach }) => reach);
+    // Beyond the reach of a count, its rows get larger amounts, which a constraint may forbid.
+    const ends = reaches.flatMap((reach) => [reach, reach + 2]);
+    return { reach: Math.max(...reaches), marks: [known, ...lists, ends] };
+  }
+
+  get #isFirst(): boolean {
+    return Object.keys(this.stops).length === 0;
+  }
+
+  /** Keeps the fewest edits that reach the limit, unless real requests have reached it. */
+  async #keep(gauges: readonly Gauge[], stoppers: readonly Gauge[], position: number): Promise<void> {
+    const isFirst = this.#isFirst;
+    Object.assign(this.stops, turnedTo(stoppers, position));
+    if (isFirst && position === this.#accepted - 1) return;
+    const few = turnedTo(stoppers, position);
+    const positions = (await this.#roomAt(few)) === "one" ? few : turnedTo(gauges, position);
+    this.limits.push({ stored: { ...this.#funds, ...positions } });
+  }
+
+  /** A larger amount is the better way to the first limit, because a script can send it. */
+  async #preferAmount(): Promise<void> {
+    const [position, next = Infinity] = [...new Set(Object.values(this.stops))].sort((one, other) => one - other);
+    // Two such amounts must not reach the next limit, whose lock would hide the race.
+    if (position === undefined || next <= 2 * position) return;
+    for (const dial of this.#probe.amounts) {
+      if (!(await this.#endsAt(dial, position))) continue;
+      this.limits[0] = { amount: { id: dial.id, position } };
+      return;
+    }
+  }
+
+  /** Whether the amount meets a limit at this very position. Otherwise, it may have met another one. */
+  async #endsAt({ id, reach }: Dial, position: number): Promise<boolean> {
+    const roomAt = (to: number) => this.#probe.room({ amount: { id, position: to } });
+    if (position > reach || (await roomAt(position)) !== "one") return false;
+    return (await roomAt(position + 1)) === "none" || (await roomAt(position - 1)) === "both";
+  }
+
+  /** Rows are too costly to add without end, so the number that limits them comes down. */
+  async #lowerCeilings(): Promise<void> {
+    if (this.#accepted === 1 && this.#isFirst) return;
+    for (const ceiling of this.#probe.ceilings) {
+      const { id } = ceiling;
+      if (Object.values(this.stops).some((position) => ceiling.isReachedAt(position))) continue;
+      const { position, room } = await edgeOf(ceiling, (to) => this.#roomAt({ [id]: to }));
+      if (room === "one") this.limits.push({ stored: { ...this.#funds, [id]: position } });
+      if (room === "both") this.free.push(id);
+    }
+  }
+
+  /** Finds a limit that no gauge shows, such as a balance that each new row carries forward. */
+  async #raiseAmounts(): Promise<void> {
+    const { amounts, room: roomOf, repeat, mayHideGauge } = this.#probe;
+    for (const dial of mayHideGauge || this.open.length > 0 ? amounts : []) {
+      const at = (position: number) => ({ amount: { id: dial.id, position } });
+      const { accepted, position, room } = await edgeOf(dial, (to) => roomOf(at(to)));
+      if (room === "one") return void this.limits.push(at(position));
+      // A maximum for each request may stand in front of the limit.
+      const count = (accepted > 0 && (await repeat?.(at(accepted)))) || Infinity;
+      if (count < Infinity) return void this.limits.push({ ...at(accepted), repeats: count - 1 });
+    }
+  }
+
+  async #roomAt(positions: Positions): Promise<Room> {
+    const stored = { ...this.#funds, ...positions };
+    const id = JSON.stringify(Object.entries(stored).sort());
+    const room = this.#rooms.get(id) ?? (await this.#probe.room({ stored }));
+    this.#rooms.set(id, room);
+    return room;
+  }
+}

@@ -1,0 +1,97 @@
+/** Finds the limits that a series of similar requests meets. */
+
+import type { AfterRepeats } from "../../../../model/run/trial-plan.ts";
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { type JourneyRoute, join } from "../../journey-route.ts";
+import type { Room } from "./edge.ts";
+import type { Setting } from "./limit-probe.ts";
+import { createsRedisCounter } from "./moves.ts";
+import { amountDialsOf, FEW_TIMES, hasUsualSize } from "./raised-amounts.ts";
+import { storedRoom } from "./room.ts";
+import { limitsOf } from "./route-limits.ts";
+import { acceptedOf, type SeriesKind, seriesOf, startAfter, storedOfSeries } from "./series.ts";
+import { editOf } from "./stored-edits.ts";
+import { unreadMoves } from "./stored-probe.ts";
+
+interface Wanted {
+  /** The request that makes a new object for each request of the series. It then has the amounts. */
+  readonly maker?: JourneyRequest;
+  /** The length of a series of real requests. */
+  readonly most: number;
+  readonly readsWhatItWrites: boolean;
+}
+
+export async function seriesLimits(
+  route: JourneyRoute,
+  { maker, most, readsWhatItWrites }: Wanted,
+): Promise<readonly AfterRepeats[]> {
+  const kindOf = ({ amount }: Setting, objects: number): SeriesKind => ({
+    ...(maker && { objects }),
+    ...(amount && { raised: { field: amount.id, times: amount.position + 1 } }),
+  });
+  const series = await seriesOf(route, kindOf({}, 2));
+  // The pairs of the route account for a second operation that needs a setup.
+  if (series === null) return [];
+  const recorded = await storedOfSeries(route, series, { ...kindOf({}, 2), repeats: 0 });
+  const start = { ...kindOf({}, 2), repeats: !maker && createsRedisCounter(recorded.numbers.changes) ? 1 : 0 };
+  const stored = start.repeats > 0 ? await storedOfSeries(route, series, start) : recorded;
+  const members = [join(route, series.nth(start.repeats + 1)), join(route, series.nth(start.repeats + 2))] as const;
+  const amounts = amountDialsOf(maker ?? route.request);
+  // The recorded object keeps its amount, so its request goes before the two larger ones.
+  const first = maker ? 1 : 0;
+  const rooms = new Map<string, Room>();
+  const amountRoom = async (amount: NonNullable<Setting["amount"]>): Promise<Room> => {
+    const [id, few] = [JSON.stringify(amount), { ...amount, position: FEW_TIMES - 1 }];
+    const isRisky = amount.position > few.position && amounts.some((one) => one.id === amount.id && one.isRisky);
+    if (isRisky && (await amountRoom(few)) === "none") return "none";
+    const room = rooms.get(id) ?? (await roomOf(route, kindOf({ amount }, first + 2), first));
+    rooms.set(id, room);
+    return room;
+  };
+  const limits = await limitsOf(route, {
+    name: { id: maker ? "several objects" : "a series of requests" },
+    stored,
+    moves: [...stored.checked, ...unreadMoves(route, stored)],
+    amounts,
+    mayHideGauge: readsWhatItWrites,
+    room: ({ amount, stored: positions = {} }) =>
+      amount ? amountRoom(amount) : storedRoom(route, stored, members, positions),
+    repeat: (setting) => repeat(route, kindOf(setting, most), most),
+  });
+  return limits.map(({ repeats, stored: positions, ...setting }) => {
+    if (positions) return { ...start, edit: { positions, words: editOf(stored.numbers, positions).words } };
+    return { ...kindOf(setting, repeats === undefined ? first + 2 : most), repeats: repeats ?? first };
+  });
+}
+
+/** Also checks each request that has seemed to break one of the `rules`, as a payment beyond the balance may. */
+async function repeat(route: JourneyRoute, kind: SeriesKind, most: number): Promise<number> {
+  const series = await seriesOf(route, kind);
+  if (series === null) return Infinity;
+  const heldFor = new Map<string, number>();
+  const accepted = await acceptedOf(route, series, most, heldFor);
+  for (const repeats of new Set(heldFor.values())) {
+    const { one, story, start } = await startAfter(route, series, { ...kind, repeats, hasRoom: true });
+    await route.run.plays.of([one], { story, start });
+    await route.run.tryCleanBreaches();
+  }
+  return accepted;
+}
+
+/** Only a clear refusal shows a limit. A server error may mean that the amount is too large to handle. */
+async function roomOf(route: JourneyRoute, kind: SeriesKind, first: number): Promise<Room> {
+  const { plays } = route.run;
+  const series = await seriesOf(route, kind);
+  let room: Room = "none";
+  if (series === null || series.length < first + 2) return room;
+  await plays.send(sequenceTrial("clean", [], series.from), async (play) => {
+    const send = async (nth: number) => (await play.send([join(route, series.nth(nth))], 0))[0]?.reading;
+    for (let nth = 1; nth <= first + 1; nth += 1) if ((await send(nth)) !== "success") return;
+    if (!(await hasUsualSize(play, route.request, first + 1))) return;
+    const reading = await send(first + 2);
+    room = reading === "success" ? "both" : reading === "refusal" && !play.hasMetRateLimit ? "one" : "none";
+  });
+  await plays.target.settle(plays.quietMs);
+  return room;
+}

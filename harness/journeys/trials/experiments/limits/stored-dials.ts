@@ -1,0 +1,120 @@
+/** Gives each stored number its scale: how far the search may turn it, and where a limit is likely. */
+
+import { grouped } from "../../../../core/grouped.ts";
+import type { TableState } from "../../../../model/run/store-state.ts";
+import { rowsOf } from "../../../../model/run/table-state.ts";
+import type { Ceiling, Gauge } from "./limit-probe.ts";
+import { type Changes, exact, type Move, numberIn, numbersOf } from "./moves.ts";
+import type { ReadColumn, StoredNumbers } from "./stored-edits.ts";
+
+type Tables = ReadonlyMap<string, TableState>;
+
+/** The numbers fit a 32-bit column and `numeric(10, 2)`. A larger stored number extends them. */
+const REACH = { whole: 1_100_000_000, decimal: 90_000_000, rows: 1_024, countedRows: 10_240 };
+const ROUND = Array.from({ length: 10 }, (_, digits) => [1, 2, 2.5, 3, 5].map((one) => one * 10 ** digits)).flat();
+/** Where the common types of columns end. */
+const OVERFLOWS = [127, 255, 9_999.99, 32_767, 65_535, 999_999.99, 99_999_999.99, 2 ** 31 - 1];
+/** Of a larger table, the requests can mean only the rows to which their own rows lead. */
+const SMALL_TABLE_ROWS = 50;
+/** Rows of other tables may have used up a little of a limit. */
+const NEAR = 1.05;
+/** A smaller number may be a code. If it is a limit, copies of rows reach it. */
+const CEILING_MIN = 10;
+
+/** `learned` has the levels at which other searches of the route have met a limit of this gauge. */
+export function gaugeOf(
+  moves: readonly [Move, ...Move[]],
+  { read, grain }: StoredNumbers,
+  facts: { readonly tables: Tables; readonly isTotalled: boolean; readonly learned: readonly number[] },
+): Gauge {
+  const [{ id, kind, row, column }] = moves;
+  const stored = [...new Set(read.flatMap(({ values }) => [...values.values()].map(Math.abs)))];
+  const starts = moves.map((move) => ({ move, level: levelOf(move, facts.tables) }));
+  const marksAt = (ends: readonly number[]) =>
+    starts.flatMap(({ move: { step, theirStep }, level }) =>
+      ends.map((end) => Math.floor(exact(((end - level) / step - Math.max(1, theirStep / step)) / grain))),
+    );
+  const signed = (ends: readonly number[]) => marksAt([...ends, ...ends.map((end) => -end)]);
+  const overflows = signed(OVERFLOWS).flatMap((one) => [one - 1, one]);
+  const marks = [marksAt([0, ...facts.learned]), signed(stored), signed(ROUND), overflows];
+  const { isTotalled } = facts;
+  if (kind === "count")
+    return {
+      id,
+      marks,
+      isTotalled,
+      reach: Math.ceil(REACH[isTotalled ? "countedRows" : "rows"] / moves.length / grain),
+    };
+  const usual = REACH[row.table.types?.[column] === "decimal" ? "decimal" : "whole"];
+  const end = stored.reduce((most, one) => Math.max(most, 1.1 * one), usual);
+  const requests = starts.map(({ move: { step }, level }) => {
+    const [size, start] = [Math.abs(step), level * Math.sign(step)];
+    // A step of this size needs a wider column anyway.
+    const isHuge = size > end / 10;
+    return (Math.max(end, 2 * start, isHuge ? REACH.rows * size : 0) - start) / size;
+  });
+  const refill = -Math.ceil(Math.max(...moves.map(({ step, theirStep }) => 1 + Math.abs(theirStep / step))) / grain);
+  return { id, marks, isTotalled, refill, reach: Math.min(Math.ceil(Math.min(...requests) / grain), 2 ** 50) };
+}
+
+/** The present value of a gauge. For rows it is a guess, because only the service knows which ones it selects. */
+export function levelOf({ kind, row, column }: Move, tables: Tables): number {
+  if (kind === "cell") return numberIn(row.before, column);
+  const { key, types = {} } = row.table;
+  const owners = Object.keys(types).filter((one) => types[one] === "id" && key.join() !== one);
+  return rowsOf(tables.get(row.place))
+    .filter((other) => owners.every((one) => other[one] === row.after?.[one]))
+    .reduce((sum, other) => sum + (kind === "count" ? 1 : numberIn(other, column) || 0), 0);
+}
+
+export function ceilingsOf({ read, moves, grain }: StoredNumbers, tables: Tables): readonly Ceiling[] {
+  const spans = moves.map(({ kind, row, column, step, theirStep }) => {
+    const rows = kind === "cell" ? [row.before] : rowsOf(tables.get(row.place));
+    const used = rows.reduce((sum, one) => sum + (kind === "count" ? 1 : Math.abs(numberIn(one, column)) || 0), 0);
+    const isFunds = kind === "cell" && step < 0;
+    return { step: Math.abs(step) * grain, width: (isFunds ? 0 : used) + Math.abs(step) + Math.abs(theirStep) };
+  });
+  return read.flatMap(({ id, place, column, values }) => {
+    const most = Math.max(...values.values());
+    if (most < CEILING_MIN || moves.some((move) => move.row.place === place && move.column === column)) return [];
+    const isReachedAt = (position: number): boolean =>
+      spans.some(({ step, width }) =>
+        [...values.values()].some((value) => value >= step * position && value <= NEAR * step * position + width),
+      );
+    return { id, reach: Math.floor(most - 1), marks: [[1], ROUND.map((one) => Math.floor(most - one))], isReachedAt };
+  });
+}
+
+/** Lists the numbers in `tables`, however many joins they are away. `sent` has the values in the requests. */
+export function readColumnsOf(tables: Tables, changes: Changes, sent: readonly string[]): readonly ReadColumn[] {
+  const written = [...changes.ours, ...changes.theirs].flatMap(({ before, after }) =>
+    Object.values(after ?? before ?? {}),
+  );
+  const ids = new Set([...sent, ...written]);
+  for (const id of ids)
+    for (const { rows } of tables.values()) for (const cell of Object.values(rows.get(id ?? "") ?? {})) ids.add(cell);
+  const cells = [...tables].flatMap(([place, table]) =>
+    [...(table.rows.size > SMALL_TABLE_ROWS ? ids : table.rows.keys())].flatMap((row) =>
+      [...numbersOf(table, table.rows.get(row ?? ""), changes.atMs)].map(([column, value]) => ({
+        place,
+        column,
+        row,
+        value,
+      })),
+    ),
+  );
+  return [...grouped(cells, ({ place, column }) => `${place}.${column}`)].map(([id, some]) => {
+    const [{ place, column }] = some;
+    return { id, place, column, values: new Map(some.map(({ row, value }) => [row ?? "", value])) };
+  });
+}
+
+/** The smaller of two requests decides how narrow the room for one is. */
+export function grainOf(ours: readonly Move[], theirs: readonly Move[]): number {
+  const amountsIn = (moves: readonly Move[]) => moves.filter(({ kind }) => kind !== "count");
+  const apart = amountsIn(theirs).filter(({ theirStep }) => theirStep === 0);
+  const shares = amountsIn(ours).flatMap(({ step, theirStep }) =>
+    theirStep === 0 ? apart.map((other) => Math.abs(other.step / step)) : theirStep / step,
+  );
+  return Math.min(1, ...shares.filter((share) => share > 0));
+}

@@ -1,0 +1,125 @@
+/** Turns the positions of gauges and ceilings into the rows of a checkpoint. */
+
+import { counted } from "../../../../core/counted.ts";
+import { grouped } from "../../../../core/grouped.ts";
+import { parseJson, valueAt } from "../../../../core/json.ts";
+import { withValue } from "../../../../core/payload-text.ts";
+import type { Row } from "../../../../model/run/store-state.ts";
+import { withRows } from "../../../../model/run/table-state.ts";
+import { baseNameOf } from "../../../../model/run/writes.ts";
+import { type ChangedRow, type Checkpoint, tablesIn, withCells } from "../../../play/state/checkpoint.ts";
+import { cellsOf } from "../../../play/state/row-cells.ts";
+import type { Positions } from "./limit-probe.ts";
+import { type Changes, exact, type Move, numberIn } from "./moves.ts";
+import { copierOf } from "./row-copies.ts";
+
+/** A column that the requests only read, with the rows that they may mean. */
+export interface ReadColumn {
+  readonly id: string;
+  readonly place: string;
+  readonly column: string;
+  readonly values: ReadonlyMap<string, number>;
+}
+
+export interface StoredNumbers {
+  readonly changes: Changes;
+  readonly moves: readonly Move[];
+  readonly read: readonly ReadColumn[];
+  /** The share of the first request that one position stands for. A larger step could skip the room for one. */
+  readonly grain: number;
+  readonly isOneRoute: boolean;
+}
+
+interface Edit {
+  readonly words: string;
+  apply(checkpoint: Checkpoint): Checkpoint;
+}
+
+export function editOf(numbers: StoredNumbers, positions: Positions): Edit {
+  const { moves, read, grain } = numbers;
+  const cells = moves.filter(({ kind, id }) => kind === "cell" && positions[id]);
+  const ofRows = moves.filter(({ kind, id }) => kind !== "cell" && id in positions);
+  const edits = [
+    ...cells.map((move) => {
+      const { id, row, column } = move;
+      return cellEdit(row, column, exact(numberIn(row.before, column) + timesOf(move, grain * (positions[id] ?? 0))));
+    }),
+    ...[...grouped(ofRows, ({ row }) => row).values()].flatMap((some) => rowsEdit(numbers, some, positions) ?? []),
+    ...read.flatMap(({ id, place, column, values }) => {
+      const most = exact(Math.max(...values.values()) - (positions[id] ?? 0));
+      return [...values].flatMap(([row, value]) =>
+        id in positions && value > most ? cellEdit({ place, id: row }, column, most) : [],
+      );
+    }),
+  ];
+  return {
+    words: `with ${[...new Set(edits.map(({ words }) => words))].sort().join(" and ")}`,
+    apply: (checkpoint) => edits.reduce((now, { apply }) => apply(now), checkpoint),
+  };
+}
+
+function cellEdit(at: Pick<ChangedRow, "place" | "id">, column: string, value: number): Edit {
+  const rowIn = (now: Checkpoint): Row => tablesIn(now).get(at.place)?.rows.get(at.id) ?? {};
+  return {
+    words: `${at.place}.${column} set to ${value}`,
+    apply: (now) => withCells(now, at, withNumber(rowIn(now), column, value)),
+  };
+}
+
+/** Adds plain copies for the count. If a sum has another position, one more row makes up the difference. */
+function rowsEdit(numbers: StoredNumbers, moves: readonly [Move, ...Move[]], positions: Positions): Edit | undefined {
+  const [{ row }] = moves;
+  const requestsOf = (move: Move | undefined): number => exact(numbers.grain * (positions[move?.id ?? ""] ?? 0));
+  const plain = Math.floor(requestsOf(moves.find(({ kind }) => kind === "count")));
+  const sums = moves.filter((move) => move.kind === "sum" && requestsOf(move) !== plain);
+  if (plain + sums.length === 0) return undefined;
+  const isShared = !numbers.moves.some((move) => move.row === row && move.kind === "count");
+  const copy = copierOf(row, numbers.changes, numbers.isOneRoute);
+  const others = isShared ? 0 : plain + sums.length - 1;
+  const withRest = (cells: Row, move: Move) => withNumber(cells, move.column, timesOf(move, requestsOf(move) - others));
+  // Each sum has a row of its own, because another column may be a code by which the service selects rows.
+  const rows = () => [
+    ...Array.from({ length: plain }, (_, nth) => copy(nth)),
+    ...(isShared ? [sums.reduce(withRest, copy(0))] : sums.map((move, at) => withRest(copy(plain + at), move))),
+  ];
+  const words = [
+    ...(plain > 0 ? [`${counted(plain, "more row")} in ${row.place}`] : []),
+    ...sums.filter(requestsOf).map((move) => `${timesOf(move, requestsOf(move))} added to the ${move.id}`),
+  ];
+  return { words: words.join(" and "), apply: (now) => withAdded(now, row, rows(), numbers.changes) };
+}
+
+/** A multiple of the step, with no more decimals than the column has shown. */
+function timesOf({ row, column, step }: Move, times: number): number {
+  const decimalsIn = (cells: Row = {}): number => cellsOf(cells)[column]?.split(".")[1]?.length ?? 0;
+  const unit = 10 ** Math.min(9, Math.max(decimalsIn(row.before), decimalsIn(row.after)));
+  return Math.round(step * times * unit) / unit;
+}
+
+function withNumber(row: Row, column: string, value: number): Row {
+  if (column in row) return { ...row, [column]: String(value) };
+  const [name = "", pointer = ""] = column.split(/(\/.*)/s);
+  const text = row[name] ?? "";
+  const old = valueAt(parseJson(text), pointer);
+  if (old === undefined) return row;
+  return { ...row, [name]: withValue(text, pointer, typeof old === "string" ? String(value) : value) };
+}
+
+function withAdded(
+  now: Checkpoint,
+  { place, table, id }: ChangedRow,
+  rows: readonly Row[],
+  changes: Changes,
+): Checkpoint {
+  const states = now.states.map((state, at) => {
+    if (at !== changes.storeOf(place)) return state;
+    const filled = withRows(state.tables.get(place) ?? { ...table, rows: new Map() }, [], rows);
+    // The copies have taken the next automatic ids.
+    const counters = new Map(state.counters);
+    for (const [name, next] of counters)
+      if (name.toLowerCase().includes(baseNameOf(place)) || (next > 1n && String(next) === id))
+        counters.set(name, next + BigInt(rows.length));
+    return { ...state, counters, tables: new Map(state.tables).set(place, filled) };
+  });
+  return { ...now, states };
+}

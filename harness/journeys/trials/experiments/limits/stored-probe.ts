@@ -1,0 +1,131 @@
+/** Connects the search for limits to the stores: finds the dials of two requests, and plays both on edited rows. */
+
+import { fieldsOf } from "../../../../actions/request/exact-request.ts";
+import { Failure } from "../../../../core/fail.ts";
+import { grouped } from "../../../../core/grouped.ts";
+import { baseNameOf } from "../../../../model/run/writes.ts";
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import type { CleanPlay, Start } from "../../../play/clean/clean-plays.ts";
+import type { RestorableTarget } from "../../../play/service/restorable-target.ts";
+import { type Checkpoint, tablesIn } from "../../../play/state/checkpoint.ts";
+import { conflictFactsOf } from "../../columns/races/pairs.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { isTotalled, mayCheck, mayRead } from "./checks.ts";
+import type { Positions } from "./limit-probe.ts";
+import { type Changes, type Move, movesOf } from "./moves.ts";
+import { ceilingsOf, gaugeOf, grainOf, readColumnsOf } from "./stored-dials.ts";
+import { editOf, type StoredNumbers } from "./stored-edits.ts";
+
+/** Two requests that each work at a checkpoint. */
+export interface Two {
+  readonly members: readonly [string, string];
+  readonly from: Start;
+}
+
+export type Stored = Awaited<ReturnType<typeof storedOf>>;
+
+/** A trigger may check a table that no statement reads. That is tried for a request that adds rows to so few tables. */
+const UNREAD_TABLES = 2;
+
+export async function storedOf(route: JourneyRoute, { members, from }: Two) {
+  const { plays } = route.run;
+  const { isEffect } = conflictFactsOf(route);
+  const [ours, theirs] = [await plays.of([members[0]], from), await plays.of([members[1]], from)];
+  const both = await plays.of(members, from);
+  const rowsIn = ({ play }: CleanPlay) =>
+    play.rows.filter(({ place, table }) => isEffect(place) && !table.dependency && !table.isOwnQueue);
+  const { base } = ours.play;
+  const hasRoom = both.trial.end.responses.every(({ reading }) => reading === "success");
+  const checkpoints = [base, ...route.all.map(({ settled }) => settled)];
+  const changes: Changes = {
+    ours: rowsIn(ours),
+    theirs: rowsIn(theirs),
+    both: hasRoom ? rowsIn(both) : undefined,
+    atMs: base.atMs,
+    storeOf: (place) =>
+      Math.max(...checkpoints.map(({ states }) => states.findIndex(({ tables }) => tables.has(place)))),
+  };
+  const mirrored = { ...changes, ours: changes.theirs, theirs: changes.ours };
+  const effectsIn = (some: Changes) => movesOf(some).filter(({ row, column }) => isEffect(row.place, column));
+  // A job finds its work by reading a queue, which is no check.
+  const stepsOf = ({ points }: CleanPlay) =>
+    points.filter(({ at, tables }) => !at.isLate || !tables.some((table) => plays.target.polls.reads(table)));
+  const [all, steps, tables] = [effectsIn(changes), stepsOf(theirs), tablesIn(base)];
+  const checked = all.filter((move) => mayCheck(steps, move, changes));
+  const checkedByUs = effectsIn(mirrored).filter((move) => mayCheck(stepsOf(ours), move, mirrored));
+  const requests = members.map((name) => plays.requestOf(name));
+  const sent = requests.flatMap(({ request }) => [...fieldsOf(request).values(), ...request.path.split(/[/?&=]/)]);
+  const read = [...tables].filter(([place, { dependency }]) => !dependency && isEffect(place) && mayRead(steps, place));
+  const numbers: StoredNumbers = {
+    changes,
+    moves: all.filter((move) => checked.includes(move) || checked.every(({ id }) => id !== move.id)),
+    read: readColumnsOf(new Map(read), changes, sent),
+    grain: grainOf(checked, checkedByUs),
+    isOneRoute: requests[0]?.route === requests[1]?.route,
+  };
+  // If only one request checks the other, each race ends as if that one came first.
+  return { numbers, tables, steps, hasRoom, members, from, checked: checkedByUs.length > 0 ? checked : [] };
+}
+
+/** The new rows that no statement reads, and that start no job. */
+export function unreadMoves({ run }: JourneyRoute, { numbers, checked }: Stored): readonly Move[] {
+  const unread = numbers.moves.filter(
+    ({ row: { place, before } }) =>
+      !before && checked.every(({ row }) => row.place !== place) && !run.plays.target.polls.reads(baseNameOf(place)),
+  );
+  return new Set(unread.map(({ row }) => row.place)).size > UNREAD_TABLES ? [] : unread;
+}
+
+export function dialsOf(
+  route: JourneyRoute,
+  stored: Stored,
+  moves: readonly Move[],
+  levels: ReadonlyMap<string, number[]>,
+) {
+  const { numbers, tables, steps, checked } = stored;
+  const gauges = [...grouped(moves, ({ id }) => id)].map(([id, some]) => ({
+    ...gaugeOf(some, numbers, { tables, isTotalled: isTotalled(steps, some[0]), learned: levels.get(id) ?? [] }),
+    isRefilled: isRefilled(route, some[0], stored),
+  }));
+  return { gauges, ceilings: checked.some(({ kind }) => kind === "count") ? ceilingsOf(numbers, tables) : [] };
+}
+
+/** Whether a recorded request moves this number back, and changes no other number that the requests read. */
+function isRefilled({ all }: JourneyRoute, { kind, row, column, step }: Move, { numbers, checked }: Stored): boolean {
+  const others = numbers.read.filter((one) => one.place !== row.place || one.column !== column);
+  const isApart = ({ place, cells }: (typeof all)[number]["changes"][number]): boolean =>
+    others.every((one) => one.place !== place || !(one.column in cells)) &&
+    checked.every((one) => one.kind === "cell" || one.row.place !== place);
+  const refills = all.filter(({ changes }) =>
+    changes.some(
+      ({ place, cells, was }) => place === row.place && (Number(cells[column]) - Number(was?.[column])) * step < 0,
+    ),
+  );
+  return kind === "cell" && refills.some(({ changes }) => changes.every(isApart));
+}
+
+/** A constraint may forbid the negative row that keeps a sum at 0. That sum then grows with its rows. */
+export async function writeEdit(
+  target: RestorableTarget,
+  numbers: StoredNumbers,
+  positions: Positions,
+): Promise<boolean> {
+  if (await target.edit(editOf(numbers, positions).apply)) return true;
+  const keepsSum = numbers.moves.some(({ kind, id }) => kind === "sum" && positions[id] === 0);
+  const turned = Object.fromEntries(Object.entries(positions).filter(([, position]) => position !== 0));
+  return keepsSum && target.edit(editOf(numbers, turned).apply);
+}
+
+/** Writes a limit into the stores, and returns that state. The positions may come from a saved plan. */
+export async function editedState(
+  { run }: JourneyRoute,
+  { numbers, from }: Stored,
+  positions: Positions,
+): Promise<Checkpoint> {
+  const { target } = run.plays;
+  const known = [...numbers.moves, ...numbers.read].map(({ id }) => id);
+  await run.plays.begin(sequenceTrial("clean", [], from));
+  const isKnown = Object.keys(positions).every((id) => positions[id] === 0 || known.includes(id));
+  if (isKnown && (await writeEdit(target, numbers, positions))) return target.checkpoint();
+  throw new Failure("usage", `the limit of ${run.name} is no longer stored as it was: run all of it again`);
+}
