@@ -104,6 +104,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
         // The saved snapshot already gives the number of routes,
         // so parallel copies of the service can start before the recording.
         if (!chosen?.routes && !chosen?.shard) further.growFor(Object.keys(journey.file.saved ?? {}).length);
+        journey.hasNamedRoutes = chosen?.routes !== undefined;
         const rounds = new Rounds(journey, isQuick);
         stage.trialWatch?.countWith?.(() => cellCountOf(journey));
         await journey.begin(

@@ -21,6 +21,8 @@ export interface JourneyRoute {
    * for example because a link has expired.
    */
   readonly isRefused: boolean;
+  /** Whether `--route` has chosen the routes of this run. */
+  readonly isNamed?: boolean;
   /** The idempotency contract that the service promises. Absent if the target file names none. */
   readonly contract?: Contract | undefined;
   readonly keyChecks: { play(route: JourneyRoute, which: { readonly withFaults: boolean }): Promise<void> };

@@ -36,6 +36,8 @@ export interface ListedPhase {
    * installers and sign-ins that need slow restarts.
    */
   readonly isBasic?: true;
+  /** Like `isBasic`, for some routes. */
+  readonly isBasicFor?: (route: JourneyRoute) => boolean;
   /**
    * Keeps the phase out of the parallel copies of the service.
    * Only the first environment has Toxiproxy, and only its facts and trials feed the self-check.

@@ -49,8 +49,15 @@ export async function deriveList({ agenda, routes }: Listing, route: JourneyRout
 }
 
 /** Whether the route gets the phase at all. */
-export function gets({ run }: JourneyRoute, { isBasic }: Pick<ListedPhase, "isBasic">, isQuick: boolean): boolean {
-  return isBasic || !isQuick || !(run.writesOnlyRecords || run.plays.isCostly);
+export function gets(
+  route: JourneyRoute,
+  phase: Pick<ListedPhase, "isBasic" | "isBasicFor">,
+  isQuick: boolean,
+): boolean {
+  const { run } = route;
+  return (
+    phase.isBasic || !isQuick || !(run.writesOnlyRecords || run.plays.isCostly) || Boolean(phase.isBasicFor?.(route))
+  );
 }
 
 /** Finds the earlier route that starts the same job, and on which `--quick` tests it. */

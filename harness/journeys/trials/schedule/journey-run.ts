@@ -49,6 +49,7 @@ export class JourneyRun {
   readonly obstacles = new Set<string>();
   readonly agenda: Agenda;
   lostRoutes: readonly RouteGap[] = [];
+  hasNamedRoutes = false;
   /** Tracks the routes of an in-process test suite that could not be tested. Undefined for other kinds of recordings. */
   gaps: SuiteGaps | undefined;
   /** Receives the requests of the first recording, before any of them is chosen. */
@@ -264,7 +265,16 @@ export class JourneyRun {
     const all = sequenceOf(request, recorded);
     const facts = await factsOf(writer, all, this.name, this.#roles);
     const run = new RouteRun(plays, facts, this.agenda.findingsOf(request.name));
-    return { request, run, all, recorded, isRefused, contract: this.#contract, keyChecks: this.agenda.keyChecks };
+    return {
+      request,
+      run,
+      all,
+      recorded,
+      isRefused,
+      isNamed: this.hasNamedRoutes,
+      contract: this.#contract,
+      keyChecks: this.agenda.keyChecks,
+    };
   }
 
   async routeOf(writer: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> {

@@ -1,64 +1,76 @@
-/** Starts races in the states that the search has found, and that the test never reached. */
+/** Races each pair of steps whose two orders end differently in a state that the search has found. */
 
 import { grouped } from "../../../../core/grouped.ts";
-import { hasEffect } from "../../../../model/run/object-states.ts";
-import { isNumeric } from "../../../../model/run/state-changes.ts";
-import type { StepEffects } from "../../experiments/bounds/step-effects.ts";
+import { implied } from "../../../../model/run/candidates.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { effectsOf } from "../../experiments/bounds/step-effects.ts";
+import { conflictsBetween } from "../../experiments/rivals/conflicts.ts";
 import { UnsteadyRival } from "../../experiments/rivals/probe.ts";
 import { explore } from "../../experiments/states/explore.ts";
-import { joinWalk } from "../../experiments/states/join-walk.ts";
-import type { Passage } from "../../experiments/states/walker.ts";
-import type { JourneyRoute, Phase } from "../../journey-route.ts";
+import { joinWalk, placeInWords } from "../../experiments/states/join-walk.ts";
+import { actionsOf } from "../../experiments/states/object-kinds.ts";
+import { noteUnreached } from "../../experiments/states/open-states.ts";
+import { orderedPairsIn, workOf } from "../../experiments/states/ordered-pairs.ts";
+import type { Passage, Walker } from "../../experiments/states/walker.ts";
+import type { Extent, JourneyRoute, Phase } from "../../journey-route.ts";
+import { conflictFactsOf } from "./pairs.ts";
 import { tryRace } from "./race.ts";
 
-const RACES_MAX = { quick: 1, whole: 8 };
+type Pair = readonly [Passage, Passage];
 
-/** Races two steps that both take effect in a state, but not one after the other. */
-export const tryRacesInStates: Phase = async (route, extent, routes) => {
-  const { run } = route;
-  if (run.findings.hasFailedIn("races") && extent.isQuick) return;
-  const races = (await explore(route, routes)).flatMap(({ walker, search, own }) =>
-    search.states
-      .filter(({ like }) => !like)
-      .flatMap(({ passages, targets }) => {
-        const ready = passages.filter(({ step, outcome }) => hasEffect(outcome) && step.way === "plain");
-        const excludes = (one: Passage, other: Passage): boolean =>
-          targets
-            .get(one.step.name)
-            ?.passages.some(({ step, outcome }) => step.name === other.step.name && outcome !== other.outcome) ?? false;
-        return ready
-          .filter((one) => own.includes(one) && !isAsRecorded(route, one))
-          .flatMap((ours) =>
-            ready.flatMap((theirs) => {
-              const isWorthIt =
-                (excludes(ours, theirs) || excludes(theirs, ours)) &&
-                [ours, theirs].some(({ outcome }) => outcome === "books");
-              return isWorthIt ? { walker, ours, theirs } : [];
-            }),
-          );
-      }),
-  );
-  const distinct = [...grouped(races, ({ ours, theirs }) => `${workOf(ours)} ${workOf(theirs)}`).values()];
-  const most = RACES_MAX[extent.isQuick ? "quick" : "whole"];
-  for (const [{ walker, ours, theirs }] of distinct.slice(0, most)) {
-    const { members, start } = joinWalk(route, walker, ours.from, [ours, theirs]);
-    const [anchor = "", rival = ""] = members;
-    await tryRace(route, { anchor, rival, start }, extent).catch((error: unknown) => {
-      if (!(error instanceof UnsteadyRival)) throw error;
-      run.noteGap("races", "partial", `no race began in ${start.story}: ${error.message}`);
-    });
-  }
-};
-
-/** The rivals of the recorded request have already raced with this work. */
-function isAsRecorded(route: JourneyRoute, passage: Passage): boolean {
-  const { action } = passage.step;
-  return [action, ...action.peers].some(({ request }) => workOf(effectsOf(route, request)) === workOf(passage));
+interface RecordedFacts {
+  workOf(request: JourneyRequest): string;
+  conflict(one: JourneyRequest, other: JourneyRequest): boolean;
 }
 
-/** Two steps with equal work most likely run the same code. */
-function workOf({ changes, transitions }: StepEffects): string {
-  const states = transitions.flatMap(({ column, from, to }) => (isNumeric(to) ? column : `${column} ${from} ${to}`));
-  return String([...new Set([...changes.map(({ kind, place }) => `${kind} ${place}`), ...states])].sort());
+const AS_RECORDED = implied(
+  "pair-as-recorded",
+  "both steps do what they did in the test, and those requests are a pair of their own",
+);
+
+export const tryRacesInStates: Phase = async (route, extent, routes) => {
+  const all = await explore(route, routes);
+  noteUnreached(route, all, "races");
+  const tested = routes.filter(({ run }) => !run.facts.notTested && !run.writesOnlyRecords && !run.plays.isCostly);
+  for (const { walker, search, own } of all)
+    for (const [one, other] of orderedPairsIn(search)) {
+      // The route of the first step plays the race, which counts for both, unless the run leaves that route out.
+      const isFirstTested = tested.some((some) => actionsOf(walker.kind, some).includes(one.step.action));
+      if (own.includes(one)) await tryPair(route, walker, [one, other], extent);
+      else if (own.includes(other) && !isFirstTested) await tryPair(route, walker, [other, one], extent);
+    }
+};
+
+/** Of several requests with the same kinds of writes, only the first gets trials. */
+export function isAsRecorded(pair: Pair, facts: RecordedFacts): boolean {
+  const [one, other] = pair.map((passage) => {
+    const { action } = passage.step;
+    return [...grouped([action, ...action.peers], ({ request }) => request.shape).values()]
+      .map(([{ request }]) => request)
+      .find((request) => facts.workOf(request) === workOf(passage));
+  });
+  return one !== undefined && other !== undefined && (one === other || facts.conflict(one, other));
+}
+
+async function tryPair(route: JourneyRoute, walker: Walker, [ours, theirs]: Pair, extent: Extent): Promise<void> {
+  const { candidates, findings } = route.run;
+  const place = placeInWords(walker.kind, ours.from);
+  const partner = theirs.sent.route === ours.sent.route ? undefined : theirs.sent.route;
+  const name = { situation: "races", id: `${ours.step.name} with ${theirs.step.name} (${place})`, partner } as const;
+  const facts: RecordedFacts = {
+    workOf: (request) => workOf(effectsOf(route, request)),
+    conflict: (one, other) => conflictsBetween(one, other, conflictFactsOf(route)).length > 0,
+  };
+  if (isAsRecorded([ours, theirs], facts)) return candidates.settle(name, AS_RECORDED);
+  if (extent.isQuick && !partner && findings.hasFailedIn("races"))
+    return candidates.leaveOpen(name, "another race of this route has failed. Repair that first");
+  const { members, start } = joinWalk(route, walker, ours.from, [ours, theirs]);
+  const [anchor = "", rival = ""] = members;
+  try {
+    if (!(await tryRace(route, { anchor, rival, start }, extent)))
+      candidates.leaveOpen(name, `no race began in ${place}: one request ends the session that both use`);
+  } catch (error) {
+    if (!(error instanceof UnsteadyRival)) throw error;
+    candidates.leaveOpen(name, `no race began in ${place}: ${error.message}`);
+  }
 }

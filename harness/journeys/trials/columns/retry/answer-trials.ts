@@ -1,5 +1,6 @@
 /** Checks an answer such as `once per user, code`: requests that agree in those parts book once, and others run or are refused. */
 
+import { grouped } from "../../../../core/grouped.ts";
 import { suggestion } from "../../../../core/nearest-name.ts";
 import type { EffectBound, EffectPattern } from "../../../../model/run/effect-bound.ts";
 import { breachOf, EFFECT } from "../../../../model/run/effect-bound.ts";
@@ -21,7 +22,7 @@ import type { Passage, Walker } from "../../experiments/states/walker.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { join, laterThan } from "../../journey-route.ts";
 
-const OTHERS_MAX = 8;
+const ANSWER = { situation: "retry", id: "the answer in the target file" } as const;
 
 export function withoutBooking(moves: readonly Move[], words: string): EffectBound {
   return { kind: "secondUse", effects: moves.map(({ pattern }) => pattern), most: 0, words };
@@ -74,10 +75,10 @@ export async function tryAnswer(route: JourneyRoute, explored: readonly Explored
   if (unknown !== undefined) {
     const known = [...new Set(upTo ? numbers : same.flatMap(partNamesOf))];
     const reason = `found \`${unknown}\` in the answer for ${request.route}, expected one of: ${known.join(", ")}${suggestion(unknown, known)}`;
-    return run.noteGap("retry", "undecided", reason);
+    return run.candidates.leaveOpen(ANSWER, reason, { blocksPass: true });
   }
   if (request.scope && isSealed(request))
-    return run.noteGap("retry", "limit", `its answer was not checked: ${NO_SIGNER}`);
+    return run.candidates.leaveOpen(ANSWER, `its answer was not checked: ${NO_SIGNER}`);
   for (const plan of await answerPlans(route)) if (await tryBound(route, plan)) return;
 }
 
@@ -95,13 +96,15 @@ export async function answerPlans(route: JourneyRoute): Promise<readonly BoundPl
   const effects = (moves.length > 0 ? moves.map(({ pattern }) => pattern) : rows).map(
     ({ place, column }: EffectPattern) => ({ place, column }),
   );
+  // The answer tells the later requests apart only by the parts in which they agree with this one.
+  const later = laterThan(route).filter(({ shape }) => shape === request.shape);
   const variants = [
     ...(request.key === undefined ? [] : [request]),
     ...(request.onceBy === "event" ? [] : asOtherUsers(request, all)),
-    ...laterThan(route)
-      .filter(({ shape }) => shape === request.shape)
-      .slice(0, 2),
-    ...(await otherFieldsOf(route)).requests.slice(0, OTHERS_MAX),
+    ...[...grouped(later, (one) => String(parts.map((part) => agree([part], request, one)))).values()].map(
+      ([one]) => one,
+    ),
+    ...(await otherFieldsOf(route)).requests,
   ];
   const named = parts.join(" and ");
   const plans: BoundPlan[] = [];

@@ -1,5 +1,6 @@
 /** The kinds of trials in the column `retry`, in their order. */
 
+import { hasSavedStates } from "../../experiments/states/open-states.ts";
 import type { CellList } from "../listed-phase.ts";
 import { ifOnce, keyChecks, OF_STATES, RARE, rare, scaled } from "../phase-sizes.ts";
 import { tryBatches } from "./batch-trials.ts";
@@ -60,6 +61,7 @@ export const RETRY: CellList["phases"] = [
   {
     title: "the states of objects",
     play: tryStates,
+    isBasicFor: hasSavedStates,
     size: () => 1,
     effort: 5,
     scenarios: ["same-fact"],

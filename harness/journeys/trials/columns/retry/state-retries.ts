@@ -11,9 +11,8 @@ import type { Phase } from "../../journey-route.ts";
 import { laterThan } from "../../journey-route.ts";
 import { sharesRow } from "../races/event-trials.ts";
 
-const RETRIES_MAX = { quick: 2, whole: 12 };
 /** Retries a request after each other action that has followed it. */
-export const tryRetriesInStates: Phase = async (route, { isQuick }, routes) => {
+export const tryRetriesInStates: Phase = async (route, _, routes) => {
   const { request, run } = route;
   if (request.onceBy === undefined || run.hasFailed("repeat")) return;
   const tested = new Set(laterThan(route).flatMap((one) => (sharesRow(request, one) ? one.route : [])));
@@ -27,7 +26,7 @@ export const tryRetriesInStates: Phase = async (route, { isQuick }, routes) => {
     }),
   );
   const distinct = [...grouped(retries, ({ last }) => last.step.action).values()];
-  for (const [{ walker, first, last }] of distinct.slice(0, RETRIES_MAX[isQuick ? "quick" : "whole"])) {
+  for (const [{ walker, first, last }] of distinct) {
     const { members, start } = joinWalk(route, walker, last.to, [first]);
     const phrases = [...sequenceInWords(last.to), `a retry of ${request.route}`];
     await run.try(sequenceTrial("repeat", members, { ...start, phrases, expects: [[]] }));

@@ -15,23 +15,21 @@
 import { breachOf, EFFECT } from "../../../../model/run/effect-bound.ts";
 import { stateName } from "../../../../model/run/object-states.ts";
 import { isSameScope, scopeOf } from "../../../../model/target/route-answer.ts";
-import { withoutEnvironment } from "../../../../model/target/secrets.ts";
 import { inTurn, trialOf } from "../../../../plan/trials/trial-steps.ts";
 import { answerOf, customerPartOf, isStrict, mustRun } from "../../experiments/bounds/answers.ts";
 import type { BoundPlan } from "../../experiments/bounds/bound-plan.ts";
 import { tryBound } from "../../experiments/bounds/bound-trials.ts";
 import { effectsOf } from "../../experiments/bounds/step-effects.ts";
-import { settingsOf } from "../../experiments/life/key-life.ts";
-import { recordingOf } from "../../experiments/rivals/recording.ts";
 import type { Explored } from "../../experiments/states/explore.ts";
 import { explore, noteStates } from "../../experiments/states/explore.ts";
 import { joinWalk, sequenceInWords } from "../../experiments/states/join-walk.ts";
-import { objectKindsOf } from "../../experiments/states/object-kinds.ts";
+import { noteUnplayedLines, noteUnreached } from "../../experiments/states/open-states.ts";
+import { linesInWords } from "../../experiments/states/saved-lines.ts";
 import { partsNaming, secondBookingOf } from "../../experiments/states/second-bookings.ts";
 import type { Marks } from "../../experiments/states/state-graph.ts";
 import { swallowedIn } from "../../experiments/states/swallowed-steps.ts";
 import type { Passage, Walker } from "../../experiments/states/walker.ts";
-import { walkerOf } from "../../experiments/states/walker.ts";
+import { isNatural } from "../../experiments/states/walker.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
 import { forbiddenBooking, tryAnswer, withoutBooking } from "./answer-trials.ts";
 
@@ -40,24 +38,24 @@ interface Suspect extends Pick<BoundPlan, "bound" | "byDefault" | "answers"> {
   readonly passage: Passage;
 }
 
-/** One defect shows in many states, so only the shortest sequences of a route get a trial. */
-const SUSPECTS_MAX = 3;
-
 export const tryStates: Phase = async (route, _, routes) => {
   const { run } = route;
   const all = await explore(route, routes);
   const marks: Marks = new Map();
   noteStates(route, all);
+  noteUnplayedLines(route, all, routes);
   if (run.plays.losesMemory) return noteMemory(route);
-  noteLostObjects(route);
+  noteUnreached(route, all, "retry");
   for (const { walker, own } of all)
-    for (const passage of own.filter(({ breaksRule }) => breaksRule).slice(0, SUSPECTS_MAX)) {
+    for (const passage of own.filter((one) => one.to.path.find(({ breaksRule }) => breaksRule) === one)) {
       const { members, start } = joinWalk(route, walker, passage.from, [passage]);
       await run.plays.of(members, start);
     }
   const surplus = [...all.flatMap((one) => lostGuards(route, one)), ...all.flatMap((one) => secondUses(route, one))];
+  const fails = ({ byDefault }: Suspect): number => Number(byDefault === "failure");
+  // One defect shows in many states, so the shortest sequence that is confirmed ends a list.
   for (const suspects of [surplus, all.flatMap((one) => swallowed(route, one))])
-    for (const suspect of suspects.slice(0, SUSPECTS_MAX)) {
+    for (const suspect of suspects.toSorted((one, other) => fails(other) - fails(one))) {
       if (!(await isConfirmed(route, suspect))) continue;
       const { passage, byDefault } = suspect;
       marks.set(passage, byDefault === "failure" ? "failed" : "asked");
@@ -72,22 +70,12 @@ async function isConfirmed(route: JourneyRoute, { walker, passage, ...rest }: Su
   const plan = trialOf("variation", inTurn(members), { ...start, phrases: sequenceInWords(passage.to), expects: [[]] });
   // A job of an earlier step may have been too slow for the search.
   const { changes } = (await route.run.plays.of([], start, { isPatient: true })).trial.end;
-  if (rest.bound.most === 0 && breachOf(rest.bound, changes)) return false;
+  if (rest.bound.most === 0 && breachOf(rest.bound, changes)) {
+    const reason = "the job of an earlier step still books in that state, so a suspect booking was not judged";
+    route.run.candidates.leaveOpen(route.run.candidateOf({ ...plan, ...rest }), reason);
+    return false;
+  }
   return tryBound(route, { ...plan, ...rest });
-}
-
-function noteLostObjects(route: JourneyRoute): void {
-  const { states = {} } = settingsOf(route);
-  const used = objectKindsOf(route).map((kind) => walkerOf(route, kind).saved);
-  const isOfRoute = (name: string): boolean =>
-    recordingOf(route).all.some((one) => name.startsWith(withoutEnvironment(one.route)));
-  const lost = Object.entries(states).filter(([name, lines]) => !used.includes(lines) && !isOfRoute(name));
-  if (lost.length > 0 && !route.run.plays.tools.stage.target.updatesSnapshots)
-    route.run.noteGap(
-      "retry",
-      "partial",
-      `no request acts on ${lost.map(([name]) => name).join(", ")}, so its saved states were not checked. Restore them in the test, or run with --update-routes`,
-    );
 }
 
 function noteMemory(route: JourneyRoute): void {
@@ -95,15 +83,14 @@ function noteMemory(route: JourneyRoute): void {
   const isPromised = isStrict(route, "secondUse") || isStrict(route, "afterUndo") || request.scope !== undefined;
   const reason = "the states of its object were not explored, because the service keeps its state in memory";
   if (isPromised || effectsOf(route, request).moves.length > 0)
-    run.noteGap("retry", isPromised ? "limit" : "partial", reason);
+    run.candidates.leaveOpen({ situation: "retry", id: "the states of its object" }, reason);
 }
 
 function lostGuards({ run }: JourneyRoute, { walker, check, own }: Explored): readonly Suspect[] {
   // The failure of the plain repeat already says that.
   if (run.facts.wasSafe) return [];
   const lost = own.flatMap((passage) => check.lost.filter((one) => one.passage === passage));
-  const lines = [...new Set(lost.map(({ line }) => line.line))].sort((one, other) => one - other);
-  const where = `${lines.length > 1 ? "lines" : "line"} ${lines.join(", ")} of ${run.facts.snapshot?.name}`;
+  const where = `${linesInWords(lost.map(({ line }) => line))} of ${run.facts.snapshot?.name}`;
   return lost.map(({ passage, line, was, opening }) => {
     const [move] = passage.moves;
     const now = move?.isCall
@@ -127,6 +114,7 @@ function secondUses(route: JourneyRoute, { walker, search, check, own }: Explore
   return own.flatMap((passage): Suspect | [] => {
     // After a lost guard, the numbers of the object mean nothing.
     if (check.lost.some((one) => passage.from.path.includes(one.passage))) return [];
+    if (!isNatural(passage.to)) return [];
     const forbidden = forbiddenBooking(route, walker, passage);
     if (forbidden) return { walker, passage, byDefault: "failure", bound: forbidden };
     const found = secondBookingOf(walker, search, passage);
@@ -154,7 +142,7 @@ function secondUses(route: JourneyRoute, { walker, search, check, own }: Explore
 
 function swallowed(route: JourneyRoute, { walker, own }: Explored): readonly Suspect[] {
   return own.flatMap((passage): Suspect | [] => {
-    const found = swallowedIn(passage);
+    const found = isNatural(passage.to) ? swallowedIn(passage) : undefined;
     const must = found && mustRun(route, "afterUndo", found.earlier.sent, passage.sent);
     if (!found || must === false) return [];
     const answers =

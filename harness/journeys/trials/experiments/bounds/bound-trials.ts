@@ -35,17 +35,17 @@ export async function prepareBound(route: JourneyRoute, bound: EffectBound): Pro
 
 export async function tryKind(route: JourneyRoute, kind: PlannedKind): Promise<void> {
   const { run } = route;
-  const situation = kind === "lostWebhook" ? "races" : "retry";
+  const name = { situation: kind === "lostWebhook" ? "races" : "retry", id: BOUND_NAMES[kind] } as const;
   // A later checkpoint does not bring back the state that the service keeps in its memory.
   if (run.plays.losesMemory && kind !== "equalEffects") {
     if (isStrict(route, kind))
-      run.noteGap(situation, "limit", `${kind} was not tested, because the service keeps its state in memory`);
+      run.candidates.leaveOpen(name, `${kind} was not tested, because the service keeps its state in memory`);
     return;
   }
   if (answerOf(route, kind) === BOUND_SETTINGS[kind].lenient) return;
   const plans = await PLANNERS[kind](route);
   if (plans.length === 0 && kind !== "equalEffects" && isStrict(route, kind))
-    run.noteGap(situation, "partial", `the test has no requests for ${BOUND_NAMES[kind]}`);
+    run.candidates.leaveOpen(name, `the test has no requests for ${BOUND_NAMES[kind]}`);
   for (const plan of plans.flatMap((one) => asAnswered(route, one, kind))) if (await tryBound(route, plan)) return;
 }
 
@@ -75,11 +75,10 @@ export async function tryBound(route: JourneyRoute, { byDefault, answers, ...pla
 function noteServerError({ run }: JourneyRoute, plan: Omit<BoundPlan, "byDefault">): void {
   const trial = run.trials.findLast(({ end }) => end.bound === plan.bound);
   const error = trial?.end.responses.find(({ status }) => status >= 500);
-  if (error)
-    run.noteGap(run.player.situationOf(plan), "partial", `${BOUND_NAMES[plan.bound.kind]} gets ${error.status}`);
+  if (error) run.candidates.leaveOpen(run.candidateOf(plan), `${BOUND_NAMES[plan.bound.kind]} gets ${error.status}`);
 }
 
-/** Plays a trial that must not fail the route. If two plays break its bound, notes that in the scorecard. */
+/** Plays a trial that must not fail the route. If two plays break its bound, asks about that, or makes a remark. */
 async function notesBreach(
   { run }: JourneyRoute,
   plan: Omit<BoundPlan, "byDefault">,
@@ -111,15 +110,17 @@ async function notesBreach(
   );
   const [name, { strict }] = [BOUND_NAMES[kind], BOUND_SETTINGS[kind]];
   const way = plan.walk && plan.walk.after.length > 1 ? ` (${plan.words})` : "";
-  const gap: AskedGap =
-    level === "note"
-      ? { situation, kind: "partial", reason: `${breach}. To fail that, add \`${answerLine(facts, kind, strict)}\`` }
-      : {
-          situation,
-          kind: facts.acceptsQuestions ? "limit" : "undecided",
-          reason: `${name} may be wrong: answer the question`,
-          asked: { kind, breach: breach + way, answers },
-        };
+  if (level === "note") {
+    run.omitted.add(`${facts.route}: ${breach}. To fail that, add \`${answerLine(facts, kind, strict)}\``);
+    return true;
+  }
+  const gap: AskedGap = {
+    situation,
+    kind: facts.acceptsQuestions ? "limit" : "undecided",
+    candidate: redacted(run.candidateOf(plan).id, plays.tools.stage.secrets),
+    reason: `${name} may be wrong: answer the question`,
+    asked: { kind, breach: breach + way, answers },
+  };
   run.gaps.push(gap);
   return true;
 }

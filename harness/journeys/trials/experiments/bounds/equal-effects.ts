@@ -53,7 +53,7 @@ export async function equalEffectPlans(route: JourneyRoute): Promise<readonly Bo
       },
     ];
   });
-  return bounds.slice(0, 1).map((bound) => boundPlan(route, request, bound));
+  return bounds.map((bound) => boundPlan(route, request, bound));
 }
 
 /** An import has thousands of bookings in one table, so a search takes each table or column only once. */

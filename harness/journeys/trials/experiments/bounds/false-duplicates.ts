@@ -1,5 +1,6 @@
 /** Plans new operations that look like an earlier one, so that the service or its provider may drop them as repeats. */
 
+import { grouped } from "../../../../core/grouped.ts";
 import { EFFECT } from "../../../../model/run/effect-bound.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { inTurn, worded } from "../../../../plan/trials/trial-steps.ts";
@@ -77,12 +78,13 @@ export async function otherSenderPlans(route: JourneyRoute): Promise<readonly Bo
   // One sender may use several paths. A random id is unique among all of them.
   const isAtOtherPath = (one: JourneyRequest): boolean =>
     (isPromised || !key.match(RANDOM_ID)) && one.request.path.split("?")[0] !== request.request.path.split("?")[0];
-  const other = events.find((one) => isAtOtherPath(one) || mayHaveTwoSenders(request, one));
-  const earlier = other && route.all[route.all.indexOf(other) - 1];
-  if (other === undefined || earlier === undefined) return [];
-  const ofEachTry = run.judge.sideTablesOf(run.record());
-  const effects = other.changes.flatMap(({ place }) => (ofEachTry.includes(place) ? [] : { place }));
-  const words = `an event of another sender with the same id gets a success, but has no effect on ${EFFECT}`;
-  const copy = withKey(other, `with the id of ${request.name}`, key);
-  return [boundPlan(route, copy, { kind: "otherSender", effects, least: 1, words }, earlier)];
+  const others = events.filter((one) => isAtOtherPath(one) || mayHaveTwoSenders(request, one));
+  return [...grouped(others, (one) => one.route).values()].map(([other]) => {
+    const ofEachTry = run.judge.sideTablesOf(run.record());
+    const effects = other.changes.flatMap(({ place }) => (ofEachTry.includes(place) ? [] : { place }));
+    const words = `an event of another sender with the same id gets a success, but has no effect on ${EFFECT}`;
+    const copy = withKey(other, `with the id of ${request.name}`, key);
+    const earlier = route.all[route.all.indexOf(other) - 1];
+    return boundPlan(route, copy, { kind: "otherSender", effects, least: 1, words }, earlier);
+  });
 }

@@ -11,8 +11,6 @@ import type { BoundPlan } from "./bound-plan.ts";
 import { boundPlan } from "./bound-plan.ts";
 import { effectsOf, stateInWords } from "./step-effects.ts";
 
-const SCHEDULED_MAX = 3;
-
 export async function lostWebhookPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
   const { request, all } = route;
   const event = laterThan(route).find(
@@ -30,7 +28,8 @@ export async function lostWebhookPlans(route: JourneyRoute): Promise<readonly Bo
     ? { effects: [{ place, cells: { [column]: from } }], most: 0 }
     : { effects: [{ place, column }], least: 1 };
   const plan = boundPlan(route, request, { kind: "lostWebhook", ...limit, words });
-  const scheduled = all.filter((one) => one.isScheduled && one.answer !== "untested").slice(-SCHEDULED_MAX);
+  const tasks = all.filter((one) => one.isScheduled && one.answer !== "untested");
+  const scheduled = [...new Map(tasks.map((one) => [one.route, one])).values()];
   const steps = [
     ...inTurn([request.name]),
     { do: "deliver", members: [], agedMs: AGES_MS.job } as const,

@@ -11,17 +11,17 @@ import { changedRows } from "../../../play/state/checkpoint.ts";
 import { WHOLE_DATE } from "../../../play/state/stored-times.ts";
 import type { RequestPart } from "../../../record/identity/request-parts.ts";
 import { DISTINCT_CHARACTERS, partsOf, quantitiesOf } from "../../../record/identity/request-parts.ts";
+import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { mayBeEvent } from "../../columns/races/possible-events.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { laterThan } from "../../journey-route.ts";
+import { recordingOf } from "../rivals/recording.ts";
 import type { BoundPlan } from "./bound-plan.ts";
 import { boundPlan } from "./bound-plan.ts";
 import { newRowsOf, onePerSite } from "./equal-effects.ts";
 import { effectsOf } from "./step-effects.ts";
 
-const ALIKE_MAX = 3;
-const EARLIER_MAX = 20;
 /** A value without a digit, such as `invoice.paid`. */
 const LABEL = /^[a-z][a-z_./:-]+$/i;
 
@@ -29,9 +29,10 @@ export function repeatedStepPlans(route: JourneyRoute): readonly BoundPlan[] {
   const { request, run, all } = route;
   // Later requests with the same kinds of writes have no trials of their own, so check them here.
   const alike = run.plays.losesMemory ? [] : laterThan(route).filter(({ shape }) => shape === request.shape);
-  for (const one of [request, ...alike].slice(0, ALIKE_MAX)) {
-    const earlier = all.slice(0, all.indexOf(one)).slice(-EARLIER_MAX);
-    for (const effect of onePerSite(run.judge.bookingsIn(run.record(), one.changes))) {
+  const [group, linked] = [run.record(), new Set(recordingOf(route).all)];
+  for (const one of [request, ...alike.filter((other) => linked.has(other))]) {
+    const earlier = all.slice(0, all.indexOf(one));
+    for (const effect of onePerSite(run.judge.bookingsIn(group, one.changes))) {
       const bound = repeatedSum(route, one, earlier, effect) ?? repeatedCall(route, one, earlier, effect);
       if (bound)
         return [boundPlan(route, one, { ...bound, repeatsStep: true }, one === request ? undefined : earlier.at(-1))];
@@ -49,7 +50,7 @@ function repeatedSum(
 ): EffectBound | undefined {
   if (column === undefined || request.isScheduled || quantitiesOf(request).length > 0) return undefined;
   const movesOf = (one: JourneyRequest) =>
-    changedRows(one.before, one.settled).flatMap((row) => {
+    writtenRows(one).flatMap((row) => {
       const by = Number(row.after?.[column]) - Number(row.before?.[column]);
       return row.place === place && by ? { id: row.id, by } : [];
     });

@@ -49,11 +49,11 @@ export async function amountLimitOf(
   kind: ObjectKind,
   action: Sample,
   savedSite: string | undefined,
+  from = recordedPosition(kind, action),
 ): Promise<AmountLimit | undefined> {
   const field = amountFieldOf(sender.route, action);
   if (field === undefined) return undefined;
   const { recorded } = field;
-  const from = recordedPosition(kind, action);
   const numbers = numbersAt(sender.route, from, action);
   const accepts = async (amount: number): Promise<boolean> => {
     const sent = await sender.send(from, action, { renews: [], amount: amountIn(field, amount) }, "action");
@@ -103,7 +103,7 @@ function decimalsOf({ use, scale }: Pick<AmountLimit, "use" | "scale">): number 
 }
 
 /** The largest field that the request books. An event only reports an amount, so the service cannot refuse it. */
-function amountFieldOf(route: JourneyRoute, { request }: Sample) {
+export function amountFieldOf(route: JourneyRoute, { request }: Sample) {
   if (request.onceBy === "event" || isSealed(request)) return undefined;
   const booked = effectsOf(route, request).moves.map(({ amount = 0 }) => Math.abs(amount));
   const ids = subjectsOf(route, request).flatMap(({ naming }) => naming.map(({ use }) => use));

@@ -25,13 +25,10 @@ export interface Explored {
 
 export async function explore(route: JourneyRoute, routes: readonly JourneyRoute[]): Promise<readonly Explored[]> {
   const { request, run } = route;
-  // A checkpoint does not bring back the state that the service keeps in its memory.
-  const isRestorable = (kind: ObjectKind): boolean =>
-    routes.every((one) => actionsOf(kind, one).length === 0 || !(one.run.plays.losesMemory || one.isRefused));
   if (run.plays.losesMemory) return [];
   const all: Explored[] = [];
   for (const kind of objectKindsOf(route))
-    if (actionsOf(kind, route).length > 0 && isRestorable(kind)) all.push(await exploreKind(route, kind));
+    if (actionsOf(kind, route).length > 0 && isRestorable(kind, routes)) all.push(await exploreKind(route, kind));
   const books = all.some(({ own }) => own.some(({ outcome }) => outcome === "books"));
   const isSaved = (ownKindOf(route)?.name ?? "") in (settingsOf(route).states ?? {});
   const alone = (books && !isSaved) || request.isScheduled ? undefined : ownKindOf(route);
@@ -40,7 +37,14 @@ export async function explore(route: JourneyRoute, routes: readonly JourneyRoute
     routes.find((one) => one.request.route === request.route && ownKindOf(one)?.name === alone?.name)?.run.name ===
     run.name;
   if (alone && isFirst) all.push(await exploreKind(route, alone));
-  return all.filter(({ walker }) => walker.passages.some(({ outcome }) => hasEffect(outcome)));
+  return all.filter(
+    ({ walker }) => walker.saved.length > 0 || walker.passages.some(({ outcome }) => hasEffect(outcome)),
+  );
+}
+
+/** A checkpoint does not bring back the state that the service keeps in its memory. */
+export function isRestorable(kind: ObjectKind, routes: readonly JourneyRoute[]): boolean {
+  return routes.every((one) => actionsOf(kind, one).length === 0 || !(one.run.plays.losesMemory || one.isRefused));
 }
 
 export function noteStates({ run }: JourneyRoute, all: readonly Explored[], marks: Marks = new Map()): void {

@@ -27,7 +27,7 @@ export function joinWalk(route: JourneyRoute, { kind }: Walker, from: Visit, pas
     after,
     members: Object.fromEntries(passages.map(({ to }, at) => [members[at], namesOf(to)])),
   };
-  const setup = passages.find((one) => one.from === from && one.step.way !== "plain");
+  const setup = passages.find((one) => one.from === from && (one.step.way !== "plain" || one.isEdited));
   const start: WalkStart = { story: `${placeInWords(kind, from)}${setup ? `, before ${setup.step.name}` : ""}`, walk };
   register(route, start, from, passages);
   return { members, start };
@@ -85,7 +85,7 @@ function namesOf({ path }: Visit): readonly string[] {
   return path.map(({ step }) => step.name);
 }
 
-function placeInWords({ name }: ObjectKind, visit: Visit): string {
+export function placeInWords({ name }: ObjectKind, visit: Visit): string {
   return `${name} ${stateName(withCounts(namesOf(visit)))}`;
 }
 

@@ -20,6 +20,8 @@ export interface Wish {
   /** The kinds of values that the client makes anew. The key is always new. */
   readonly renews: readonly ClientValue["kind"][];
   readonly amount?: { readonly use: Use; readonly text: string } | undefined;
+  /** The values of an optimistic lock. Without them, the sender reads fresh ones. */
+  readonly versions?: ReadonlyMap<Variable, string> | undefined;
   /** The request whose customer sends the operation. */
   readonly customer?: JourneyRequest | undefined;
   readonly isNewCustomer?: boolean;
@@ -52,9 +54,10 @@ export function newOperation(recording: Recording, position: Position, sample: S
     if (isNew) chosen.set(variable, variable.next());
   }
   const textOf = (use: Use): string =>
-    use.variable === wish.amount?.use.variable
+    wish.versions?.get(use.variable) ??
+    (use.variable === wish.amount?.use.variable
       ? wish.amount.text
-      : (chosen.get(use.variable) ?? valueAt(recording, position, sample, use));
+      : (chosen.get(use.variable) ?? valueAt(recording, position, sample, use)));
   const { customer } = wish;
   const filled = filledRequest(recording, recorded, textOf);
   const theirs = (one: JourneyRequest) =>
@@ -70,7 +73,8 @@ export function newOperation(recording: Recording, position: Position, sample: S
   const request = last ? newerThan({ request: own, key }, last.sent.request, wish.label) : own;
   const copy = { ...recorded, request, key };
   // A key that is a small number, or a part of a header, has no variable of its own.
-  const isGiven = keyUse && ("source" in keyUse.variable || naming.includes(keyUse.variable));
+  const isGiven =
+    keyUse && ("source" in keyUse.variable || naming.includes(keyUse.variable) || wish.versions?.has(keyUse.variable));
   const lacksKey = key !== undefined && key === recorded.key && !isGiven;
   const signed = lacksKey ? withNewKey(copy, FIRST_KEY + trail.length) : copyOf(copy, "again", request);
   return { copy: { ...recorded, ...signed }, chosen };

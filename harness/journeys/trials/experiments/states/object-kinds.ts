@@ -43,14 +43,16 @@ export interface ObjectKind {
   readonly samples: readonly Sample[];
   /** In the order of their names, so that the order of the test does not matter. */
   readonly actions: readonly ObjectAction[];
+  /** Like `actions`, followed by those for which the search has no time. */
+  readonly allActions: readonly ObjectAction[];
 }
 
 /** A row with more routes than this is an object of its own. */
 const ROUTES_OF_PART_MAX = 2;
-/** The further requests of one kind in a long recording add no action. */
+/** The further requests with the same writes and new states add no action. */
 const ALIKE_MAX = 12;
 /** The work of a search grows with the square of its actions. Each further action is explored alone. */
-const ACTIONS_MAX = 12;
+export const ACTIONS_MAX = 16;
 
 const known = new WeakMap<Recording, readonly ObjectKind[]>();
 
@@ -75,7 +77,10 @@ export const ownKindOf = onceFor((route: JourneyRoute): ObjectKind | undefined =
 });
 
 /** Whether the kind has the route's request, or one that does the same. */
-export function actionsOf({ actions }: ObjectKind, { request }: JourneyRoute): readonly ObjectAction[] {
+export function actionsOf(
+  { actions }: Pick<ObjectKind, "actions">,
+  { request }: JourneyRoute,
+): readonly ObjectAction[] {
   return actions.filter((action) => [action, ...action.peers].some((one) => one.request.shape === request.shape));
 }
 
@@ -85,7 +90,9 @@ function isAction(route: JourneyRoute, one: JourneyRequest): boolean {
 }
 
 function find(route: JourneyRoute, { all }: Recording): readonly ObjectKind[] {
-  const kept = new Set([...grouped(all, ({ shape }) => shape).values()].flatMap((one) => one.slice(0, ALIKE_MAX)));
+  const workOf = (one: JourneyRequest): string =>
+    `${one.shape} ${isAction(route, one) && effectsOf(route, one).transitions.map(({ to }) => to)}`;
+  const kept = new Set([...grouped(all, workOf).values()].flatMap((one) => one.slice(0, ALIKE_MAX)));
   const direct = all
     .filter((one) => kept.has(one) && isAction(route, one))
     .flatMap((request) => subjectsOf(route, request).map((object) => ({ request, object })));
@@ -165,8 +172,10 @@ function kindOf(route: JourneyRoute, name: string, all: readonly Sample[]): Obje
   const byReach = ofModel.toSorted((one, other) => reachOf(other) - reachOf(one));
   const others = all.filter((one) => !isOfModel(one) && isAimable(one));
   const samples = [...ofModel, ...others];
-  const actions = [...grouped([...byReach, ...others], nameOf)]
-    .slice(0, ACTIONS_MAX)
-    .map(([name, [sample, ...peers]]) => ({ ...sample, name, peers }));
-  return { name, first, samples, actions: actions.sort((one, other) => one.name.localeCompare(other.name)) };
+  const books = ({ request }: Sample): number => Math.sign(effectsOf(route, request).moves.length);
+  const allActions = [...grouped([...byReach, ...others], nameOf)]
+    .map(([name, [sample, ...peers]]) => ({ ...sample, name, peers }))
+    .sort((one, other) => books(other) - books(one));
+  const actions = allActions.slice(0, ACTIONS_MAX).sort((one, other) => one.name.localeCompare(other.name));
+  return { name, first, samples, actions, allActions };
 }

@@ -71,6 +71,16 @@ export function partAt(position: Position, part: Subject | undefined): Row | und
   return row && (rowAt(position, row) ?? row.after);
 }
 
+/** The id of the row that now stands for a recorded one. Without a `place`, the id is a reference to the object. */
+export function idAt(position: Position, { object, part }: Sample, id: string, place = object?.place ?? ""): string {
+  if (object?.place === place && object.id === id) return position.object?.id ?? id;
+  const creator =
+    part?.place === place && part.id === id
+      ? creatorAt(position, part)
+      : position.trail.findLast(({ role, recorded }) => role !== "aside" && newRowOf(recorded, place)?.id === id);
+  return (creator && newRowOf(creator.sent, place)?.id) ?? id;
+}
+
 export function newRowOf(request: JourneyRequest, place: string): ChangedRow | undefined {
   return writtenRows(request).find((row) => row.place === place && !row.before);
 }

@@ -3,35 +3,66 @@
 import { rounded } from "../../../../core/rounded.ts";
 import type { Move } from "../bounds/step-effects.ts";
 import { numbersAt, ownNumbersAt } from "./position.ts";
+import { levelAt } from "./room.ts";
 import type { Step } from "./steps.ts";
+import { variantOf } from "./steps.ts";
 import type { Passage, Visit, Walker } from "./walker.ts";
 
 /** A limit that the snapshot knows is searched for longer, because the owner may have raised it. */
 const REPEATS_MAX = { unlikely: 4, likely: 13, saved: 60 };
 
 /**
- * Returns the state in which the step has reached its limit, or undefined if none was found. If the snapshot has a limit
- * and the service has none, it returns the last state, in which the step still books.
+ * Returns the state in which the step has reached a limit that more room does not lift, or undefined if none was found.
+ * If the snapshot has a limit and the service has none, it returns the last state, in which the step still books.
  */
 export async function atLimitOf(walker: Walker, from: Visit, step: Step, isSaved: boolean): Promise<Visit | undefined> {
+  const most = REPEATS_MAX[isSaved ? "saved" : await chanceOfLimit(walker, from, step)];
+  const { visit, end } = await repeated(walker, from, step, most);
+  const supplies = walker.supplies.get(step.action)?.sure.map(({ site }) => site) ?? [];
+  // The customers of the test may be all that the object has, as with the shares of a bill.
+  if (end === "unsent") return step.way === "other" ? visit : undefined;
+  // A weak guard lets steps pass after the object is used up, until another limit stops them.
+  const usedUp = lastUsedUp(visit, from, step, supplies);
+  if (end === "stopped") return usedUp ?? visit;
+  return isSaved ? (usedUp ?? (hasRoom(visit, from, step, supplies) ? undefined : visit)) : undefined;
+}
+
+/** Leaves room for a few requests, whatever the test has seeded, and returns the state in which they have used it up. */
+export async function atEndOfRoom(walker: Walker, from: Visit, step: Step): Promise<Visit | undefined> {
+  const first = await walker.take(from, variantOf(step, " with little room"));
+  if (first?.outcome !== "books") return undefined;
+  const { visit, end } = await repeated(walker, first.to, step, REPEATS_MAX.likely);
+  const { sure = [] } = walker.supplies.get(step.action) ?? {};
+  const isEmpty = ({ to }: Passage): boolean => sure.some((one) => levelAt(to, step.action, one)?.room === 0);
+  return visit.path.slice(from.path.length).find(isEmpty)?.to ?? (end === "unsent" ? undefined : visit);
+}
+
+/** Earlier releases did not say whether a supply or another limit has stopped the step. So the first one counts. */
+export async function atOlderLimitOf(walker: Walker, from: Visit, step: Step): Promise<Visit | undefined> {
+  const { visit, end } = await repeated(walker, from, step, REPEATS_MAX.likely);
+  const lacking = visit.path.slice(from.path.length + 1).find(({ raised }) => raised.length > 0);
+  if (lacking) return lastUsedUp(lacking.from, from, step, []) ?? lacking.from;
+  return end === "none" ? atEndOfRoom(walker, from, step) : atLimitOf(walker, from, step, true);
+}
+
+async function repeated(walker: Walker, from: Visit, step: Step, most: number) {
   let visit = from;
-  for (let left = REPEATS_MAX[isSaved ? "saved" : await chanceOfLimit(walker, from, step)]; left > 0; left -= 1) {
+  for (let left = most; left > 0; left -= 1) {
     const passage = await walker.take(visit, step);
-    // The customers of the test may be all that the object has, as with the shares of a bill.
-    if (passage === undefined) return step.way === "other" ? visit : undefined;
-    // A weak guard lets steps pass after the object is used up, until another limit stops them.
-    if (passage.outcome !== "books") return lastUsedUp(visit, from, step) ?? visit;
+    if (passage?.outcome !== "books") return { visit, end: passage ? "stopped" : "unsent" } as const;
     visit = passage.to;
   }
-  return isSaved ? (lastUsedUp(visit, from, step) ?? (hasRoom(visit, from, step) ? undefined : visit)) : undefined;
+  return { visit, end: "none" } as const;
 }
 
 /** The limit is only far away if a number still runs down, or counts up towards another one of the object. */
-function hasRoom(visit: Visit, from: Visit, { action }: Step): boolean {
-  const [before, now] = [ownNumbersAt(from, action), ownNumbersAt(visit, action)];
-  const most = Math.max(...[...now].map(([site, value]) => (before.get(site) === value ? value : 0)));
-  const runsDown = visit.path.at(-1)?.moves.some(({ amount = 0, now: left = -1 }) => amount < 0 && left >= 0);
-  return runsDown || [...now].some(([site, value]) => value > (before.get(site) ?? value) && value < most);
+function hasRoom(visit: Visit, from: Visit, { action }: Step, supplies: readonly string[]): boolean {
+  const before = ownNumbersAt(from, action);
+  const now = [...ownNumbersAt(visit, action)].filter(([site]) => !supplies.includes(site));
+  const most = Math.max(...now.map(([site, value]) => (before.get(site) === value ? value : 0)));
+  const moves = visit.path.at(-1)?.moves.filter(({ site }) => !supplies.includes(site));
+  const runsDown = moves?.some(({ amount = 0, now: left = -1 }) => amount < 0 && left >= 0);
+  return runsDown || now.some(([site, value]) => value > (before.get(site) ?? value) && value < most);
 }
 
 /** A near limit is likely if the object has a number that a few such bookings reach. */
@@ -45,20 +76,23 @@ async function chanceOfLimit(walker: Walker, from: Visit, step: Step): Promise<"
   return isNear || step.action.peers.length >= REPEATS_MAX.unlikely || step.way === "large" ? "likely" : "unlikely";
 }
 
-function lastUsedUp({ path }: Visit, from: Visit, step: Step): Visit | undefined {
-  return path.slice(from.path.length).findLast(({ to }) => isUsedUp(to, step))?.to;
+function lastUsedUp({ path }: Visit, from: Visit, step: Step, supplies: readonly string[]): Visit | undefined {
+  return path.slice(from.path.length).findLast(({ to }) => isUsedUp(to, step, supplies))?.to;
 }
 
 /** Whether a sum has reached 0, or the number or the total of the bookings equals a fixed number of the object. */
-function isUsedUp(visit: Visit, { action }: Step): boolean {
+function isUsedUp(visit: Visit, { action }: Step, supplies: readonly string[]): boolean {
   const own = visit.path.filter((one) => one.step.action === action && one.outcome === "books");
   const [first, last] = [own[0], own.at(-1)];
   if (!first || !last || first === last) return false;
   const before = ownNumbersAt(first.from, action);
-  const fixed = [...ownNumbersAt(visit, action)].flatMap(([site, value]) => (before.get(site) === value ? value : []));
+  const fixed = [...ownNumbersAt(visit, action)].flatMap(([site, value]) =>
+    before.get(site) === value && !supplies.includes(site) ? value : [],
+  );
   const totals = last.moves.map((move) => totalOf(own, move));
   return (
-    last.moves.some(({ now }) => now === 0) || [own.length, ...totals].some((one) => one > 1 && fixed.includes(one))
+    last.moves.some(({ site, now }) => now === 0 && !supplies.includes(site)) ||
+    [own.length, ...totals].some((one) => one > 1 && fixed.includes(one))
   );
 }
 

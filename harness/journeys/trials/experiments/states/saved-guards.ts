@@ -1,9 +1,13 @@
 /** Plays the lines of the snapshot again, and finds the steps that had no effect there and now book. */
 
-import { hasEffect, stateName } from "../../../../model/run/object-states.ts";
+import { hasEffect } from "../../../../model/run/object-states.ts";
 import type { SavedState, StepOutcome } from "../../../../model/target/saved-state.ts";
-import { atLimitOf } from "./repeat-limit.ts";
-import { stepNamed, TO_LIMIT } from "./steps.ts";
+import { wasNoGuard } from "./false-guards.ts";
+import type { ObjectAction } from "./object-kinds.ts";
+import { atEndOfRoom, atLimitOf, atOlderLimitOf } from "./repeat-limit.ts";
+import { savedSuppliesOf } from "./saved-lines.ts";
+import type { Step } from "./steps.ts";
+import { FRESH, MORE_ROOM, stepNamed, TO_LIMIT } from "./steps.ts";
 import type { Passage, Visit, Walker } from "./walker.ts";
 
 export interface LostGuard {
@@ -14,41 +18,74 @@ export interface LostGuard {
   readonly opening?: Passage;
 }
 
+export interface UnplayedLine {
+  readonly line: SavedState;
+  readonly cause: string;
+  /** The actions whose steps were not checked. Empty if the test no longer takes them. */
+  readonly actions: readonly ObjectAction[];
+}
+
 export interface SavedCheck {
   readonly lost: readonly LostGuard[];
-  readonly unchecked: readonly string[];
+  readonly unchecked: readonly UnplayedLine[];
 }
 
 /** Each line is played by its own steps, so it does not matter which states the search tells apart today. */
 export async function checkSaved(walker: Walker): Promise<SavedCheck> {
   const lost: LostGuard[] = [];
-  const unchecked = new Set<string>();
+  const unchecked: UnplayedLine[] = [];
+  const actionsIn = (names: readonly string[]) => names.flatMap((name) => stepNamed(walker.kind, name)?.action ?? []);
   for (const line of walker.saved) {
-    const visit = await visitAfter(walker, line.after);
-    if (!visit?.path.every(({ outcome }) => hasEffect(outcome))) {
-      unchecked.add(stateName(line.after));
+    const visit = await reach(walker, line.after);
+    const guards = Object.entries(line.steps).filter(([, one]) => !hasEffect(one));
+    if (typeof visit === "string") {
+      unchecked.push({ line, cause: visit, actions: actionsIn(Object.keys(line.steps)) });
       continue;
     }
-    for (const [name, was] of Object.entries(line.steps).filter(([, one]) => !hasEffect(one))) {
+    for (const [name, was] of guards) {
       const step = stepNamed(walker.kind, name);
       const passage = step && (await walker.take(visit, step));
-      if (passage === undefined) unchecked.add(stateName(line.after));
+      if (passage === undefined) unchecked.push({ line, cause: whyUnsent(name, step), actions: actionsIn([name]) });
+      else if (!hasEffect(passage.outcome) || (await wasNoGuard(walker, line, name, passage))) continue;
       else if (passage.outcome === "books") lost.push({ passage, line, was });
-      else if (passage.outcome === "runs") lost.push(...(await reopenedBy(walker, passage, line)));
+      else lost.push(...(await reopenedBy(walker, passage, line)));
     }
   }
-  return { lost, unchecked: [...unchecked] };
+  return { lost, unchecked };
+}
+
+/** Returns the state of a line, or why it was not reached. */
+async function reach(walker: Walker, names: readonly string[]): Promise<Visit | string> {
+  let visit = await walker.start();
+  for (const name of names) {
+    const next = await follow(walker, visit, name);
+    if (next === undefined) return whyUnsent(name, stepNamed(walker.kind, name));
+    const stopped = next.path.find(({ outcome }) => !hasEffect(outcome));
+    if (stopped) return `\`${name}\` is now ${stopped.outcome} on the way`;
+    visit = next;
+  }
+  return visit;
+}
+
+function whyUnsent(name: string, step: Step | undefined): string {
+  if (step === undefined) return `the test has no request for \`${name}\``;
+  return name.endsWith(TO_LIMIT) ? `\`${step.name}\` reached no limit` : `\`${name}\` could not be sent`;
 }
 
 /** Undefined if one of the steps can no longer be sent. */
 export async function visitAfter(walker: Walker, names: readonly string[]): Promise<Visit | undefined> {
   let visit: Visit | undefined = await walker.start();
-  for (const name of names) {
-    const step = stepNamed(walker.kind, name.replace(TO_LIMIT, ""));
-    if (!step || !visit) return undefined;
-    visit = name.endsWith(TO_LIMIT) ? await atLimitOf(walker, visit, step, true) : (await walker.take(visit, step))?.to;
-  }
+  for (const name of names) visit &&= await follow(walker, visit, name);
   return visit;
+}
+
+async function follow(walker: Walker, from: Visit, name: string): Promise<Visit | undefined> {
+  const step = stepNamed(walker.kind, name);
+  if (step === undefined) return undefined;
+  if (!name.endsWith(TO_LIMIT)) return (await walker.take(from, step))?.to;
+  if (name.includes(MORE_ROOM) || !walker.supplies.get(step.action)?.sure.length)
+    return atLimitOf(walker, from, step, true);
+  return (savedSuppliesOf(walker, step.action).length > 0 ? atEndOfRoom : atOlderLimitOf)(walker, from, step);
 }
 
 /**
@@ -72,7 +109,7 @@ async function reopenedBy(walker: Walker, opening: Passage, line: SavedState): P
     const taken = earlier && (await walker.take(visit, earlier.step));
     if (taken && hasEffect(taken.outcome)) visit = taken.to;
     for (const step of steps.values()) {
-      const was = line.steps[step.name];
+      const was = line.steps[step.name] ?? line.steps[step.name + FRESH];
       const passage = was && !hasEffect(was) && (await walker.take(visit, step));
       if (was && passage && booksAlike(passage)) return [{ passage, line, was, opening }];
     }

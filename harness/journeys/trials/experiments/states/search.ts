@@ -8,10 +8,10 @@
 
 import { hasEffect } from "../../../../model/run/object-states.ts";
 import type { ObjectAction } from "./object-kinds.ts";
-import { atLimitOf } from "./repeat-limit.ts";
+import { atEndOfRoom, atLimitOf } from "./repeat-limit.ts";
 import { fingerprintOf } from "./state-values.ts";
 import type { Step } from "./steps.ts";
-import { isProbe, stepOf, TO_LIMIT } from "./steps.ts";
+import { isProbe, MORE_ROOM, stepOf, TO_LIMIT } from "./steps.ts";
 import type { Passage, Visit, Walker } from "./walker.ts";
 
 export interface State {
@@ -31,7 +31,7 @@ export interface Search {
 }
 
 /** The same for `--quick`, a full run, and `init`, so that all three find the same lines. */
-const BOUNDS = { depth: 7, states: 24 };
+const BOUNDS = { depth: 10, states: 40 };
 
 const searches = new WeakMap<Walker, Search>();
 
@@ -49,6 +49,7 @@ class StateSearch {
   /** The steps that were seen to lead from a state to itself. */
   readonly #loops = new Set<string>();
   readonly #repeated = new Set<ObjectAction>();
+  readonly #probed = new Set<ObjectAction>();
   readonly #servesOthers = new Map<ObjectAction, boolean>();
   #bound: string | undefined;
 
@@ -61,8 +62,8 @@ class StateSearch {
     for (const state of this.#states)
       for (const passage of state.like ? [] : state.passages) {
         const { step, outcome, to } = passage;
-        if (!hasEffect(outcome) || isProbe(step)) continue;
-        const isLoop = this.#loops.has(step.name) && fingerprintOf(to) === fingerprintOf(state.visit);
+        if (!hasEffect(outcome) || isProbe(step) || this.#onlyHasLessRoom(passage)) continue;
+        const isLoop = this.#loops.has(step.name) && this.#fingerprintOf(to) === this.#fingerprintOf(state.visit);
         const target = isLoop ? state : await this.#stateAt(to, [...state.after, step.name], state);
         if (target) state.targets.set(step.name, target);
         if ((target?.like ?? target) === state && !state.after.includes(step.name)) this.#loops.add(step.name);
@@ -71,9 +72,17 @@ class StateSearch {
     return { states: this.#states, bound: this.#bound };
   }
 
+  /** At the end of a supply, the search follows only the steps that work nowhere else, such as closing a repaid loan. */
+  #onlyHasLessRoom({ step, from }: Passage): boolean {
+    const isScarce = ({ path }: Visit): boolean => path.some((one) => one.step.room);
+    const worksElsewhere = (one: Passage): boolean =>
+      one.step.name === step.name && hasEffect(one.outcome) && !isScarce(one.from);
+    return isScarce(from) && this.#walker.passages.some(worksElsewhere);
+  }
+
   async #stateAt(visit: Visit, after: readonly string[], parent: State | undefined): Promise<State | undefined> {
     const taken = visit.path.map(({ step, outcome }) => `${step.name} ${outcome}`);
-    const id = `${[...new Set([...after, ...taken])].sort()}  ${fingerprintOf(visit)}`;
+    const id = `${[...new Set([...after, ...taken])].sort()}  ${this.#fingerprintOf(visit)}`;
     const known = this.#byFingerprint.get(id);
     if (known) return known;
     if (after.length > BOUNDS.depth || this.#isFull) {
@@ -82,7 +91,7 @@ class StateSearch {
     }
     const state: State = { after, visit, parent, passages: await this.#tryAll(visit), targets: new Map() };
     let same = parent;
-    while (same && behaviourOf(same) !== behaviourOf(state)) same = same.parent;
+    while (same && this.#behaviourOf(same) !== this.#behaviourOf(state)) same = same.parent;
     const hasGuard = state.passages.some(({ step, outcome }) => !hasEffect(outcome) && !isProbe(step));
     const found = same ? (hasGuard ? { ...state, like: same, targets: same.targets } : same) : state;
     this.#byFingerprint.set(id, found);
@@ -100,6 +109,11 @@ class StateSearch {
     for (const action of walker.kind.actions) {
       const plain = await walker.take(visit, stepOf(action));
       passages.push(plain);
+      if (plain?.outcome === "books" && !this.#probed.has(action)) {
+        this.#probed.add(action);
+        for (const { site } of walker.supplies.get(action)?.sure ?? [])
+          passages.push(await walker.take(visit, stepOf(action, "short", site)));
+      }
       for (const step of plain ? await this.#furtherSteps(plain) : []) passages.push(await walker.take(visit, step));
     }
     return passages.filter((one) => one !== undefined);
@@ -135,20 +149,32 @@ class StateSearch {
     if (limit && limit.largest === limit.huge) await walker.take(from, stepOf(action, "huge"));
     const isLimited = limit && step.way === "plain" && limit.largest > limit.recorded && limit.largest < limit.huge;
     const repeated = isLimited ? stepOf(action, "large") : step;
-    const name = repeated.name + TO_LIMIT;
-    const visit = await atLimitOf(walker, from, repeated, false);
-    if (visit === undefined || this.#isFull) return;
+    const hasSupply = Boolean(walker.supplies.get(action)?.sure.length);
+    await this.#addLimit(state, repeated, hasSupply ? MORE_ROOM : "", await atLimitOf(walker, from, repeated, false));
+    if (hasSupply) await this.#addLimit(state, step, "", await atEndOfRoom(walker, from, step));
+  }
+
+  async #addLimit(state: State, step: Step, room: string, visit: Visit | undefined): Promise<void> {
+    if (visit === undefined) return;
+    const name = step.name + room + TO_LIMIT;
     // Whether a smaller amount still fits there is chance.
-    const others = (await this.#tryAll(visit)).filter((one) => one.step.action !== action);
-    const passages = [...others, ...[await walker.take(visit, repeated)].filter((one) => one !== undefined)];
+    const others = (await this.#tryAll(visit)).filter((one) => one.step.action !== step.action);
+    const passages = [...others, ...[await this.#walker.take(visit, step)].filter((one) => one !== undefined)];
     const end: State = { after: [...state.after, name], visit, parent: state, passages, targets: new Map() };
     this.#states.push(end);
     state.targets.set(name, end);
   }
-}
 
-function behaviourOf({ visit, passages }: State): string {
-  // The further steps after a refusal are tried only for a repeat.
-  const telling = passages.filter(({ step, outcome }) => hasEffect(outcome) || step.way === "plain");
-  return `${fingerprintOf(visit)} ${telling.map(({ step, outcome }) => `${step.name} ${outcome}`)}`;
+  #fingerprintOf(visit: Visit): string {
+    const supplies = [...this.#walker.supplies.values()].flatMap(({ sure }) => sure.map(({ site }) => site));
+    return fingerprintOf(visit, supplies);
+  }
+
+  #behaviourOf({ visit, passages }: State): string {
+    // The further steps after a refusal are tried only for a repeat, and each supply is tested only once.
+    const telling = passages.filter(
+      ({ step: { way }, outcome }) => (hasEffect(outcome) && way !== "short") || way === "plain",
+    );
+    return `${this.#fingerprintOf(visit)} ${telling.map(({ step, outcome }) => `${step.name} ${outcome}`)}`;
+  }
 }

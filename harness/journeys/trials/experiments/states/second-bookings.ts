@@ -21,6 +21,7 @@ import type { Search } from "./search.ts";
 import { TO_LIMIT } from "./steps.ts";
 import { isSameSubject } from "./subjects.ts";
 import type { Passage, Walker } from "./walker.ts";
+import { isNatural } from "./walker.ts";
 
 export interface SecondBooking {
   readonly passage: Passage;
@@ -41,9 +42,13 @@ const OWED = /total|amount/i;
 export function secondBookingOf(walker: Walker, search: Search, passage: Passage): SecondBooking | undefined {
   if (passage.outcome !== "books" || passage.sent.isScheduled) return undefined;
   const { action } = passage.step;
-  const hasLimit = search.states.some(
-    ({ after, visit }) => after.at(-1)?.endsWith(TO_LIMIT) && visit.path.at(-1)?.step.action === action,
+  const hasEnd = search.states.some(
+    ({ after, visit }) =>
+      after.at(-1)?.endsWith(TO_LIMIT) && visit.path.at(-1)?.step.action === action && isNatural(visit),
   );
+  // The funds of the customer say nothing about how often the object may be booked.
+  const hasLimit =
+    hasEnd || (walker.supplies.get(action)?.sure ?? []).some(({ place }) => place === action.object?.place);
   const repeat = repeatIn(passage);
   const room = repeat ? roomFor(passage, repeat) : 0;
   // A near limit would have been found. A number that holds very many such bookings, as a total holds its bonus, is unrelated.

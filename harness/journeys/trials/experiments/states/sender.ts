@@ -4,21 +4,26 @@ import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { type Play, TOO_MANY_REQUESTS } from "../../../play/play.ts";
 import type { RestoreOptions } from "../../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";
+import { tablesIn } from "../../../play/state/checkpoint.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { recordingOf } from "../rivals/recording.ts";
 import { sendAction } from "../rivals/send-action.ts";
+import { freshVersions } from "./fresh-versions.ts";
 import type { Wish } from "./new-operation.ts";
 import { newOperation } from "./new-operation.ts";
 import type { Sample } from "./object-kinds.ts";
 import type { Position, Trace } from "./position.ts";
+import { type Edit, levelAt, PLENTY, withMoreRoom } from "./room.ts";
+import { suppliesAmong } from "./supplies.ts";
 
 export interface SentOperation {
   readonly trace: Trace;
   readonly isSuccess: boolean;
   /** Whether one of the target file's `rules` seemed broken afterwards. */
   readonly breaksRule: boolean;
+  readonly hasVersion: boolean;
   readonly next: Position;
 }
 
@@ -38,7 +43,8 @@ export class Sender {
   /** Undefined if the operation cannot be built, or if its result says nothing about the object. */
   async send(from: Position, sample: Sample, wish: Wish, role: Trace["role"]): Promise<SentOperation | undefined> {
     const { request: recorded } = sample;
-    const { copy, chosen } = newOperation(recordingOf(this.route), from, sample, wish) ?? {};
+    const versions = wish.versions ?? (await freshVersions(this, from, sample));
+    const { copy, chosen } = newOperation(recordingOf(this.route), from, sample, { ...wish, versions }) ?? {};
     if (!copy || !chosen) return undefined;
     const startedAt = performance.now();
     let play = await this.#playAt(from.checkpoint, {});
@@ -61,6 +67,7 @@ export class Sender {
       trace,
       isSuccess,
       breaksRule,
+      hasVersion: versions.size > 0,
       next: { ...from, checkpoint, trail: isSuccess ? [...from.trail, trace] : from.trail },
     };
   }
@@ -73,9 +80,32 @@ export class Sender {
       const first = await send("id", "name");
       // One of its plain texts may have to be unique.
       const sent = first?.isSuccess === false ? await send("id", "name", "text") : first;
-      if (sent?.isSuccess) position = sent.next;
+      const last = sent?.isSuccess === false && role === "setup" ? await this.#sendWithStock(position, request) : sent;
+      if (last?.isSuccess) position = last.next;
     }
     return position;
+  }
+
+  /** Undefined if a store refuses the edits. */
+  async edit(from: Position, edits: readonly Edit[]): Promise<Position | undefined> {
+    if (edits.length === 0) return from;
+    const { target } = this.route.run.plays;
+    const play = await this.#playAt(from.checkpoint, {});
+    if (!(await target.edit((now) => edits.reduce((edited, edit) => edit(edited), now)))) return undefined;
+    const checkpoint = await target.checkpoint();
+    this.#open = { play, checkpoint, playCount: this.#playCount };
+    return { ...from, checkpoint };
+  }
+
+  /** The test may have seeded only enough for its own requests. */
+  async #sendWithStock(from: Position, request: JourneyRequest): Promise<SentOperation | undefined> {
+    const sample = { request, object: undefined };
+    const edits = suppliesAmong(recordingOf(this.route).rowsOf(request), tablesIn(request.before)).flatMap((supply) => {
+      const level = supply.kind !== "capacity" && levelAt(from, sample, supply);
+      return level && level.room < supply.need ? withMoreRoom(supply, level, PLENTY[1]) : [];
+    });
+    const edited = edits.length > 0 ? await this.edit(from, edits) : undefined;
+    return edited && this.send(edited, sample, { renews: ["id", "name"] }, "setup");
   }
 
   get #playCount(): number {

@@ -1,11 +1,11 @@
 /** Turns a search into the plain data that the history, the snapshot, and the reports use. */
 
 import type { ObjectState, ObjectStates, StateStep } from "../../../../model/run/object-states.ts";
-import { hasEffect } from "../../../../model/run/object-states.ts";
+import { hasEffect, stateName } from "../../../../model/run/object-states.ts";
 import type { SavedCheck } from "./saved-guards.ts";
 import type { Search, State } from "./search.ts";
 import { valuesOf } from "./state-values.ts";
-import { TO_LIMIT } from "./steps.ts";
+import { FRESH, TO_LIMIT } from "./steps.ts";
 import { isSameSubject } from "./subjects.ts";
 import type { Passage, Walker } from "./walker.ts";
 
@@ -26,16 +26,17 @@ export function graphOf(walker: Walker, { states, bound }: Search, check: SavedC
     const line = saved.find((one) => String(one.after) === String(after));
     const stepOf = (passage: Passage, name = passage.step.name): StateStep => {
       const { outcome, moves, sent } = passage;
-      const [next, was] = [targets.get(name), line?.steps[name]];
+      const [next, was] = [targets.get(name), line?.steps[name] ?? line?.steps[name + FRESH]];
       const isNew = saved.length > 0 && name === passage.step.name && was !== outcome && hasEffect(outcome);
       return {
-        name,
+        name: passage.hasVersion && !hasEffect(outcome) ? name + FRESH : name,
         route: sent.route,
         outcome,
         bookings: moves.slice(0, BOOKINGS_MAX).map(({ site, amount, isCall }) => ({ site, amount, isCall })),
         to: next && states.indexOf(next),
         was: was === outcome ? undefined : was,
         mark: isNew ? "new" : undefined,
+        isExtra: passage.mayLackRoom || undefined,
       };
     };
     const own = state.passages.filter(({ step }) => working.has(step.action)).map((one) => stepOf(one));
@@ -53,7 +54,8 @@ export function graphOf(walker: Walker, { states, bound }: Search, check: SavedC
     bound,
     hasLostGuard: check.lost.length > 0 || undefined,
     isUnsaved: (run.facts.snapshot !== undefined && saved.length === 0 && !target.updatesSnapshots) || undefined,
-    unchecked: check.unchecked.length > 0 ? check.unchecked : undefined,
+    unchecked:
+      check.unchecked.length > 0 ? [...new Set(check.unchecked.map(({ line }) => stateName(line.after)))] : undefined,
     requests: sender.requests,
     ms: Math.round(sender.ms),
   };

@@ -7,15 +7,17 @@ import type { Passage, Visit } from "./walker.ts";
 
 /**
  * The cells that differ from those of the first state. A word counts by its value, and a sum by its sign. A small number
- * may be a state or a version, so it counts by the action that wrote it.
+ * may be a state or a version, so it counts by the action that wrote it. The test data decides when one of the `supplies`
+ * runs out, so that counts only after a step that takes all of it.
  */
-export function fingerprintOf({ path, object }: Visit): string {
+export function fingerprintOf({ path, object }: Visit, supplies: readonly string[]): string {
   const states = changedStates(path).map(({ site, to, by }) => `${site} ${isNumeric(to) ? by : to}`);
   const sums = path
     .flatMap(({ moves }) => moves)
     .filter(({ pattern, now }) => pattern.place === object?.place && now !== undefined);
   const signs = [...grouped(sums, ({ site }) => site)].flatMap(([site, all]) => {
     const [{ now: first = 0, amount = 0 }, { now = 0 } = {}] = [all[0], all.at(-1)];
+    if (supplies.includes(site) && first > amount && path.every(({ step }) => step.site !== site)) return [];
     return Math.sign(rounded(first - amount)) === Math.sign(now) ? [] : `${site} ${Math.sign(now)}`;
   });
   return [...states, ...signs].sort().join();

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { idemproof } from "../../../../dev/testing/command.ts";
 import { temporaryFiles } from "../../../../dev/testing/temporary-files.ts";
 
-const SERVER = join(import.meta.dirname, "../../../dev/testing/invoice-server.js");
+const SERVER = join(import.meta.dirname, "../../../../dev/testing/invoice-server.js");
 const CLIENT = `const post = (path, body = {}, user = "ann") =>
   fetch(process.env.IDEMPROOF_URL + path, { method: "POST", body: JSON.stringify(body), headers: {
     "content-type": "application/json", "idempotency-key": crypto.randomUUID(), authorization: "Bearer fake-" + user } }).then((one) => one.json());`;

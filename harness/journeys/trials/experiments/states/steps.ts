@@ -5,6 +5,7 @@ const WAYS = {
   plain: "",
   whole: " with all of ",
   above: " with more than ",
+  short: " with too little ",
   huge: " with a huge amount",
   large: " with a large amount",
   other: " by another customer",
@@ -14,21 +15,45 @@ const WAYS = {
 /** Follows the name of a step that is repeated for as long as it books. */
 export const TO_LIMIT = " up to its limit";
 
+/** Comes before `TO_LIMIT` if the step has a supply, but another limit stops it. */
+export const MORE_ROOM = " with more room";
+/** Follows the name of a guard in the snapshot. Earlier releases also saved the refusals of stale versions. */
+export const FRESH = " with a fresh version";
+
+/** Saved failures may name these variants of a step. The snapshot does not. */
+const VARIANTS = {
+  " with little room": { room: "little" },
+  " with the last room": { room: "last" },
+  " with the recorded version": { isStale: true },
+  " times ten": { factor: 10 },
+} as const;
+
 export interface Step {
   readonly name: string;
   readonly action: ObjectAction;
   readonly way: keyof typeof WAYS;
-  /** For `whole` and `above`: the column whose value gives the amount. */
+  /** For `whole` and `above`: the column whose value gives the amount. For `short`: the supply. */
   readonly site: string;
+  readonly room?: "little" | "last";
+  readonly isStale?: true;
+  readonly factor?: number;
 }
 
 export function stepOf(action: ObjectAction, way: Step["way"] = "plain", site = ""): Step {
   return { name: action.name + WAYS[way] + site, action, way, site };
 }
 
+export function variantOf(step: Step, suffix: keyof typeof VARIANTS): Step {
+  return { ...step, ...VARIANTS[suffix], name: step.name + suffix };
+}
+
 /** Undefined if the test no longer takes that action. */
-export function stepNamed({ actions }: ObjectKind, name: string): Step | undefined {
-  return actions
+export function stepNamed(kind: ObjectKind, saved: string): Step | undefined {
+  const name = saved.replace(TO_LIMIT, "").replace(MORE_ROOM, "").replace(FRESH, "");
+  const suffix = (Object.keys(VARIANTS) as (keyof typeof VARIANTS)[]).find((one) => name.endsWith(one));
+  const base = suffix && stepNamed(kind, name.slice(0, -suffix.length));
+  if (suffix) return base && variantOf(base, suffix);
+  return kind.actions
     .flatMap((action) =>
       (Object.keys(WAYS) as Step["way"][]).map((way) =>
         stepOf(action, way, WAYS[way].endsWith(" ") ? name.slice((action.name + WAYS[way]).length) : ""),
@@ -39,5 +64,5 @@ export function stepNamed({ actions }: ObjectKind, name: string): Step | undefin
 
 /** Such a step only tests a limit. The search does not go on from its result. */
 export function isProbe({ way }: Step): boolean {
-  return way === "above" || way === "huge";
+  return way === "above" || way === "huge" || way === "short";
 }

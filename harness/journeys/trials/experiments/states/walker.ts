@@ -1,27 +1,31 @@
 /** Plays sequences of steps on one object. Each sequence is played once, and keeps its checkpoint. */
 
-import { lastingWorkIn } from "../../../../model/run/effect-bound.ts";
+import { hasEffect } from "../../../../model/run/object-states.ts";
 import type { SavedState, StepOutcome } from "../../../../model/target/saved-state.ts";
-import { tablesIn } from "../../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import type { StepEffects } from "../bounds/step-effects.ts";
-import { effectsOf } from "../bounds/step-effects.ts";
-import { settingsOf } from "../life/key-life.ts";
 import type { AmountLimit } from "../limits/amount-limit.ts";
-import { amountIn, amountLimitOf, SHARE, unitOf } from "../limits/amount-limit.ts";
+import { amountIn, unitOf } from "../limits/amount-limit.ts";
 import { recordingOf } from "../rivals/recording.ts";
 import { labelIn } from "./action-names.ts";
+import { attemptsIn } from "./attempts.ts";
 import { firstPosition } from "./first-state.ts";
+import type { FurtherUse } from "./further-uses.ts";
 import { otherCustomerOf, refillOf } from "./further-uses.ts";
+import { measureAction } from "./measure-action.ts";
+import type { Supplies } from "./measure-supplies.ts";
 import type { Wish } from "./new-operation.ts";
 import type { ObjectAction, ObjectKind, Sample } from "./object-kinds.ts";
 import type { Position, Trace } from "./position.ts";
 import { numbersAt } from "./position.ts";
-import type { SentOperation } from "./sender.ts";
+import { levelAt } from "./room.ts";
+import { savedStatesOf } from "./saved-lines.ts";
 import { Sender } from "./sender.ts";
+import { amountOf, reservesOf, withPresentSite } from "./step-amounts.ts";
+import { outcomeOf } from "./step-outcome.ts";
 import type { Step } from "./steps.ts";
-import { stepNamed } from "./steps.ts";
+import { stepOf } from "./steps.ts";
 import { isSameSubject } from "./subjects.ts";
 
 /** The end of a sequence. */
@@ -37,8 +41,20 @@ export interface Passage extends StepEffects {
   readonly sent: JourneyRequest;
   readonly outcome: StepOutcome;
   readonly breaksRule: boolean;
+  /** A supply was changed right before the step. */
+  readonly isEdited: boolean;
+  /** The supplies that got more room, without which the step had no effect. */
+  readonly raised: readonly string[];
+  /** It had no effect, but no more room could be made. */
+  readonly mayLackRoom: boolean;
+  readonly hasVersion: boolean;
   readonly from: Visit;
   readonly to: Visit;
+}
+
+/** Whether the test data alone allows this sequence. Otherwise its numbers are made up. */
+export function isNatural({ path }: Visit): boolean {
+  return path.every(({ isEdited }) => !isEdited);
 }
 
 const walkers = new WeakMap<ObjectKind, Walker>();
@@ -57,6 +73,7 @@ export class Walker {
   readonly saved: readonly SavedState[];
   readonly passages: Passage[] = [];
   readonly limits = new Map<ObjectAction, AmountLimit | undefined>();
+  readonly supplies = new Map<ObjectAction, Supplies>();
   #start: Visit | undefined;
 
   constructor(route: JourneyRoute, kind: ObjectKind) {
@@ -68,10 +85,10 @@ export class Walker {
   async start(): Promise<Visit> {
     if (this.#start) return this.#start;
     const { sender, kind } = this;
-    const steps = this.saved.flatMap((one) => Object.keys(one.steps)).flatMap((name) => stepNamed(kind, name) ?? []);
     for (const action of kind.actions) {
-      const { site } = steps.find((one) => one.action === action && one.site) ?? {};
-      this.limits.set(action, await amountLimitOf(sender, kind, action, site));
+      const { supplies, limit } = await measureAction(sender, kind, action, this.saved);
+      this.supplies.set(action, supplies);
+      this.limits.set(action, limit);
     }
     this.#start = { ...(await firstPosition(sender, kind)), path: [], next: new Map() };
     return this.#start;
@@ -93,21 +110,10 @@ export class Walker {
         : way === "refilled"
           ? refillOf(sender.route, this.kind, action)
           : { sample: action, setup: [], wish: {} };
-    const amount = this.#amountOf(from, step);
-    if (use === undefined || amount === null) return undefined;
-    const ready = await sender.replay(from, use.setup);
-    // A plain repeat keeps its other ids, as two events about one payment do.
-    const keepsIds = earlier.length > 0 && (way === "plain" || way === "refilled") && amount === undefined;
-    const wish: Wish = {
-      renews: keepsIds ? [] : ["id", "name"],
-      amount,
-      customer: this.#ownerFor(action),
-      label: labelIn(action.name),
-      ...use.wish,
-    };
-    const result = await sender.send(ready, use.sample, wish, "action");
+    if (use === undefined) return undefined;
+    const result = await this.#attempt(from, step, use);
     if (result === undefined) return undefined;
-    const { trace, next, breaksRule } = result;
+    const { trace, next, isSuccess: _, ...facts } = result;
     const isAside = (at: number): boolean => way === "other" && at >= from.trail.length;
     const trail = next.trail.map(
       (one, at): Trace =>
@@ -117,21 +123,50 @@ export class Walker {
     );
     const path = [...from.path];
     const to = { ...next, trail, path, next: new Map() };
-    const passage = { ...outcomeOf(sender.route, result), step, sent: trace.sent, breaksRule, from, to };
+    const passage = { ...facts, step, sent: trace.sent, from, to };
     path.push(passage);
     this.passages.push(passage);
     return passage;
   }
 
-  /** Undefined keeps the recorded amount. Null means that the step has no amount in this state. */
-  #amountOf(from: Visit, { action, way, site }: Step): Wish["amount"] | null {
-    const limit = this.limits.get(action);
-    if (limit === undefined) return site || way === "huge" || way === "large" ? null : undefined;
-    if (way === "huge" || way === "large") return amountIn(limit, way === "huge" ? limit.huge : limit.largest);
-    const whole = numbersAt(this.sender.route, from, action).get(site || (limit.site ?? ""));
-    if (way === "above") return whole === undefined ? null : amountIn(limit, whole + unitOf(limit));
-    if (whole === undefined || whole <= 0) return way === "whole" ? null : undefined;
-    return amountIn(limit, way !== "whole" && limit.isDivisible ? SHARE * whole : whole);
+  /** Returns the first attempt with an effect, or else the first one. */
+  async #attempt(from: Visit, named: Step, use: FurtherUse) {
+    const [{ sender }, { action, way }] = [this, named];
+    const [limit, supplies] = [this.limits.get(action), this.supplies.get(action) as Supplies];
+    const numbers = numbersAt(sender.route, from, action);
+    const step = withPresentSite(named, limit, supplies, numbers);
+    const isSupply = supplies.sure.some(({ site }) => site === step.site);
+    const whole = way === "above" && isSupply ? await this.take(from, stepOf(action, "whole", named.site)) : undefined;
+    const ready = await sender.replay(from, use.setup);
+    const reserves = reservesOf(ready, from.path, action, supplies);
+    const field = limit && { ...limit, unit: unitOf(limit) };
+    const amount = amountOf(step, limit, numbers, supplies);
+    // A plain repeat keeps its other ids, as two events about one payment do.
+    const isRepeat = from.path.some((one) => one.step.action === action) && (way === "plain" || way === "refilled");
+    const results = [];
+    let isRefusedByStore = false;
+    for (const attempt of attemptsIn({ step, reserves, amount, field, isCapped: whole?.isEdited ?? false })) {
+      if (attempt.isSpare && !isRefusedByStore) continue;
+      const edited = await sender.edit(ready, attempt.edits);
+      isRefusedByStore = edited === undefined;
+      if (edited === undefined) continue;
+      const wish: Wish = {
+        renews: isRepeat && limit?.site === undefined ? [] : ["id", "name"],
+        amount: limit && attempt.amount !== undefined ? amountIn(limit, attempt.amount) : undefined,
+        customer: this.#ownerFor(action),
+        label: labelIn(action.name),
+        versions: step.isStale && new Map(),
+        ...use.wish,
+      };
+      const sent = await sender.send(edited, use.sample, wish, "action");
+      if (sent === undefined) return undefined;
+      const result = { ...sent, ...outcomeOf(sender.route, sent), isEdited: edited !== ready, raised: attempt.raised };
+      if (hasEffect(result.outcome)) return { ...result, mayLackRoom: false };
+      results.push(result);
+    }
+    const isShort = reserves.some(({ supply, level, isSure }) => isSure && level.room < supply.need);
+    const hasEmptyLedger = supplies.sure.some((one) => one.kind === "ledger" && !levelAt(ready, action, one));
+    return results[0] && { ...results[0], mayLackRoom: (isRefusedByStore && isShort) || hasEmptyLedger };
   }
 
   /** An action that a customer took on an own object is sent by the owner of the explored one. */
@@ -146,35 +181,4 @@ export class Walker {
       theirs && ours && recording.haveOneCustomer(request, theirs) && !recording.haveOneCustomer(request, ours);
     return isOfOther ? ours : undefined;
   }
-}
-
-/** A refusal books only if it leaves a usual call or a changed sum of its action behind. */
-function outcomeOf(
-  route: JourneyRoute,
-  { trace: { recorded, sent }, isSuccess }: SentOperation,
-): StepEffects & Pick<Passage, "outcome"> {
-  const effects = effectsOf(route, recorded, sent);
-  const { moves, changes } = effects;
-  if (isSuccess) return { ...effects, outcome: moves.length > 0 ? "books" : changes.length > 0 ? "runs" : "ignored" };
-  const usual = effectsOf(route, recorded).moves;
-  const work = lastingWorkIn(
-    changes,
-    usual.map(({ pattern }) => pattern),
-  );
-  const lasting = moves.filter(
-    ({ site, pattern }) => usual.some((one) => one.site === site) && work.some(({ place }) => place === pattern.place),
-  );
-  return { ...effects, moves: lasting, outcome: lasting.length > 0 ? "books" : "refused" };
-}
-
-/** A renamed table keeps its lines, because they list the same actions. */
-function savedStatesOf(route: JourneyRoute, kind: ObjectKind): readonly SavedState[] {
-  const { states = {} } = settingsOf(route);
-  const tables = tablesIn(route.request.settled);
-  const isRenamed = ([name, lines]: readonly [string, readonly SavedState[]]): boolean =>
-    tables.has(kind.name) &&
-    !tables.has(name) &&
-    !name.includes(" /") &&
-    lines.every(({ steps }) => Object.keys(steps).every((step) => stepNamed(kind, step)));
-  return states[kind.name] ?? Object.entries(states).find(isRenamed)?.[1] ?? [];
 }

@@ -1,0 +1,75 @@
+/** A state machine that stands in for the walker, so that the search and the replay of lines need no service. */
+
+import type { ObjectAction, ObjectKind } from "../../../journeys/trials/experiments/states/object-kinds.ts";
+import { searchOf } from "../../../journeys/trials/experiments/states/search.ts";
+import type { Step } from "../../../journeys/trials/experiments/states/steps.ts";
+import type { Passage, Visit, Walker } from "../../../journeys/trials/experiments/states/walker.ts";
+import type { SavedState } from "../../../model/target/saved-state.ts";
+
+/** For each state, the actions that it accepts, with their next states. It begins in `new`. */
+export type Machine = Readonly<Record<string, Readonly<Record<string, string>>>>;
+
+interface Options {
+  readonly actions?: readonly string[];
+  readonly saved?: readonly SavedState[];
+  /** Overrules what a step does. */
+  readonly facts?: (step: Step, from: Visit) => Partial<Passage> | false;
+}
+
+export const ACTIONS = ["cancel", "pay", "ship"] as const;
+
+export function stateOf({ path }: Visit): string {
+  return path.flatMap(({ transitions }) => transitions).at(-1)?.to ?? "new";
+}
+
+export function walkerOn(machine: Machine, { actions = ACTIONS, saved = [], facts }: Options = {}): Walker {
+  const all = actions.map((name) => ({ name, peers: [], request: { shape: name } }) as unknown as ObjectAction);
+  const checkpoint = { atMs: 0, states: [] };
+  const start: Visit = { checkpoint, object: undefined, trail: [], path: [], next: new Map() };
+  const passages: Passage[] = [];
+  const take = async (from: Visit, step: Step): Promise<Passage | undefined> => {
+    if (from.next.has(step.name) || step.way === "other" || step.way === "refilled") return from.next.get(step.name);
+    const [site, state, path] = [step.action.name, stateOf(from), [...from.path]];
+    const next = step.way === "plain" ? machine[state]?.[site] : undefined;
+    const passage: Passage = {
+      step,
+      from,
+      to: { ...from, path, next: new Map() },
+      sent: { route: site, response: { status: next ? 200 : 409 } } as Passage["sent"],
+      outcome: next ? "books" : "refused",
+      changes: [],
+      moves: next ? [{ site, amount: 5, pattern: { place: site } }] : [],
+      transitions:
+        next && next !== state ? [{ place: "orders", row: "1", column: "status", from: state, to: next }] : [],
+      breaksRule: false,
+      isEdited: false,
+      raised: [],
+      mayLackRoom: false,
+      hasVersion: false,
+      ...facts?.(step, from),
+    };
+    path.push(passage);
+    passages.push(passage);
+    from.next.set(step.name, passage);
+    return passage;
+  };
+  const kind = { name: "orders", actions: all } as unknown as ObjectKind;
+  return {
+    kind,
+    saved,
+    passages,
+    limits: new Map(),
+    supplies: new Map(),
+    start: async () => start,
+    take,
+  } as unknown as Walker;
+}
+
+export async function linesOf(machine: Machine): Promise<readonly SavedState[]> {
+  const { states } = await searchOf(walkerOn(machine));
+  return states.map(({ after, passages }, at) => ({
+    after,
+    steps: Object.fromEntries(passages.map(({ step, outcome }) => [step.name, outcome])),
+    line: at + 1,
+  }));
+}

@@ -1,0 +1,154 @@
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { isAsRecorded } from "../../../journeys/trials/columns/races/state-races.ts";
+import type { ObjectAction } from "../../../journeys/trials/experiments/states/object-kinds.ts";
+import { orderedPairsIn, workOf } from "../../../journeys/trials/experiments/states/ordered-pairs.ts";
+import { checkSaved } from "../../../journeys/trials/experiments/states/saved-guards.ts";
+import { searchOf } from "../../../journeys/trials/experiments/states/search.ts";
+import type { Step } from "../../../journeys/trials/experiments/states/steps.ts";
+import type { Supply } from "../../../journeys/trials/experiments/states/supplies.ts";
+import type { Passage, Visit } from "../../../journeys/trials/experiments/states/walker.ts";
+import type { SavedState } from "../../../model/target/saved-state.ts";
+import { ACTIONS, linesOf, type Machine, stateOf, walkerOn } from "./machine.ts";
+
+const STATES = ["new", "paid", "sent", "gone"];
+const edges = fc.dictionary(fc.constantFrom(...ACTIONS), fc.constantFrom(...STATES));
+const machines: fc.Arbitrary<Machine> = fc.record({ new: edges, paid: edges, sent: edges, gone: edges });
+const ORDER: Machine = { new: { pay: "paid" }, paid: { cancel: "gone", ship: "sent" } };
+const PAYS_AGAIN: Machine = { new: { pay: "paid" }, paid: { pay: "paid" } };
+
+function reachableIn(machine: Machine): readonly string[] {
+  const found = new Set(["new"]);
+  for (const state of found) for (const next of Object.values(machine[state] ?? {})) found.add(next);
+  return [...found];
+}
+
+function refusing(after: string[], ...names: string[]): SavedState {
+  return { after, steps: Object.fromEntries(names.map((name) => [name, "refused"])), line: 1 };
+}
+
+async function lostIn(...input: Parameters<typeof walkerOn>): Promise<number> {
+  const { lost, unchecked } = await checkSaved(walkerOn(...input));
+  expect(unchecked).toEqual([]);
+  return lost.length;
+}
+
+test("a service passes its own lines, and fails them after it loses any one guard", () =>
+  fc.assert(
+    fc.asyncProperty(machines, async (machine) => {
+      const saved = await linesOf(machine);
+      expect(await lostIn(machine, { saved })).toBe(0);
+      for (const state of reachableIn(machine))
+        for (const action of ACTIONS.filter((one) => !machine[state]?.[one])) {
+          const broken = { ...machine, [state]: { ...machine[state], [action]: state } };
+          expect(await lostIn(broken, { saved }), `${action} in ${state}`).toBeGreaterThan(0);
+        }
+    }),
+  ));
+
+test("each pair whose two orders end differently races in its state", () =>
+  fc.assert(
+    fc.asyncProperty(machines, async (machine) => {
+      const pairs = orderedPairsIn(await searchOf(walkerOn(machine)));
+      const raced = pairs.map(([one, other]) => `${stateOf(one.from)} ${one.step.name} ${other.step.name}`);
+      expect(new Set(raced).size).toBe(raced.length);
+      for (const state of reachableIn(machine)) {
+        const ready = Object.entries(machine[state] ?? {}).sort();
+        for (const [at, [one, afterOne]] of ready.entries())
+          for (const [other, afterOther] of ready.slice(at)) {
+            const [end, reversed] = [machine[afterOne]?.[other], machine[afterOther]?.[one]];
+            if (!end || end !== reversed) expect(raced).toContain(`${state} ${one} ${other}`);
+            if (afterOne === state && afterOther === state) expect(raced).not.toContain(`${state} ${one} ${other}`);
+          }
+      }
+    }),
+  ));
+
+test("pair-as-recorded holds only if both steps do their recorded work, and those requests conflict", async () => {
+  const pairs = orderedPairsIn(await searchOf(walkerOn(ORDER)));
+  const pair = pairs.find(([one, other]) => one !== other) as [Passage, Passage];
+  const [cancel, ship] = [workOf(pair[0]), workOf(pair[1])];
+  const holds = (work: Record<string, string>, isConflict = true) =>
+    isAsRecorded(pair, { workOf: ({ shape }) => work[shape] ?? "other work", conflict: () => isConflict });
+  expect(holds({ cancel, ship })).toBe(true);
+  expect([holds({ cancel }), holds({ ship }), holds({ cancel, ship }, false)]).toEqual([false, false, false]);
+});
+
+test("a search says when a bound has ended it", async () => {
+  const chain = (length: number): Machine =>
+    Object.fromEntries(Array.from({ length }, (_, at) => [at ? `s${at}` : "new", { pay: `s${at + 1}` }]));
+  expect((await searchOf(walkerOn(chain(10)))).bound).toBeUndefined();
+  expect((await searchOf(walkerOn(chain(11)))).bound).toBe("10 steps");
+});
+
+test("a line that cannot be replayed is listed with its cause", async () => {
+  const saved = await linesOf(ORDER);
+  const causesIn = async (machine: Machine, actions: readonly string[]) =>
+    (await checkSaved(walkerOn(machine, { saved, actions }))).unchecked.map(
+      ({ line, cause }) => `${line.line}: ${cause}`,
+    );
+  expect(await causesIn({ ...ORDER, paid: { cancel: "gone" } }, ACTIONS)).toEqual([
+    "4: `ship` is now refused on the way",
+  ]);
+  expect(await causesIn(ORDER, ["cancel", "pay"])).toEqual(
+    [1, 3, 4].map((line) => `${line}: the test has no request for \`ship\``),
+  );
+});
+
+test("an ignored step is a guard too", async () => {
+  expect(await lostIn(PAYS_AGAIN, { saved: [{ after: ["pay"], steps: { pay: "ignored" }, line: 1 }] })).toBe(1);
+});
+
+test("a step that newly runs fails only if it lets a booking happen again", async () => {
+  const saved = [refusing(["pay"], "cancel", "pay")];
+  const facts = ({ name }: Step) => name === "cancel" && { outcome: "runs" as const, moves: [] };
+  expect(await lostIn({ ...ORDER, paid: { cancel: "new" } }, { saved, facts })).toBe(1);
+  expect(await lostIn(ORDER, { saved, facts })).toBe(0);
+});
+
+test("a step that books only with more room fails if its saved refusal had more room too", async () => {
+  const facts = () => ({ raised: ["wallets.balance"] });
+  const older = [refusing(["pay"], "pay")];
+  const saved = [refusing([], "pay with too little wallets.balance"), ...older];
+  expect(await lostIn(PAYS_AGAIN, { saved: older, facts })).toBe(0);
+  expect(await lostIn(PAYS_AGAIN, { saved, facts })).toBe(1);
+});
+
+test("the saved refusal of a stale version is no guard", async () => {
+  const facts = ({ isStale }: Step) => ({ hasVersion: true, ...(isStale && { outcome: "refused" as const }) });
+  const saved = [refusing(["pay"], "pay")];
+  expect(await lostIn(PAYS_AGAIN, { saved, facts })).toBe(0);
+  expect(await lostIn(PAYS_AGAIN, { saved, facts: () => ({ hasVersion: true }) })).toBe(1);
+  expect(await lostIn(PAYS_AGAIN, { saved: [refusing(["pay"], "pay with a fresh version")], facts })).toBe(1);
+});
+
+test("a huge amount that has shrunk below a fixed limit fails no line", async () => {
+  const saved = [refusing([], "pay with a huge amount")];
+  expect(await lostIn(ORDER, { saved, facts: ({ factor }) => !factor && { outcome: "books" } })).toBe(0);
+  expect(await lostIn(ORDER, { saved, facts: () => ({ outcome: "books" }) })).toBe(1);
+});
+
+test("a saved limit may rise, but not vanish", async () => {
+  const saved = [refusing(["pay up to its limit"], "pay")];
+  const facts = (_: Step, { path }: Visit) => path.length >= 30 && { outcome: "refused" as const };
+  expect(await lostIn(PAYS_AGAIN, { saved, facts })).toBe(0);
+  expect(await lostIn(PAYS_AGAIN, { saved })).toBe(1);
+});
+
+test("an older line of a sold-out object passes with more stock, unless it may forbid a second use", async () => {
+  const lostAfter = async (after: string[]) => {
+    const facts = (_: Step, { path }: Visit) => path.some(({ step }) => step.room) && { outcome: "refused" as const };
+    const walker = walkerOn({ new: { pay: "new" } }, { actions: ["pay"], saved: [refusing(after, "pay")], facts });
+    const action = Object.assign(walker.kind.actions[0] as ObjectAction, { object: { place: "orders" } });
+    walker.supplies.set(action, { sure: [{ place: "orders" } as Supply], possible: [] });
+    return (await checkSaved(walker)).lost.length;
+  };
+  expect([await lostAfter(["pay", "pay"]), await lostAfter(["pay"])]).toEqual([0, 1]);
+});
+
+test("the search tests each supply once with too little room", async () => {
+  const walker = walkerOn(PAYS_AGAIN, { actions: ["pay"] });
+  walker.supplies.set(walker.kind.actions[0] as ObjectAction, { sure: [{ site: "a.b" } as Supply], possible: [] });
+  await searchOf(walker);
+  expect(walker.passages.filter(({ step }) => step.name === "pay with too little a.b")).toHaveLength(1);
+});

@@ -1,0 +1,29 @@
+/** Learns what limits an action, before the search takes it. */
+
+import type { SavedState } from "../../../../model/target/saved-state.ts";
+import { amountFieldOf, amountLimitOf } from "../limits/amount-limit.ts";
+import { suppliesOf } from "./measure-supplies.ts";
+import type { ObjectAction, ObjectKind } from "./object-kinds.ts";
+import { recordedPosition } from "./position.ts";
+import { levelAt, PLENTY, withMoreRoom } from "./room.ts";
+import { savedStepsOf, savedSuppliesOf } from "./saved-lines.ts";
+import type { Sender } from "./sender.ts";
+
+export async function measureAction(
+  sender: Sender,
+  kind: ObjectKind,
+  action: ObjectAction,
+  saved: readonly SavedState[],
+) {
+  const named = savedSuppliesOf({ kind, saved }, action);
+  const supplies = await suppliesOf(sender, kind, action, named);
+  if (amountFieldOf(sender.route, action) === undefined) return { supplies, limit: undefined };
+  const from = recordedPosition(kind, action);
+  // A small supply would hide each other limit. The amounts of an older snapshot were measured without more room.
+  const edits = (saved.length > 0 && named.length === 0 ? [] : supplies.sure).flatMap((supply) => {
+    const level = levelAt(from, action, supply);
+    return level && level.room < PLENTY[0] * supply.need ? withMoreRoom(supply, level, PLENTY[0]) : [];
+  });
+  const { site } = savedStepsOf({ kind, saved }, action).find((one) => one.site && one.way !== "short") ?? {};
+  return { supplies, limit: await amountLimitOf(sender, kind, action, site, await sender.edit(from, edits)) };
+}

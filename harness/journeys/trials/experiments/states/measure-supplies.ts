@@ -1,0 +1,136 @@
+/** Confirms a supply by two plays: the request is refused without room, and books as recorded with some other room. */
+
+import { grouped } from "../../../../core/grouped.ts";
+import { onceFor } from "../../../../core/once-for.ts";
+import { baseNameOf } from "../../../../model/run/writes.ts";
+import { type ChangedRow, tablesIn } from "../../../play/state/checkpoint.ts";
+import { quantitiesOf } from "../../../record/identity/request-parts.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { effectsOf } from "../bounds/step-effects.ts";
+import { recordingOf } from "../rivals/recording.ts";
+import type { ObjectKind, Sample } from "./object-kinds.ts";
+import { recordedPosition } from "./position.ts";
+import { levelAt, withRoom } from "./room.ts";
+import type { Sender } from "./sender.ts";
+import { isSameSubject } from "./subjects.ts";
+import { type Level, type Supply, suppliesAmong } from "./supplies.ts";
+
+export interface Supplies {
+  readonly sure: readonly Supply[];
+  /** No play has decided about these, since 0 may mean "no limit". They get more room only when they seem used up. */
+  readonly possible: readonly Supply[];
+}
+
+type Result = "same" | "other" | "refused" | "unknown";
+
+/** A wide row has many numbers. Those with more room than these stay possible. */
+const MEASURED_MAX = 8;
+
+/** Several kinds of objects may have one action. */
+const resultsOf = onceFor((_: JourneyRequest) => new Map<string, Result>());
+
+/** The supplies in `saved` stay sure, also if the service no longer checks them. */
+export async function suppliesOf(sender: Sender, kind: ObjectKind, action: Sample, saved: readonly string[]) {
+  const from = recordedPosition(kind, action);
+  const levelOf = (supply: Supply) => levelAt(from, action, supply) as Level;
+  const resultWith = async (supply: Supply, room: number): Promise<Result> => {
+    const [level, results] = [levelOf(supply), resultsOf(action.request)];
+    const id = `${supply.site} ${level.id} ${level.room - room}`;
+    if (!results.has(id)) {
+      const edited = await sender.edit(from, [withRoom(supply, level, room)]);
+      const sent = edited && (await sender.send(edited, action, { renews: [] }, "action"));
+      results.set(id, sent ? compared(sender.route, action.request, sent.isSuccess && sent.trace.sent) : "unknown");
+    }
+    return results.get(id) as Result;
+  };
+  const verdictOn = async (supply: Supply): Promise<keyof Supplies | undefined> => {
+    const empty = await resultWith(supply, 0);
+    if (empty !== "refused") return empty === "other" ? undefined : "possible";
+    const [{ need }, { room }] = [supply, levelOf(supply)];
+    const some = await resultWith(supply, supply.kind !== "stock" && room > need ? need : room + need);
+    return some === "other" ? undefined : some === "refused" ? "possible" : "sure";
+  };
+  const guesses = guessesOf(sender.route, action.request).filter(
+    (one) =>
+      levelAt(from, action, one) &&
+      (saved.includes(one.site) || !isOwnAmount(sender.route, kind, action, one, levelOf(one))),
+  );
+  const rankOf = ([one]: readonly [Supply, ...Supply[]]): number =>
+    one.kind === "stock" || saved.includes(one.site) ? 0 : levelOf(one).room / one.need;
+  const sites = [...grouped(guesses, ({ site }) => site).values()].sort((one, other) => rankOf(one) - rankOf(other));
+  const found = { sure: [] as Supply[], possible: [] as Supply[] };
+  for (const [at, ways] of sites.entries()) {
+    let [supply, verdict]: [Supply, keyof Supplies | undefined] = [ways[0], "possible"];
+    for (const way of at < MEASURED_MAX ? ways : []) {
+      verdict = await verdictOn(way);
+      if (verdict === "sure") supply = way;
+      if (verdict !== "possible") break;
+    }
+    if (verdict === "sure" || saved.includes(supply.site)) found.sure.push(supply);
+    else if (verdict) found.possible.push(...ways);
+  }
+  return found;
+}
+
+function guessesOf(route: JourneyRoute, request: JourneyRequest): readonly Supply[] {
+  const { changes, transitions } = effectsOf(route, request);
+  const tables = tablesIn(request.before);
+  const own = recordingOf(route)
+    .rowsOf(request)
+    .filter(({ place, before }) => before || changes.some((one) => one.place === place));
+  const read = request.steps.flatMap((step) => step.tables);
+  const references = new Set(own.flatMap(({ after = {} }) => Object.values(after)));
+  // A limit may be in a row to which these refer, such as a plan, or in the only row of some settings.
+  const referred = [...tables].flatMap(([place, table]) => {
+    if (!read.includes(baseNameOf(place)) || own.some((one) => one.place === place)) return [];
+    return [...(table.rows.size === 1 ? table.rows.keys() : references)].flatMap((id): ChangedRow | [] => {
+      const row = id === null ? undefined : table.rows.get(id);
+      return row ? { place, table, id: id as string, before: row, after: row } : [];
+    });
+  });
+  const states = recordingOf(route).all.flatMap((one) =>
+    one.changes.length > 0 ? effectsOf(route, one).transitions : [],
+  );
+  const isState = ({ kind, place, column }: Supply): boolean =>
+    (kind === "stock" ? transitions.filter(({ from, to }) => Number(from) - Number(to) !== 1) : states).some(
+      (one) => one.place === place && one.column === column,
+    );
+  return suppliesAmong([...own, ...referred], tables).filter((one) => !isState(one));
+}
+
+/** The total of an order is no supply for its payments and refunds, because they grow with it. */
+function isOwnAmount(route: JourneyRoute, kind: ObjectKind, action: Sample, supply: Supply, { id, value }: Level) {
+  const { request, object } = action;
+  if (value <= 1) return false;
+  if (supply.kind === "stock") {
+    const isOfObject = object?.creator && object.place === supply.place && object.id === id;
+    const equal = Object.values(object?.cells ?? {}).filter((one) => Number(one) === value);
+    return Boolean(isOfObject) && value === supply.need && equal.length > 1 && !quantitiesOf(request).includes(value);
+  }
+  const earlier = recordingOf(route).before(request);
+  const booksWhole = (one: JourneyRequest): boolean =>
+    !quantitiesOf(one).includes(value) &&
+    effectsOf(route, one).moves.some(({ amount = 0 }) => Math.abs(amount) === value);
+  return (
+    booksWhole(request) ||
+    kind.samples.some(
+      (one) => isSameSubject(one.object, object) && earlier.includes(one.request) && booksWhole(one.request),
+    )
+  );
+}
+
+/** A price, or a balance that is paid out in full, changes the amounts. A running balance in a new row does not count. */
+function compared(route: JourneyRoute, recorded: JourneyRequest, sent: JourneyRequest | false): Result {
+  const [usual, now] = [effectsOf(route, recorded), sent && effectsOf(route, recorded, sent)];
+  if (!now || now.changes.length === 0) return "refused";
+  const hasSums = usual.moves.some((one) => one.now !== undefined);
+  const isSame = usual.moves
+    .filter((one) => !hasSums || one.now !== undefined || one.isCall)
+    .every(
+      ({ site, amount }) =>
+        now.moves.some((one) => one.site === site && one.amount === amount) ||
+        now.transitions.some((one) => Number(one.to) - Number(one.from) === amount),
+    );
+  return isSame ? "same" : "other";
+}

@@ -1,0 +1,98 @@
+/** Leaves open what the search has not reached, and each saved line that was not replayed. */
+
+import type { SituationId } from "../../../../model/run/scorecard.ts";
+import type { SavedState } from "../../../../model/target/saved-state.ts";
+import { withoutEnvironment } from "../../../../model/target/secrets.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { settingsOf } from "../life/key-life.ts";
+import { type Recording, recordingOf } from "../rivals/recording.ts";
+import { type Explored, isRestorable } from "./explore.ts";
+import { ACTIONS_MAX, actionsOf, type ObjectKind, objectKindsOf, ownKindOf } from "./object-kinds.ts";
+import { linesInWords, savedStatesOf } from "./saved-lines.ts";
+
+const IN_MEMORY = "the service keeps its state in memory, or refuses a recorded request";
+
+/** An object on which no request acts is reported once, by the first route that looks. */
+const firstRoutes = new WeakMap<Recording, JourneyRoute>();
+
+/** Whether the snapshot may have guards of this route. It must not look for objects, which needs all clean plays. */
+export function hasSavedStates(route: JourneyRoute): boolean {
+  const { request, run } = route;
+  const used = [...request.changes.map(({ place }) => place), ...request.steps.flatMap(({ tables }) => tables)];
+  return Object.keys(settingsOf(route).states ?? {}).some(
+    (name) => name.startsWith(withoutEnvironment(request.route)) || (used.includes(name) && !run.writesOnlyRecords),
+  );
+}
+
+function kindsOf(route: JourneyRoute): readonly ObjectKind[] {
+  const shared = objectKindsOf(route).filter(({ allActions }) => actionsOf({ actions: allActions }, route).length > 0);
+  return [...shared, ...[ownKindOf(route)].filter((one) => one !== undefined)];
+}
+
+export function noteUnreached(route: JourneyRoute, all: readonly Explored[], situation: SituationId): void {
+  const { candidates } = route.run;
+  for (const { name, allActions } of kindsOf(route)) {
+    const what = "kinds of requests on one object";
+    candidates.cut(allActions, {
+      situation,
+      most: ACTIONS_MAX,
+      what,
+      idOf: (one) => `${one.name} in the states of ${name}`,
+    });
+  }
+  for (const { walker, search } of all.filter((one) => one.search.bound))
+    candidates.leaveOpen(
+      { situation, id: `the further states of ${walker.kind.name}` },
+      `the search of ${walker.kind.name} stopped at ${search.bound}. Split its requests among several journeys`,
+    );
+}
+
+export function noteUnplayedLines(
+  route: JourneyRoute,
+  all: readonly Explored[],
+  routes: readonly JourneyRoute[],
+): void {
+  const isWhole = !route.isNamed;
+  if (!firstRoutes.has(recordingOf(route))) firstRoutes.set(recordingOf(route), route);
+  for (const { walker, check } of all) {
+    const own = actionsOf(walker.kind, route);
+    const lines = check.unchecked.filter(({ actions }) =>
+      actions.length > 0 ? actions.some((one) => own.includes(one)) : isWhole,
+    );
+    leaveLines(
+      route,
+      walker.kind.name,
+      lines.map(({ line }) => line),
+      lines[0]?.cause,
+    );
+  }
+  for (const kind of kindsOf(route).filter((one) => !isRestorable(one, routes))) {
+    const name = { situation: "retry", id: `the states of ${kind.name}` } as const;
+    route.run.candidates.leaveOpen(name, `the states of its object were not explored, because ${IN_MEMORY}`);
+    leaveLines(route, kind.name, savedStatesOf(route, kind), IN_MEMORY);
+  }
+  const kinds = [...objectKindsOf(route), ...routes.flatMap((one) => ownKindOf(one) ?? [])];
+  const used = kinds.map((kind) => savedStatesOf(route, kind));
+  for (const [name, lines] of Object.entries(settingsOf(route).states ?? {})) {
+    const owner = recordingOf(route).all.find((one) => `${name} (`.startsWith(`${withoutEnvironment(one.route)} (`));
+    const isOwn = owner
+      ? owner.route === route.request.route
+      : isWhole && firstRoutes.get(recordingOf(route)) === route;
+    if (isOwn && !used.includes(lines)) leaveLines(route, name, lines, "no request of the test acts on that object");
+  }
+}
+
+function leaveLines(
+  { run }: JourneyRoute,
+  object: string,
+  lines: readonly SavedState[],
+  cause: string | undefined,
+): void {
+  if (lines.length === 0 || run.plays.tools.stage.target.updatesSnapshots) return;
+  const where = `${linesInWords(lines)} of ${run.facts.snapshot?.name}`;
+  run.candidates.leaveOpen(
+    { situation: "retry", id: `the saved states of ${object}` },
+    `saved states of ${object} were not replayed, because ${cause}. If you intend that, delete ${where}, and run with --update-routes`,
+    { blocksPass: true },
+  );
+}

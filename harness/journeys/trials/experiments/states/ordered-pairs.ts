@@ -1,0 +1,38 @@
+/** Finds the pairs of steps that both take effect in a state, and whose two orders end differently. */
+
+import { grouped } from "../../../../core/grouped.ts";
+import { hasEffect } from "../../../../model/run/object-states.ts";
+import { isNumeric } from "../../../../model/run/state-changes.ts";
+import type { StepEffects } from "../bounds/step-effects.ts";
+import type { Search } from "./search.ts";
+import type { Passage } from "./walker.ts";
+
+/** Returns each pair once for each kind of work, in its first state. A step may pair with itself. */
+export function orderedPairsIn({ states }: Search): readonly (readonly [Passage, Passage])[] {
+  const pairs = states.flatMap(({ passages, targets, like }) => {
+    const ready = passages.filter(
+      ({ step, outcome, isEdited }) => hasEffect(outcome) && step.way === "plain" && !isEdited,
+    );
+    const alters = (first: Passage, second: Passage): boolean => {
+      const later =
+        first.to.next.get(second.step.name) ?? targets.get(first.step.name)?.visit.next.get(second.step.name);
+      if (later === undefined) return first !== second;
+      return later.isEdited || later.outcome !== second.outcome || workOf(later) !== workOf(second);
+    };
+    return (like ? [] : ready).flatMap((one, at) =>
+      ready
+        .slice(at)
+        .filter((other) => alters(one, other) || alters(other, one))
+        .map((other) => [one, other] as const),
+    );
+  });
+  const idOf = (pair: readonly Passage[]): string =>
+    String(pair.map((one) => `${one.step.name} ${workOf(one)}`).sort());
+  return [...grouped(pairs, idOf).values()].map(([first]) => first);
+}
+
+/** Two steps of one action with equal work most likely run the same code. */
+export function workOf({ changes, transitions }: StepEffects): string {
+  const states = transitions.flatMap(({ column, from, to }) => (isNumeric(to) ? column : `${column} ${from} ${to}`));
+  return String([...new Set([...changes.map(({ kind, place }) => `${kind} ${place}`), ...states])].sort());
+}

@@ -1,0 +1,41 @@
+/** Finds the lines that the snapshot has for an object. */
+
+import type { SavedState } from "../../../../model/target/saved-state.ts";
+import { tablesIn } from "../../../play/state/checkpoint.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { settingsOf } from "../life/key-life.ts";
+import type { ObjectAction, ObjectKind } from "./object-kinds.ts";
+import type { Step } from "./steps.ts";
+import { stepNamed } from "./steps.ts";
+
+interface SavedObject {
+  readonly kind: ObjectKind;
+  readonly saved: readonly SavedState[];
+}
+
+/** A renamed table keeps its lines, because they list the same actions. */
+export function savedStatesOf(route: JourneyRoute, kind: ObjectKind): readonly SavedState[] {
+  const { states = {} } = settingsOf(route);
+  const tables = tablesIn(route.request.settled);
+  const isRenamed = ([name, lines]: readonly [string, readonly SavedState[]]): boolean =>
+    tables.has(kind.name) &&
+    !tables.has(name) &&
+    !name.includes(" /") &&
+    lines.every(({ steps }) => Object.keys(steps).every((step) => stepNamed(kind, step)));
+  return states[kind.name] ?? Object.entries(states).find(isRenamed)?.[1] ?? [];
+}
+
+export function linesInWords(saved: readonly SavedState[]): string {
+  const lines = [...new Set(saved.map(({ line }) => line))].sort((one, other) => one - other);
+  return `${lines.length > 1 ? "lines" : "line"} ${lines.join(", ")}`;
+}
+
+export function savedStepsOf({ saved, kind }: SavedObject, action: ObjectAction): readonly Step[] {
+  const names = new Set(saved.flatMap(({ steps }) => Object.keys(steps)));
+  return [...names].flatMap((name) => stepNamed(kind, name) ?? []).filter((step) => step.action === action);
+}
+
+/** The action's saved refusals have survived more room in these supplies. An older snapshot names none. */
+export function savedSuppliesOf(object: SavedObject, action: ObjectAction): readonly string[] {
+  return savedStepsOf(object, action).flatMap(({ way, site }) => (way === "short" ? site : []));
+}

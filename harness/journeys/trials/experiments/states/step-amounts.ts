@@ -1,0 +1,55 @@
+/** Works out how much a step asks for in a state, and how much is left for it. */
+
+import { type AmountLimit, SHARE, unitOf } from "../limits/amount-limit.ts";
+import type { Reserve, Situation } from "./attempts.ts";
+import type { Supplies } from "./measure-supplies.ts";
+import type { ObjectAction } from "./object-kinds.ts";
+import type { Position } from "./position.ts";
+import { levelAt } from "./room.ts";
+import type { Step } from "./steps.ts";
+
+type Numbers = ReadonlyMap<string, number>;
+
+/** A saved step keeps its name after its column was renamed. */
+export function withPresentSite(
+  step: Step,
+  limit: AmountLimit | undefined,
+  { sure }: Supplies,
+  numbers: Numbers,
+): Step {
+  if (step.site === "" || numbers.has(step.site) || sure.some(({ site }) => site === step.site)) return step;
+  const only = sure.length === 1 ? sure[0]?.site : undefined;
+  return { ...step, site: (step.way === "short" ? only : limit?.site) ?? step.site };
+}
+
+export function amountOf(
+  { way, site, factor = 1 }: Step,
+  limit: AmountLimit | undefined,
+  numbers: Numbers,
+  { sure }: Supplies,
+): Situation["amount"] {
+  if (limit === undefined) return site || way === "huge" || way === "large" ? null : undefined;
+  if (way === "huge" || way === "large") return way === "huge" ? factor * limit.huge : limit.largest;
+  const whole = numbers.get(site || (limit.site ?? ""));
+  if (way === "above") return whole === undefined ? null : whole + unitOf(limit);
+  if (whole === undefined || whole <= 0) return way === "whole" ? null : undefined;
+  if (way === "whole") return whole;
+  if (limit.isDivisible) return SHARE * whole;
+  return sure.some((one) => one.site === limit.site) ? undefined : whole;
+}
+
+/** A supply is under test after a step that has lowered it on purpose, until another step adds to it. */
+export function reservesOf(
+  position: Position,
+  path: readonly { readonly step: Step; readonly to: Position }[],
+  action: ObjectAction,
+  { sure, possible }: Supplies,
+): readonly Reserve[] {
+  return [...sure, ...possible].flatMap((supply) => {
+    const level = levelAt(position, action, supply);
+    if (level === undefined) return [];
+    const last = path.findLast(({ step }) => (step.room ? step.action === action : step.site === supply.site));
+    const isUnderTest = last !== undefined && level.room <= (levelAt(last.to, action, supply)?.room ?? 0);
+    return { supply, level, isSure: sure.includes(supply), isUnderTest };
+  });
+}

@@ -1,0 +1,27 @@
+/** Reads the outcome of a step from its response and its changes. */
+
+import { lastingWorkIn } from "../../../../model/run/effect-bound.ts";
+import type { StepOutcome } from "../../../../model/target/saved-state.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import type { StepEffects } from "../bounds/step-effects.ts";
+import { effectsOf } from "../bounds/step-effects.ts";
+import type { SentOperation } from "./sender.ts";
+
+/** A refusal books only if it leaves a usual call or a changed sum of its action behind. */
+export function outcomeOf(
+  route: JourneyRoute,
+  { trace: { recorded, sent }, isSuccess }: SentOperation,
+): StepEffects & { readonly outcome: StepOutcome } {
+  const effects = effectsOf(route, recorded, sent);
+  const { moves, changes } = effects;
+  if (isSuccess) return { ...effects, outcome: moves.length > 0 ? "books" : changes.length > 0 ? "runs" : "ignored" };
+  const usual = effectsOf(route, recorded).moves;
+  const work = lastingWorkIn(
+    changes,
+    usual.map(({ pattern }) => pattern),
+  );
+  const lasting = moves.filter(
+    ({ site, pattern }) => usual.some((one) => one.site === site) && work.some(({ place }) => place === pattern.place),
+  );
+  return { ...effects, moves: lasting, outcome: lasting.length > 0 ? "books" : "refused" };
+}

@@ -1,0 +1,138 @@
+/**
+ * Lists the stored numbers that a request may use up: a stock that it lowers, a capacity that it fills, and the sum of a
+ * ledger. Such a "supply" is test data. What is left of it is its "room". measure-supplies.ts confirms each guess.
+ */
+
+import { rounded } from "../../../../core/rounded.ts";
+import { WHOLE_TIME } from "../../../../core/timestamps.ts";
+import { isNumeric } from "../../../../model/run/state-changes.ts";
+import type { Row, TableState } from "../../../../model/run/store-state.ts";
+import type { ChangedRow } from "../../../play/state/checkpoint.ts";
+
+export interface StoredRows {
+  readonly tables: ReadonlyMap<string, TableState>;
+  /** The id of the row that now stands for a recorded one. Without a table, it maps a reference to the object. */
+  idOf(id: string, place?: string): string;
+}
+
+export interface Supply {
+  readonly kind: "stock" | "capacity" | "ledger";
+  readonly place: string;
+  readonly column: string;
+  /** Such as `products.stock`. */
+  readonly site: string;
+  /** How much room the recorded request takes. */
+  readonly need: number;
+  /** The room, and the row whose cell changes it. Undefined if that row does not exist. */
+  levelIn(rows: StoredRows): Level | undefined;
+}
+
+export interface Level {
+  readonly id: string;
+  readonly value: number;
+  readonly room: number;
+}
+
+/** One way to count what the requests have taken from a capacity. */
+interface Usage {
+  readonly need: number;
+  usedIn(rows: StoredRows): number;
+}
+
+/** `rows` are those that the request writes or reads. A capacity has one entry for each way to count, the smallest first. */
+export function suppliesAmong(rows: readonly ChangedRow[], tables: StoredRows["tables"]): readonly Supply[] {
+  const kept = rows.filter(({ before, after }) => before && after);
+  const inserted = rows.filter(({ before }) => !before);
+  const ofCells = kept.flatMap((row) =>
+    numbersOf(row).flatMap((column) => {
+      const step = stepOf(row, column);
+      if (step !== 0) return step < 0 ? supplyOf("stock", row, column, { need: -step, usedIn: () => 0 }) : [];
+      return [...[row, ...kept].flatMap(countersOf), ...inserted.flatMap((one) => countsOf(one, [row, ...kept]))]
+        .sort((one, other) => one.need - other.need)
+        .map((usage) => supplyOf("capacity", row, column, usage));
+    }),
+  );
+  return [...ofCells, ...inserted.flatMap(ledgersOf)].filter(
+    (one) => (one.levelIn({ tables, idOf: (id) => id })?.room ?? 0) >= one.need,
+  );
+}
+
+function supplyOf(kind: Supply["kind"], { place, id }: ChangedRow, column: string, { need, usedIn }: Usage): Supply {
+  const levelIn = (rows: StoredRows): Level | undefined => {
+    const value = numberIn(rows, place, id, column);
+    const room = rounded(value - usedIn(rows));
+    return Number.isNaN(room) ? undefined : { id: rows.idOf(id, place), value, room };
+  };
+  return { kind, place, column, site: `${place}.${column}`, need, levelIn };
+}
+
+function countersOf(row: ChangedRow): readonly Usage[] {
+  return numbersOf(row)
+    .filter((column) => stepOf(row, column) > 0)
+    .map((column) => ({ need: stepOf(row, column), usedIn: (rows) => numberIn(rows, row.place, row.id, column) }));
+}
+
+/** Counts or adds up the rows that refer to the same owner as the new one. Small ids may fit several columns. */
+function countsOf(row: ChangedRow, owners: readonly ChangedRow[]): readonly Usage[] {
+  const { after = {} } = row;
+  const references = owners.flatMap(({ id }) => columnsOf(row).filter((column) => after[column] === id));
+  return [...new Set(references)].flatMap((reference) => [
+    { need: 1, usedIn: (rows: StoredRows) => siblingsOf(row, reference, rows).length },
+    ...amountsOf(row).map((column) => ({
+      need: Math.abs(Number(after[column])),
+      usedIn: (rows: StoredRows) =>
+        Math.abs(siblingsOf(row, reference, rows).reduce((sum, [, one]) => sum + Number(one[column]), 0)),
+    })),
+  ]);
+}
+
+/** A debit has a negative amount, or another word than the credits of its account. A credit changes the room. */
+function ledgersOf(row: ChangedRow): readonly Supply[] {
+  const { place, table, after = {} } = row;
+  const isReference = (column: string): number => Number(table.types?.[column] === "id");
+  return amountsOf(row).flatMap((column) => {
+    const others = columnsOf(row).filter((one) => one !== column && after[one] !== null);
+    const words = Number(after[column]) < 0 ? [undefined] : others.filter((one) => /^[a-z_]+$/i.test(after[one] ?? ""));
+    const ledgerOf = (account: string, word: string | undefined): Supply => {
+      const signed = (one: Row): number => Number(one[column]) * (word && one[word] === after[word] ? -1 : 1);
+      const levelIn = (rows: StoredRows): Level | undefined => {
+        const entries = siblingsOf(row, account, rows);
+        const [id, credit] = entries.find(([, one]) => signed(one) > 0) ?? [];
+        const room = rounded(entries.reduce((sum, [, one]) => sum + signed(one), 0));
+        return id === undefined ? undefined : { id, value: Number(credit?.[column]), room };
+      };
+      const need = Math.abs(Number(after[column]));
+      return { kind: "ledger", place, column, site: `${place}.${column}`, need, levelIn };
+    };
+    return others
+      .sort((one, other) => isReference(other) - isReference(one))
+      .flatMap((account) => words.map((word) => ledgerOf(account, word)));
+  });
+}
+
+function siblingsOf({ place, after = {} }: ChangedRow, reference: string, { tables, idOf }: StoredRows) {
+  const owner = idOf(after[reference] ?? "");
+  return [...(tables.get(place)?.rows ?? [])].filter(([, one]) => one[reference] === owner);
+}
+
+function numberIn({ tables, idOf }: StoredRows, place: string, id: string, column: string): number {
+  return Number(tables.get(place)?.rows.get(idOf(id, place))?.[column] ?? Number.NaN);
+}
+
+function columnsOf({ table, after = {} }: ChangedRow): readonly string[] {
+  return Object.keys(after).filter((column) => column !== table.key.join());
+}
+
+function numbersOf({ table: { key, types = {} }, after = {} }: ChangedRow): readonly string[] {
+  return Object.keys(after)
+    .filter((column) => !key.includes(column) && types[column] !== "id" && types[column] !== "label")
+    .filter((column) => isNumeric(after[column]) && !WHOLE_TIME.test(after[column] ?? ""));
+}
+
+function amountsOf(row: ChangedRow): readonly string[] {
+  return numbersOf(row).filter((column) => Number(row.after?.[column]) !== 0);
+}
+
+function stepOf({ before, after }: ChangedRow, column: string): number {
+  return rounded(Number(after?.[column]) - Number(before?.[column]));
+}
