@@ -132,8 +132,11 @@ class StateSearch {
     const first = from.path.find(({ step }) => step.action === action);
     if (first === undefined) return [];
     const other = stepOf(action, "other");
-    if (!this.#servesOthers.has(action))
-      this.#servesOthers.set(action, hasEffect((await walker.take(first.from, other))?.outcome));
+    if (!this.#servesOthers.has(action)) {
+      const theirs = await walker.take(first.from, other);
+      // A customer without funds serves only if the first one had none either.
+      this.#servesOthers.set(action, hasEffect(theirs?.outcome) && (first.isEdited || !theirs?.isEdited));
+    }
     const isRepeat = from.path.at(-1)?.step.action === action;
     return [...(this.#servesOthers.get(action) ? [other] : []), ...(isRepeat ? [stepOf(action, "refilled")] : [])];
   }

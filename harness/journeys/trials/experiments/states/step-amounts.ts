@@ -3,7 +3,6 @@
 import { type AmountLimit, SHARE, unitOf } from "../limits/amount-limit.ts";
 import type { Reserve, Situation } from "./attempts.ts";
 import type { Supplies } from "./measure-supplies.ts";
-import type { ObjectAction } from "./object-kinds.ts";
 import type { Position } from "./position.ts";
 import { levelAt } from "./room.ts";
 import type { Step } from "./steps.ts";
@@ -42,13 +41,15 @@ export function amountOf(
 export function reservesOf(
   position: Position,
   path: readonly { readonly step: Step; readonly to: Position }[],
-  action: ObjectAction,
+  { action, way }: Step,
   { sure, possible }: Supplies,
 ): readonly Reserve[] {
   return [...sure, ...possible].flatMap((supply) => {
     const level = levelAt(position, action, supply);
     if (level === undefined) return [];
-    const last = path.findLast(({ step }) => (step.room ? step.action === action : step.site === supply.site));
+    // Another customer shares only the supplies of the object.
+    const site = way !== "other" || supply.place === action.object?.place ? supply.site : undefined;
+    const last = path.findLast(({ step }) => (step.room ? step.action === action : step.site === site));
     const isUnderTest = last !== undefined && level.room <= (levelAt(last.to, action, supply)?.room ?? 0);
     return { supply, level, isSure: sure.includes(supply), isUnderTest };
   });

@@ -138,7 +138,7 @@ export class Walker {
     const isSupply = supplies.sure.some(({ site }) => site === step.site);
     const whole = way === "above" && isSupply ? await this.take(from, stepOf(action, "whole", named.site)) : undefined;
     const ready = await sender.replay(from, use.setup);
-    const reserves = reservesOf(ready, from.path, action, supplies);
+    const reserves = reservesOf(ready, from.path, step, supplies);
     const field = limit && { ...limit, unit: unitOf(limit) };
     const amount = amountOf(step, limit, numbers, supplies);
     // A plain repeat keeps its other ids, as two events about one payment do.
