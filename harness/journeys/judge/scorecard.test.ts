@@ -7,6 +7,7 @@ import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type CellGap, SITUATION_IDS } from "../../model/run/scorecard.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { missedGap } from "../../model/run/trial-situation.ts";
+import { CandidateLog } from "../play/candidate-log.ts";
 
 const evidence = { holdsKey: [], keyRecords: [], polled: [], transient: [], caches: [], numbers: {} };
 const WAYS = {
@@ -110,13 +111,15 @@ const right = () => PLAYED.map((one) => trial(one, [order()]));
 
 test.each([
   ["impossible", "pass", "impossible", "pass"],
-  ["partial", "pass", "limit", "pass"],
+  ["implied", "pass", "limit", "pass"],
+  ["listed", "limit", "limit", "pass"],
+  ["partial", "limit", "limit", "pass"],
   ["limit", "limit", "limit", "pass"],
   ["undecided", "undecided", "undecided", "inconclusive"],
 ] as const)(
   "a gap that is %s gives %s beside a right trial, %s alone, and the verdict %s",
   (kind, beside, alone, verdict) => {
-    const gaps = [...OTHERS, { situation: "crash", kind, reason: "why" } as const];
+    const gaps = [...OTHERS, { situation: "crash", kind, reason: "why", candidate: "a kill" } as const];
     const actual = [right(), right().slice(0, -1)].map((trials) => judged(route([order()], trials, { gaps })));
     expect(actual.map(({ cells }) => cells.find(({ situation }) => situation === "crash")?.state)).toEqual([
       beside,
@@ -156,4 +159,26 @@ test("an empty column prevents a pass only if the run had that column", () => {
   const verdictWith = (situations: typeof SITUATION_IDS | readonly Played[]) =>
     judged(route([order()], right(), { gaps: [], situations })).verdict;
   expect([verdictWith(SITUATION_IDS), verdictWith(PLAYED)]).toEqual(["inconclusive", "pass"]);
+});
+
+test("a listed candidate is closed by its own trial or by a rule, and the rest of a cut list stays open", () => {
+  const gaps = [...OTHERS];
+  const log = new CandidateLog(gaps, String);
+  const kept = log.cut([..."abcd"], { situation: "crash", most: 3, what: "kills", idOf: String });
+  for (const id of kept) log.list({ situation: "crash", id });
+  log.settle({ situation: "crash", id: "b" }, { id: "rule", state: "implied", because: "why" });
+  const trials = [trial("crash", [order()], { candidate: "a" }), trial("errors", [order()], { candidate: "c" })];
+  const cell = judged(route([order()], trials, { gaps })).cells.find(({ situation }) => situation === "crash");
+  expect([kept.length, cell?.state, cell?.reason]).toEqual([3, "limit", "this run tries at most 3 kills"]);
+  expect(cell?.candidates?.map(({ id, state }) => `${id} ${state}`).sort()).toEqual([
+    "a passed",
+    "b implied",
+    "c open",
+    "d open",
+  ]);
+});
+
+test("an obstacle takes each tick", () => {
+  const { verdict, ticks } = judged({ ...route([order()], right()), obstacles: ["a store was not restored"] });
+  expect([verdict, ticks]).toEqual(["inconclusive", []]);
 });

@@ -77,6 +77,11 @@ export function heldTrials(
     !trustsNames &&
     !one.at.isLate &&
     (one.at.kind === "commit" || (one.at.kind === "write" && !followsOpenWrite(one, all)));
+  // A write outside a transaction may contain its own check, which holds only until its commit.
+  const endsSeenWrite = (one: ObservedStep, write = all[all.indexOf(one) - 1]): boolean =>
+    one.at.isImplicit === true &&
+    write !== undefined &&
+    (hasQuery(write) || (!one.at.isLate && conflicts(write, other)));
   const replies = isQuick ? sent.filter(({ at }) => !at.isLate).slice(-1) : sent;
   const holdAt = (one: ObservedStep) => settled(holdTrial(members, one), loopRuleOf(one, all));
   // The pauses after a conflict go first, because their failure points at the check that is wrong.
@@ -84,7 +89,7 @@ export function heldTrials(
     ...seen.map(holdAt),
     ...all
       .filter((one) => !seen.includes(one))
-      .map((one) => settled(holdAt(one), !isBorder(one) && !endsUnlockedCheck(one, all) && UNSEEN_STEP)),
+      .map((one) => settled(holdAt(one), !isBorder(one) && !endsSeenWrite(one) && UNSEEN_STEP)),
     ...replies.map((one) =>
       settled(holdTrial(members, one, { isAfter: true }), isQuick ? false : loopRuleOf(one, all)),
     ),
@@ -144,12 +149,6 @@ export function hasQuery({ at, unnamed }: ObservedStep): boolean {
 
 function meet(one: ObservedStep, { tables, unnamed = [] }: ObservedStep): boolean {
   return [...tables, ...unnamed].some((table) => mayUse(one, table));
-}
-
-/** A write outside a transaction may contain its own check, which holds only until its commit. */
-function endsUnlockedCheck(step: ObservedStep, all: readonly ObservedStep[]): boolean {
-  const write = all[all.indexOf(step) - 1];
-  return step.at.isImplicit === true && write !== undefined && hasQuery(write);
 }
 
 export function faultTrial(member: string, fault: HandlerFault): TrialPlan {

@@ -15,6 +15,10 @@ const RULES = {
   commutes: impossible("increments-commute", "both requests only add to a number"),
   "one-look": impossible("one-look", "one request reads in a single statement what the other commits in one step"),
 };
+const ONLY_DUPLICATE = impossible(
+  "only-duplicate",
+  "only its duplicate can meet it on its rows, and `at once` has that",
+);
 const NO_RIVAL = "the test has no rival for it. Add a second user, or another request on the same object";
 const ONLY_PAGES = "it raced only with page views. Add another request on the same object";
 
@@ -57,7 +61,7 @@ function candidateOf(
   if (result === "raced") return [];
   return result === "open" || result === "unbuilt"
     ? openCandidate(`a race with ${rival}`, `not raced with ${rival}: ${reason}`)
-    : settledCandidate(`a race with ${rival}`, RULES[result]);
+    : settledCandidate(`a race with ${rival}`, route === own && result === "apart" ? ONLY_DUPLICATE : RULES[result]);
 }
 
 /** A history of 0.9.0 lists no pairs, but its baselines show which routes change one column. */

@@ -88,6 +88,7 @@ export class Rival {
       stall = { place, heldMs: performance.now() - sentAt, tookMs: Infinity };
       play.stalls.push(stall);
     }
+    play.rivalCommits = target.gate.observed.slice(length).flatMap(({ commits = [] }) => commits);
     play.hasRivalEnded = isDone;
     if (!play.end.isInJob) play.end.heldUntil = play.setting.tools.stage.now();
   }

@@ -5,12 +5,11 @@
  * Take the cell `errors` of `POST /orders`, which inserts an order, calls a provider, and commits.
  *
  * 1. `size` counts the trials from the steps of the clean play, so the list is known before it begins.
- * 2. route-plans.ts makes a plan for each of these steps, such as "the call fails".
- * 3. own-trials.ts passes each plan to `run.try`, and `play/` executes it.
- * 4. The cell gets its tick when all of its phases have ended. schedule/ decides which cell goes next.
+ * 2. errors/candidates.ts makes a plan for each of these steps, such as "the call fails".
+ * 3. errors/step-errors.ts passes each plan to `run.try`, and `play/` executes it.
+ * 4. The cell gets its tick when no candidate is open. schedule/ decides which cell goes next.
  *
- * requests/ makes modified copies of a request, keys/ checks the contract, and life/ tests the expiry and release of
- * idempotency keys. To add a kind of trial, write a `Phase` and list it here.
+ * To add a kind of trial, write a `Phase`, and list it in the phases.ts of its column.
  */
 
 import type { SituationId } from "../../../model/run/scorecard.ts";

@@ -17,7 +17,7 @@ export interface CleanFacts {
 
 export interface ListedPhase {
   readonly title: string;
-  /** The scorecard column of this phase. A phase that runs no trial must give the reason with `run.noteGap`. */
+  /** The scorecard column of this phase. A phase that runs no trial must give the reason to `run.candidates`. */
   readonly situation: SituationId;
   readonly play: Phase;
   /**

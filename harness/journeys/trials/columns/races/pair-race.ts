@@ -18,6 +18,14 @@ import { tryBesideJob, tryBetweenCommits, tryRace } from "./race.ts";
 
 export type Outcome = Pick<PairResult, "result" | "reason">;
 
+interface ConflictEnd {
+  /** Equal for the conflicts of one kind in one table. */
+  readonly id: string;
+  readonly hasRaced: boolean;
+  /** Why the conflict stays open. */
+  readonly reason?: string | undefined;
+}
+
 const ONE_CUSTOMER = "the test has one customer, and no sign-up to repeat. Add a sign-up or a second user";
 
 const MET_BEFORE = implied("met-in-other-race", "the two requests have met there in their race for another row");
@@ -27,7 +35,7 @@ export async function tryPair(route: JourneyRoute, { other, conflicts }: Pair, e
   const isOwn = other === request;
   const races = new Races(route, extent);
   if (isOwn) await races.ofSecondOperations();
-  const outcomes = new Map<string, Outcome>();
+  const ends: ConflictEnd[] = [];
   for (const conflict of await mostDistantFirst(route, conflicts)) {
     if (races.covers(conflict)) {
       const id = `a race with ${other.route} on ${conflict.sides[0].row?.place ?? "what it reads"}`;
@@ -37,13 +45,17 @@ export async function tryPair(route: JourneyRoute, { other, conflicts }: Pair, e
     const meeting = await meetingOn(route, conflict);
     const hasRaced = await races.of(conflict, meeting);
     const reason = isOwn ? lackBesideItself(route, conflict, meeting, races) : lackOf(conflict, meeting, hasRaced);
-    // Of several rows in one table, such as those of a transfer, the rival may be able to name only one.
-    const id = `${conflict.kind} ${conflict.sides[0].request.name} ${conflict.sides[0].row?.place}`;
-    if ((outcomes.get(id)?.result ?? "unbuilt") === "unbuilt")
-      outcomes.set(id, reason ? { result: "unbuilt", reason } : { result: hasRaced ? "raced" : "apart" });
+    const [{ request: first, row }] = conflict.sides;
+    ends.push({ id: `${conflict.kind} ${first.name} ${row?.place}`, hasRaced, reason });
   }
-  const withResult = (wanted: Outcome["result"]) => [...outcomes.values()].find(({ result }) => result === wanted);
-  return withResult("unbuilt") ?? withResult("raced") ?? { result: races.runsTwice ? "raced" : "apart" };
+  return outcomeOf([...ends, { id: "a copy", hasRaced: isOwn && (races.runsTwice || races.hasAny) }]);
+}
+
+/** One open conflict leaves the pair open. But of several rows in one table, as in a transfer, a rival may reach only one. */
+export function outcomeOf(ends: readonly ConflictEnd[]): Outcome {
+  const { reason } = ends.find(({ id }) => ends.every((one) => one.id !== id || one.reason)) ?? {};
+  if (reason) return { result: "unbuilt", reason };
+  return { result: ends.some(({ hasRaced }) => hasRaced) ? "raced" : "apart" };
 }
 
 /**
@@ -112,6 +124,10 @@ class Races {
       if (hasWorked(await plays.of([name, rival])))
         [this.runsTwice, this.#second] = [true, { anchor: name, rival, start: {} }];
     }
+  }
+
+  get hasAny(): boolean {
+    return this.#results.size > 0;
   }
 
   /** Whether the races so far leave nothing to try on this conflict. */

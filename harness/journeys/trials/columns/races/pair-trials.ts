@@ -6,7 +6,7 @@
  * 1. rivals/conflicts.ts sees that the checkout writes the stock, so it conflicts with itself.
  * 2. rivals/setups.ts proposes a rival: a new customer, who repeats the sign-up and fills a cart.
  * 3. rivals/meeting.ts plays that setup, and confirms that both checkouts then work and write the same row.
- * 4. rivals/race.ts pauses one checkout after it has read the stock, and lets the other one run.
+ * 4. race.ts pauses one checkout after it has read the stock, and lets the other one run.
  */
 
 import { impossible } from "../../../../model/run/candidates.ts";

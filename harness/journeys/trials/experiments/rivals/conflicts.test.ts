@@ -13,7 +13,7 @@ function requestWith(texts: readonly string[], changed = ["wallets"]) {
   return { steps, reads, changes: changed.map((place) => ({ place })) } as unknown as JourneyRequest;
 }
 
-test("two increments that read nothing of each other commute", () => {
+test("increments-commute holds for two increments that read nothing of each other", () => {
   const logged = requestWith(["select id from users", ADD, "insert into entries values ($1)"], ["wallets", "entries"]);
   expect(commute(requestWith([ADD]), logged)).toBe(true);
 });

@@ -1,0 +1,71 @@
+/**
+ * Simulates two handlers on a store with one row in each table. Transactions read committed rows, and keep their locks until
+ * they commit. A write adds an entry that depends on each earlier `check`, so a stale check shows in the data.
+ */
+
+export interface Statement {
+  readonly verb: "read" | "check" | "lock" | "write" | "commit";
+  readonly table: string;
+  /** The statement names a view in place of its table. */
+  readonly isHidden?: boolean;
+}
+
+export type Who = 0 | 1;
+export type Pair = readonly [readonly Statement[], readonly Statement[]];
+type Rows = Readonly<Record<string, readonly string[]>>;
+
+interface Progress {
+  readonly at: number;
+  readonly seen: string;
+  /** The rows that the handler has locked, with its own changes. */
+  readonly locked: Rows;
+}
+
+export interface State {
+  readonly handlers: readonly [Progress, Progress];
+  readonly rows: Rows;
+}
+
+const NOT_BEGUN: Progress = { at: 0, seen: "", locked: {} };
+export const START: State = { handlers: [NOT_BEGUN, NOT_BEGUN], rows: {} };
+
+export const otherOf = (who: Who): Who => (who === 0 ? 1 : 0);
+
+/** Runs a handler until it ends, waits for a lock, or comes to the statement `upTo`. */
+export function advance(pair: Pair, state: State, who: Who, upTo = Infinity): State {
+  const next = state.handlers[who].at < upTo && step(pair, state, who);
+  return next ? advance(pair, next, who, upTo) : state;
+}
+
+/** Pauses one handler before a statement, and lets the other one run as far as it can. */
+export function paused(pair: Pair, who: Who, index: number): State {
+  return advance(pair, advance(pair, START, who, index), otherOf(who));
+}
+
+/** Lets both run in turns until they end or deadlock. */
+export function finish(pair: Pair, state: State, who: Who): State {
+  const next = advance(pair, advance(pair, state, who), otherOf(who));
+  return next === state ? state : finish(pair, next, who);
+}
+
+/** Whether both have ended, and left what neither order leaves. */
+export function isWrong(pair: Pair, { handlers, rows }: State): boolean {
+  const textOf = (some: Rows): string => JSON.stringify(Object.entries(some).sort());
+  const hasEnded = handlers.every(({ at }, who) => at === pair[who]?.length);
+  return hasEnded && ([0, 1] as const).every((who) => textOf(finish(pair, START, who).rows) !== textOf(rows));
+}
+
+function step(pair: Pair, { handlers, rows }: State, who: Who): State | undefined {
+  const [{ at, seen, locked }, other] = [handlers[who], handlers[otherOf(who)]];
+  const { verb, table = "" } = pair[who][at] ?? {};
+  const locks = verb === "lock" || verb === "write";
+  if (verb === undefined || (locks && table in other.locked)) return undefined;
+  const row = locked[table] ?? rows[table] ?? [];
+  const changed = verb === "write" ? [...row, `${who}:${seen}`].sort() : row;
+  const own = {
+    at: at + 1,
+    seen: verb === "check" ? `${seen}${row.length}` : seen,
+    locked: verb === "commit" ? {} : { ...locked, ...(locks && { [table]: changed }) },
+  };
+  return { handlers: who === 0 ? [own, other] : [other, own], rows: verb === "commit" ? { ...rows, ...locked } : rows };
+}

@@ -1,0 +1,58 @@
+/** A service whose defects a short list of trials misses. `BROKEN=1` switches them on. */
+import { type Call, query, type Routes, refusal, serve, transaction } from "./studio-kit.ts";
+
+const isBroken = process.env["BROKEN"] === "1";
+const SETTINGS = Array.from({ length: 12 }, (_, at) => `setting_${at}`);
+
+await query(`select pg_advisory_xact_lock(1);
+  create table if not exists boats (id int primary key, state text, name text, flag text, colour text, fuel int);
+  create table if not exists departures (boat int primary key);
+  create table if not exists scrap (boat int primary key, cents int);
+  create table if not exists berths (owner text primary key, cents int);
+  create table if not exists visits (id text primary key);
+  create or replace view afloat as select id from boats where state = 'moored';
+  ${SETTINGS.map((table) => `create table if not exists ${table} (id int);`).join("")}
+  insert into boats values (701, 'moored', 'a', 'b', 'c', 5), (702, 'moored', 'a', 'b', 'c', 5) on conflict do nothing`);
+
+const edit =
+  (column: string) =>
+  ({ id, body }: Call) =>
+    query(`update boats set ${column} = $2 where id = $1`, id, body[column]);
+
+const routes: Routes = {
+  "PUT /boats/:id/name": edit("name"),
+  "PUT /boats/:id/flag": edit("flag"),
+  "PUT /boats/:id/colour": edit("colour"),
+  // Without its lock, a boat both departs and is scrapped. The two routes write no common row.
+  "POST /boats/:id/depart": ({ id }) =>
+    transaction(async (sql) => {
+      if (!isBroken) await sql("select from boats where id = $1 for update", id);
+      if (!(await sql("select id from afloat where id = $1", id))) throw refusal(409);
+      await sql("insert into departures values ($1) on conflict do nothing", id);
+    }),
+  "POST /boats/:id/scrap": ({ id }) =>
+    transaction(async (sql) => {
+      const boat = await sql("update boats set state = 'scrapped' where id = $1 and state = 'moored' returning id", id);
+      if (!boat || (await sql("select boat from departures where boat = $1", id))) throw refusal(409);
+      await sql("insert into scrap values ($1, 900)", id);
+    }),
+  // The check for the only berth is inside the write.
+  "POST /berths": async ({ key }) => {
+    const insert = "insert into berths select $1, 300 where not exists (select from berths) on conflict do nothing";
+    if (isBroken) await query(insert, key);
+    else await transaction((sql) => sql("select pg_advisory_xact_lock(2)").then(() => sql(insert, key)));
+    if (!(await query("select cents from berths where owner = $1", key))) throw refusal(409);
+  },
+  // One of many reads ignores its error, so the commit rolls back.
+  "PUT /boats/:id/fuel": ({ id, body }) =>
+    transaction(async (sql) => {
+      await sql("update boats set fuel = $2 where id = $1", id, body["amount"]);
+      for (const table of SETTINGS)
+        await sql(`select id from ${table}`).catch(
+          (error) => (isBroken && table === SETTINGS.at(-1)) || Promise.reject(error),
+        );
+    }).then(() => query("select fuel from boats where id = $1", id)),
+  "POST /visits": ({ key }) => query("insert into visits values ($1) on conflict do nothing", key),
+};
+
+serve(routes, async () => undefined);
