@@ -36,6 +36,8 @@ export const needlesslyOpen = ofTrials(
     (trial.outcome !== "unreached" && hasGap(all, trial, trial.id, "undecided")),
 );
 
+export const keptRefused = ofTrials("was refused, and counts as right", (all, trial) => playsOf(all, trial, 401) > 0);
+
 export const playedTwice = ofTrials("was recorded twice", (all, trial) => playsOf(all, trial) > 1);
 
 export const unconfirmed = ofTrials(
@@ -75,10 +77,10 @@ function ofTrials(words: string, isWrong: (simulation: Simulation, trial: WorldT
   return (all) => [...all.trials.values()].filter((one) => isWrong(all, one)).map(({ id }) => `${id} ${words}`);
 }
 
-/** Counts the recorded plays that the service has accepted. */
-function playsOf({ runs }: Simulation, { id }: WorldTrial): number {
+/** Counts the recorded plays that got this status. */
+function playsOf({ runs }: Simulation, { id }: WorldTrial, status = 200): number {
   const own = runs.flatMap(({ trials }) => trials.filter(({ words }) => words === id));
-  return own.filter(({ end }) => end.responses[0]?.status === 200).length;
+  return own.filter(({ end }) => end.responses[0]?.status === status).length;
 }
 
 function gapsOf({ runs, agenda }: Simulation, { route, phase }: WorldTrial): readonly CellGap[] {

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { PHASES } from "../../../journeys/trials/columns/list.ts";
 import {
   falseTicks,
+  keptRefused,
   type Mistakes,
   misplaced,
   needlesslyOpen,
@@ -17,7 +18,7 @@ import {
 import { simulate } from "./simulate.ts";
 import { momentMs, type World, worlds } from "./world.ts";
 
-const OF_ANY_RUN = [falseTicks, wronglyLeftOut, unplayed, needlesslyOpen, misplaced];
+const OF_ANY_RUN = [falseTicks, keptRefused, wronglyLeftOut, unplayed, needlesslyOpen, misplaced];
 const tokensMs = fc.array(fc.oneof(fc.constant(Infinity), momentMs), { minLength: 1, maxLength: 4 });
 
 /** A world is not shrunk, because that takes minutes. Each mistake names its trial. */

@@ -119,5 +119,17 @@ function resultOf({ id, route, outcome }: WorldTrial, isSecondPlay: boolean, isA
   };
   const end = { isSecondPlay, responses: [{ status: isAccepted ? 200 : 401 }] };
   const record = () => ({ words: id, end });
-  return { review, play: { review, end, record, open: [], base: {}, trial: {}, hasTakenEffect: () => hasEffect } };
+  return {
+    review,
+    play: {
+      review,
+      end,
+      record,
+      open: [],
+      sitesOnTheWay: new Set(),
+      base: {},
+      trial: {},
+      hasTakenEffect: () => hasEffect,
+    },
+  };
 }
