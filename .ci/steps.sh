@@ -4,8 +4,8 @@
 SKIPPED=77
 INCONCLUSIVE=3
 SLOWEST_FILES=15
-# A step that takes turns runs at every third seed.
-TURNS=3
+# A step that takes turns runs at every fourth seed.
+TURNS=4
 
 begin() { IDEMPROOF_CI_RESULTS=$(mktemp) && export IDEMPROOF_CI_RESULTS; }
 record() { echo "$*" >>"${IDEMPROOF_CI_RESULTS:-/dev/null}"; }

@@ -2,13 +2,15 @@
  * The slow live tests that run at every seed. Each entry maps a test file to parts of the names of its tests. A
  * file is given by its path below `harness/`, without `.test.ts`.
  */
+import { SITUATION_IDS } from "../../model/run/scorecard.ts";
+
 type Choice = Readonly<Record<string, readonly string[]>>;
 
 const ALL = [""];
 
 /** No broken route passes, and its correct twin does not fail. */
 const VERDICTS: Choice = {
-  "journeys/true-pass.integration": ["each defect", "the repaired studio", "no broken route passes"],
+  "journeys/true-pass.integration": ["each defect", "the repaired studio", "without a meaning, no broken"],
   "journeys/own-causes.integration": ["no failure comes from", "the broken twin"],
   "journeys/journeys.integration": ["a correct service passes", "five defects fail", "prevents a pass"],
   "journeys/client-view.integration": ALL,
@@ -19,6 +21,28 @@ const VERDICTS: Choice = {
   "runner/remote/hosted.integration": ["proves a", "a correct sandbox", "a hidden race"],
   "dev/testing/simulated-server.integration": ALL,
   "faults/process-faults.integration": ALL,
+};
+
+interface Twins {
+  readonly file: string;
+  readonly broken: string;
+  readonly correct: string;
+}
+
+/** A broken and a correct service for each part of the choice of trials. */
+export const TWINS: Readonly<Record<string, Twins>> = {
+  ...Object.fromEntries(
+    SITUATION_IDS.map((id) => [
+      id,
+      { file: "dev/docs/scorecard.long", broken: `the bug ${id} `, correct: "the bug none " },
+    ]),
+  ),
+  rivals: {
+    file: "journeys/trials/experiments/rivals/rivals.integration",
+    broken: "with --route /payments",
+    correct: "the correct market passes",
+  },
+  states: { file: "cli/released-runs.integration", broken: "fail a weakened guard", correct: "pass their service" },
 };
 
 const DATA_OF_USERS: Choice = {
@@ -50,7 +74,8 @@ const SAFETY_PATH = /sandbox|secret|(existing|given)-server/;
 const SAFETY_NAME = /secrets|(no|its|prints a) (secret|password)|stays secret|a user's server/;
 
 const SAFETY = entriesOf(DATA_OF_USERS, SECRETS);
-export const ALWAYS = [...SAFETY, ...entriesOf(VERDICTS, PROMISES)];
+const OF_TWINS = Object.values(TWINS).map(({ file, broken, correct }) => ({ [file]: [broken, correct] }));
+export const ALWAYS = [...SAFETY, ...entriesOf(VERDICTS, PROMISES, ...OF_TWINS)];
 
 export function alwaysRuns(path: string, name: string): boolean {
   return isSafetyTest(path, name) || isListed(ALWAYS, path, name);

@@ -1,10 +1,11 @@
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { SITUATION_IDS } from "../../model/run/scorecard.ts";
 import { PROJECT } from "../testing/command.ts";
-import { ALWAYS } from "./always.ts";
+import { ALWAYS, alwaysRuns, TWINS } from "./always.ts";
 import { costsOf, readCosts, sumOf, type TestCosts } from "./test-costs.ts";
-import { leftOutOf, patternWithout, runningSeconds, TURNS, testsOf } from "./test-turns.ts";
+import { leftOutOf, patternWithout, runningSeconds, TURNS, testsOf, turnsOf } from "./test-turns.ts";
 
 /** `.ci/run` may take 45 minutes. The rest is for new tests, which have no cost yet, and for a slow day. */
 const LIMIT_SECONDS = 43 * 60;
@@ -13,10 +14,13 @@ const OTHER_STEPS_SECONDS = 680;
 /** The worker time for the files without a cost, and for the imports of all files. */
 const FAST_FILES_SECONDS = 600;
 const WORKERS = 3;
+/** A run that these figures put at 38 minutes has taken 48. */
+const SLOWER_TIMES = 1.28;
 
 const costs = readCosts(PROJECT);
 const tests = testsOf(costs);
-const CYCLE = Array.from({ length: TURNS }, (_, day) => day);
+const CYCLE = Array.from({ length: TURNS.rest }, (_, day) => day);
+const schedule = scheduleOf(costs);
 
 /** Returns each test with the days on which it runs, in the cycle that begins with `firstSeed`. */
 function scheduleOf(some: TestCosts, firstSeed = 0) {
@@ -27,8 +31,16 @@ function scheduleOf(some: TestCosts, firstSeed = 0) {
   }));
 }
 
+/** A new test has no cost yet, so its name is only in its file. */
+function hasTest(path: string, words: string): boolean {
+  const texts = [...Object.keys(costs[path] ?? {}), readFileSync(join(PROJECT, path), "utf8")];
+  return texts.some((text) => text.includes(words));
+}
+
 test("each test runs within as many consecutive seeds as there are turns", () => {
-  for (const day of CYCLE) expect(scheduleOf(costs, 20_000 + day).filter(({ days }) => days.length === 0)).toEqual([]);
+  for (const some of [schedule, scheduleOf(costs, 20_007)])
+    expect(some.filter(({ path, days: [first = Infinity] }) => first >= turnsOf(path))).toEqual([]);
+  expect(turnsOf("dist/harness/journeys/races.integration.test.js")).toBe(TURNS.engine);
 });
 
 test("each cost is a number, and belongs to a file that exists", () => {
@@ -40,35 +52,37 @@ test.each(CYCLE)("the estimated time of CI at seed %i is within its limit", (see
   const leftOut = leftOutOf(costs, seed);
   const files = Object.keys(costs).map((path) => runningSeconds(costs, leftOut, path));
   const live = Math.max((sumOf(files) + FAST_FILES_SECONDS) / WORKERS, ...files);
-  expect(OTHER_STEPS_SECONDS + live, "narrow, merge, or delete slow tests").toBeLessThan(LIMIT_SECONDS);
+  expect(SLOWER_TIMES * (OTHER_STEPS_SECONDS + live), "narrow, merge, or delete slow tests").toBeLessThan(
+    LIMIT_SECONDS,
+  );
 });
 
 test.each([
-  /no broken route passes/,
+  /without a meaning, no broken route passes/,
   /a correct service passes on each route/,
   /harness\/faults\/|released-runs/,
   /^\S*(sandbox|secret|project-copy|(existing|given)-server|suite-role)/,
   /secrets|(no|its|prints a) (secret|password)|stays out of|stays secret|no file contains/,
   /nothing of the user's|a user's server|is not changed|nothing is sent before|never sent to|allowHost/,
 ])("the tests that match %s run at every seed", (pattern) => {
-  const guards = scheduleOf(costs).filter(({ path, name }) => pattern.test(`${path} ${name}`));
+  const guards = schedule.filter(({ path, name }) => pattern.test(`${path} ${name}`));
   expect(new Set(guards.map(({ days }) => days.length))).toEqual(new Set([CYCLE.length]));
 });
 
 test("each entry of always.ts matches a test, so a renamed guard cannot begin to take turns", () => {
-  const stale = ALWAYS.filter(({ path, names }) => {
-    const recorded = costs[path];
-    if (recorded === undefined) return !existsSync(join(PROJECT, path));
-    return !names.every((words) => Object.keys(recorded).some((name) => name.includes(words)));
-  });
-  expect(stale).toEqual([]);
+  expect(ALWAYS.filter(({ path, names }) => !names.every((words) => hasTest(path, words)))).toEqual([]);
+});
+
+test.each(["rivals", "states", ...SITUATION_IDS])("%s has a broken and a correct case at every seed", (subject) => {
+  const { file, broken, correct } = TWINS[subject] ?? expect.fail("name both tests in TWINS of always.ts");
+  const path = `dist/harness/${file}.test.js`;
+  expect([broken, correct].filter((words) => !hasTest(path, words) || !alwaysRuns(path, words))).toEqual([]);
 });
 
 test("a new slow test leaves most of the work in its turn", () => {
   const after = scheduleOf({ ...costs, added: { slow: 60 } });
-  const before = scheduleOf(costs);
-  const moved = before.filter(({ days }, index) => days.join() !== after[index]?.days.join());
-  expect(sumOf(moved.map(({ seconds }) => seconds))).toBeLessThan(sumOf(tests.map(({ seconds }) => seconds)) / 20);
+  const moved = schedule.filter(({ days }, index) => days.join() !== after[index]?.days.join());
+  expect(sumOf(moved.map(({ seconds }) => seconds))).toBeLessThan(sumOf(tests.map(({ seconds }) => seconds)) / 5);
 });
 
 test("without a seed, nothing is left out", () => {

@@ -2,6 +2,7 @@
  * Splits the slow live tests into "turns", which are groups of equal cost. The seed selects one turn to run. A
  * test always runs if it has no recorded cost, or if `always.ts` lists it.
  */
+import { grouped } from "../../core/grouped.ts";
 import { hashOf } from "../../core/random.ts";
 import { alwaysRuns } from "./always.ts";
 import { sumOf, type TestCosts } from "./test-costs.ts";
@@ -9,8 +10,12 @@ import { sumOf, type TestCosts } from "./test-costs.ts";
 /** The full names of the tests that a run leaves out, by the path of the built file. */
 export type LeftOut = ReadonlyMap<string, readonly string[]>;
 
-/** More turns make a run shorter, and leave each test out for longer. */
-export const TURNS = 10;
+/** More turns make a run shorter, and leave each test out for longer. The engine of journeys changes most often. */
+export const TURNS = { engine: 10, rest: 40 };
+
+export function turnsOf(path: string): number {
+  return /^dist\/harness\/journeys\/(?!record\/)/.test(path) ? TURNS.engine : TURNS.rest;
+}
 
 /**
  * Puts the tests in a fixed order, and cuts that list into parts of equal cost. So a changed cost moves only tests next
@@ -22,12 +27,14 @@ export function leftOutOf(costs: TestCosts, seed: number | null): LeftOut {
   const tests = testsOf(costs)
     .filter(({ path, name }) => !alwaysRuns(path, name))
     .sort((one, other) => hashOf(one.path) - hashOf(other.path));
-  const turnSeconds = sumOf(tests.map(({ seconds }) => seconds)) / TURNS || 1;
-  let before = 0;
-  for (const { path, name, seconds } of tests) {
-    const turn = Math.min(Math.floor((before + seconds / 2) / turnSeconds), TURNS - 1);
-    before += seconds;
-    if (turn !== seed % TURNS) leftOut.set(path, [...(leftOut.get(path) ?? []), name]);
+  for (const [turns, own] of grouped(tests, ({ path }) => turnsOf(path))) {
+    const turnSeconds = sumOf(own.map(({ seconds }) => seconds)) / turns || 1;
+    let before = 0;
+    for (const { path, name, seconds } of own) {
+      const turn = Math.min(Math.floor((before + seconds / 2) / turnSeconds), turns - 1);
+      before += seconds;
+      if (turn !== seed % turns) leftOut.set(path, [...(leftOut.get(path) ?? []), name]);
+    }
   }
   return leftOut;
 }

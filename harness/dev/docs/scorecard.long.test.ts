@@ -1,5 +1,5 @@
 // @module-tag toxiproxy
-/** Runs each example of docs/start/scorecard.md as a separate test, so that CI can spread them over its runs. */
+/** Runs each example of docs/start/scorecard.md as a separate test. So each column has a broken and a correct case. */
 import { expect, test } from "vitest";
 import type { Report } from "../../report/report.ts";
 import { readGuide, SCORECARD, shownIn, stepsOf } from "./guide.ts";
@@ -22,7 +22,8 @@ test.each(examples)(
     const advice = `If this output is right, run \`npm run docs:outputs -- ${SCORECARD}\``;
     expect(missingLines(shown, output), `${output}\n${advice}`).toEqual([]);
     const { verdict, routes }: Report = JSON.parse(json);
-    if (bug === "none") expect(verdict, output).toBe("pass");
+    const states = new Set(routes?.[0]?.cells?.map(({ state }) => state));
+    if (bug === "none") expect([verdict, ...states], output).toEqual(["pass", "pass"]);
     else expect(routes?.[0]?.cells?.find(({ situation }) => situation === bug)?.state, output).toBe("fail");
   },
 );
