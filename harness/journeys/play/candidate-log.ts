@@ -24,8 +24,8 @@ export class CandidateLog {
   }
 
   /** Announces a candidate. It stays open until it gets a trial or another entry. */
-  list(name: CandidateName): void {
-    this.#add(name, "listed", "it was planned, but not played");
+  list(name: CandidateName, reason = "it was planned, but not played"): void {
+    this.#add(name, "listed", reason);
   }
 
   /** Takes the tick from the cell. The reason says what the user can do, and omits the route. */

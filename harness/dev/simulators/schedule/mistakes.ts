@@ -18,7 +18,8 @@ export const falseTicks = ofTrials(
 /** An option leaves a phase out. It must then be open under its title, play nothing, and let the run pass. */
 export const wronglyLeftOut = ofTrials(
   "is not left out as the options say",
-  (all, trial) => isLeftOut(all, trial) && (playsOf(all, trial) > 0 || !hasGap(all, trial, trial.phase.title, "limit")),
+  (all, trial) =>
+    isLeftOut(all, trial) && (playsOf(all, trial) > 0 || !hasGap(all, trial, trial.phase.title, "limit", "listed")),
 );
 
 /** Only kills may stay open, and only if a session has ended. A missed breakpoint must keep the run from passing. */
@@ -88,8 +89,8 @@ function gapsOf({ runs, agenda }: Simulation, { route, phase }: WorldTrial): rea
   return [...noted, ...unfinishedCells(agenda.listOf(route))].filter((one) => one.situation === phase.situation);
 }
 
-function hasGap(all: Simulation, trial: WorldTrial, candidate: string, kind: CellGap["kind"]): boolean {
-  return gapsOf(all, trial).some((one) => one.candidate === candidate && one.kind === kind);
+function hasGap(all: Simulation, trial: WorldTrial, candidate: string, ...kinds: CellGap["kind"][]): boolean {
+  return gapsOf(all, trial).some((one) => one.candidate === candidate && kinds.includes(one.kind));
 }
 
 function isLeftOut({ world }: Simulation, { route, phase: { scenarios, isBasic } }: WorldTrial): boolean {

@@ -8,6 +8,13 @@ export function isPhaseChosen({ scenarios }: ListedPhase, choice: ScenarioChoice
   return scenarios === undefined || isChosen(scenarios, choice);
 }
 
+/** Tells a column that gets some of its trials from one that gets none. */
+export function whyUnchosen({ situation }: ListedPhase, choice: ScenarioChoice | undefined): string {
+  const option = choice?.only ? "--only" : "--except";
+  const hasSome = PHASES.some((one) => one.situation === situation && one.scenarios && isPhaseChosen(one, choice));
+  return hasSome ? `${option} selects a part of this column` : `${option} leaves trials out`;
+}
+
 /** Describes the phases that `--only` or `--except` excludes, in one sentence. Empty if none is excluded. */
 export function unchosenInWords(choice: ScenarioChoice | undefined): readonly string[] {
   const titles = (all: readonly { title: string }[]): string => all.map(({ title }) => title).join(", ");

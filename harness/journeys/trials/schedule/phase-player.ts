@@ -8,7 +8,7 @@ import { PHASES } from "../columns/list.ts";
 import { noteLife } from "../experiments/life/key-life.ts";
 import type { JourneyRoute, Part } from "../journey-route.ts";
 import { type Agenda, type Task, TURN_MS } from "./agenda.ts";
-import { isPhaseChosen } from "./chosen-phases.ts";
+import { isPhaseChosen, whyUnchosen } from "./chosen-phases.ts";
 import { gets, jobOwnerOf, type Listing } from "./derive-list.ts";
 import { traceLateWrites } from "./late-writes.ts";
 import { survivesRestarts } from "./restart-recovery.ts";
@@ -43,8 +43,8 @@ export class PhasePlayer {
     const [{ choice }, list] = [this.#agenda, this.#agenda.listOf(run.name)];
     const [{ generation }, before] = [list, markOf(route)];
     let isDone = true;
-    if (!isPhaseChosen(phase, choice))
-      run.candidates.leaveOpen(candidateOf(phase), `${choice?.only ? "--only" : "--except"} leaves trials out`);
+    // A listed candidate gives the cell its reason only if no other is open. The user knows of the option.
+    if (!isPhaseChosen(phase, choice)) run.candidates.list(candidateOf(phase), whyUnchosen(phase, choice));
     else if (!gets(route, phase, this.#isQuick)) run.candidates.leaveOpen(candidateOf(phase), LEFT_BY_QUICK);
     else isDone = await this.#playTurn(task);
     if (isDone && !run.facts.notTested && list.generation === generation) list.done.add(phase.title);
