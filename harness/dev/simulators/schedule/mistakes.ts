@@ -93,9 +93,9 @@ function hasGap(all: Simulation, trial: WorldTrial, candidate: string, ...kinds:
   return gapsOf(all, trial).some((one) => one.candidate === candidate && kinds.includes(one.kind));
 }
 
-function isLeftOut({ world }: Simulation, { route, phase: { scenarios, isBasic } }: WorldTrial): boolean {
+function isLeftOut({ world }: Simulation, { route, phase: { scenarios, isBasic, isBasicFor } }: WorldTrial): boolean {
   const isMinor = world.routes.some((one, index) => one.isMinor && routeName(index) === route);
-  if (world.isQuick && isMinor && !isBasic) return true;
+  if (world.isQuick && isMinor && !isBasic && !isBasicFor) return true;
   const { only, except = [] } = world.choice ?? {};
   if (scenarios === undefined) return false;
   return only ? !scenarios.some((id) => only.includes(id)) : except.some((id) => id === scenarios[0]);

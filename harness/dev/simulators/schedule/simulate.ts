@@ -45,7 +45,7 @@ export async function simulate(world: World): Promise<Simulation> {
   }
 }
 
-function workOf(phase: ListedPhase, { trials }: Stage): Pick<ListedPhase, "size" | "play"> {
+function workOf(phase: ListedPhase, { trials }: Stage): Pick<ListedPhase, "size" | "play" | "isBasicFor"> {
   const own = [...trials.values()].filter((one) => one.phase === phase);
   const partsOf = ({ run }: JourneyRoute): readonly Part[] =>
     own
@@ -55,6 +55,7 @@ function workOf(phase: ListedPhase, { trials }: Stage): Pick<ListedPhase, "size"
         return { id, play: () => run.try(plan), help: (helper) => helper.run.tryUnlessWrong(plan) };
       });
   return {
+    ...(phase.isBasicFor && { isBasicFor: () => true }),
     size: ({ route }) => partsOf(route).length,
     async play(route, { share }) {
       if (phase.hasParts) await share(partsOf(route));
