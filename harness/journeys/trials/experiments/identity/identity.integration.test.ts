@@ -66,7 +66,8 @@ test(
     expect(output).toContain("journeys.smoke.routes.POST /tips: once");
     expect(output).toContain("POST /headers ignores another `cents` under a used `x-op-key`");
     expect(cellOf("tips", "payload")?.reason).toContain("only cents differs");
-    expect(cellOf("hashed", "retry")?.reason).toContain("start.env.WEBHOOK_SECRET");
+    const delivery = cellOf("hashed", "retry")?.candidates?.find(({ id }) => id === "a new delivery");
+    expect(delivery).toMatchObject({ state: "open", reason: expect.stringContaining("start.env.WEBHOOK_SECRET") });
   },
 );
 

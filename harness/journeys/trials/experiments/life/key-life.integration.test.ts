@@ -9,7 +9,7 @@ import { writeJourneyOf } from "../../../../dev/testing/zoo-journey.ts";
 import { reportSchema } from "../../../../report/report.ts";
 
 const TIMEOUT_MS = 300_000;
-const SERVER = join(import.meta.dirname, "../../../dev/testing/key-life-server.js");
+const SERVER = join(import.meta.dirname, "../../../../dev/testing/key-life-server.js");
 const OF_CALLS = "provider-throttles,declined-charge,disconnect-during-call";
 
 async function run(routes: readonly string[], only: string, settings: object = {}, contract?: object) {
