@@ -30,7 +30,8 @@ export async function deriveList({ agenda, routes }: Listing, route: JourneyRout
   const urgency = urgencyOf(request, all);
   list.weight = Math.max(list.weight, 1 + urgency);
   list.isLast = urgency < 0 || isPage(request) || run.writesOnlyRecords;
-  if (isQuick && hasJob && gets(route, {}, isQuick)) await learnJob(run);
+  if (isQuick && hasJob && gets(route, {}, isQuick))
+    for (const one of [...possibleOwnersOf(route, [...routes.values()]), route]) await learnJob(one.run);
   const owner = isQuick && hasJob ? await jobOwnerOf(route, [...routes.values()]) : undefined;
   const own = points.filter(({ at }) => !owner || !at.isLate);
   const clean: CleanFacts = {
@@ -62,9 +63,12 @@ export function gets(
 
 /** Finds the earlier route that starts the same job, and on which `--quick` tests it. */
 export async function jobOwnerOf(route: JourneyRoute, all: readonly JourneyRoute[]): Promise<JourneyRoute | undefined> {
-  const place = all.findIndex(({ run }) => run.name === route.run.name);
+  const own = all.find(({ run }) => run.name === route.run.name);
+  return own && possibleOwnersOf(own, all).find((one) => haveSameJob(own.run, one.run));
+}
+
+function possibleOwnersOf(route: JourneyRoute, all: readonly JourneyRoute[]): readonly JourneyRoute[] {
+  const earlier = all.slice(0, Math.max(0, all.indexOf(route)));
   // A failed repeat explains the later failures of its route, and so may hide those of the job.
-  const able = all.slice(0, place).filter(({ run }) => !run.facts.notTested && !run.hasFailed("repeat"));
-  const own = all[place];
-  return own && able.find((one) => haveSameJob(own.run, one.run) && gets(one, {}, true));
+  return earlier.filter((one) => !one.run.facts.notTested && !one.run.hasFailed("repeat") && gets(one, {}, true));
 }

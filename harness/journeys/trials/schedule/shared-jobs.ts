@@ -1,11 +1,14 @@
 /** Decides which of the routes that start one job test it. */
 
 import { digestOf } from "../../../environment/processor/keyed-request.ts";
+import { until } from "../../../environment/until.ts";
 import { implied } from "../../../model/run/candidates.ts";
 import { type PlannedTrial, settled } from "../../plans/planned-trial.ts";
-import { sequenceTrial } from "../../plans/route-plans.ts";
+import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { isInJob } from "../../play/findings.ts";
+import { isSamePoint } from "../../play/gate/point-names.ts";
 import type { RouteRun } from "../../play/route-run.ts";
+import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
 import { type ChangedRow, changedRows, holds } from "../../play/state/checkpoint.ts";
 import { cellsOf } from "../../play/state/row-cells.ts";
 import { sendBeforeJob } from "../../play/steps/delayed-job.ts";
@@ -40,6 +43,7 @@ export async function learnJob(run: RouteRun): Promise<void> {
 async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> {
   const { target, tools } = plays;
   const steps = (await plays.of([name])).points.filter(({ at }) => at.isLate);
+  if (steps.length === 0) return undefined;
   const calls = tools.stage.running.dependencies?.log.calls ?? [];
   const play = await plays.begin(sequenceTrial("clean", [name]));
   let [queued, callCount] = [play.base, calls.length];
@@ -49,8 +53,11 @@ async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> 
     callCount = calls.length - Number([...target.gate.open.held].some((one) => "key" in one));
   };
   await sendBeforeJob(play, [name], { at: steps[0]?.at, beforeJob });
+  // The delayed poll is overdue, so the usual wait for polls may end before it.
+  const hasRun = ({ at }: ObservedStep): boolean => target.gate.observed.some((one) => isSamePoint(one.at, at));
   await target.drain(plays.quietMs);
-  await target.settle(plays.quietMs, target.jobPeriodMs);
+  await until(() => steps.every(hasRun), POLL_MS_MAX);
+  await target.settle(plays.quietMs);
   const own = calls.slice(callCount).filter(({ noun }) => noun !== null);
   if (play.open.length > 0 || own.length !== steps.filter(({ at }) => at.kind === "call").length) return undefined;
   const written = changedRows(play.base, queued).filter(({ table }) => !table.dependency);
