@@ -1,9 +1,10 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { DAY, testRestoring } from "../../dev/testing/restorable-contract.ts";
 import { sqliteSession } from "../../dev/testing/sqlite-session.ts";
+import { tableOf, withRows } from "../../model/run/table-state.ts";
 import { RestorableFile } from "./restorable.ts";
 
 const SCHEMA = `
@@ -41,6 +42,16 @@ describe.each(["wal", "delete"])("with the journal mode %s", (mode) => {
   afterAll(async () => {
     for (const one of [store, service]) await one[Symbol.asyncDispose]();
     rmSync(folder, { recursive: true });
+  });
+
+  test("a row that was added to a state is inserted, and the next restore removes it", async () => {
+    const state = await store.read();
+    const items = withRows(state.tables.get("items") ?? tableOf([], []), [], [{ order_id: "3", name: "it's" }]);
+    const count = async () => Number(await service.run("", "select count(*) from items where order_id = 3"));
+    await store.write({ ...state, tables: new Map(state.tables).set("items", items) });
+    expect(await count()).toBe(1);
+    await store.write(state);
+    expect(await count()).toBe(0);
   });
 
   testRestoring(

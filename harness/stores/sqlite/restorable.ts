@@ -6,7 +6,7 @@ import { sqlText } from "../written-row.ts";
 import { headOf } from "./file-copy.ts";
 import { noteOwnTriggers } from "./own-triggers.ts";
 import { SEQUENCES } from "./restored-schema.ts";
-import { rewriting } from "./saved-table.ts";
+import { adding, rewriting } from "./saved-table.ts";
 import { type Saved, StateReader } from "./state-reader.ts";
 import { quoted } from "./table-shapes.ts";
 import { WatchedFile } from "./watched-file.ts";
@@ -51,7 +51,8 @@ export class RestorableFile implements RestorableStore {
     const ofTables = [...this.#reader.saved.values()].flatMap((table) => {
       if (table.name === SEQUENCES) return [];
       const wanted = tables.get(table.name)?.rows.size === 0 ? undefined : saved.get(table.name);
-      return rewriting(table, wanted, editedRows(new Map(wanted && [[table.name, wanted.state]]), tables));
+      const edited = editedRows(new Map(wanted && [[table.name, wanted.state]]), tables);
+      return [...rewriting(table, wanted, edited), ...adding(wanted, tables.get(table.name))];
     });
     if (ofTables.length === 0 && [...present.counters].every(([name, next]) => next === (counters.get(name) ?? 1n)))
       return;

@@ -103,6 +103,20 @@ export function rewriting(
   ];
 }
 
+/** Returns the statement that inserts the rows which `wanted` has gained since it was read. */
+export function adding(saved: SavedTable | undefined, wanted: TableState | undefined): readonly string[] {
+  if (saved === undefined || wanted === undefined || wanted.rows.size <= saved.state.rows.size) return [];
+  const { name, columns, state } = saved;
+  const values = differingIds(state.rows, wanted.rows)
+    .filter((id) => !state.rows.has(id))
+    .map((id) => columns.map((column) => wanted.rows.get(id)?.[column] ?? null))
+    .map(
+      (cells) =>
+        `(${cells.map((text) => (text === null || /^-?(0|[1-9]\d{0,15})$/.test(text) ? String(text) : sqlText(text)))})`,
+    );
+  return [`insert into watched.${quoted(name)} (${columns.map(quoted)}) values ${values}`];
+}
+
 function editsByRowid(table: SavedTable, edited: ReadonlyMap<Row, Row>): ReadonlyMap<string, Row> {
   const open = grouped([...edited], ([row]) => JSON.stringify(row));
   const found = new Map<string, Row>();

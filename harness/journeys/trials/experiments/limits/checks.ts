@@ -1,6 +1,6 @@
 /** Decides from the statements of a request whether it may check what another request moves. */
 
-import { baseNameOf } from "../../../../model/run/writes.ts";
+import { baseNameOf, isInRedis } from "../../../../model/run/writes.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
 import { ANY_TABLE } from "../../../play/background/polls.ts";
 import type { Changes, Move } from "./moves.ts";
@@ -37,6 +37,13 @@ export function isTotalled(steps: Steps, { kind, row, column }: Move): boolean {
         ? /\bcount ?\(/.test(text)
         : text.match(/\bsum ?\(.*?(\bfrom\b|$)/gs)?.some((sum) => sum.split(/\W+/).includes(name)),
     );
+}
+
+/** The collections in Redis that grow, if the request counts any. No restore can add members to them. */
+export function countedInRedis(steps: Steps, { ours }: Pick<Changes, "ours">): readonly string[] {
+  const counts = steps.some((one) => !one.at.isLate && /^([sz]card|[lhx]len|zcount)$/i.test(textOf(one)));
+  const added = ours.filter(({ place, before }) => counts && !before && isInRedis({ table: place }));
+  return [...new Set(added.map(({ place }) => `members of ${place}`))];
 }
 
 export function mayRead(steps: Steps, place: string): boolean {

@@ -57,8 +57,8 @@ function cellMovesOf(row: ChangedRow, { theirs, both, atMs }: Changes): readonly
 function rowMovesOf(row: ChangedRow, changes: Changes): readonly Move[] {
   const { place, table, after } = row;
   const isShared = isSharedRow(row, changes);
-  // A restore can change the keys of Redis, but cannot add any.
-  if (!after || (isShared && row.before) || isInRedis({ table: place })) return [];
+  // Only a table of a database has types, and takes copies of rows.
+  if (!after || (isShared && row.before) || !table.types) return [];
   const theirs = changes.theirs.filter((one) => one.place === place && one.after);
   const sums = [...numbersOf(table, after, changes.atMs)].flatMap(([column, step]): Move | [] => {
     const steps = theirs.map((one) => numberIn(one.after, column) || 0);
@@ -66,7 +66,8 @@ function rowMovesOf(row: ChangedRow, changes: Changes): readonly Move[] {
     const addsUp = changes.both?.some(
       (one) => one.place === place && numberIn(one.after, column) === exact(step + theirStep),
     );
-    if (step === 0 || (isShared && !addsUp)) return [];
+    const isCode = table.types?.[column] === "label" && !isShared && !after[column]?.includes(".");
+    if (step === 0 || isCode || (isShared && !addsUp)) return [];
     return { kind: "sum", id: `sum of ${place}.${column}`, row, column, step, theirStep };
   });
   const theirStep = Math.sign(theirs.length);

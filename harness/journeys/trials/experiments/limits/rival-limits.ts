@@ -10,7 +10,7 @@ import { hasWorked } from "../rivals/probe.ts";
 import { recordingOf } from "../rivals/recording.ts";
 import type { Room } from "./edge.ts";
 import type { Setting } from "./limit-probe.ts";
-import { exact, isCarried } from "./moves.ts";
+import { isCarried } from "./moves.ts";
 import { AMOUNT_MAX, FEW_TIMES, mayInsertEachUnit } from "./raised-amounts.ts";
 import { storedRoom } from "./room.ts";
 import { limitsOf } from "./route-limits.ts";
@@ -29,7 +29,8 @@ export async function atLimits(
   const amounts = amountsOf(route, built, stored);
   const raised = async ({ id, position }: NonNullable<Setting["amount"]>) => {
     const { field = "", from = 0, step = 0 } = amounts.find((one) => one.id === id) ?? {};
-    return withAmount(route, built, { field, from, to: exact(from + position * step) });
+    const decimals = Number.isInteger(from) ? 0 : Math.max(2, String(from).split(".")[1]?.length ?? 0);
+    return withAmount(route, built, { field, from, to: Number((from + position * step).toFixed(decimals)) });
   };
   const routes = members.map((name) => plays.requestOf(name).route);
   const limits = await limitsOf(route, {

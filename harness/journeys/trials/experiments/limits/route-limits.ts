@@ -4,6 +4,7 @@ import { onceFor } from "../../../../core/once-for.ts";
 import type { CandidateName } from "../../../play/candidate-log.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
+import { countedInRedis } from "./checks.ts";
 import { accountFor } from "./limit-candidates.ts";
 import type { Limit, LimitProbe } from "./limit-probe.ts";
 import type { Move } from "./moves.ts";
@@ -53,6 +54,7 @@ export async function limitsOf(
     const requests = (found.stops[move.id] ?? 0) * numbers.grain + Math.max(1, move.theirStep / move.step);
     levels.set(move.id, [...(levels.get(move.id) ?? []), levelOf(move, tables) + requests * move.step]);
   }
-  accountFor(candidates, name, areIgnored ? { ...found, free: ids } : found, ids);
+  const unreached = hasRoom && found.limits.length === 0 ? countedInRedis(stored.steps, numbers.changes) : [];
+  accountFor(candidates, name, { free: areIgnored ? ids : found.free, open: [...found.open, ...unreached] }, ids);
   return found.limits;
 }

@@ -3,11 +3,11 @@
 import { fieldsOf } from "../../../../actions/request/exact-request.ts";
 import { Failure } from "../../../../core/fail.ts";
 import { grouped } from "../../../../core/grouped.ts";
-import { baseNameOf } from "../../../../model/run/writes.ts";
+import { baseNameOf, FILE_TABLE } from "../../../../model/run/writes.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { CleanPlay, Start } from "../../../play/clean/clean-plays.ts";
 import type { RestorableTarget } from "../../../play/service/restorable-target.ts";
-import { type Checkpoint, tablesIn } from "../../../play/state/checkpoint.ts";
+import { type ChangedRow, type Checkpoint, changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
 import { conflictFactsOf } from "../../columns/races/pairs.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { isTotalled, mayCheck, mayRead } from "./checks.ts";
@@ -29,7 +29,8 @@ const UNREAD_TABLES = 2;
 
 export async function storedOf(route: JourneyRoute, { members, from }: Two) {
   const { plays } = route.run;
-  const { isEffect } = conflictFactsOf(route);
+  const facts = conflictFactsOf(route);
+  const isEffect = (place: string, column?: string) => !place.startsWith(FILE_TABLE) && facts.isEffect(place, column);
   const [ours, theirs] = [await plays.of([members[0]], from), await plays.of([members[1]], from)];
   const both = await plays.of(members, from);
   const rowsIn = ({ play }: CleanPlay) =>
@@ -110,10 +111,23 @@ export async function writeEdit(
   numbers: StoredNumbers,
   positions: Positions,
 ): Promise<boolean> {
-  if (await target.edit(editOf(numbers, positions).apply)) return true;
+  if (await isWritten(target, editOf(numbers, positions).apply)) return true;
   const keepsSum = numbers.moves.some(({ kind, id }) => kind === "sum" && positions[id] === 0);
   const turned = Object.fromEntries(Object.entries(positions).filter(([, position]) => position !== 0));
-  return keepsSum && target.edit(editOf(numbers, turned).apply);
+  return keepsSum && isWritten(target, editOf(numbers, turned).apply);
+}
+
+/** A store may skip new rows without an error. The requests would then seem to have no limit. */
+async function isWritten(target: RestorableTarget, apply: (now: Checkpoint) => Checkpoint): Promise<boolean> {
+  let added: readonly ChangedRow[] = [];
+  const change = (now: Checkpoint): Checkpoint => {
+    const wanted = apply(now);
+    added = changedRows(now, wanted).filter(({ before }) => !before);
+    return wanted;
+  };
+  if (!(await target.edit(change))) return false;
+  const tables = tablesIn(await target.checkpoint());
+  return added.every(({ place, table }) => (tables.get(place)?.rows.size ?? 0) >= table.rows.size);
 }
 
 /** Writes a limit into the stores, and returns that state. The positions may come from a saved plan. */

@@ -6,7 +6,7 @@ import { idemproof } from "../../../../dev/testing/command.ts";
 import { temporaryFiles } from "../../../../dev/testing/temporary-files.ts";
 import type { Report } from "../../../../report/report.ts";
 
-const SERVER = join(import.meta.dirname, "../../../dev/testing/market-server.js");
+const SERVER = join(import.meta.dirname, "../../../../dev/testing/market-server.js");
 const SIGN_UP = `const post = (path, body, headers) =>
   fetch(process.env.IDEMPROOF_URL + path, { method: "POST", body: JSON.stringify(body), headers: { "content-type": "application/json", ...headers } })
     .then((one) => one.json());
