@@ -13,8 +13,11 @@ export const CHECKED: readonly string[] = [
   "keys-python/swallow-2794@3+names+language+envelope",
   "lease/none@1+names+language+numbers",
   "market/none@211+names+language+in-turn",
+  "market/own-lock-order@2+more-routes+other-sql",
   "outbox/none@1+names+language+numbers",
   "outbox/transaction-4d03@3+names+numbers",
   "redis/none@3+names+language+in-turn",
   "wallet/none@3+envelope+numbers+interleaved+alone",
+  "wallet/none@1+more-routes+smaller-amounts+larger-limits+other-sql",
+  "wallet/lock-1bc4@5+smaller-amounts+larger-limits+other-sql",
 ];
