@@ -24,7 +24,7 @@ import type { Explored } from "../../experiments/states/explore.ts";
 import { explore, noteStates } from "../../experiments/states/explore.ts";
 import { joinWalk, sequenceInWords } from "../../experiments/states/join-walk.ts";
 import { noteUnplayedLines, noteUnreached } from "../../experiments/states/open-states.ts";
-import { linesInWords } from "../../experiments/states/saved-lines.ts";
+import { linesInWords, savedSuppliesOf } from "../../experiments/states/saved-lines.ts";
 import { partsNaming, secondBookingOf } from "../../experiments/states/second-bookings.ts";
 import type { Marks } from "../../experiments/states/state-graph.ts";
 import { swallowedIn } from "../../experiments/states/swallowed-steps.ts";
@@ -97,7 +97,9 @@ function lostGuards({ run }: JourneyRoute, { walker, check, own }: Explored): re
       ? `calls ${EFFECT}`
       : `books ${move?.amount === undefined ? "" : `${move.amount} `}at ${EFFECT}`;
     const words = `${line.after.length > 0 ? stateName(line.after) : "as the first step"}, \`${passage.step.name}\` ${was === "refused" ? "was refused" : "changed nothing"}, and now ${now}${opening ? ` again, because \`${opening.step.name}\` takes effect` : ""}`;
-    const advice = `If you intend that, delete ${where}, and run with --update-routes`;
+    const { action } = passage.step;
+    const mayBeData = walker.supplies.get(action)?.sure.length && savedSuppliesOf(walker, action).length === 0;
+    const advice = `If you intend that${mayBeData ? ", or the test only has more stock or funds" : ""}, delete ${where}, and run with --update-routes`;
     return {
       walker,
       passage,

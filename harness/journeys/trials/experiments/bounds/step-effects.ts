@@ -12,8 +12,6 @@ import { isListed } from "../../../../model/run/writes.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 
-export { rounded };
-
 export interface Move extends Booking {
   readonly pattern: EffectPattern;
   /** For a number of an existing row: its new value. */

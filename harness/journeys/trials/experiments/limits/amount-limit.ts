@@ -5,10 +5,11 @@
 
 import type { Use } from "../../../../actions/recorded-actions.ts";
 import { grouped } from "../../../../core/grouped.ts";
+import { rounded } from "../../../../core/rounded.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
-import { effectsOf, rounded } from "../bounds/step-effects.ts";
+import { effectsOf } from "../bounds/step-effects.ts";
 import { recordingOf } from "../rivals/recording.ts";
 import type { Wish } from "../states/new-operation.ts";
 import type { ObjectKind, Sample } from "../states/object-kinds.ts";

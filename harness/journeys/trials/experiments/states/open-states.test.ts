@@ -1,0 +1,41 @@
+import { expect, test } from "vitest";
+import type { CellGap } from "../../../../model/run/scorecard.ts";
+import { CandidateLog } from "../../../play/candidate-log.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import type { Explored } from "./explore.ts";
+import { noteUnplayedLines, noteUnreached } from "./open-states.ts";
+
+const [PAY, SHIP] = ["pay", "ship"].map((shape) => ({ request: { shape }, peers: [] }));
+const lineAt = (line: number) => ({ after: [], steps: {}, line });
+const ORDERS = {
+  walker: { kind: { name: "orders", actions: [PAY, SHIP] } },
+  search: { bound: "40 states" },
+  check: { unchecked: [[PAY], [SHIP], []].map((actions, at) => ({ line: lineAt(at + 1), cause: "of this", actions })) },
+} as unknown as Explored;
+
+function payRoute({ isNamed = false, updatesSnapshots = false } = {}) {
+  const gaps: CellGap[] = [];
+  const request = { route: "POST /pay", shape: "pay", changes: [] };
+  const target = { updatesSnapshots, file: { journeys: { smoke: { states: { loans: [lineAt(9)] } } } } };
+  const facts = { journey: "smoke", snapshot: { name: "a.yaml" } };
+  const run = { facts, candidates: new CandidateLog(gaps, String), plays: { tools: { stage: { target } } } };
+  return { gaps, route: { request, all: [request], run, isNamed } as unknown as JourneyRoute };
+}
+
+test.each([
+  [{}, ["lines 1, 3", "line 9"]],
+  [{ isNamed: true }, ["line 1"]],
+  [{ updatesSnapshots: true }, []],
+])("with %j, the lines that keep a route from passing are %j", (options, lines) => {
+  const { route, gaps } = payRoute(options);
+  noteUnplayedLines(route, [ORDERS], [route]);
+  expect(gaps).toMatchObject(
+    lines.map((one) => ({ kind: "undecided", reason: expect.stringContaining(`delete ${one} of a.yaml`) })),
+  );
+});
+
+test("a bound of the search takes the tick", () => {
+  const { route, gaps } = payRoute();
+  noteUnreached(route, [ORDERS], "races");
+  expect(gaps).toMatchObject([{ situation: "races", kind: "limit", candidate: "the further states of orders" }]);
+});
