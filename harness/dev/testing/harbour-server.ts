@@ -9,6 +9,7 @@ await query(`select pg_advisory_xact_lock(1);
   create table if not exists departures (boat int primary key);
   create table if not exists scrap (boat int primary key, cents int);
   create table if not exists berths (owner text primary key, cents int);
+  create table if not exists crates (id serial primary key, kilos int, state text default 'open');
   create table if not exists visits (id text primary key);
   create or replace view afloat as select id from boats where state = 'moored';
   ${SETTINGS.map((table) => `create table if not exists ${table} (id int);`).join("")}
@@ -52,6 +53,18 @@ const routes: Routes = {
           (error) => (isBroken && table === SETTINGS.at(-1)) || Promise.reject(error),
         );
     }).then(() => query("select fuel from boats where id = $1", id)),
+  "POST /crates": async ({ body }) => ({
+    id: (await query("insert into crates (kilos) values ($1) returning id", body["kilos"]))?.[0],
+  }),
+  "POST /crates/:id/seal": ({ id }) => query("update crates set state = 'sealed' where id = $1 and state = 'open'", id),
+  // Two sealed crates may together overload the ship.
+  "POST /crates/:id/load": ({ id }) =>
+    transaction(async (sql) => {
+      if (!isBroken) await sql("select pg_advisory_xact_lock(3)");
+      const crate = await sql("update crates set state = 'loaded' where id = $1 and state = 'sealed' returning id", id);
+      if (!crate || (await sql("select 1 from crates where state = 'loaded' having sum(kilos) > 9000")))
+        throw refusal(409);
+    }),
   "POST /visits": ({ key }) => query("insert into visits values ($1) on conflict do nothing", key),
 };
 

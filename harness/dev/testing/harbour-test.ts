@@ -11,6 +11,8 @@ async function send(method: string, path: string, body = {}, own = {}): Promise<
 
 for (const name of ROUTES.split(",")) {
   if (name === "berths" || name === "visits") await send("POST", name, {}, { "idempotency-key": randomUUID() });
+  else if (name === "crates")
+    for (const step of ["", "/1/seal", "/1/load"]) await send("POST", name + step, step ? {} : { kilos: 70 });
   else if (name === "depart") await send("POST", "boats/701/depart");
   else if (name === "scrap") await send("POST", "boats/702/scrap");
   else await send("PUT", `boats/701/${name}`, name === "fuel" ? { amount: 40 } : { [name]: "blue" });

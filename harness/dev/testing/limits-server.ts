@@ -44,6 +44,15 @@ const routes: Record<string, readonly string[]> = {
     "select from days having coalesce(max(exports), 0) < 750",
     "insert into days values (1, 1) on conflict (id) do update set exports = days.exports + 1",
   ],
+  "/uploads": [
+    "select from users where id = $user for update",
+    "select from usage where $amount <= 50 and bytes + $amount <= 90000",
+    "insert into uploads (owner, bytes) values ($user, $amount)",
+  ],
+  "/invites": [
+    "select from invites having coalesce(cardinality(array_agg(guest)), 0) < 25",
+    "insert into invites (guest) values ('$guest') on conflict do nothing",
+  ],
   "/tickets": [
     "select from shows where size > (select count(*) from tickets)",
     "update shows set free = free - 1 where free > 0",
@@ -55,7 +64,7 @@ const routes: Record<string, readonly string[]> = {
 const REFUSALS: Record<string, number> = { "/calls": 429, "/exports": 500 };
 const NEEDS_NO_LOCK = ["/tickets", "/units", "/stages"];
 
-async function handle(client: pg.PoolClient, path: string, key: unknown, values: Record<string, number>) {
+async function handle(client: pg.PoolClient, path: string, key: unknown, values: Record<string, unknown>) {
   if (!(await client.query("insert into idempotency_keys values ($1) on conflict do nothing", [key])).rowCount)
     return 200;
   if (process.env["FIXED"] && !NEEDS_NO_LOCK.includes(path)) await client.query("select pg_advisory_xact_lock(1)");
@@ -87,6 +96,9 @@ await pool.query(`select pg_advisory_xact_lock(1);
   create table halls (id int primary key, size int); insert into halls values (1, 60000);
   create table seats (hall int references halls, guest int references users, primary key (hall, guest));
   create table days (id int primary key, exports int);
+  create table uploads (id serial primary key, owner int references users, bytes int);
+  create view usage as select coalesce(sum(bytes), 0) as bytes from uploads join users on users.id = owner;
+  create table invites (id serial primary key, guest text unique);
   create table shows (id int primary key, size int, free int); insert into shows values (1, 300, 300);
   create table tickets (id serial primary key);
   create table depots (id int primary key, sold int, free int, check (sold + free = 900)); insert into depots values (1, 0, 900);
@@ -98,14 +110,14 @@ createServer(async (request, response) => {
   const { url = "", headers } = request;
   const reply = (status: number, body = {}) =>
     response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
-  const { email, amount } = (await json(request).catch(() => ({}))) as Record<string, unknown>;
+  const { email, amount, guest } = (await json(request).catch(() => ({}))) as Record<string, unknown>;
   const client = await pool.connect();
   try {
     await client.query("begin");
     const { rows } = email
       ? await client.query("insert into users (email) values ($1) on conflict do nothing returning token", [email])
       : await client.query("select id from users where 'Bearer ' || token = $1", [headers.authorization]);
-    const values = { amount: Number(amount), user: rows[0]?.id };
+    const values = { amount: Number(amount), user: rows[0]?.id, guest: String(guest).replace(/\W/g, "") };
     const status = !rows[0] ? 403 : email ? 200 : await handle(client, url, headers["idempotency-key"], values);
     await client.query(status === 200 ? "commit" : "rollback");
     client.release();

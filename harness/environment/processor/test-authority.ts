@@ -1,11 +1,11 @@
 /** A certificate authority for one run, and its certificate for this machine. The authority's key is never stored. */
 // The certificate library needs this import to be loaded first.
+import { DAY_MS } from "../../core/duration.ts";
 import "reflect-metadata";
 import { KeyObject, webcrypto } from "node:crypto";
 import * as x509 from "@peculiar/x509";
 
 const ALGORITHM = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
-const DAY_MS = 86_400_000;
 const VALID_DAYS = 30;
 
 /** Returns all three in PEM format. The certificate is valid for localhost and `hosts`. */

@@ -38,7 +38,7 @@ test("a duplicate also comes before the first step, and a full run pauses after 
 
 test("a job is paused after each read of what its rival writes", () => {
   const job = sketchedHandler("insert q, commit q, job, select b, select a, update a, commit a");
-  expect(linesOf(twoJobTrials(job, { ...job, member: "B" }, true))).toEqual(["before the background write to a"]);
+  expect(linesOf(twoJobTrials(job, { ...job, member: "B" }))).toEqual(["before the background write to a"]);
   expect(linesOf(toPlay(jobInputTrials(job, sketchedHandler("update b", "B"))))).toEqual([
     "before the background read of b",
     "before the background read of a",

@@ -97,7 +97,7 @@ export function heldTrials(
 }
 
 /** Plans races between the background jobs of two requests. One job pauses after it reads a table that the other job writes. */
-export function twoJobTrials(held: Handler, other: Handler, _isQuick: boolean): readonly PlannedTrial[] {
+export function twoJobTrials(held: Handler, other: Handler): readonly PlannedTrial[] {
   const jobOf = ({ points }: Handler) => points.filter(({ at }) => at.isLate && at.statement);
   const [ours, theirs] = [jobOf(held), { ...other, points: jobOf(other) }];
   // The commands of a job queue in Redis are no checks.
@@ -143,8 +143,13 @@ export function mayUse({ tables, unnamed = [] }: ObservedStep, table: string): b
   return [...tables, ...unnamed].some((own) => own === table || own === "*" || table === "*");
 }
 
-export function hasQuery({ at, unnamed }: ObservedStep): boolean {
-  return /\bselect\b/.test(at.statement?.name ?? "") || unnamed?.includes("*") === true;
+/** Whether the step runs a view, a trigger, or a function, which may read any table. */
+export function hidesReads({ unnamed = [] }: ObservedStep): boolean {
+  return unnamed.includes("*");
+}
+
+export function hasQuery(step: ObservedStep): boolean {
+  return /\bselect\b/.test(step.at.statement?.name ?? "") || hidesReads(step);
 }
 
 function meet(one: ObservedStep, { tables, unnamed = [] }: ObservedStep): boolean {

@@ -17,7 +17,7 @@
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { RouteJudge } from "../../model/run/route-judge.ts";
-import type { CellGap, SituationId } from "../../model/run/scorecard.ts";
+import type { CellGap } from "../../model/run/scorecard.ts";
 import type { TrialFamily } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { missedGap } from "../../model/run/trial-situation.ts";
@@ -106,11 +106,6 @@ export class RouteRun {
   /** The logs, caches, and tables of idempotency keys that the request writes. */
   get records(): readonly string[] {
     return this.judge.recordsOf(this.record());
-  }
-
-  /** Tells the scorecard why a cell of this route lacks trials. */
-  noteGap(situation: SituationId, kind: CellGap["kind"], reason: string): void {
-    this.gaps.push({ situation, kind, reason: redacted(reason, this.plays.tools.stage.secrets) });
   }
 
   candidateOf(plan: TrialPlan): CandidateName {

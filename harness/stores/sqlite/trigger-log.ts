@@ -3,6 +3,7 @@
  * transaction. Triggers cannot see commits, so each change counts as committed when its statement runs.
  */
 
+import { DAY_MS } from "../../core/duration.ts";
 import { unskewedMs } from "../../environment/replicas/skewed-clock.ts";
 import type { ChangeLog, Commit, RowRewrite } from "../../probes/tables/change-log.ts";
 import { updateStatement } from "../update-statement.ts";
@@ -32,7 +33,6 @@ const POSITION = `select coalesce(max(position), 0) from watched.${LOG}`;
 const TRIGGERS = `select name from watched.sqlite_schema where type = 'trigger' and name glob '${TRIGGER}_*'`;
 const BATCH_ROWS = 20_000;
 const EPOCH_DAY = 2_440_587.5;
-const DAY_MS = 86_400_000;
 
 /** The rows of a table of at most this size are copied into the log at the start. */
 const COPIED_ROWS_MAX = 10_000;

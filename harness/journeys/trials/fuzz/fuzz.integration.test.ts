@@ -37,11 +37,13 @@ test.each([
 );
 
 test(
-  "the reference passes, and a situation that was not drawn is a limit",
+  "the reference passes, and a sample of sequences earns no tick",
   async () => {
     const { code, report } = await fuzz("reference", 1, "20s");
     const states = Object.fromEntries(report.routes?.[0]?.cells?.map((one) => [one.situation, one.state]) ?? []);
-    expect(states).toMatchObject({ errors: "pass", user: "limit" });
+    expect(states).toMatchObject({ errors: "limit", user: "limit" });
+    const errors = report.routes?.[0]?.cells?.find(({ situation }) => situation === "errors");
+    expect(errors?.trials.map(({ result }) => result)).toContain("right");
     expect(code).toBe(0);
   },
   TIMEOUT_MS,

@@ -1,12 +1,18 @@
 /** Races of different requests for one limit or one row, such as two payments from a wallet that covers only one. */
 
 import { baseNameOf } from "../../../../model/run/writes.ts";
+import { hasQuery, hidesReads } from "../../../plans/route-plans.ts";
 import { ANY_TABLE } from "../../../play/background/polls.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { atLimits } from "../../experiments/limits/rival-limits.ts";
 import { raceAfter, seriesOf, startAfter } from "../../experiments/limits/series.ts";
 import { seriesLimits } from "../../experiments/limits/series-limits.ts";
 import { makerOf, shareState } from "../../experiments/requests/further-objects.ts";
+import { meetingOn } from "../../experiments/rivals/meeting.ts";
+import { UnsteadyRival } from "../../experiments/rivals/probe.ts";
 import type { Extent, JourneyRoute, Phase } from "../../journey-route.ts";
+import { join } from "../../journey-route.ts";
+import { tryRace } from "./race.ts";
 
 /**
  * How many requests are sent to reach a business limit, such as an empty balance.
@@ -37,13 +43,44 @@ export const tryLaterRace: Phase = async (route, extent) => {
 
 /** Races requests on two objects that share state, such as two orders that are paid from one wallet. */
 export const tryOtherObjects: Phase = async (route, extent) => {
-  const { facts, plays } = route.run;
-  if (facts.repeat?.effect === "runs-again" || plays.restoring.restarts) return;
-  const [maker, two] = [makerOf(route), await seriesOf(route, { objects: 2 })];
-  if (maker === undefined || two === null || !(await shareState(route, two))) return;
+  const [{ facts, plays }, maker] = [route.run, makerOf(route)];
+  if (facts.repeat?.effect === "runs-again" && !computesTotal(route.request)) return;
+  if (maker === undefined) return;
+  if (plays.restoring.restarts) return leaveOpen(route, "the service keeps its state in memory");
+  const two = await seriesOf(route, { objects: 2 });
+  const isReady = two !== null && (await plays.of([join(route, two.nth(2))], two.from)).play.open.length === 0;
+  if (!isReady && computesTotal(route.request)) await raceAfterSetup(route, extent);
+  if (!isReady || !(await shareState(route, two))) return;
   await raceAfter(route, two, { repeats: 0, objects: 2, hasRoom: true }, extent);
   await raceForLast(route, extent, maker.request);
 };
+
+/** A second object may need more than its creation: an order must be paid before it can fill a van. */
+async function raceAfterSetup(route: JourneyRoute, extent: Extent): Promise<void> {
+  const side = { request: route.request, row: undefined };
+  try {
+    const { ready, problem } = await meetingOn(route, { kind: "read", sides: [side, side] });
+    if (!ready && problem) leaveOpen(route, problem);
+    if (ready && (await tryRace(route, ready.rivals, extent)))
+      for (const rivals of await atLimits(route, ready)) await tryRace(route, rivals, extent);
+  } catch (error) {
+    if (!(error instanceof UnsteadyRival)) throw error;
+    leaveOpen(route, error.message);
+  }
+}
+
+/** Whether the request may sum up or count rows that it writes. The pairs of the route cover each single row. */
+function computesTotal({ steps, changes }: JourneyRequest): boolean {
+  const written = changes.map(({ place }) => baseNameOf(place));
+  return steps.some((one) => {
+    const isTotal = /\b(sum|count) ?\(/.test(one.at.statement?.name ?? "");
+    return hidesReads(one) || (isTotal && one.tables.some((table) => written.includes(table)));
+  });
+}
+
+function leaveOpen({ run }: JourneyRoute, problem: string): void {
+  run.candidates.leaveOpen({ situation: "races", id: "a race on two objects" }, `not raced on two objects: ${problem}`);
+}
 
 /** Races two requests at each limit. With `maker`, each request has an object of its own. */
 async function raceForLast(route: JourneyRoute, extent: Extent, maker?: JourneyRequest): Promise<void> {
@@ -66,8 +103,9 @@ async function readsWhatItWrites({ run }: JourneyRoute, isWanted: (place: string
   const { points, trial } = await run.plays.of([run.name]);
   const { records } = run;
   const places = trial.end.changes.map(({ place }) => place).filter((one) => isWanted(one) && !records.includes(one));
-  const reads = points.flatMap(({ at, tables }) => (at.kind === "read" ? tables : []));
+  const reads = points.flatMap((one) => (one.at.kind === "read" || hasQuery(one) ? one.tables : []));
   // Assume a read if reads cannot be attributed: SQLite statements are not observed, and Redis commands name no table.
-  const isUnknown = !points.some(({ at }) => at.kind === "commit") || reads.includes(ANY_TABLE);
+  const isUnknown =
+    !points.some(({ at }) => at.kind === "commit") || reads.includes(ANY_TABLE) || points.some(hidesReads);
   return places.some((place) => isUnknown || reads.includes(baseNameOf(place)));
 }

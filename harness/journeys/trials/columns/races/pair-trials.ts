@@ -28,7 +28,7 @@ const NO_CONFLICT = impossible("no-conflict", "no further request of the test wr
 const ONLY_INSERTS = impossible("only-inserts", "it reads nothing, and only inserts rows");
 
 /** Counts the pairs that this route will probably play. */
-export function countPairs(route: JourneyRoute, _isQuick: boolean): number {
+export function countPairs(route: JourneyRoute): number {
   return pairsToPlay(route).filter(({ other }) => !comesEarlier(route, other)).length;
 }
 

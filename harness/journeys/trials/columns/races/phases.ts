@@ -1,5 +1,6 @@
 /** The kinds of trials in the column `races`, in their order. */
 
+import { toPlay } from "../../../plans/planned-trial.ts";
 import { heldTrials } from "../../../plans/route-plans.ts";
 import type { CellList } from "../listed-phase.ts";
 import { OF_STATES, RARE, rare, scaled } from "../phase-sizes.ts";
@@ -14,8 +15,7 @@ export const RACES: CellList["phases"] = [
     title: "races with other requests",
     play: tryPairs,
     size: ({ route, isQuick, handler }) =>
-      RARE +
-      countPairs(route, isQuick) * Math.min(heldTrials(handler, handler, isQuick).length, isQuick ? 3 : Infinity),
+      RARE + countPairs(route) * Math.min(toPlay(heldTrials(handler, handler, isQuick)).length, isQuick ? 3 : Infinity),
     effort: 4,
     hasParts: true,
     needsAllRoutes: true,

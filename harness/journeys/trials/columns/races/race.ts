@@ -69,8 +69,7 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
     const plans = pairTrials(held, other, facts, extent.isQuick);
     await tryHolds(run, from({ ...start, ...(start.setup && { contested }) }, plans), held, extent);
   }
-  for (const [held, other] of turns)
-    await tryHolds(run, from(start, twoJobTrials(held, other, extent.isQuick)), held, extent);
+  for (const [held, other] of turns) await tryHolds(run, from(start, twoJobTrials(held, other)), held, extent);
   // After a failure, chance could only add a result that the next run does not repeat.
   const rule = run.findings.hasFailedWith(rival) && HAS_FAILED;
   await tryAll(

@@ -26,6 +26,7 @@ import { noteUnplayed } from "../../keys/unplayed.ts";
 import { afterFirst, type SecondUser, secondUser } from "./second-user.ts";
 
 const ONE_USER = "the test has one user. Add a sign-up, or let a second user send the request";
+const UNCLEAR = "the other credentials of the test may be those of the same user. Add a sign-up";
 const SIGNED_OUT = "the other user gets 401. Sign in both users before the request";
 const REFUSED = "the request is refused for each other user. Let a second user send the request";
 const OWNER = /^(user|account|owner|customer|merchant|tenant)(_id)?$|^created_by/;
@@ -61,7 +62,8 @@ export async function otherUserPlans(route: JourneyRoute): Promise<readonly Tria
   // A service may refuse an empty cart before it looks at the key, so a refusal alone earns no tick.
   const { second, unplayed } = await secondUser(route);
   if (second) return [...plans, ...(await secondUserPlans(route, second, plans.length > 0))];
-  const lack = plans.length > 0 ? REFUSED : later.length > 0 ? SIGNED_OUT : ONE_USER;
+  const lackOfUser = later.length > 0 ? SIGNED_OUT : others.length > 0 ? UNCLEAR : ONE_USER;
+  const lack = plans.length > 0 ? REFUSED : lackOfUser;
   const why = typeof unplayed === "object" && plans.length === 0 ? REFUSED : (unplayed ?? lack);
   noteUnplayed(route, "user", "its key from another user whose request would run", why);
   return plans;

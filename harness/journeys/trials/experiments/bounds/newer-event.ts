@@ -1,5 +1,6 @@
 /** Makes an event newer than a later one, whatever the fields that order them are called. */
 
+import { DAY_MS } from "../../../../core/duration.ts";
 import { epochMsOf, WHOLE_TIME } from "../../../../core/timestamps.ts";
 import { isState } from "../../../../model/run/usual-names.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
@@ -8,7 +9,6 @@ import type { RequestPart } from "../../../record/identity/request-parts.ts";
 import { partsOf } from "../../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 
-const DAY_MS = 86_400_000;
 const COUNTER = /^v?\d{1,9}$/;
 
 /** Moves each time of the event past the times of `later`, and continues each counter that has grown in `later`. The value `label` stays. */

@@ -2,6 +2,7 @@
 
 import { baseNameOf, isInRedis } from "../../../../model/run/writes.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
+import { hidesReads } from "../../../plans/route-plans.ts";
 import { ANY_TABLE } from "../../../play/background/polls.ts";
 import type { Changes, Move } from "./moves.ts";
 
@@ -17,6 +18,7 @@ export function mayCheck(steps: Steps, move: Move, { theirs }: Pick<Changes, "th
     return ofTable.length > 0 ? ofTable.some(({ id }) => id === row.id) : mayRead(steps, row.place);
   }
   if (row.before) return false;
+  if (steps.some(hidesReads)) return true;
   const queries = on(steps, row.place)
     .map(textOf)
     .filter((text) => /\bselect\b/.test(text));
@@ -53,7 +55,11 @@ export function mayRead(steps: Steps, place: string): boolean {
 /** No proxy sees the statements of SQLite, and a function or a Redis command names no table. */
 function isOpaque(steps: Steps): boolean {
   const hasStatements = steps.some(({ at }) => at.kind !== "call" && at.kind !== "lookup");
-  return !hasStatements || steps.some(({ at, tables }) => at.kind !== "commit" && tables.includes(ANY_TABLE));
+  return (
+    !hasStatements ||
+    steps.some(hidesReads) ||
+    steps.some(({ at, tables }) => at.kind !== "commit" && tables.includes(ANY_TABLE))
+  );
 }
 
 function on(steps: Steps, place: string): Steps {

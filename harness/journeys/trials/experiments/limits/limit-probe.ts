@@ -5,6 +5,9 @@ import type { Room, Scale } from "./edge.ts";
 
 export type Positions = StoredEdit["positions"];
 
+/** With this position at 1, copies of a row belong to the customer and the object of the first request. */
+export const OWN_ROWS = "own rows";
+
 export interface Dial extends Scale {
   readonly id: string;
 }
@@ -17,6 +20,10 @@ export interface Gauge extends Dial {
   readonly isRefilled?: boolean;
   /** A statement computes this sum or count. */
   readonly isTotalled?: boolean;
+  /** A statement reads these rows, so the code may count them. */
+  readonly isRead?: boolean;
+  /** Its copies of rows belong to neither request, unless `OWN_ROWS` is set. */
+  readonly hasOtherOwner?: boolean;
 }
 
 /** A number that the requests only read. Each position lowers it by 1. */

@@ -1,8 +1,10 @@
 // @module-tag toxiproxy
+
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { idemproof } from "../../../../dev/testing/command.ts";
+import { studioTarget } from "../../../../dev/testing/studio-target.ts";
 import { temporaryFiles } from "../../../../dev/testing/temporary-files.ts";
 import type { Report } from "../../../../report/report.ts";
 
@@ -19,7 +21,7 @@ async function run(FIXED: string, amounts: Record<string, number>, only: string)
     fetch(process.env.IDEMPROOF_URL + path, { method: "POST", body: JSON.stringify(body), headers: { "content-type": "application/json", ...headers } });
   const authorization = "Bearer " + (await (await post("/signup", { email: "ann@example.com" })).json()).token;
   for (const [name, amount] of ${JSON.stringify(Object.entries(amounts))})
-    await post("/" + name, amount ? { amount } : {}, { authorization, "idempotency-key": crypto.randomUUID() });`;
+    await post("/" + name, amount ? { amount } : name === "invites" ? { guest: "carol" } : {}, { authorization, "idempotency-key": crypto.randomUUID() });`;
   const env = { PORT: "${port}", DATABASE_URL: "${postgres}", FIXED };
   const start = { command: `exec node ${JSON.stringify(SERVER)}`, env, ready: "GET /" };
   const target = JSON.stringify({ name: "limits", start, rules, journeys: { smoke: { command: "node smoke.mjs" } } });
@@ -82,4 +84,27 @@ test("that count and that cap hold under a lock", async () => {
   expect(code, output).toBe(0);
   for (const state of STATES_OF_SERIES) expect(idsOf("passed"), output).toContain(state);
   expect(idsOf("open")).not.toContain("a limit");
+});
+
+test.for([
+  ["a sum that joins its owners", { uploads: 30 }, "distinct-keys-at-once", "the sum of uploads.bytes"],
+  ["a count of unique names", { invites: 0 }, "race", "24 more rows in invites"],
+] as const)("%s fails without its lock, and passes with it", async ([, amounts, only, state]) => {
+  const [broken, fixed] = [await run("", amounts, only), await run("1", amounts, only)];
+  expect(broken.idsOf("failed"), broken.output).toContain(state);
+  expect([fixed.code, fixed.idsOf("passed")], fixed.output).toEqual([0, expect.stringContaining(state)]);
+});
+
+test.for([
+  ["1", 1],
+  ["", 0],
+] as const)("two objects race for a sum after the steps that each needs (broken: %j)", async ([BROKEN, code]) => {
+  const directory = await temporaryFiles({
+    "target.yaml": JSON.stringify(studioTarget("crates", { BROKEN }, "harbour")),
+  });
+  const ran = await idemproof(["run", "target.yaml", "--quick", "--only", "race", "--route", "/load"], { directory });
+  expect(ran.code, ran.stdout + ran.stderr).toBe(code);
+  expect(await readFile(join(directory, "reports/latest/report.json"), "utf8")).toMatch(
+    /crates.kilos|rows in crates|the kilos/,
+  );
 });

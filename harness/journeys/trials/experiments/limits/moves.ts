@@ -76,7 +76,10 @@ function rowMovesOf(row: ChangedRow, changes: Changes): readonly Move[] {
 
 /** Whether both requests write this one row. The first one may create it, as for the usage of a day. */
 export function isSharedRow({ place, id, before }: ChangedRow, { ours, theirs, both }: Changes): boolean {
-  if (before) return theirs.some((one) => one.place === place && one.id === id);
+  const updated = (rows: readonly ChangedRow[]) =>
+    new Set(rows.flatMap((one) => (one.place === place && one.before ? one.id : [])));
+  // Alone, each request takes the same free row of a pool. In turn, the second one takes the next.
+  if (before) return updated(theirs).has(id) && updated(both ?? []).size <= updated([...ours, ...theirs]).size;
   const added = (rows: readonly ChangedRow[]) => rows.filter((one) => one.place === place && !one.before).length;
   return both !== undefined && added(theirs) > 0 && added(both) === added(ours);
 }

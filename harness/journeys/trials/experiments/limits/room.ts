@@ -3,7 +3,6 @@
 import { until } from "../../../../environment/until.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { Play } from "../../../play/play.ts";
-import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
 import { changedRows } from "../../../play/state/checkpoint.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import type { Room } from "./edge.ts";
@@ -64,6 +63,6 @@ async function replyOf(play: Play, member: string, { checked, members, numbers }
   };
   if (await hasMoved()) return "accepted";
   await target.drain(quietMs);
-  await target.settle(quietMs, Math.min(target.polls.jobPeriodMs, POLL_MS_MAX));
+  await target.settle(quietMs, target.jobPeriodMs);
   return (await until(hasMoved, LATE_COMMIT.waitMs, LATE_COMMIT.lookEveryMs)) ? "accepted" : "refused";
 }

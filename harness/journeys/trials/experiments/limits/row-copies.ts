@@ -34,7 +34,7 @@ export function copierOf(row: ChangedRow, changes: Changes, isOneRoute: boolean)
     if (!isKey && !differs) return [];
     if (/^\d+$/.test(text)) {
       if (!isUnique && !isReference) return [];
-      const isSerial = isNext || (isKey && !row.before && (theirs.length === 0 || countIn(theirs) > 0));
+      const isSerial = isKey ? !row.before && (theirs.length === 0 || countIn(theirs) > 0) : isNext;
       const stride = isKey || !parent || !isReference ? ours.length : 1;
       return [[column, (nth) => String(BigInt(text) + BigInt((isSerial ? 0 : UNUSED_IDS) + nth * stride))]];
     }
@@ -42,6 +42,18 @@ export function copierOf(row: ChangedRow, changes: Changes, isOneRoute: boolean)
     return isName ? [[column, (nth) => freshText(text, nth)]] : [];
   });
   return (nth) => ({ ...after, ...Object.fromEntries(renewals.map(([column, at]) => [column, at(nth)])) });
+}
+
+/** The references in which the rows of both requests differ, and which many rows may share. */
+export function ownersOf({ place, table, after = {} }: ChangedRow, { ours, theirs }: Changes): Row {
+  const others = theirs.filter((one) => one.place === place);
+  const isOwner = ([column, text]: readonly [string, string | null]): boolean => {
+    const isReference = table.types?.[column] === "id" || isId(column);
+    const isUnique = [...table.key, ...(table.unique ?? [])].includes(column);
+    const isNew = ours.some(({ before, id }) => !before && id === text && !/^\d+$/.test(id));
+    return isReference && !isUnique && !isNew && others.every((one) => one.after?.[column] !== text);
+  };
+  return others.length === 0 ? {} : Object.fromEntries(Object.entries(after).filter(isOwner));
 }
 
 /** Keeps the form of a UUID. Equal texts stay equal, so that copies in two tables still refer to each other. */

@@ -11,7 +11,15 @@
  */
 
 import { edgeOf, type Room } from "./edge.ts";
-import { type Dial, type Gauge, type Limit, type LimitProbe, type Positions, turnedTo } from "./limit-probe.ts";
+import {
+  type Dial,
+  type Gauge,
+  type Limit,
+  type LimitProbe,
+  OWN_ROWS,
+  type Positions,
+  turnedTo,
+} from "./limit-probe.ts";
 import { stoppersOf } from "./stoppers.ts";
 
 export interface Found {
@@ -66,10 +74,16 @@ class Search {
     while (left.length > 0) {
       const gauges = left;
       const { position, room } = await edgeOf(this.#scaleOf(gauges), (to) => this.#roomAt(turnedTo(gauges, to)));
+      // A join with the owners, as for all projects of one firm, skips the rows that belong to no one.
+      if (room === "both" && !this.#funds[OWN_ROWS] && gauges.some(({ hasOtherOwner }) => hasOtherOwner)) {
+        this.#funds = { ...this.#funds, [OWN_ROWS]: 1 };
+        continue;
+      }
       if (room === "both") return void this.free.push(...gauges.map(({ id }) => id));
       const stoppers = await stoppersOf(gauges, position, async (to) => (await this.#roomAt(to)) === "both");
       if (room === "one") await this.#keep(gauges, stoppers, position);
-      if (room === "unknown") this.open.push(...stoppers.flatMap(({ id, isTotalled }) => (isTotalled ? id : [])));
+      if (room === "unknown")
+        this.open.push(...stoppers.flatMap(({ id, isTotalled, isRead }) => (isTotalled || isRead ? id : [])));
       // Numbers that run out together may have to agree. They part only if the service itself refills one alone.
       const refilled = stoppers.filter(({ isRefilled }) => isRefilled);
       const funded = refilled.length > 0 ? refilled : stoppers;

@@ -11,7 +11,7 @@ import { handlerOf, tryHolds } from "../../columns/try-plans.ts";
 import type { Extent } from "../../journey-route.ts";
 import { hasOwnKey, type JourneyRoute, join } from "../../journey-route.ts";
 import { furtherObjects } from "../requests/further-objects.ts";
-import { type Series, siblingsOf } from "../requests/siblings.ts";
+import { distinctSiblingsOf, type Series } from "../requests/siblings.ts";
 import { isRefusedForSession } from "../requests/used-sessions.ts";
 import { withRaised } from "./raised-amounts.ts";
 import { LATE_COMMIT } from "./room.ts";
@@ -41,7 +41,7 @@ export async function storedOfSeries(route: JourneyRoute, series: Series, start:
 
 export async function seriesOf(route: JourneyRoute, { raised, objects }: SeriesKind): Promise<Series | null> {
   if (objects !== undefined) return furtherObjects(route, objects, raised);
-  const nth = await siblingsOf({ ...route, request: withRaised(route.request, raised) });
+  const nth = await distinctSiblingsOf(route, withRaised(route.request, raised));
   return nth && { nth, length: Infinity, from: {} };
 }
 
@@ -85,7 +85,7 @@ export async function raceAfter(
   ];
   const fromStart = (plan: TrialPlan): TrialPlan => endingWith({ ...plan, ...start }, `, ${start.story}`);
   // Race the background jobs first, so that their defects are not blamed on other trials in which they overlap by chance.
-  for (const some of [twoJobTrials(handler, { ...handler, member: other }, extent.isQuick), plans])
+  for (const some of [twoJobTrials(handler, { ...handler, member: other }), plans])
     await tryHolds(run, some.map(fromStart), handler, extent);
   // A duplicate of the last allowed request may miss the key, and then find the limit used up by its own operation.
   if (

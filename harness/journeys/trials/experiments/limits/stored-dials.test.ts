@@ -101,6 +101,23 @@ test("a counter that the first request creates gets one row", () => {
   expect(rowsAt({ "sum of t.used": 49 })).toEqual([{ id: "1", used: "49", tier: "2" }]);
 });
 
+test("the rows that requests take from a pool are counted", () => {
+  const taken = (count: number) => [0, 1, 2].map((at) => ({ guest: at < count ? 4 : "none" }));
+  const { rowsAt } = played(taken(0), taken(1), taken(1), taken(2));
+  expect(rowsAt({ "rows of t": 2 }).filter(({ guest }) => guest === "4")).toMatchObject([
+    { id: "1000001" },
+    { id: "1000002" },
+  ]);
+});
+
+test("copies can also belong to the first customer, so that a join finds them", () => {
+  const { rowsAt } = inserted({ guest: 4, code: "a" }, { guest: 5, code: "b" });
+  expect(rowsAt({ "rows of t": 2, "own rows": 1 })).toMatchObject([
+    { id: "1", guest: "4" },
+    { id: "2", guest: "4" },
+  ]);
+});
+
 test("a running balance is carried from row to row, and an amount is not", () => {
   const row = { amount: 5, left: 95 };
   const { moves, changes } = played([], [row], [row], [row, { ...row, left: 90 }]);

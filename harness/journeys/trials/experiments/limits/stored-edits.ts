@@ -9,9 +9,9 @@ import { withRows } from "../../../../model/run/table-state.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { type ChangedRow, type Checkpoint, tablesIn, withCells } from "../../../play/state/checkpoint.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";
-import type { Positions } from "./limit-probe.ts";
+import { OWN_ROWS, type Positions } from "./limit-probe.ts";
 import { type Changes, exact, type Move, numberIn } from "./moves.ts";
-import { copierOf } from "./row-copies.ts";
+import { copierOf, ownersOf } from "./row-copies.ts";
 
 /** A column that the requests only read, with the rows that they may mean. */
 export interface ReadColumn {
@@ -74,7 +74,9 @@ function rowsEdit(numbers: StoredNumbers, moves: readonly [Move, ...Move[]], pos
   const sums = moves.filter((move) => move.kind === "sum" && requestsOf(move) !== plain);
   if (plain + sums.length === 0) return undefined;
   const isShared = !numbers.moves.some((move) => move.row === row && move.kind === "count");
-  const copy = copierOf(row, numbers.changes, numbers.isOneRoute);
+  const renewed = copierOf(row, numbers.changes, numbers.isOneRoute);
+  const owners = positions[OWN_ROWS] ? ownersOf(row, numbers.changes) : {};
+  const copy = (nth: number): Row => ({ ...renewed(nth), ...owners });
   const others = isShared ? 0 : plain + sums.length - 1;
   const withRest = (cells: Row, move: Move) => withNumber(cells, move.column, timesOf(move, requestsOf(move) - others));
   // Each sum has a row of its own, because another column may be a code by which the service selects rows.

@@ -11,8 +11,9 @@ import { type ChangedRow, type Checkpoint, changedRows, tablesIn } from "../../.
 import { conflictFactsOf } from "../../columns/races/pairs.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { isTotalled, mayCheck, mayRead } from "./checks.ts";
-import type { Positions } from "./limit-probe.ts";
+import { OWN_ROWS, type Positions } from "./limit-probe.ts";
 import { type Changes, type Move, movesOf } from "./moves.ts";
+import { ownersOf } from "./row-copies.ts";
 import { ceilingsOf, gaugeOf, grainOf, readColumnsOf } from "./stored-dials.ts";
 import { editOf, type StoredNumbers } from "./stored-edits.ts";
 
@@ -86,6 +87,11 @@ export function dialsOf(
   const { numbers, tables, steps, checked } = stored;
   const gauges = [...grouped(moves, ({ id }) => id)].map(([id, some]) => ({
     ...gaugeOf(some, numbers, { tables, isTotalled: isTotalled(steps, some[0]), learned: levels.get(id) ?? [] }),
+    isRead: some[0].kind === "count" && checked.includes(some[0]),
+    hasOtherOwner: some.some(
+      (one) =>
+        one.kind !== "cell" && checked.includes(one) && Object.keys(ownersOf(one.row, numbers.changes)).length > 0,
+    ),
     isRefilled: isRefilled(route, some[0], stored),
   }));
   return { gauges, ceilings: checked.some(({ kind }) => kind === "count") ? ceilingsOf(numbers, tables) : [] };
@@ -137,7 +143,7 @@ export async function editedState(
   positions: Positions,
 ): Promise<Checkpoint> {
   const { target } = run.plays;
-  const known = [...numbers.moves, ...numbers.read].map(({ id }) => id);
+  const known = [OWN_ROWS, ...[...numbers.moves, ...numbers.read].map(({ id }) => id)];
   await run.plays.begin(sequenceTrial("clean", [], from));
   const isKnown = Object.keys(positions).every((id) => positions[id] === 0 || known.includes(id));
   if (isKnown && (await writeEdit(target, numbers, positions))) return target.checkpoint();

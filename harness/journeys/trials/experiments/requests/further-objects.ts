@@ -9,7 +9,7 @@ import { bodyFields, fieldText } from "../../../../model/client/request-fields.t
 import type { RaisedAmount } from "../../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
-import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { hasQuery, hidesReads, sequenceTrial } from "../../../plans/route-plans.ts";
 import { type Checkpoint, changedRows, holds } from "../../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { storedFormsOf } from "../../../record/stored-ids.ts";
@@ -91,9 +91,9 @@ export async function shareState(route: JourneyRoute, { nth, from }: Series): Pr
   if (other.play.open.length > 0) return false;
   const { changes } = (await plays.of([name], from)).trial.end;
   const readsOf = (place: string) =>
-    other.points.filter(({ at, tables }) => at.kind === "read" && tables.includes(baseNameOf(place)));
-  // No statement was observed, as with SQLite, so assume that the requests share state.
-  if (other.points.length === 0) return true;
+    other.points.filter((one) => (one.at.kind === "read" || hasQuery(one)) && one.tables.includes(baseNameOf(place)));
+  // SQLite, a view, or a trigger does not show what it reads.
+  if (other.points.length === 0 || other.points.some(hidesReads)) return true;
   return other.trial.end.changes
     .filter(({ place, kind }) => kind !== "call" && !records.includes(place))
     .some(({ kind, place, row }) => {

@@ -48,6 +48,19 @@ export async function siblingsOf(route: JourneyRoute): Promise<Siblings | null> 
   return null;
 }
 
+/** Like `siblingsOf`, for copies of `request`. They also get new values if a new key is not enough, as for an invitation. */
+export async function distinctSiblingsOf(route: JourneyRoute, request: JourneyRequest): Promise<Siblings | null> {
+  const { run } = route;
+  const waysOf = (one: JourneyRequest): readonly Siblings[] =>
+    [() => one, ...withNewValues(one)].map((nth) => (number) => withNewKey({ ...one, ...nth(number) }, number));
+  const ways = request.key === undefined || isSealed(request) ? [] : waysOf(route.request);
+  for (const [at, nth] of ways.entries()) {
+    const { play, trial } = await run.plays.of([run.name, join(route, nth(1))]);
+    if (play.open.length === 0 && run.judge.runsAgain(run.record(), trial)) return waysOf(request)[at] ?? null;
+  }
+  return siblingsOf({ ...route, request });
+}
+
 /**
  * Returns factories for copies of the request with new values in the text fields that it stored.
  * The first changes all those fields, and the others one each.

@@ -5,7 +5,7 @@
 
 import { baseNameOf, isInRedis } from "../../../../model/run/writes.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
-import { hasQuery } from "../../../plans/route-plans.ts";
+import { hasQuery, hidesReads } from "../../../plans/route-plans.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { Recording, UsedRow } from "./recording.ts";
 
@@ -116,7 +116,7 @@ export function commute(one: JourneyRequest, other: JourneyRequest): boolean {
     const isPlain = changes.every(({ place }) => effects.some(({ tables }) => tables.includes(baseNameOf(place))));
     const readsRival =
       reads.includes("*") ||
-      steps.some(({ unnamed }) => unnamed?.includes("*")) ||
+      steps.some(hidesReads) ||
       rival.changes.some(({ place }) => reads.includes(baseNameOf(place)));
     return isPlain && !readsRival && more.length === 0 && update !== undefined && INCREMENT.test(textOf(update));
   };

@@ -80,6 +80,7 @@ class Setups {
       return isNewRow ? [] : [this.#candidate("nothing", "values", this.#present), ...onOwnObjects];
     }
     if (anchor.request === rival.request && this.#kind === "mutual") return this.#besideItself();
+    if (anchor.request === rival.request && this.#kind === "read") return this.#onSecondObject();
     const hasOneCustomer = recording.haveOneCustomer(anchor.request, rival.request);
     const strangers =
       this.#kind === "column" && hasOneCustomer
@@ -139,6 +140,16 @@ class Setups {
       .flatMap(({ creator }) => (creator && !signIn.includes(creator) ? creator : []));
     const foreign = objects.filter((one) => !recording.haveOneCustomer(one, request));
     return [...this.#ofOtherCustomers(objects, ["rows"]), ...this.#ofOtherCustomers(foreign, ["rows"]).slice(0, 1)];
+  }
+
+  /** The same customer takes a new object through the steps of the first. It shares the older objects, if that works. */
+  #onSecondObject(): readonly Candidate[] {
+    const [recording, present] = [this.#recording, this.#present];
+    const creators = recording.rowsOf(this.#rival.request).map(({ creator }) => creator);
+    const latest = present.findLastIndex((one) => creators.includes(one));
+    const signIns = [...present, this.#rival.request].flatMap((one) => recording.signInOf(one));
+    const older = present.filter((_, at) => at < latest);
+    return [[...signIns, ...older], signIns].map((kept) => this.#candidate("objects", "all", kept));
   }
 
   #ofOtherCustomers(kept: readonly JourneyRequest[], depths: readonly Depth[] = ["rows", "all"]): readonly Candidate[] {

@@ -7,6 +7,7 @@ import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { UNUSED_KEY, withNewKey } from "../requests/variants.ts";
+import { labelIn } from "./action-names.ts";
 import type { ObjectKind } from "./object-kinds.ts";
 import { objectKindsOf, ownKindOf } from "./object-kinds.ts";
 import { visitAfter } from "./saved-guards.ts";
@@ -90,7 +91,8 @@ export function placeInWords({ name }: ObjectKind, visit: Visit): string {
 }
 
 function requestInWords({ step: { name, action } }: Passage): string {
-  return `${action.request.route}${/ \(.*\)$/.exec(action.name)?.[0] ?? ""}${name.slice(action.name.length)}`;
+  const label = labelIn(action.name);
+  return `${action.request.route}${label ? ` (${label})` : ""}${name.slice(action.name.length)}`;
 }
 
 /** Joins three or more equal neighbours into `pay 12 times`. */
