@@ -4,7 +4,7 @@ import type { CellGap } from "../../../../model/run/scorecard.ts";
 import { CandidateLog } from "../../../play/candidate-log.ts";
 import { edgeOf, type Room } from "./edge.ts";
 import { accountFor } from "./limit-candidates.ts";
-import type { Gauge, Limit, LimitProbe } from "./limit-probe.ts";
+import { type Gauge, type Limit, type LimitProbe, OWN_ROWS } from "./limit-probe.ts";
 import { searchLimits } from "./search.ts";
 
 /** A service refuses a request that would take any of its totals above `most`. */
@@ -145,4 +145,37 @@ test("a right guess ends the search after two probes", async () => {
   const tried: number[] = [];
   await edgeOf({ reach: REACH, marks: [[-4, 729]] }, async (at) => (tried.push(at) > 1 ? "one" : "none"));
   expect(tried).toEqual([REACH, 729]);
+});
+
+test("rows that meet no limit are copied again for their owner", async () => {
+  const { probe } = service([{ id: "version" }, { id: "rows", most: 70, isCount: true, hasOtherOwner: true }]);
+  const found = await searchLimits({
+    ...probe,
+    room: async (one) => (one.stored?.[OWN_ROWS] ? probe.room(one) : "both"),
+  });
+  expect([found.limits, found.free]).toEqual([[{ stored: { [OWN_ROWS]: 1, rows: 69 } }], ["version"]]);
+});
+
+test("a limit on one gauge does not close rows that are read and cannot be copied", async () => {
+  const { probe } = service([
+    { id: "rows", isRead: true },
+    { id: "balance", most: 5 },
+  ]);
+  const found = await searchLimits({
+    ...probe,
+    room: async (one) => (one.stored?.["rows"] ? "unknown" : probe.room(one)),
+  });
+  expect([found.limits, found.open]).toEqual([[{ repeats: 4 }], ["rows"]]);
+});
+
+test("one lowered ceiling closes one open count, but not two", async () => {
+  const openOf = async (ids: readonly string[]) => {
+    const found = await searchLimits({
+      ...service(ids.map((id) => ({ id, isRead: true }))).probe,
+      ceilings: [{ id: "cap", reach: 9, isReachedAt: () => false }],
+      room: async ({ stored = {} }) => (ids.some((id) => stored[id]) ? "unknown" : stored["cap"] ? "one" : "both"),
+    });
+    return found.open;
+  };
+  expect([await openOf(["seats"]), await openOf(["seats", "meals"])]).toEqual([[], ["seats", "meals"]]);
 });

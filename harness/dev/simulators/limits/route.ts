@@ -1,0 +1,166 @@
+/** Records requests to a service in memory, and gives the last one a route. Its trials are listed, and not played. */
+
+import { isDeepStrictEqual } from "node:util";
+import { bodyTextOf } from "../../../actions/request/exact-request.ts";
+import { candidateIdOf, type PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
+import { CandidateLog } from "../../../journeys/play/candidate-log.ts";
+import type { Start } from "../../../journeys/play/clean/clean-plays.ts";
+import type { FixedRequest } from "../../../journeys/play/play.ts";
+import { type Checkpoint, changedRows } from "../../../journeys/play/state/checkpoint.ts";
+import type { JourneyRequest } from "../../../journeys/record/journey-requests.ts";
+import type { Extent, JourneyRoute, Phase } from "../../../journeys/trials/journey-route.ts";
+import type { CellGap } from "../../../model/run/scorecard.ts";
+import { type RequestSketch, sketchedRequests } from "../../testing/recording-sketch.ts";
+import { changesBetween, type Endpoint, type Seed, Store, stepsOf } from "./service.ts";
+
+export type Call = RequestSketch & Endpoint & { readonly recorded?: Partial<JourneyRequest> };
+
+export interface World {
+  readonly seed?: Seed;
+  readonly calls: readonly Call[];
+  readonly runsAgain?: boolean;
+  readonly restarts?: boolean;
+  readonly failedFamily?: string;
+  /** What the store does with an edit. */
+  edit?(wanted: Checkpoint): "written" | "refused" | "skipped";
+  brokenRules?(store: Store): readonly string[];
+}
+
+export const KEY = "key-of-the-test";
+export const QUICK = { isQuick: true } as Extent;
+
+/** The table `logs` is a record, and a worker polls `jobs`. */
+export function routeIn(world: World) {
+  const store = new Store(world.seed ?? {});
+  const sketches = sketchedRequests(world.calls);
+  const callOf = ({ route }: FixedRequest) => world.calls[sketches.findIndex((one) => one.route === route)] as Call;
+  const serve = (one: FixedRequest) => {
+    const id = Number(/\d+/.exec(one.request.path));
+    const reply = callOf(one).handle(store, { id, ...JSON.parse(bodyTextOf(one.request)) });
+    const status = typeof reply === "number" ? reply : 200;
+    const reading = status === 200 ? "success" : status < 500 ? "refusal" : "error";
+    return { kind: "responded", status, reading, headers: {}, body: { text: JSON.stringify(reply) } };
+  };
+  const all = sketches.map((one) => {
+    const [before, response, after, steps] = [store.now, serve(one), store.now, stepsOf(callOf(one).sql)];
+    const states = { before, responded: after, settled: after, after, changes: changesBetween(before, after) };
+    return {
+      ...one,
+      ...states,
+      response,
+      steps,
+      reads: steps.flatMap(({ tables }) => tables),
+      ...callOf(one).recorded,
+    };
+  }) as unknown as JourneyRequest[];
+  const request = all.at(-1) as JourneyRequest;
+  const requests = new Map<string, FixedRequest>(all.map((one) => [one.name, one]));
+  const requestOf = (name: string) => requests.get(name) as FixedRequest;
+  const checkpoints = new Map<string | undefined, Checkpoint>([[undefined, request.before]]);
+  const [tried, gaps, breaches] = [[] as PlannedTrial[], [] as CellGap[], [] as string[]];
+  const target = targetOn(store, world);
+  const begin = ({ story }: Start) => {
+    const base = checkpoints.get(story) as Checkpoint;
+    store.now = base;
+    const play = {
+      base,
+      setting: { target },
+      outcomes: [] as ReturnType<typeof serve>[],
+      open: [] as string[],
+      end: { changes: changesBetween(base, base) },
+      hasMetRateLimit: false,
+      rules: world.brokenRules && { broken: [] as { rule: string }[] },
+      forget: () => {},
+      look: () => {
+        if (play.rules) play.rules.broken = world.brokenRules?.(store).map((rule) => ({ rule })) ?? [];
+        play.end.changes = changesBetween(base, store.now);
+        return play.end.changes;
+      },
+      send: async (names: readonly string[]) =>
+        names.map((name) => {
+          const response = serve(requestOf(name));
+          play.outcomes.push(response);
+          play.hasMetRateLimit ||= response.status === 429;
+          if (response.status !== 200) play.open.push(name);
+          return response;
+        }),
+    };
+    return play;
+  };
+  let lastStory = "";
+  const of = async (sent: readonly string[], start: Start = {}) => {
+    const play = begin(start);
+    const end = { responses: await play.send(sent), changes: play.look() };
+    const points = sent.flatMap((name) => stepsOf(callOf(requestOf(name)).sql));
+    lastStory = start.story ?? "";
+    return { play: { ...play, rows: changedRows(play.base, store.now) }, points, trial: { sent, end } };
+  };
+  const run = {
+    name: request.name,
+    plays: {
+      target,
+      requests,
+      requestOf,
+      checkpoints,
+      begin,
+      of,
+      restoring: { restarts: world.restarts },
+      send: (start: Start, act: (play: object) => unknown) => act(begin(start)),
+      keepAs: (story: string) => checkpoints.set(story, store.now).get(story),
+      differences: (one: object, other: object) => (isDeepStrictEqual(one, other) ? [] : [{}]),
+    },
+    facts: { route: request.route, repeat: { effect: world.runsAgain ? "runs-again" : "none" } },
+    records: ["logs"],
+    record: () => ({ rules: { ignore: [] } }),
+    judge: {
+      runsAgain: (_: unknown, { end }: Awaited<ReturnType<typeof of>>["trial"]) =>
+        !isDeepStrictEqual(end.changes, request.changes),
+    },
+    candidates: new CandidateLog(gaps, String),
+    candidateOf: (plan: PlannedTrial) => ({ situation: "races", id: candidateIdOf(plan) }),
+    try: (plan: PlannedTrial) => {
+      tried.push(plan);
+      return null;
+    },
+    tryCleanBreaches: () => breaches.push(lastStory),
+    hasFailed: (family: string) => family === world.failedFamily,
+    findings: { hasFailedWith: () => false },
+  };
+  /** The candidates that are open, or that a rule has called impossible. */
+  const unplayed = () =>
+    gaps
+      .filter(({ kind }) => kind !== "listed" && kind !== "implied")
+      .map(({ rule = "open", candidate }) => `${rule}: ${candidate}`);
+  return { route: { request, all, run } as unknown as JourneyRoute, tried, gaps, unplayed, breaches };
+}
+
+function targetOn(store: Store, world: World) {
+  return {
+    varying: {},
+    polls: { reads: (table: string) => table === "jobs" },
+    gate: { observed: [] },
+    aliases: { learn: () => {} },
+    settle: () => {},
+    drain: () => {},
+    isEqual: isDeepStrictEqual,
+    changes: changesBetween,
+    checkpoint: () => store.now,
+    edit: (change: (now: Checkpoint) => Checkpoint) => {
+      const wanted = change(store.now);
+      const result = world.edit?.(wanted) ?? "written";
+      if (result === "written") store.now = wanted;
+      return result !== "refused";
+    },
+  };
+}
+
+/** Lists each state in which the phase races, and then the candidates that get no race. */
+export async function racesOf(phase: Phase, world: World, extent = QUICK): Promise<readonly string[]> {
+  const { route, tried, unplayed } = routeIn(world);
+  await phase(route, extent, [route]);
+  const states = tried.map(({ story, start }) => {
+    const raised = start && "raised" in start && start.raised;
+    return raised ? `${story}, at ${raised.times} times the ${raised.field}` : `${story}`;
+  });
+  return [...new Set(states), ...unplayed()];
+}
