@@ -52,3 +52,35 @@ test("both routes name the step that failed in their setup", () => {
 test("a race with a page view earns no tick", () => {
   expect(cellOf(groupOf(PAY, [], PAGE)).state).toBe("limit");
 });
+
+test("a finished pair does not close another one, even with the same route", () => {
+  const own = groupOf(SHIP, []);
+  const pairs = [
+    { id: "a", route: PAY, result: "raced" },
+    { id: "b", route: PAY, result: "open" },
+  ] as const;
+  expect(cellOf({ ...own, facts: { ...own.facts, pairs } }).state).toBe("limit");
+});
+
+test("a pair stays open if one of the other route's setups has failed", () => {
+  const other = groupOf(PAY, [
+    { route: SHIP, result: "apart" },
+    { route: SHIP, result: "unbuilt" },
+  ]);
+  expect(cellOf(waiting, other).state).toBe("limit");
+});
+
+test.for([
+  [SHIP, "apart", "impossible"],
+  [SHIP, "one-look", "limit"],
+  [PAY, "apart", "limit"],
+] as const)("without a race, a pair with %s that is %s gives the mark %s", ([route, result, state]) => {
+  const trials = [{ sent: [PAY, PAY], end: { situation: "at-once" } }];
+  const own = { ...groupOf(PAY, [{ route, result }]), trials } as unknown as RouteGroup;
+  const cell = withPartners({ situation: "races", state: "impossible", trials: [] }, own, [own, groupOf(SHIP, [])]);
+  expect(cell.state).toBe(state);
+});
+
+test("a second request of its own kind that was not built takes the tick away", () => {
+  expect(cellOf(groupOf(PAY, [{ route: PAY, result: "unbuilt" }])).state).toBe("limit");
+});

@@ -71,7 +71,7 @@ function besideRival(cell: ScoreCell, route: string, { invariants }: Report): Sc
   return withCandidates({ ...cell, candidates: [open] }, cell.candidates ?? []);
 }
 
-function rowOf(group: RouteGroup, all: readonly RouteGroup[], report: Report): ReportedRoute {
+export function rowOf(group: RouteGroup, all: readonly RouteGroup[], report: Report): ReportedRoute {
   const [{ route, snapshot }, repeat] = [group.facts, repeatOf(group.facts)];
   const { notes = [], serverErrors } = routeNotes(group);
   const cells = checkedCells(group, report).map((cell) =>

@@ -56,3 +56,29 @@ test("shared-job settles only the trials inside a job that another route tests",
   expect(rules(false)).toEqual([undefined, "shared-job"]);
   expect(rules(true)).toEqual([undefined, undefined]);
 });
+
+const input = (after: Row, more = {}) => ({
+  place: "jobs",
+  id: "7",
+  table: { rows: new Map(), key: ["id"] },
+  before: undefined,
+  after,
+  ...more,
+});
+const second = (more: Partial<ObservedStep>) => ({ steps: [step("a"), { ...step("b"), ...more }] });
+const inMails = (to: string) => ({ written: [input({}), input({ to }, { place: "public.mails" })] });
+
+test.for<[string, (bit: string) => Partial<JobRun>]>([
+  ["the path of a call", (bit) => second({ path: `/v${bit}` })],
+  ["the kind of a step", (bit) => second({ at: { ...step("b").at, kind: bit === "0" ? "read" : "write" } })],
+  ["the key of a second call", (bit) => ({ keys: [null, `key${bit}`] })],
+  ["a row of a claimed table", (bit) => ({ ...second({ claimed: ["mails"] }), ...inMails(bit) })],
+  ["a row that a script may read", (bit) => ({ ...second({ tables: ["*"] }), ...inMails(bit) })],
+  ["the table of a row", (bit) => ({ ...second({ tables: ["*"] }), written: [input({}, { place: bit })] })],
+  ["whether their row is new", (bit) => ({ written: [input({}, bit === "0" ? { before: {} } : {})] })],
+  ["a flag that they send", (bit) => ({ written: [input({ urgent: bit })], sent: [bit] })],
+  ["a word in the primary key", (bit) => ({ written: [input({ id: `mail${bit}` })] })],
+])("shared-job does not hold for jobs that differ only in %s", ([, jobWith]) => {
+  const [one, same, other] = ["0", "0", "1"].map((bit) => shape({}, () => ({ keys: [], ...jobWith(bit) })));
+  expect([one === same, one === other]).toEqual([true, false]);
+});

@@ -37,3 +37,12 @@ test("kill-at-records does not hold for a request with a key", () => {
 test("the retry of a job's call must survive a kill", () => {
   expect(killsOf("commit a, job, call mail")).toContain("a failed background call to mail and a kill before the retry");
 });
+
+test.for([[["log", "orders"]], [["orders", "log"]], [[]]] as [string[]][])(
+  "kill-at-records does not hold for a commit of %j",
+  ([commits]) => {
+    const points = sketchedHandler("commit a, commit b").points.map((one) => ({ ...one, commits }));
+    const plans = killTrials({ member: "A", points }, true, { isOnce: false, stops: new Set(), records: ["log"] });
+    expect(linesOf(plans)).toContain("a kill before its commit of b");
+  },
+);

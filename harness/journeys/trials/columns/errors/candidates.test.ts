@@ -61,3 +61,19 @@ test("fails-with-statement needs a statement that can write other tables", () =>
     undefined,
   ]);
 });
+
+test("later-deadlock holds neither for a statement that keeps no lock, nor before an implicit commit", () => {
+  const points = sketchedHandler("select a, update b, autocommit b").points.map((one) => ({
+    ...one,
+    mayDeadlock: true,
+  }));
+  expect(deadlockTrials({ member: "A", points }, true).map(({ settledBy }) => settledBy)).toEqual([
+    undefined,
+    undefined,
+  ]);
+});
+
+test("a write that lasts without a commit loses its reply too", () => {
+  const points = sketchedHandler("set a").points.map((one) => ({ ...one, isDurable: true }));
+  expect(toPlay(lostCommitTrials({ member: "A", points }))).toHaveLength(1);
+});

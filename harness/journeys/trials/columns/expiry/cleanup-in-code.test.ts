@@ -16,3 +16,8 @@ test.each([
 ])("%s is a cleanup of request_keys: %s", (code, isCleanup) => {
   expect(deletesOldRows(code, "request_keys")).toBe(isCleanup);
 });
+
+test("a cleanup is found after other deletions, also under the name `destroy`", () => {
+  const code = `delete from carts;${" ".repeat(300)}RequestKey.where("created_at < ?", limit).destroy_all`;
+  expect(deletesOldRows(code, "request_keys")).toBe(true);
+});

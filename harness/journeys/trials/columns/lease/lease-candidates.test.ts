@@ -80,3 +80,18 @@ test("a takeover is a write that a first request does not make", () => {
     takeover,
   ]);
 });
+
+test("unaffected-read does not hold for a join with a changed table, a claimed table, or a commit", () => {
+  const join = step("read", "prices", { tables: ["prices", "orders"] });
+  const ofJob = step("read", "prices", { claimed: ["prices"] });
+  expect(candidates([claim, call, join, step("commit", "prices"), step("write", "a")])).not.toContain(
+    "unaffected-read",
+  );
+  expect(candidates([job, ofJob, { ...job }])).toContain("1 go prices 9000");
+});
+
+test("a plain read of a lease does not lock it, and neither does the lock of another table", () => {
+  expect(candidates([claim, step("read", "keys"), step("write", "a", { isLocking: true }), call])).toContain(
+    "2 go bank 5000",
+  );
+});

@@ -1,0 +1,88 @@
+/** Lets real plays talk to a function, which stands for a service with its stores. */
+
+import type { ObservedStep } from "../../../journeys/plans/route-plans.ts";
+import type { Breakpoint } from "../../../journeys/play/gate/breakpoints.ts";
+import { tableOf } from "../../../model/run/table-state.ts";
+import { sketchedHandler } from "../../testing/handler-sketch.ts";
+
+/** Gives the status and the steps of a request, such as `201 select keys`. `nth` counts from the last restore. */
+export type Serve = (now: { ageMs: number; nth: number }) => string;
+
+/** Adds the verb `lookup` to a sketched handler. */
+export function stepsOf(text: string): readonly ObservedStep[] {
+  return (text ? sketchedHandler(text).points : []).map((one) =>
+    one.at.statement?.name.startsWith("lookup") ? { ...one, at: { ...one.at, kind: "lookup" } } : one,
+  );
+}
+
+/** Reads a text such as `insert orders, call bank amount`. A third word names a cell. Reads and commits change nothing. */
+export function changesOf(text: string) {
+  return [...text.matchAll(/(insert|update|delete|call) ([^ ,]+) ?(\w*)/g)].map(([, kind, place, cell]) => ({
+    kind,
+    place,
+    cells: cell ? { [cell]: "5" } : {},
+  }));
+}
+
+export const responseOf = (status: number) => ({
+  kind: "responded",
+  status,
+  headers: {},
+  body: { text: "{}", bytes: 2 },
+});
+
+export function scriptedService(serve: Serve) {
+  const nothing = async () => undefined;
+  const now = { ageMs: 0, nth: 0, last: "", isSignedOut: false, crash: "" };
+  const tables = new Map(["keys", "prices", "totals"].map((one) => [`public.${one}`, tableOf([], ["id"])]));
+  const checkpoint = async () => ({ ...now, atMs: 0, states: [{ tables }] });
+  const armed = new Set<Breakpoint>();
+  const gate = {
+    observed: [] as ObservedStep[],
+    begunCalls: [],
+    job: {},
+    open: { flights: new Set(), held: new Set() },
+    touch: nothing,
+    reset: () => void gate.observed.splice(0),
+    asking: (work: () => unknown) => work(),
+    arm: (one: Breakpoint) => armed.add(one) && (() => armed.delete(one)),
+  };
+  const target = {
+    ...{ gate, checkpoint, settle: nothing, drain: nothing, untilUp: nothing },
+    jobs: { untilDone: nothing },
+    restarts: { all: gate.asking },
+    aliases: { toService: Object, fromService: Object },
+    origin: { lastLateSteps: new Map() },
+    noise: { outwaited: new Map(), doubts: { note: () => false }, guesses: { between: () => [] } },
+    changesOfPlay: () => changesOf(now.last),
+    restore: () => {
+      gate.reset();
+      Object.assign(now, { ageMs: 0, nth: 0, isSignedOut: false });
+      return checkpoint();
+    },
+    first: {},
+    age: (since: object, ms: number, _: boolean, mayMove: (epochMs: number, site: string) => boolean) => {
+      if (mayMove(0, "keys.at")) now.ageMs += ms;
+      now.isSignedOut ||= since === target.first && mayMove(0, "sessions.at");
+    },
+  };
+  const send = async () => {
+    now.nth += 1;
+    now.last = now.isSignedOut ? "401" : serve(now);
+    gate.observed.push(...stepsOf(now.last.slice(4)));
+    for (const one of armed) void one.onHit(0);
+    return [{ outcome: responseOf(Number.parseInt(now.last, 10)) }];
+  };
+  const around = (
+    step: { fault: string },
+    _: unknown,
+    work: () => Promise<unknown>,
+    arm?: (strike: unknown) => () => void,
+  ) => {
+    now.crash = step.fault;
+    const disarm = arm?.(nothing);
+    return work().finally(disarm);
+  };
+  const builder = { namesOf: (reference: string) => ({ reference }), nextId: () => 1 };
+  return { target, tools: { builder, faults: { around }, sender: { send, checkTarget: nothing } } };
+}

@@ -1,0 +1,163 @@
+/** Runs a real phase on a route whose plays are scripted, and lists what becomes of each candidate. */
+
+import type { PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
+import { CandidateLog } from "../../../journeys/play/candidate-log.ts";
+import { Play, type PlaySetting } from "../../../journeys/play/play.ts";
+import { PHASES } from "../../../journeys/trials/columns/list.ts";
+import type { Extent, JourneyRoute } from "../../../journeys/trials/journey-route.ts";
+import type { RouteTrial } from "../../../model/run/route-group.ts";
+import type { CellGap } from "../../../model/run/scorecard.ts";
+import type { HandlerFault } from "../../../model/run/trial-plan.ts";
+import { sketchedRequests } from "../../testing/recording-sketch.ts";
+import { VirtualTime } from "../schedule/virtual-time.ts";
+import { changesOf, responseOf, type Serve, scriptedService, stepsOf } from "./scripted-service.ts";
+
+/** Each of these overrides members of the object with its name. `play` and `review` are the result of each trial. */
+type Part =
+  | "request"
+  | "run"
+  | "facts"
+  | "plays"
+  | "target"
+  | "gate"
+  | "running"
+  | "settings"
+  | "contract"
+  | "mock"
+  | "play"
+  | "review";
+
+export interface Sketch extends Partial<Record<Part, object>>, Partial<Extent> {
+  readonly steps?: string;
+  /** The changes of the clean play, if they differ from its steps. */
+  readonly changes?: string;
+  readonly serve?: Serve;
+  /** The steps that a play with an expired lease shows. */
+  readonly takeover?: string;
+  readonly failed?: string;
+  readonly polls?: readonly string[];
+  readonly source?: string;
+}
+
+export type Case = readonly [sentence: string, sketch: Sketch, lines: readonly string[]];
+
+export const NO_KEY = { request: { key: undefined, onceBy: undefined } };
+export const RUNS_AGAIN = { facts: { repeat: { effect: "runs-again" } } };
+
+type FlatStep = Partial<HandlerFault> & { do: string; member?: string; members?: readonly string[]; fault?: object };
+
+/** Spells out each step of a plan with all of its options. */
+function lineOf({ steps, expects, patienceMs, start }: PlannedTrial): string {
+  const optionsOf = (all: object) =>
+    Object.entries(all).flatMap(([key, value]) =>
+      value ? (value === true ? key : `${key}=${value.place ?? value}`) : [],
+    );
+  const texts = steps.map((step) => {
+    const all = { ...step, ...(step.do === "fail" && step.fault) } as FlatStep;
+    const { do: verb, member, members = [], fault, id, form, at, ...rest } = all;
+    const where = at ? `@${at.statement?.name ?? `${at.verb ?? at.kind} ${at.place}`}` : [];
+    return [member && member !== "A" ? "other" : [], form ?? id ?? members.join(""), where, optionsOf(rest)]
+      .flat()
+      .join(" ");
+  });
+  return [texts.join(" > "), ...optionsOf({ ...start, patienceMs, expects: expects && `[${expects.join("|")}]` })].join(
+    " ",
+  );
+}
+
+export function standInRoute(sketch: Sketch, situation = "") {
+  const { steps = "", changes = steps, serve = () => "201 select keys" } = sketch;
+  const [played, gaps, trials] = [[] as string[], [] as CellGap[], [] as object[]];
+  const [own, other] = sketchedRequests([
+    { path: "/a", key: "k", token: "ann" },
+    { path: "/b", token: "bob" },
+  ]);
+  const request = { ...own, name: "A", response: responseOf(202), ...sketch.request };
+  const { target, tools } = scriptedService(serve);
+  Object.assign(target, { polls: new Set(sketch.polls) }, sketch.target);
+  Object.assign(target.gate, { sweeps: { on: () => [] } }, sketch.gate);
+  const dependencies = { standIns: [{ name: "", file: {}, facts: {}, ...sketch.mock }], log: { calls: [] } };
+  const stage = {
+    ...{ state: { trialPlans: new Map() }, signal: new AbortController().signal, secrets: [], now: () => 0 },
+    running: { urls: [""], controls: {}, clientLinks: [], dependencies, ...sketch.running },
+    target: {
+      file: { journeys: { smoke: sketch.settings } },
+      contract: { inFlight: { answers: [] } },
+      texts: () => [{ text: "" }, { text: sketch.source ?? "" }],
+    },
+  };
+  const [points, end] = [
+    stepsOf(steps),
+    { changes: changesOf(changes), responses: Array(2).fill({ reading: "success" }) },
+  ];
+  const begin = async (plan: PlannedTrial): Promise<Play> =>
+    new Play(plays as unknown as PlaySetting, plan, (await target.restore()) as never);
+  const plays = {
+    ...{ target, begin, tools: { ...tools, stage }, main: request, replicas: 1, quietMs: 0, restoring: {} },
+    ...{
+      trials: [{ end }],
+      checkpoints: new Map(),
+      requests: new Map(),
+      keptTimes: new Set(),
+      varyingFields: new Set(),
+    },
+    results: { watched: [], traces: [], unstoredIn: () => [] },
+    cleanMsOf: () => 0,
+    requestOf: (name: string) => ({ ...request, name }),
+    of: async () => ({ points, trial: { end }, play: { base: await target.checkpoint() }, tookMs: 0 }),
+    lookBeforeJobs: (play: Play) => play.look(),
+    send: async (plan: PlannedTrial, work: (play: Play) => Promise<unknown>) => {
+      const play = await begin(plan);
+      if (plan.steps[0]?.do === "overtake") target.gate.observed.push(...stepsOf(sketch.takeover ?? ""));
+      else await work(play);
+      return play;
+    },
+    ...sketch.plays,
+  };
+  const review = { level: "right", ...sketch.review };
+  const resultOf = (plan: PlannedTrial) => ({ play: { trial: { plan }, end, ...sketch.play }, review });
+  const candidates = new CandidateLog(gaps, String);
+  const candidateOf = (plan: PlannedTrial) => ({ situation, id: lineOf(plan) }) as never;
+  const hasEffect = (_: unknown, trial: RouteTrial) => trial.end.changes.some(({ place }) => place === "orders");
+  const run = {
+    ...{ name: "A", plays, gaps, trials, candidates, candidateOf, records: [], omitted: new Set(), record: () => ({}) },
+    facts: { journey: "smoke", route: "A", ...sketch.facts },
+    findings: { stops: new Set(), wrongStops: new Set() },
+    player: { play: resultOf, reviewInFull: () => review },
+    judge: {
+      bookingsIn: (_: unknown, all: unknown) => all,
+      hasOtherEffect: hasEffect,
+      runsAgain: hasEffect,
+      review: () => ({ level: "failure", places: ["orders"], hasSurplus: true, ...sketch.review }),
+    },
+    hasFailed: (family: string) => family === sketch.failed,
+    noteMissed: (plan: PlannedTrial) => candidates.leaveOpen(candidateOf(plan), "not reached"),
+    try: async (plan: PlannedTrial, { isGuess = false } = {}) => {
+      if (plan.settledBy) return candidates.settle(candidateOf(plan), plan.settledBy) ?? null;
+      played.push(lineOf(plan) + (isGuess ? "?" : ""));
+      const [step] = plan.steps;
+      trials.push({ words: plan.words, fault: step?.do === "fail" ? step.fault.at : undefined });
+      return resultOf(plan);
+    },
+    ...sketch.run,
+  };
+  const contract = sketch.contract && { stored: {}, levels: {}, scope: {}, ...sketch.contract };
+  return { route: { request, run, contract, all: [request, other] } as unknown as JourneyRoute, played, gaps };
+}
+
+/** Lists the played trials, with `?` after a guess. The other candidates follow, each after its rule or its kind of gap. */
+export async function playPhase(title: string, sketch: Sketch) {
+  const phase = PHASES.find((one) => one.title === title);
+  if (!phase) throw new Error(`no phase is called ${title}`);
+  const { route, played, gaps } = standInRoute(sketch, phase.situation);
+  const share: Extent["share"] = async (parts) => {
+    for (const part of new Map(parts.map((one) => [one.id, one])).values()) await part.play();
+  };
+  const extent = { isQuick: true, triesJob: true, share, ...sketch };
+  if (!(await new VirtualTime().run(() => phase.play(route, extent, [route]), 1e7))) throw new Error(`${title} hangs`);
+  const rest = gaps
+    .filter(({ situation }) => situation === phase.situation)
+    .filter(({ kind, candidate }) => kind !== "listed" || !played.some((one) => one.replace("?", "") === candidate))
+    .map(({ rule, kind, candidate }) => `${rule ?? kind}: ${candidate}`);
+  return { lines: [...played, ...rest], run: route.run };
+}
