@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { linesOf, sketchedHandler } from "../../dev/testing/handler-sketch.ts";
 import { jobRaces } from "../trials/columns/at-once/candidates.ts";
-import { jobInputTrials, plainRaces } from "../trials/columns/races/candidates.ts";
+import { jobInputTrials, pairTrials, plainRaces } from "../trials/columns/races/candidates.ts";
 import { toPlay } from "./planned-trial.ts";
-import { burstTrials, heldTrials, twoJobTrials } from "./route-plans.ts";
+import { burstTrials, conflicts, heldTrials, loopRuleOf, twoJobTrials } from "./route-plans.ts";
 
 const holdsOf = (held: string, other: string, trustsNames = false) =>
   linesOf(heldTrials(sketchedHandler(held), sketchedHandler(other, "B"), true, { trustsNames }));
@@ -65,3 +65,56 @@ test("requests that cannot be paused get more plain races, on one replica and on
   ]);
   expect([held, unseen].map((one) => plainRaces(one, one, { records: [], orders: "equal" }).length)).toEqual([1, 8]);
 });
+
+test.for([
+  ["select a", "select b, update a", true],
+  ["lock a", "lock a", true],
+  ["select view", "update a", true],
+  ["select a", "update view", true],
+  ["select a", "update *", true],
+  ["select a", "lock a", false],
+  ["update a", "select a", false],
+] as const)("the step `%s` conflicts with `%s`: %s", ([step, other, expected]) => {
+  expect(sketchedHandler(step).points.map((one) => conflicts(one, sketchedHandler(other)))).toEqual([expected]);
+});
+
+test.for([
+  ["after a call", "call bank, select b", true, "before the read of b"],
+  ["before the implicit commit of a contested write", "update a, autocommit a", true, "before the commit of a"],
+  [
+    "before the first write of a second transaction",
+    "insert b, commit b, select c, insert d",
+    false,
+    "before the write to d",
+  ],
+  ["right after the last step before the job", "insert b, job, select c", true, "right after the write to b"],
+] as const)("a quick run pauses %s", ([, held, trustsNames, line]) => {
+  expect(holdsOf(held, "update a", trustsNames)).toContain(line);
+});
+
+test.for([
+  ["select a", 5, []],
+  ["select a", 6, [2, 3, 4]],
+  ["select *", 25, []],
+] as const)("middle-of-loop spares only the middle of a long loop (`%s`, %i turns)", ([step, turns, spared]) => {
+  const { points } = sketchedHandler([...Array(turns).fill(step), "update a"].join(", "));
+  expect(points.flatMap((one, at) => (loopRuleOf(one, points) ? at : []))).toEqual(spared);
+});
+
+test("two jobs race after each check, also one in a view or a write, but not after a command of their queue", () => {
+  const job = sketchedHandler("job, select *, select view, insert a select, select a, call mail");
+  expect(linesOf(twoJobTrials(job, sketchedHandler("job, update a", "B")))).toEqual([
+    "before the background write to a",
+    "before the background read of a",
+    "before the background call to mail",
+  ]);
+});
+
+test.for([{ tables: ["log", "a"] }, { tables: ["log"], unnamed: ["a"] }])(
+  "a write to a record counts if it may reach another table (%j)",
+  (reach) => {
+    const other = { member: "B", points: sketchedHandler("insert log").points.map((one) => ({ ...one, ...reach })) };
+    const plans = pairTrials(sketchedHandler("select a, select b"), other, { records: ["log"], orders: "equal" }, true);
+    expect(linesOf(plans)).toContain("before the read of b");
+  },
+);

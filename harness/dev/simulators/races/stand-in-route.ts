@@ -1,0 +1,114 @@
+/** Routes whose clean plays and setups run on a scripted service. Their trials are only written down. */
+import { candidateIdOf, type PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
+import { CandidateLog } from "../../../journeys/play/candidate-log.ts";
+import type { Start } from "../../../journeys/play/clean/clean-plays.ts";
+import { type Checkpoint, changedRows } from "../../../journeys/play/state/checkpoint.ts";
+import type { JourneyRequest } from "../../../journeys/record/journey-requests.ts";
+import type { Extent, JourneyRoute } from "../../../journeys/trials/journey-route.ts";
+import type { CellGap } from "../../../model/run/scorecard.ts";
+import { differencesBetween, type StateChange } from "../../../model/run/state-changes.ts";
+import { changesBetween, type Script, ScriptedService } from "./scripted-service.ts";
+
+export interface StandIn extends JourneyRoute {
+  readonly played: PlannedTrial[];
+  readonly routes: readonly StandIn[];
+}
+
+export const extentOf = (isQuick: boolean): Extent => ({
+  isQuick,
+  triesJob: true,
+  share: async (parts) => {
+    for (const part of parts) await part.play();
+  },
+});
+
+/** Returns the route of the script at this index. The table `log` is a record. */
+export function standIn(scripts: readonly Script[], at = 0): StandIn {
+  const [service, routes] = [new ScriptedService(scripts), [] as StandIn[]];
+  for (const request of service.all) {
+    const [played, gaps] = [[] as PlannedTrial[], [] as CellGap[]];
+    const candidates = new CandidateLog(gaps, String);
+    const candidateOf = (plan: PlannedTrial) => ({ situation: "races", id: candidateIdOf(plan) }) as const;
+    const run = {
+      ...{ name: request.name, gaps, candidates, candidateOf, trials: played, records: ["log"] },
+      plays: playsOf(service, request),
+      facts: { mayRace: true, route: request.route, journey: "smoke" },
+      record: () => ({ rules: { ignore: [] } }),
+      findings: { hasFailedWith: () => false },
+      judge: { runsAgain: () => false },
+      player: { play: (plan: PlannedTrial) => run.try({ ...plan, words: `as a guess, ${plan.words}` }) },
+      try: (plan: PlannedTrial): null => {
+        if (plan.settledBy) candidates.settle(candidateOf(plan), plan.settledBy);
+        else played.push(plan);
+        return null;
+      },
+    };
+    routes.push({ request, run, all: service.all, played, routes } as unknown as StandIn);
+  }
+  return routes.at(at) as StandIn;
+}
+
+export function openOf({ run }: JourneyRoute) {
+  return run.gaps.flatMap(({ kind, candidate }) =>
+    kind === "limit" || kind === "undecided" ? `open: ${candidate}` : [],
+  );
+}
+
+/** One line for each request or job that was paused for another one, and for each sequence. */
+export function racesOf({ played }: StandIn): readonly string[] {
+  const lines = played.flatMap(({ kind, words, steps: [step] }) => {
+    if (step?.do !== "overtake") return kind === "at-once" ? [] : words;
+    const prefix = `${words.startsWith("as a guess") ? "as a guess, " : ""}${kind === "early" ? "early: " : ""}`;
+    return `${prefix}${step.at.isLate ? "the job of " : ""}${step.members.join(" waits for ")}`;
+  });
+  return [...new Set(lines)];
+}
+
+function playsOf(service: ScriptedService, own: JourneyRequest) {
+  const requests = new Map([[own.name, own]]);
+  const checkpoints = new Map<string | undefined, Checkpoint>([[undefined, own.before]]);
+  const requestOf = (name: string) => requests.get(name) as JourneyRequest;
+  const differences = (one: readonly StateChange[], other: readonly StateChange[]) =>
+    differencesBetween(one, other, {});
+  const target = {
+    ...{ varying: {}, polls: { reads: () => false }, gate: { observed: [] }, jobPeriodMs: 0, drain() {}, settle() {} },
+    aliases: { learn() {}, noteHelp() {} },
+    checkpoint: () => service.now,
+    changes: changesBetween,
+    isEqual: (...both: Parameters<typeof differences>) => differences(...both).length === 0,
+    edit: (change: (now: Checkpoint) => Checkpoint) => Object.assign(service, { now: change(service.now) }),
+  };
+  const begin = ({ story }: Start) => {
+    service.now = checkpoints.get(story) as Checkpoint;
+    const [open, outcomes, points, responses]: [string[], unknown[], unknown[], unknown[]] = [[], [], [], []];
+    const send = async (members: readonly string[]) =>
+      members.map((name) => {
+        const { response, steps } = service.handle({ ...own, ...requestOf(name) });
+        if (response.status >= 400) open.push(name);
+        outcomes.push(response);
+        points.push(...steps);
+        responses.push({ status: response.status, reading: response.status < 400 ? "success" : "refusal" });
+        return responses.at(-1);
+      });
+    return { base: service.now, open, outcomes, points, end: { responses }, send, setting: { target }, forget() {} };
+  };
+  return {
+    ...{ requests, checkpoints, requestOf, differences, target, begin },
+    ...{ restoring: {}, tools: { stage: { secrets: [] } }, forget() {} },
+    async send(start: Start, work: (play: unknown) => Promise<unknown>) {
+      const play = begin(start);
+      await work(play);
+      return play;
+    },
+    async of(sent: readonly string[], start: Start = {}) {
+      const play = begin(start);
+      await play.send(sent);
+      const end = { ...play.end, changes: changesBetween(play.base, service.now) };
+      return {
+        play: { ...play, rows: changedRows(play.base, service.now) },
+        points: play.points,
+        trial: { sent, end },
+      };
+    },
+  };
+}
