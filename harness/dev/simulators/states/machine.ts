@@ -9,7 +9,7 @@ import type { SavedState } from "../../../model/target/saved-state.ts";
 /** For each state, the actions that it accepts, with their next states. It begins in `new`. */
 export type Machine = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-interface Options {
+export interface Options {
   readonly actions?: readonly string[];
   readonly saved?: readonly SavedState[];
   /** Overrules what a step does. */
@@ -73,3 +73,10 @@ export async function linesOf(machine: Machine): Promise<readonly SavedState[]> 
     line: at + 1,
   }));
 }
+
+export function refusing(after: string[], ...names: string[]): SavedState {
+  return { after, steps: Object.fromEntries(names.map((name) => [name, "refused"])), line: 1 };
+}
+
+export const chain = (length: number): Machine =>
+  Object.fromEntries(Array.from({ length }, (_, at) => [at ? `s${at}` : "new", { pay: `s${at + 1}` }]));

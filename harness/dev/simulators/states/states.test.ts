@@ -8,8 +8,7 @@ import { searchOf } from "../../../journeys/trials/experiments/states/search.ts"
 import type { Step } from "../../../journeys/trials/experiments/states/steps.ts";
 import type { Supply } from "../../../journeys/trials/experiments/states/supplies.ts";
 import type { Passage, Visit } from "../../../journeys/trials/experiments/states/walker.ts";
-import type { SavedState } from "../../../model/target/saved-state.ts";
-import { ACTIONS, linesOf, type Machine, stateOf, walkerOn } from "./machine.ts";
+import { ACTIONS, chain, linesOf, type Machine, refusing, stateOf, walkerOn } from "./machine.ts";
 
 const STATES = ["new", "paid", "sent", "gone"];
 const edges = fc.dictionary(fc.constantFrom(...ACTIONS), fc.constantFrom(...STATES));
@@ -21,10 +20,6 @@ function reachableIn(machine: Machine): readonly string[] {
   const found = new Set(["new"]);
   for (const state of found) for (const next of Object.values(machine[state] ?? {})) found.add(next);
   return [...found];
-}
-
-function refusing(after: string[], ...names: string[]): SavedState {
-  return { after, steps: Object.fromEntries(names.map((name) => [name, "refused"])), line: 1 };
 }
 
 async function lostIn(...input: Parameters<typeof walkerOn>): Promise<number> {
@@ -75,8 +70,6 @@ test("pair-as-recorded holds only if both steps do their recorded work, and thos
 });
 
 test("a search says when a bound has ended it", async () => {
-  const chain = (length: number): Machine =>
-    Object.fromEntries(Array.from({ length }, (_, at) => [at ? `s${at}` : "new", { pay: `s${at + 1}` }]));
   expect((await searchOf(walkerOn(chain(10)))).bound).toBeUndefined();
   expect((await searchOf(walkerOn(chain(11)))).bound).toBe("10 steps");
 });

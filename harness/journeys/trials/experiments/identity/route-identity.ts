@@ -24,7 +24,7 @@ interface Change {
   readonly apply: (request: HttpRequest) => HttpRequest;
 }
 
-const probes = onceFor((_: RouteRun) => ({}) as { found?: Probe | undefined });
+export const probes = onceFor((_: RouteRun) => ({}) as { found?: Probe | undefined });
 
 /** The route's probe. Undefined if each request is a new operation, or if the service keeps its state in memory. */
 export async function probeFor({ request, run }: JourneyRoute): Promise<Probe | undefined> {

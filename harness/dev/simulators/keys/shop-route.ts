@@ -1,0 +1,163 @@
+/** A route whose clean plays go to the shop in memory, and whose trials are only written down. */
+
+import { isDeepStrictEqual } from "node:util";
+import { fieldsOf } from "../../../actions/request/exact-request.ts";
+import { candidateIdOf, type PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
+import { CandidateLog } from "../../../journeys/play/candidate-log.ts";
+import type { Start } from "../../../journeys/play/clean/clean-plays.ts";
+import { type Checkpoint, changedRows } from "../../../journeys/play/state/checkpoint.ts";
+import type { JourneyRequest } from "../../../journeys/record/journey-requests.ts";
+import type { Extent, JourneyRoute, Phase } from "../../../journeys/trials/journey-route.ts";
+import type { CellGap } from "../../../model/run/scorecard.ts";
+import { differencesBetween, type StateChange } from "../../../model/run/state-changes.ts";
+import { membersIn } from "../../../plan/trials/trial-steps.ts";
+import { ID_PADDING, recordingOn, type Shop, type Sketch, serve } from "./shop.ts";
+
+export const KEY = "key-of-the-route";
+export const PAY = { path: "/pay", key: KEY };
+
+/** The objects overrule the parts of the route that have their names. */
+export interface Setting extends Shop {
+  /** The route is the first request with `KEY`, or else the first one. */
+  readonly test?: readonly Sketch[];
+  readonly request?: Partial<JourneyRequest>;
+  readonly contract?: object;
+  readonly facts?: object;
+  readonly plays?: object;
+  readonly journey?: object;
+  readonly review?: object;
+  readonly hasFailedRepeat?: boolean;
+  readonly isQuick?: boolean;
+}
+
+export type Case = readonly [sentence: string, setting: Setting, lines: readonly unknown[]];
+type Changes = readonly StateChange[];
+type Trial = { readonly end: { readonly changes: Changes } };
+
+const workIn = (changes: Changes): Changes => changes.filter(({ place }) => place !== "keys");
+const isEqual = (one: Changes, other: Changes): boolean => isDeepStrictEqual(workIn(one), workIn(other));
+
+function playsOn(setting: Setting, main: JourneyRequest) {
+  const requests = new Map([[main.name, main]]);
+  const checkpoints = new Map<string | undefined, Checkpoint>([[undefined, main.before]]);
+  const requestOf = (name: string) => requests.get(name) as JourneyRequest;
+  const gate = { observed: [] as object[] };
+  let now = main.before;
+  const begin = ({ story }: Start) => {
+    [now, gate.observed] = [checkpoints.get(story) as Checkpoint, []];
+    const [outcomes, open] = [[] as object[], [] as string[]];
+    const end = { changes: [] as StateChange[], responses: [] as object[] };
+    const sendOne = (member: string) => {
+      const { response, after, changes, steps } = serve(setting, requestOf(member).request, now);
+      const { status, body } = response;
+      now = after;
+      outcomes.push(response);
+      gate.observed.push({ at: { kind: "read" }, tables: ["keys"] }, ...steps);
+      if (status >= 400) open.push(member);
+      end.changes.push(...changes);
+      end.responses.push({ member, status, reading: status < 400 ? "success" : "refusal", ids: JSON.parse(body.text) });
+      return end.responses.at(-1);
+    };
+    return {
+      end,
+      outcomes,
+      open,
+      send: async (sent: readonly string[]) => sent.map(sendOne),
+      forget() {},
+      record: () => ({ end }),
+    };
+  };
+  const send = async (start: Start, work: (play: ReturnType<typeof begin>) => unknown) => {
+    const play = begin(start);
+    await work(play);
+    return play;
+  };
+  const of = async (sent: readonly string[], start: Start = {}) => {
+    const play = await send(start, (one) => one.send(sent));
+    return { play, trial: play.record(), points: gate.observed };
+  };
+  const changes = (one: Checkpoint, other: Checkpoint) =>
+    changedRows(one, other).map(({ place, after }) => ({ kind: "insert", place, cells: after }));
+  const idle = { drain() {}, aliases: { learn() {} }, polls: { reads: () => false }, varying: {} };
+  const file = { journeys: { shop: setting.journey } };
+  return {
+    ...{ main, requests, checkpoints, requestOf, send, of, isEqual, restoring: {}, replicas: 2 },
+    trials: [{ end: main }],
+    target: { ...idle, gate, isEqual, changes, checkpoint: () => now },
+    tools: { stage: { target: { file }, secrets: [], running: { urls: ["one", "other"] } } },
+    differences: (one: Changes, other: Changes) => differencesBetween(one, other, {}),
+    keepAs: (story: string) => checkpoints.set(story, now),
+    results: { learnFromRepeat() {} },
+    lookBeforeJobs() {},
+    ...setting.plays,
+  };
+}
+
+/** Names a request by the values in which it differs from the recorded one, which is `A`. */
+function wordsOf(sent: JourneyRequest, recorded: JourneyRequest): string {
+  const partsOf = ({ request }: JourneyRequest): Record<string, string | undefined> => ({
+    user: request.headers["authorization"]?.replace("Bearer ", ""),
+    key: request.headers["idempotency-key"],
+    path: request.path,
+    ...Object.fromEntries([...fieldsOf(request)].map(([pointer, value]) => [pointer.slice(1), value])),
+  });
+  const parts = Object.entries(partsOf(sent)).filter(([name, value]) => partsOf(recorded)[name] !== value);
+  return parts.map(([name, value = "none"]) => `${name}=${value.replaceAll(ID_PADDING, "")}`).join(" ") || "A";
+}
+
+export function shopRoute(setting: Setting) {
+  const all = recordingOn(setting, setting.test ?? [PAY]);
+  const request = Object.assign((all.find(({ key }) => key === KEY) ?? all[0]) as JourneyRequest, setting.request);
+  const [plays, gaps, tried] = [playsOn(setting, request), [] as CellGap[], [] as PlannedTrial[]];
+  const candidates = new CandidateLog(gaps, String);
+  const candidateOf = (plan: PlannedTrial) => ({ situation: "retry", id: candidateIdOf(plan) }) as const;
+  const play = (plan: PlannedTrial) => plays.of(plan.steps.flatMap(membersIn), plan);
+  const differs = (_: unknown, { end }: Trial): boolean => !isEqual(end.changes, request.changes);
+  const review = { level: "right", sites: [], ...setting.review };
+  const run = {
+    ...{ plays, gaps, candidates, candidateOf, name: request.name, records: ["keys"] },
+    facts: {
+      journey: "shop",
+      route: request.route,
+      repeat: { effect: "changes-nothing", status: 200 },
+      ...setting.facts,
+    },
+    record: () => ({ facts: {}, rules: { ignore: [] } }),
+    judge: { hasOtherEffect: differs, runsAgain: differs, sideTablesOf: () => [] },
+    player: { play, reviewInFull: () => review },
+    hasFailed: (family: string) => family === "repeat" && setting.hasFailedRepeat,
+    try: async (plan: PlannedTrial) => {
+      if (plan.settledBy) return candidates.settle(candidateOf(plan), plan.settledBy);
+      tried.push(plan);
+      return { ...(await play(plan)), review };
+    },
+  };
+  const contract = setting.contract && { scope: {}, ...setting.contract };
+  return { route: { request, all, run, contract } as unknown as JourneyRoute, tried };
+}
+
+/**
+ * Lists the trials of a phase, and then its other candidates. `variation A, amount=6 → 1|2` sends the recorded request and
+ * one with another amount, and may end as a baseline of one or of two requests does.
+ */
+export async function candidatesOf(phase: Phase, setting: Setting): Promise<readonly string[]> {
+  const { route, tried } = shopRoute(setting);
+  await phase(route, { isQuick: setting.isQuick ?? false } as Extent, [route]);
+  const trials = tried.map(({ kind, steps, story, expects = [] }) => {
+    const sent = steps
+      .flatMap(membersIn)
+      .map((one) => wordsOf(route.run.plays.requestOf(one) as JourneyRequest, route.request));
+    const start = story ? ` (${story.replace(/the setup of .*/, "a setup")})` : "";
+    return `${kind} ${sent.join(", ")}${start} → ${expects.map(({ length }) => length).join("|")}`;
+  });
+  return [...trials, ...gapsOf(route)];
+}
+
+export function gapsOf({ run }: JourneyRoute): readonly string[] {
+  return run.gaps
+    .filter(({ kind }) => kind !== "listed")
+    .map(
+      ({ situation, kind, rule, reason }) =>
+        `${situation} ${rule ?? `${kind === "limit" ? "open" : kind}: ${reason.split(". ")[0]}`}`,
+    );
+}
