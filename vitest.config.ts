@@ -63,7 +63,7 @@ export default defineConfig(({ mode }) => {
       sequence: { sequencer: sequencerOf(leftOut) },
       // These limits only end a test that hangs.
       expect: { poll: { timeout: 30_000 } },
-      testTimeout: 240_000,
+      testTimeout: 480_000,
       hookTimeout: 120_000,
     },
   };

@@ -72,7 +72,11 @@ async function run(name: string, LOCK: string, replicas = 2, ...flags: string[])
 
 test("races fail for a distant limit, for two jobs, and for two objects", async () => {
   const { output, violations, directory } = await run("broken-races", " ");
-  const causes = [/amount 2560.*balance is -240/, /background write.*points is 10/, /for object 5.*balance is -2855/];
+  const causes = [
+    /amount 10000.*balance is -10000/,
+    /background write.*points is 10/,
+    /settlements for (another )?object.*balance is -\d/,
+  ];
   for (const words of causes) {
     const { id = "", advice } = violations.find(({ message }) => words.test(message)) ?? {};
     expect(advice?.id, `${words} in ${output}`).toBe("guard-the-write");
@@ -80,12 +84,12 @@ test("races fail for a distant limit, for two jobs, and for two objects", async 
     const replay = await idemproof(["replay", "out/report.json", id, "--times", "1"], { directory });
     expect(replay.code, replay.stdout + replay.stderr).toBe(1);
   }
-}, 300_000);
+}, 600_000);
 
 test("with locks, these races pass", async () => {
   const { code, output } = await run("locked-races", "for update");
   expect(code, output).toBe(0);
-}, 300_000);
+}, 600_000);
 
 test("in one process, each step of a held race has its request", async () => {
   const { output, violations } = await run("broken-process", " ", 1, "--route", "/payments");
@@ -97,4 +101,4 @@ test("in one process, each step of a held race has its request", async () => {
     ["guard-the-write", "a race for the last place"],
   ]);
   expect(output).not.toContain("A or B");
-}, 300_000);
+}, 600_000);

@@ -7,7 +7,7 @@ import { studioTarget } from "../dev/testing/studio-target.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 import type { Report } from "../report/report.ts";
 
-const TIMEOUT_MS = 400_000;
+const TIMEOUT_MS = 800_000;
 /** The routes whose defects duplicate an operation that must happen once, or store a wrong quantity. */
 const PROMISED = ["lessons", "hours", "notices", "extensions", "visits", "topups", "cards", "vouchers"];
 

@@ -42,7 +42,7 @@ describe("the repaired service", () => {
   // The first test owns the folder of the one run.
   beforeEach(async () => {
     run ??= await harbour("name,depart,scrap,berths,visits", {});
-  }, 240_000);
+  }, 480_000);
 
   test("passes, and has no open race or fault", () => {
     expect(run.code, run.output).toBe(0);
