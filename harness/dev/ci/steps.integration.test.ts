@@ -39,7 +39,7 @@ test("the summary names the slowest files and what was left out, and counts neit
 
 test("a step that takes turns draws each argument, and the summary names the seed", async () => {
   const { stdout } = await steps("for IDEMPROOF_CI_SEED in {0..11}; do is_turn 1 && one_of a b c; done");
-  expect(stdout).toMatch(/^a\nb\nc\n== summary, .*IDEMPROOF_CI_SEED=8\n/);
+  expect(stdout).toMatch(/^a\nb\nc\n== summary, .*IDEMPROOF_CI_SEED=11\n/);
 });
 
 test.each([

@@ -35,7 +35,10 @@ export function withPartners(cell: ScoreCell, group: RouteGroup, all: readonly R
     (!pairs && olderLackOf(group, partners, all)) ||
     (partners.length > 0 && !group.facts.isPage && partners.every(isPage) && ONLY_PAGES) ||
     (cell.state === "impossible" && mayRace && !hasRival && NO_RIVAL);
-  return withCandidates({ ...cell, partners }, [
+  // The first open candidate gives the cell its reason, and a failed setup is the one that a user can act on.
+  const unbuilt = results.flatMap((one) => (one.result === "unbuilt" ? candidateOf(one, route) : []));
+  return withCandidates({ ...cell, partners, candidates: unbuilt }, [
+    ...(cell.candidates ?? []),
     ...results.flatMap((one) => candidateOf(one, route)),
     ...(lack ? [openCandidate("a race with another writer", lack)] : []),
   ]);

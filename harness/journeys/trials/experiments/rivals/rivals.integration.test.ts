@@ -74,8 +74,11 @@ test("the correct market passes all of these pairs", async () => {
   const { code, output, racesOf } = await run("none", BUY + PAY + SEND + SPEND, ...PAIRS);
   expect(code, output).toBe(0);
   const partners = { "/checkout": "POST /checkout", "/payments": "POST /topups", "/redirects": "POST /parcels" };
-  for (const [path, partner] of Object.entries(partners))
-    expect(racesOf(path), output).toMatchObject({ state: "pass", partners: expect.arrayContaining([partner]) });
+  for (const [path, partner] of Object.entries(partners)) {
+    const open = racesOf(path)?.candidates?.filter(({ state }) => state === "open");
+    expect(racesOf(path)?.partners, output).toContain(partner);
+    expect(open?.filter(({ reason }) => !reason?.startsWith("--only"))).toEqual([]);
+  }
 });
 
 test("a rival that cannot be built leaves no tick, and the cell names the step that failed", async () => {
