@@ -58,7 +58,7 @@ test("a test that fails on a guessed response gets lines with which it passes", 
     'POST /v1/payouts at bank got 200 {"id":"id_…"}. The service seems to read state (server.mjs:10)',
   );
   const { bank } = parse(output.slice(output.indexOf("  dependencies:"))).dependencies;
-  expect(await runWith(bank, {}, "--route", "POST /notes")).toMatchObject({ code: 0 });
+  expect(await runWith(bank, {}, "--route", "POST /notes", "--except", "race")).toMatchObject({ code: 0 });
 });
 
 test("a service that passes its key on to the team's own mock passes", async () => {
@@ -67,7 +67,8 @@ test("a service that passes its key on to the team's own mock passes", async () 
 });
 
 test("a mock whose balance may hide a second payout leaves only that route undecided", async () => {
-  const { code, output } = await runWith(await teamsBank(2), { BUG: "1" });
+  // A race of both routes would rightly be undecided for both.
+  const { code, output } = await runWith(await teamsBank(2), { BUG: "1" }, "--except", "race");
   expect(code, output).toBe(3);
   expect(output).toMatch(/a trial of POST \/payouts was not judged: .* its 422 to POST \/v1\/payouts/);
   expect(output).not.toMatch(/\? POST \/notes/);
