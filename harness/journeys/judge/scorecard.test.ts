@@ -182,3 +182,12 @@ test("an obstacle takes each tick", () => {
   const { verdict, ticks } = judged({ ...route([order()], right()), obstacles: ["a store was not restored"] });
   expect([verdict, ticks]).toEqual(["inconclusive", []]);
 });
+
+test("the log notes a candidate once, and again after an interrupted phase has taken it back", () => {
+  const gaps = OTHERS.slice(0, 0);
+  const log = new CandidateLog(gaps, String);
+  for (const id of "aba") log.list({ situation: "crash", id });
+  gaps.splice(1, 1, { situation: "crash", kind: "listed", candidate: "c", reason: "of a helper" });
+  for (const id of "abc") log.list({ situation: "crash", id });
+  expect(gaps.map(({ candidate }) => candidate)).toEqual([..."acb"]);
+});

@@ -38,7 +38,7 @@ test("a duplicate also comes before the first step, and a full run pauses after 
 
 test("a job is paused after each read of what its rival writes", () => {
   const job = sketchedHandler("insert q, commit q, job, select b, select a, update a, commit a");
-  expect(linesOf(twoJobTrials(job, { ...job, member: "B" }))).toEqual(["before the background write to a"]);
+  expect(linesOf(toPlay(twoJobTrials(job, { ...job, member: "B" })))).toEqual(["before the background write to a"]);
   expect(linesOf(toPlay(jobInputTrials(job, sketchedHandler("update b", "B"))))).toEqual([
     "before the background read of b",
     "before the background read of a",
@@ -103,7 +103,7 @@ test.for([
 
 test("two jobs race after each check, also one in a view or a write, but not after a command of their queue", () => {
   const job = sketchedHandler("job, select *, select view, insert a select, select a, call mail");
-  expect(linesOf(twoJobTrials(job, sketchedHandler("job, update a", "B")))).toEqual([
+  expect(linesOf(toPlay(twoJobTrials(job, sketchedHandler("job, update a", "B"))))).toEqual([
     "before the background write to a",
     "before the background read of a",
     "before the background call to mail",
@@ -118,3 +118,12 @@ test.for([{ tables: ["log", "a"] }, { tables: ["log"], unnamed: ["a"] }])(
     expect(linesOf(plans)).toContain("before the read of b");
   },
 );
+
+test("step-apart-from-job spares no pause after a commit that the other job uses", () => {
+  const job = sketchedHandler("job, commit a, commit b, update c");
+  expect(linesOf(twoJobTrials(job, sketchedHandler("job, select b", "B")))).toEqual([
+    "before the background commit of a: step-apart-from-job",
+    "before the background commit of b: step-apart-from-job",
+    "before the background write to c",
+  ]);
+});

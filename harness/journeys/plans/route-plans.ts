@@ -19,6 +19,10 @@ export const UNSEEN_STEP = implied(
   "rival-cannot-see-step",
   "the other request cannot tell this pause from the one before",
 );
+const APART_FROM_JOB = implied(
+  "step-apart-from-job",
+  "outside the queue, the step before neither reads a table that the other job writes, nor commits one that it uses",
+);
 const IN_LOOP = implied("middle-of-loop", "the first two turns of that loop and its last one run the same code");
 
 export interface ObservedStep {
@@ -96,7 +100,7 @@ export function heldTrials(
   ];
 }
 
-/** Plans races between the background jobs of two requests. One job pauses after it reads a table that the other job writes. */
+/** Plans races between the background jobs of two requests. One job pauses after each step that concerns the other. */
 export function twoJobTrials(held: Handler, other: Handler): readonly PlannedTrial[] {
   const jobOf = ({ points }: Handler) => points.filter(({ at }) => at.isLate && at.statement);
   const [ours, theirs] = [jobOf(held), { ...other, points: jobOf(other) }];
@@ -105,9 +109,15 @@ export function twoJobTrials(held: Handler, other: Handler): readonly PlannedTri
     (one.at.kind === "read" || hasQuery(one)) &&
     (one.unnamed !== undefined || !one.tables.includes("*")) &&
     conflicts(one, theirs);
-  return ours
-    .flatMap((one, index) => (isCheck(one) ? (ours[index + 1] ?? []) : []))
-    .map((one) => settled(holdTrial([held.member, other.member], one), loopRuleOf(one, ours)));
+  const queues = ["*", ...ours.flatMap(({ claimed = [] }) => claimed)];
+  const isShared = (table: string): boolean =>
+    !queues.includes(table) && theirs.points.some((one) => one.tables.includes(table) || hidesReads(one));
+  if (theirs.points.length === 0) return [];
+  return ours.map((one, index) => {
+    const before = ours[index - 1];
+    const isSeen = before && (isCheck(before) || before.commits?.some(isShared));
+    return settled(holdTrial([held.member, other.member], one), isSeen ? loopRuleOf(one, ours) : APART_FROM_JOB);
+  });
 }
 
 export function holdTrial(members: readonly string[], { at }: ObservedStep, more: { isAfter?: true } = {}): TrialPlan {

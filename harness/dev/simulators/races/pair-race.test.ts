@@ -194,3 +194,10 @@ test.for<[string, object, object, string | undefined]>([
   const conflict = { kind, sides: [{ row: { before: {} } }, { row }] } as unknown as Conflict;
   expect(lackOf(conflict, { between: [], isApart: false, ...meeting }, false)).toBe(reason);
 });
+
+test("two requests are not apart if the rival only inserts another row after its anchor", async () => {
+  const route = standIn([script("pay", move("a", "new", "paid")), script("ship", move("a", "paid", "out"))], -1);
+  Object.assign(route.request, { does: "need a paid, insert a, commit a" });
+  const pair = pairsOf(route).find(({ other }) => other.name === "pay") as Pair;
+  expect((await tryPair(route, pair, extentOf(true))).result).toBe("unbuilt");
+});

@@ -8,6 +8,7 @@ import { ANY_TABLE } from "../background/polls.ts";
 import type { Play } from "../play.ts";
 import { POLL_MS_MAX, QUIET_MS } from "../service/restorable-target.ts";
 import { ArmedBreakpoint } from "./armed-breakpoint.ts";
+import { RivalJob } from "./rival-job.ts";
 import { RivalProgress } from "./rival-progress.ts";
 import { HOLD_MS, type Stall } from "./rival-waits.ts";
 import { OTHER_REPLICA } from "./step-choices.ts";
@@ -68,7 +69,12 @@ export class Rival {
     }
     const tookMs = member === undefined ? 0 : play.setting.cleanMsOf(member);
     const progress = new RivalProgress(play, replica, HOLD_MS.least + 2 * tookMs, this.#isFirst ? member : undefined);
-    let endsAt = Infinity;
+    let job: RivalJob | undefined;
+    const hasJobStopped = (): boolean => {
+      const { size } = new Set(target.gate.observed.slice(length).map(({ at }) => at.statement?.name));
+      job ??= new RivalJob(performance.now(), needsPolls() ? target.jobPeriodMs : 0);
+      return job.hasStopped(performance.now(), size, quietMs);
+    };
     const isAtGoal = ({ at }: ObservedStep): boolean => at.statement?.name === goal?.statement?.name;
     const hasArrived = (): boolean =>
       this.hasWaited || (goal !== undefined && target.gate.observed.slice(length).some(isAtGoal));
@@ -79,10 +85,10 @@ export class Rival {
       const stillMs = quietMs - QUIET_MS + (member !== undefined && needsPolls() ? OTHER_JOB_MS : 0);
       if (isDone && target.isSettled(stillMs, needsPolls() ? POLL_MS_MAX : 0)) return true;
       play.wasBlocked = target.gate.silentMs > QUIET_MS / 2 && (await target.isBlocked());
-      if (isDone) endsAt = Math.min(endsAt, performance.now() + HOLD_MS.most);
-      return play.wasBlocked || (isDone ? performance.now() > endsAt : hasStopped());
+      return play.wasBlocked || (isDone ? hasJobStopped() : hasStopped());
     };
-    await until(isOver, Math.max(HOLD_MS.atWork + 4 * tookMs, play.rivalPatienceMs));
+    const isInTime = await until(isOver, Math.max(HOLD_MS.atWork + 4 * tookMs, play.rivalPatienceMs));
+    if (!isInTime && isDone && !(await until(isOver, HOLD_MS.atWork + quietMs))) play.end.hasSlowRival = true;
     if (member !== undefined && !(isDone || hasArrived() || play.wasBlocked || progress.isInLoop)) {
       const place = `${play.setting.requestOf(member).route} ${progress.place}`;
       stall = { place, heldMs: performance.now() - sentAt, tookMs: Infinity };

@@ -1,13 +1,15 @@
 /** Scenarios that reuse an idempotency key in a different scope: from another user, or on another route. */
+
 import { grouped } from "../../../core/grouped.ts";
+import { cutOf } from "../../play/candidate-log.ts";
 import { haveOneUser } from "../experiments/requests/variants.ts";
 import { acceptsSecond, otherUser } from "./key-experiments.ts";
 import { playWithKey, type Sent, unjudged } from "./key-play.ts";
 import { isDocumented, type KeyScenario, onlyForOperations } from "./key-scenario.ts";
 import { retried } from "./retry-scenarios.ts";
 
-/** Limits the attempts for each other route, because each one costs a restore and two requests. */
-const ATTEMPTS_MAX = 2;
+/** Limits the attempts to find a request of another route, because each one costs a restore and two requests. */
+const ATTEMPTS_MAX = 60;
 
 export const otherCaller: KeyScenario = {
   id: "same-key-other-caller",
@@ -38,9 +40,20 @@ export const otherRoute: KeyScenario = {
     const keyedAlike = all.filter((one) => one.key && one.onceBy === request.onceBy);
     const others = keyedAlike.filter((one) => one.route !== request.route && haveOneUser(one, request));
     if (others.length === 0) return { notChecked: "its user sends a key to no other route" };
-    for (const of of [...grouped(others, (one) => one.route).values()].flatMap((same) => same.slice(0, ATTEMPTS_MAX)))
-      if (await acceptsSecond(route, { of })) return retried(route, { of }, [{}]);
-    return { notChecked: "no other route with a key succeeds right before this one" };
+    const byRoute = grouped(others, (one) => one.route);
+    const turnOf = (one: (typeof others)[number]): number => byRoute.get(one.route)?.indexOf(one) ?? 0;
+    const cut = cutOf(
+      others.toSorted((one, other) => turnOf(one) - turnOf(other)),
+      {
+        most: ATTEMPTS_MAX,
+        what: "requests of other routes with a key",
+        idOf: ({ name }) => `the contract for the key of ${name}`,
+      },
+    );
+    for (const of of cut.kept) if (await acceptsSecond(route, { of })) return retried(route, { of }, [{}]);
+    route.run.candidates.leaveRest(cut, "payload");
+    const among = cut.rest.length > 0 ? `, in ${ATTEMPTS_MAX} attempts` : "";
+    return { notChecked: `no other route with a key succeeds right before this one${among}` };
   },
 };
 

@@ -2,10 +2,12 @@
 
 import { implied } from "../../../../model/run/candidates.ts";
 import type { PairResult } from "../../../../model/run/rivals.ts";
+import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import { atLimits } from "../../experiments/limits/rival-limits.ts";
 import { secondOperationsOf } from "../../experiments/requests/siblings.ts";
 import { usesNaming } from "../../experiments/rivals/aim.ts";
+import { ALIKE_ROWS } from "../../experiments/rivals/alike.ts";
 import type { Conflict } from "../../experiments/rivals/conflicts.ts";
 import type { Rivals } from "../../experiments/rivals/join-rival.ts";
 import { type Meeting, meetingOn } from "../../experiments/rivals/meeting.ts";
@@ -46,9 +48,19 @@ export async function tryPair(route: JourneyRoute, { other, conflicts }: Pair, e
     const hasRaced = await races.of(conflict, meeting);
     const reason = isOwn ? lackBesideItself(route, conflict, meeting, races) : lackOf(conflict, meeting, hasRaced);
     const [{ request: first, row }] = conflict.sides;
+    if (hasRaced) settleAlikeRows(route, conflict);
     ends.push({ id: `${conflict.kind} ${first.name} ${row?.place}`, hasRaced, reason });
   }
   return outcomeOf([...ends, { id: "a copy", hasRaced: isOwn && (races.runsTwice || races.hasAny) }]);
+}
+
+function settleAlikeRows(route: JourneyRoute, { sides }: Conflict): void {
+  for (const { request, row } of sides) {
+    const countIn = (rows: readonly ChangedRow[]): number => rows.filter(({ place }) => place === row?.place).length;
+    const id = `a race of ${request.route} on its further rows of ${row?.place}`;
+    if (countIn(writtenRows(request)) > countIn(recordingOf(route).rowsOf(request)))
+      route.run.candidates.settle({ situation: "races", id }, ALIKE_ROWS);
+  }
 }
 
 /** One open conflict leaves the pair open. But of several rows in one table, as in a transfer, a rival may reach only one. */

@@ -13,6 +13,7 @@ import type { RequestPart } from "../../../record/identity/request-parts.ts";
 import { partsOf } from "../../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { cellsNamedBy } from "../../experiments/requests/named-rows.ts";
+import { haveOneUser } from "../../experiments/requests/variants.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { join, laterThan } from "../../journey-route.ts";
 
@@ -96,7 +97,20 @@ async function brokenReader(route: JourneyRoute, place: string): Promise<string 
   const readers = laterThan(route).filter(
     (one) => one.reads.includes(baseNameOf(place)) && one.response.status < 400 && one.answer !== "untested",
   );
-  for (const reader of [...grouped(readers, (one) => one.route).values()].flatMap((all) => all.slice(0, READERS_MAX))) {
+  // The requests of other users seldom read this row.
+  const isOwn = (one: JourneyRequest): number => Number(haveOneUser(one, route.request));
+  const tried = [...grouped(readers, (one) => one.route).values()].flatMap((same) =>
+    route.run.candidates.cut(
+      same.toSorted((one, other) => isOwn(other) - isOwn(one)),
+      {
+        situation: "retry",
+        most: READERS_MAX,
+        what: "requests of each route that reads a repeated row",
+        idOf: (one) => `${one.name} after a second row in ${place}`,
+      },
+    ),
+  );
+  for (const reader of tried) {
     const story = `before ${join(route, reader)}`;
     plays.checkpoints.set(story, reader.before);
     const statusAfter = async (first: readonly string[]): Promise<number> =>

@@ -1,4 +1,5 @@
 /** The plays that test one setup: does the rival work, does the anchor still work, and do both write the contested row? */
+import type { StateDifference } from "../../../../model/run/state-changes.ts";
 import { afterFirstEffect } from "../../../plans/route-plans.ts";
 import type { CleanPlay } from "../../../play/clean/clean-plays.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
@@ -138,9 +139,9 @@ export class Probe {
       place === row?.place &&
       before !== undefined &&
       alone.play.rows.every((one) => one.place !== place || one.id !== id);
-    const missesRow =
-      this.#kind === "column" &&
-      (added.every(({ change }) => change.place !== row?.place) || both.play.rows.some(isOnOtherRow));
+    const mayBeOnRow = ({ side, change }: StateDifference): boolean =>
+      change.place === row?.place && !(row.before && side === "extra" && change.kind === "insert");
+    const missesRow = this.#kind === "column" && (!added.some(mayBeOnRow) || both.play.rows.some(isOnOtherRow));
     return both.play.open.length === 0 && added.length > 0 && !missesRow;
   }
 

@@ -1,7 +1,9 @@
 /** A recording as a set of actions: who sent each request, where its values come from, and which rows it uses. */
+
 import { originOf, type RecordedAction, type Use } from "../../../../actions/recorded-actions.ts";
 import { isDistinct, likenessOf } from "../../../../actions/value-sources.ts";
 import { Failure } from "../../../../core/fail.ts";
+import { grouped } from "../../../../core/grouped.ts";
 import { onceFor } from "../../../../core/once-for.ts";
 import type { RowAt } from "../../../../model/run/rivals.ts";
 import { type ChangedRow, tablesIn } from "../../../play/state/checkpoint.ts";
@@ -12,6 +14,7 @@ import { sequenceOf } from "../../../record/record-test.ts";
 import { storedFormsOf } from "../../../record/stored-ids.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { namedRows } from "../requests/named-rows.ts";
+import { distinctRequests, distinctRows } from "./alike.ts";
 
 /** A row that a request writes or names. If it only names the row, `before` and `after` are one object. */
 export interface UsedRow extends ChangedRow, RowAt {
@@ -19,29 +22,12 @@ export interface UsedRow extends ChangedRow, RowAt {
   readonly creator: JourneyRequest | undefined;
 }
 
-/** The further rows of a bulk request are like the first ones. */
-const ROWS_OF_TABLE_MAX = 8;
-
-/** Of a longer recording, only the first request of each kind becomes an action, with so many requests before it. */
-const LONG = { requests: 300, before: 40 };
-
-const shared = onceFor((all: readonly JourneyRequest[]) => new Recording(shortened(all)));
+const shared = onceFor((all: readonly JourneyRequest[]) => new Recording(distinctRequests(all)));
 
 export const recordingOf = onceFor(
   ({ request, all, recorded = all }: JourneyRoute): Recording =>
-    shared(recorded).all.includes(request) ? shared(recorded) : new Recording(shortened(recorded, request)),
+    shared(recorded).all.includes(request) ? shared(recorded) : new Recording(distinctRequests(recorded, request)),
 );
-
-/** Linking takes quadratic time. A value from a request that is left out counts as a constant. */
-function shortened(all: readonly JourneyRequest[], own?: JourneyRequest): readonly JourneyRequest[] {
-  const [kept, shapes] = [new Set(all.slice(0, LONG.requests)), new Set<string>()];
-  for (const [at, one] of all.entries()) {
-    if (one === own || !shapes.has(one.shape))
-      for (const earlier of all.slice(Math.max(0, at - LONG.before), at + 1)) kept.add(earlier);
-    shapes.add(one.shape);
-  }
-  return all.filter((one) => kept.has(one));
-}
 
 export class Recording {
   readonly all: readonly JourneyRequest[];
@@ -117,20 +103,19 @@ export class Recording {
   /** The rows have the same order in each recording, although their ids may be random. */
   readonly rowsOf = onceFor((request: JourneyRequest): readonly UsedRow[] => {
     const earlier = [...this.before(request), request];
-    const byPlace = new Map<string, Omit<UsedRow, "nth">[]>();
-    for (const row of [...writtenRows(request), ...this.#namedBy(request)]) {
-      const rows = byPlace.get(row.place) ?? [];
-      if (row.table.dependency || rows.length === ROWS_OF_TABLE_MAX || rows.some(({ id }) => id === row.id)) continue;
-      byPlace.set(row.place, [...rows, { ...row, creator: creatorOf(row, earlier) }]);
-    }
+    const used = [...writtenRows(request), ...this.#namedBy(request)].filter(({ table }) => !table.dependency);
     const ageOf = ({ creator }: Pick<UsedRow, "creator">): number => (creator ? earlier.indexOf(creator) : -1);
     const placeOf = ({ creator, id }: Omit<UsedRow, "nth">): number =>
       (isDistinct(id) && creator?.response.body.text.indexOf(id)) || 0;
-    return [...byPlace.values()].flatMap((rows) =>
+    const inOrder = (rows: readonly ChangedRow[]) =>
       rows
+        .map((row) => ({ ...row, creator: creatorOf(row, earlier) }))
         .sort(
           (one, other) => ageOf(one) - ageOf(other) || placeOf(one) - placeOf(other) || one.id.localeCompare(other.id),
-        )
+        );
+    return [...grouped(used, ({ place }) => place).values()].flatMap((rows) =>
+      distinctRows([...grouped(rows, ({ id }) => id).values()].map(([row]) => row))
+        .flatMap(inOrder)
         .map((row, nth) => ({ ...row, nth })),
     );
   });

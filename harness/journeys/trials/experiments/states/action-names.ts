@@ -27,11 +27,6 @@ export function actionNamesIn<One extends { readonly request: JourneyRequest }>(
 /** The first word of the request that selects its work, such as the type of an event. Empty if its route has one kind of work. */
 export function labelsOf(route: JourneyRoute, request: JourneyRequest, all: readonly JourneyRequest[]): string {
   const recording = recordingOf(route);
-  const workOf = (one: JourneyRequest): string => {
-    const { moves, transitions } = effectsOf(route, one);
-    const sites = moves.map(({ site, amount = 0 }) => `${site} ${Math.sign(amount)}`);
-    return String([...new Set([...sites, ...transitions.map(({ column, to }) => `${column} ${to}`)])].sort());
-  };
   const fieldsIn = (one: JourneyRequest) =>
     recording.actionOf(one).uses.filter(({ slot, variable, recorded }) => {
       const isChoice = "kind" in variable && (variable.kind === "constant" || variable.kind === "text");
@@ -43,7 +38,7 @@ export function labelsOf(route: JourneyRoute, request: JourneyRequest, all: read
       );
     });
   const same = all.filter((one) => one.route === request.route && recording.all.includes(one));
-  const { size: kindsOfWork } = new Set(same.map(workOf));
+  const { size: kindsOfWork } = new Set(same.map((one) => kindOfWork(route, one)));
   // A small number may also be a version, so a word goes first.
   const fields = fieldsIn(request).toSorted(
     (one, other) => Number(isNumeric(one.recorded)) - Number(isNumeric(other.recorded)),
@@ -54,6 +49,13 @@ export function labelsOf(route: JourneyRoute, request: JourneyRequest, all: read
     return size > 1 && size <= kindsOfWork;
   });
   return label ? `(${label.recorded})` : "";
+}
+
+/** Equal for two requests that book at the same sites in the same direction, and set the same states. */
+export function kindOfWork(route: JourneyRoute, request: JourneyRequest): string {
+  const { moves, transitions } = effectsOf(route, request);
+  const sites = moves.map(({ site, amount = 0 }) => `${site} ${Math.sign(amount)}`);
+  return String([...new Set([...sites, ...transitions.map(({ column, to }) => `${column} ${to}`)])].sort());
 }
 
 export function labelIn(name: string): string | undefined {

@@ -10,9 +10,6 @@ import { newRowOf, recordedPosition } from "./position.ts";
 import type { Sender } from "./sender.ts";
 import { isSameSubject } from "./subjects.ts";
 
-/** A longer setup takes more time than the search. */
-const PREREQUISITES_MAX = 40;
-
 /**
  * The recorded object serves if its checkpoint lacks nothing. Otherwise a copy is made at the end of the test, where all
  * customers and funds exist, in whatever order the test made them.
@@ -44,7 +41,7 @@ export function neededFor(recording: Recording, requests: readonly JourneyReques
   const needed = requests.flatMap((request) =>
     prerequisitesOf(recording, { request, row: undefined }, "rows", { kept, variables: new Set() }),
   );
-  return recording.all.filter((one) => needed.includes(one)).slice(0, PREREQUISITES_MAX);
+  return recording.all.filter((one) => needed.includes(one));
 }
 
 async function copyAtEnd(sender: Sender, { first, actions, samples }: ObjectKind): Promise<Position | undefined> {

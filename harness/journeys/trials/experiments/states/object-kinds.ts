@@ -10,6 +10,7 @@ import { grouped } from "../../../../core/grouped.ts";
 import { onceFor } from "../../../../core/once-for.ts";
 import { meantStatus } from "../../../../model/target/inner-error.ts";
 import { withoutEnvironment } from "../../../../model/target/secrets.ts";
+import { type Cut, cutOf } from "../../../play/candidate-log.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { isPage } from "../../../record/journey-requests.ts";
@@ -17,7 +18,7 @@ import type { JourneyRoute } from "../../journey-route.ts";
 import { effectsOf } from "../bounds/step-effects.ts";
 import { settingsOf } from "../life/key-life.ts";
 import { type Recording, recordingOf } from "../rivals/recording.ts";
-import { actionNamesIn, labelsOf } from "./action-names.ts";
+import { actionNamesIn, kindOfWork, labelsOf } from "./action-names.ts";
 import type { Subject } from "./subjects.ts";
 import { isSameSubject, subjectsOf } from "./subjects.ts";
 
@@ -43,22 +44,22 @@ export interface ObjectKind {
   readonly samples: readonly Sample[];
   /** In the order of their names, so that the order of the test does not matter. */
   readonly actions: readonly ObjectAction[];
-  /** Like `actions`, followed by those for which the search has no time. */
-  readonly allActions: readonly ObjectAction[];
+  /** Its `rest` has the actions for which the search has no time. */
+  readonly cut: Cut<ObjectAction>;
 }
 
 /** A row with more routes than this is an object of its own. */
 const ROUTES_OF_PART_MAX = 2;
-/** The further requests with the same writes and new states add no action. */
+/** Further requests with the same kind of work add no action, only customers and objects. */
 const ALIKE_MAX = 12;
 /** The work of a search grows with the square of its actions. Each further action is explored alone. */
-export const ACTIONS_MAX = 16;
+const ACTIONS_MAX = 16;
 
 const known = new WeakMap<Recording, readonly ObjectKind[]>();
 
 export function objectKindsOf(route: JourneyRoute): readonly ObjectKind[] {
   const recording = recordingOf(route);
-  const kinds = known.get(recording) ?? find(route, recording);
+  const kinds = known.get(recording) ?? find(route);
   known.set(recording, kinds);
   return kinds;
 }
@@ -72,7 +73,7 @@ export const ownKindOf = onceFor((route: JourneyRoute): ObjectKind | undefined =
   if (!hasAmount && request.key === undefined && subjectsOf(route, request).length === 0) return undefined;
   const samples = all.filter((one) => one.route === request.route && isAction(route, one)).slice(0, ALIKE_MAX);
   const sample = { request, object: subjectsOf(route, request)[0] };
-  const labels = labelsOf(route, request, samples);
+  const labels = labelsOf(route, request, [...samples, request]);
   return kindOf(route, withoutEnvironment(`${request.route} ${labels}`.trim()), [sample]);
 });
 
@@ -89,13 +90,18 @@ function isAction(route: JourneyRoute, one: JourneyRequest): boolean {
   return isWrite && one.answer !== "untested" && effectsOf(route, one).changes.length > 0;
 }
 
-function find(route: JourneyRoute, { all }: Recording): readonly ObjectKind[] {
-  const workOf = (one: JourneyRequest): string =>
-    `${one.shape} ${isAction(route, one) && effectsOf(route, one).transitions.map(({ to }) => to)}`;
-  const kept = new Set([...grouped(all, workOf).values()].flatMap((one) => one.slice(0, ALIKE_MAX)));
-  const direct = all
-    .filter((one) => kept.has(one) && isAction(route, one))
-    .flatMap((request) => subjectsOf(route, request).map((object) => ({ request, object })));
+/** The writing requests from which the actions come. */
+export function sampledRequests(route: JourneyRoute): readonly JourneyRequest[] {
+  const all = recordingOf(route).all.filter((one) => isAction(route, one));
+  const alike = grouped(all, (one) => `${one.shape} ${kindOfWork(route, one)}`);
+  const kept = new Set([...alike.values()].flatMap((same) => same.slice(0, ALIKE_MAX)));
+  return all.filter((one) => kept.has(one));
+}
+
+function find(route: JourneyRoute): readonly ObjectKind[] {
+  const direct = sampledRequests(route).flatMap((request) =>
+    subjectsOf(route, request).map((object) => ({ request, object })),
+  );
   const samples = direct.flatMap(({ request, object: row }): readonly Sample[] => {
     const routes = new Set(direct.flatMap((one) => (one.object.place === row.place ? one.request.route : [])));
     const references = Object.keys(row.cells).flatMap((column) =>
@@ -176,6 +182,10 @@ function kindOf(route: JourneyRoute, name: string, all: readonly Sample[]): Obje
   const allActions = [...grouped([...byReach, ...others], nameOf)]
     .map(([name, [sample, ...peers]]) => ({ ...sample, name, peers }))
     .sort((one, other) => books(other) - books(one));
-  const actions = allActions.slice(0, ACTIONS_MAX).sort((one, other) => one.name.localeCompare(other.name));
-  return { name, first, samples, actions, allActions };
+  const cut = cutOf<ObjectAction>(allActions, {
+    most: ACTIONS_MAX,
+    what: "kinds of requests on one object",
+    idOf: (one) => `${one.name} in the states of ${name}`,
+  });
+  return { name, first, samples, cut, actions: cut.kept.toSorted((one, other) => one.name.localeCompare(other.name)) };
 }

@@ -5,9 +5,10 @@ import type { SavedState } from "../../../../model/target/saved-state.ts";
 import { withoutEnvironment } from "../../../../model/target/secrets.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { settingsOf } from "../life/key-life.ts";
+import { ALIKE_REQUESTS } from "../rivals/alike.ts";
 import { type Recording, recordingOf } from "../rivals/recording.ts";
 import { type Explored, isRestorable } from "./explore.ts";
-import { ACTIONS_MAX, actionsOf, type ObjectKind, objectKindsOf, ownKindOf } from "./object-kinds.ts";
+import { actionsOf, type ObjectKind, objectKindsOf, ownKindOf, sampledRequests } from "./object-kinds.ts";
 import { linesInWords, savedStatesOf } from "./saved-lines.ts";
 
 const IN_MEMORY = "the service keeps its state in memory, or refuses a recorded request";
@@ -25,26 +26,28 @@ export function hasSavedStates(route: JourneyRoute): boolean {
 }
 
 function kindsOf(route: JourneyRoute): readonly ObjectKind[] {
-  const shared = objectKindsOf(route).filter(({ allActions }) => actionsOf({ actions: allActions }, route).length > 0);
+  const shared = objectKindsOf(route).filter(
+    ({ cut }) => actionsOf({ actions: [...cut.kept, ...cut.rest] }, route).length > 0,
+  );
   return [...shared, ...[ownKindOf(route)].filter((one) => one !== undefined)];
 }
 
 export function noteUnreached(route: JourneyRoute, all: readonly Explored[], situation: SituationId): void {
   const { candidates } = route.run;
-  for (const { name, allActions } of kindsOf(route)) {
-    const what = "kinds of requests on one object";
-    candidates.cut(allActions, {
-      situation,
-      most: ACTIONS_MAX,
-      what,
-      idOf: (one) => `${one.name} in the states of ${name}`,
-    });
-  }
+  for (const { cut } of kindsOf(route)) candidates.leaveRest(cut, situation);
+  if (situation === "retry" && all.length > 0) settleAlikeRequests(route);
   for (const { walker, search } of all.filter((one) => one.search.bound))
     candidates.leaveOpen(
       { situation, id: `the further states of ${walker.kind.name}` },
       `the search of ${walker.kind.name} stopped at ${search.bound}. Split its requests among several journeys`,
     );
+}
+
+function settleAlikeRequests(route: JourneyRoute): void {
+  const { request, run, all, recorded = all } = route;
+  const countIn = (some: typeof all): number => some.filter(({ shape }) => shape === request.shape).length;
+  if (countIn(sampledRequests(route)) < countIn(recorded))
+    run.candidates.settle({ situation: "retry", id: "the states after its further requests" }, ALIKE_REQUESTS);
 }
 
 export function noteUnplayedLines(
