@@ -1,4 +1,8 @@
-/** Removes the error of binary fractions from a sum. */
-export function rounded(sum: number): number {
-  return Number(sum.toFixed(8));
+/** A double has 15 reliable digits. */
+const DIGITS = { all: 15, decimals: 8 };
+
+/** Removes the error of binary fractions from a sum. A small difference has the error of its large `term`. */
+export function rounded(sum: number, term = 0): number {
+  const whole = Math.ceil(Math.log10(Math.max(Math.abs(sum), Math.abs(term))));
+  return Number(sum.toFixed(Math.max(0, Math.min(DIGITS.decimals, DIGITS.all - whole))));
 }

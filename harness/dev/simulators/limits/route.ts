@@ -126,10 +126,10 @@ export function routeIn(world: World) {
     hasFailed: (family: string) => family === world.failedFamily,
     findings: { hasFailedWith: () => false },
   };
-  /** The candidates that are open, or that a rule has called impossible. */
+  /** The candidates that are open, or that an experiment has found impossible. */
   const unplayed = () =>
     gaps
-      .filter(({ kind }) => kind !== "listed" && kind !== "implied")
+      .filter(({ kind, rule }) => kind !== "listed" && kind !== "implied" && rule !== "never-checked")
       .map(({ rule = "open", candidate }) => `${rule}: ${candidate}`);
   return { route: { request, all, run } as unknown as JourneyRoute, tried, gaps, unplayed, breaches };
 }

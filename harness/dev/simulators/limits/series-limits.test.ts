@@ -188,3 +188,15 @@ test("a request that never updates the rows of an earlier one gets no later race
   const handle = (store: Store) => [store.add("wallets.spent", 1), store.insert("lines")];
   expect(await racesOf(tryLaterRace, world({ sql: "", handle }))).toEqual([]);
 });
+
+test("never-checked settles only the numbers that the search leaves out", async () => {
+  const sql = "select count(*) from seats, insert seats, commit seats";
+  const { route, gaps } = routeIn({
+    calls: [{ path: "/seats", key: KEY, sql, handle: (store) => store.insert("seats", { price: 40 }) }],
+  });
+  await tryLastAllowed(route, QUICK, [route]);
+  expect(gaps.map(({ rule, candidate }) => `${rule}: ${candidate}`)).toEqual([
+    "never-refused: a limit on the rows of seats for a series of requests",
+    "never-checked: a limit on the sum of seats.price for a series of requests",
+  ]);
+});

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { tablesIn } from "../../../journeys/play/state/checkpoint.ts";
-import { mayRead } from "../../../journeys/trials/experiments/limits/checks.ts";
+import { mayReadNumbers } from "../../../journeys/trials/experiments/limits/checks.ts";
 import { storedRoom } from "../../../journeys/trials/experiments/limits/room.ts";
 import { limitsOf } from "../../../journeys/trials/experiments/limits/route-limits.ts";
 import { editOf } from "../../../journeys/trials/experiments/limits/stored-edits.ts";
@@ -66,7 +66,7 @@ test("a transfer checks the row that both requests change, beside a row of its o
 
 test("a select, an update, a merge, and a view may read a table, but an insert does not", () => {
   const reads = ["select t", "update t", "merge t", "select view", "select other"];
-  expect(reads.filter((sql) => !mayRead(stepsOf(`insert t, ${sql}`), "t"))).toEqual(["select other"]);
+  expect(reads.filter((sql) => !mayReadNumbers(stepsOf(`insert t, ${sql}`), "t"))).toEqual(["select other"]);
 });
 
 test.for<[string[][], boolean]>([

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
+import type { Supply } from "../../../journeys/trials/experiments/limits/supplies.ts";
 import type { ObjectAction } from "../../../journeys/trials/experiments/states/object-kinds.ts";
 import { checkSaved, reverses } from "../../../journeys/trials/experiments/states/saved-guards.ts";
 import { searchOf } from "../../../journeys/trials/experiments/states/search.ts";
-import type { Supply } from "../../../journeys/trials/experiments/states/supplies.ts";
 import type { Passage } from "../../../journeys/trials/experiments/states/walker.ts";
 import { shopRoute } from "../keys/shop-route.ts";
 import { chain, type Machine, type Options, refusing, walkerOn } from "./machine.ts";
@@ -112,4 +112,10 @@ test("a step reverses another only with an opposite amount, or with its amount a
   expect([step("a", 5, true), step("a", 0), step("b", -5), step("b", 5), step("b", 4, true)].filter(undoes)).toEqual(
     [],
   );
+});
+
+test("a limit of 12 that only the code knows gets a line", async () => {
+  const facts: Options["facts"] = (_, { path }) => path.length >= 12 && { outcome: "refused" };
+  const states = await statesOf({ new: { pay: "new" } }, { limit: { recorded: 5, largest: 5, huge: 99 }, facts });
+  expect(states.at(-1)?.after).toEqual(["pay up to its limit"]);
 });

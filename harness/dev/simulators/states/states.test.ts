@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { isAsRecorded } from "../../../journeys/trials/columns/races/state-races.ts";
+import type { Supply } from "../../../journeys/trials/experiments/limits/supplies.ts";
 import type { ObjectAction } from "../../../journeys/trials/experiments/states/object-kinds.ts";
 import { orderedPairsIn, workOf } from "../../../journeys/trials/experiments/states/ordered-pairs.ts";
 import { checkSaved } from "../../../journeys/trials/experiments/states/saved-guards.ts";
 import { searchOf } from "../../../journeys/trials/experiments/states/search.ts";
 import type { Step } from "../../../journeys/trials/experiments/states/steps.ts";
-import type { Supply } from "../../../journeys/trials/experiments/states/supplies.ts";
 import type { Passage, Visit } from "../../../journeys/trials/experiments/states/walker.ts";
 import { ACTIONS, chain, linesOf, type Machine, refusing, stateOf, walkerOn } from "./machine.ts";
 
@@ -128,15 +128,21 @@ test("a saved limit may rise, but not vanish", async () => {
   expect(await lostIn(PAYS_AGAIN, { saved })).toBe(1);
 });
 
-test("an older line of a sold-out object passes with more stock, unless it may forbid a second use", async () => {
-  const lostAfter = async (after: string[]) => {
-    const facts = (_: Step, { path }: Visit) => path.some(({ step }) => step.room) && { outcome: "refused" as const };
-    const walker = walkerOn({ new: { pay: "new" } }, { actions: ["pay"], saved: [refusing(after, "pay")], facts });
-    const action = Object.assign(walker.kind.actions[0] as ObjectAction, { object: { place: "orders" } });
-    walker.supplies.set(action, { sure: [{ place: "orders" } as Supply], possible: [] });
-    return (await checkSaved(walker)).lost.length;
-  };
-  expect([await lostAfter(["pay", "pay"]), await lostAfter(["pay"])]).toEqual([0, 1]);
+test.for<[string, string[], string, boolean, string]>([
+  ["passes if it shows a second sale", ["pay", "pay"], "orders", false, "0 lost, 0 open"],
+  ["is undecided after a single sale", ["pay"], "orders", false, "0 lost, 1 open"],
+  ["is undecided if the supply is in another row", ["pay"], "wallets", false, "0 lost, 1 open"],
+  ["fails if the sale marks its object", ["pay"], "wallets", true, "1 lost, 0 open"],
+])("with more stock, an older line of a sold-out object %s", async ([, after, place, isMarked, result]) => {
+  const transitions = isMarked ? [{ place: "orders", row: "1", column: "paid", from: "0", to: "1" }] : [];
+  const facts = (_: Step, { path }: Visit) =>
+    path.some(({ step }) => step.room) ? { outcome: "refused" as const } : { transitions };
+  const machine = { new: { pay: "new" }, 1: { pay: "1" } };
+  const walker = walkerOn(machine, { actions: ["pay"], saved: [refusing(after, "pay")], facts });
+  const action = Object.assign(walker.kind.actions[0] as ObjectAction, { object: { place: "orders" } });
+  walker.supplies.set(action, { sure: [{ place } as Supply], possible: [] });
+  const { lost, unchecked } = await checkSaved(walker);
+  expect(`${lost.length} lost, ${unchecked.length} open`).toBe(result);
 });
 
 test("the search tests each supply once with too little room", async () => {

@@ -4,6 +4,7 @@ import { baseNameOf } from "../../../../model/run/writes.ts";
 import { hasQuery, hidesReads } from "../../../plans/route-plans.ts";
 import { ANY_TABLE } from "../../../play/background/polls.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { REPEATS_MAX } from "../../experiments/limits/repeats.ts";
 import { atLimits } from "../../experiments/limits/rival-limits.ts";
 import { raceAfter, seriesOf, startAfter } from "../../experiments/limits/series.ts";
 import { seriesLimits } from "../../experiments/limits/series-limits.ts";
@@ -13,12 +14,6 @@ import { UnsteadyRival } from "../../experiments/rivals/probe.ts";
 import type { Extent, JourneyRoute, Phase } from "../../journey-route.ts";
 import { join } from "../../journey-route.ts";
 import { tryRace } from "./race.ts";
-
-/**
- * How many requests are sent to reach a business limit, such as an empty balance.
- * If that is too few, the search turns its other dials.
- */
-const REPEATS_MAX = { quick: 12, whole: 50 };
 
 export const tryLastAllowed: Phase = (route, extent) => raceForLast(route, extent);
 

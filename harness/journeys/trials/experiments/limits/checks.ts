@@ -2,36 +2,67 @@
 
 import { baseNameOf, isInRedis } from "../../../../model/run/writes.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
-import { hidesReads } from "../../../plans/route-plans.ts";
+import { hasQuery, hidesReads } from "../../../plans/route-plans.ts";
 import { ANY_TABLE } from "../../../play/background/polls.ts";
+import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 import type { Changes, Move } from "./moves.ts";
 
 type Steps = readonly ObservedStep[];
 
 /** `steps` and `theirs` belong to the second request. */
-export function mayCheck(steps: Steps, move: Move, { theirs }: Pick<Changes, "theirs">): boolean {
+export function mayCheck(steps: Steps, move: Move, changes: Changes): boolean {
   const { kind, row, step, theirStep } = move;
   if (step * theirStep < 0) return false;
   if (isTotalled(steps, move)) return true;
   if (kind === "cell") {
-    const ofTable = theirs.filter(({ place }) => place === row.place);
-    return ofTable.length > 0 ? ofTable.some(({ id }) => id === row.id) : mayRead(steps, row.place);
+    const ofTable = changes.theirs.filter(({ place }) => place === row.place);
+    return ofTable.length > 0 ? ofTable.some(({ id }) => id === row.id) : mayReadNumbers(steps, row.place);
   }
-  if (row.before) return false;
+  const own = on(steps, row.place);
+  const lists = own.filter((one) => isQuery(one) && !filtersBy(one, namesOf(row, changes)));
+  // An update may bring its row into a list that the code counts, such as that of all active devices.
+  if (row.before)
+    return lists.some((one) => mayShow(one, move) && conditionOf(one).split(/\W+/).some(isChangedIn(row)));
   if (steps.some(hidesReads)) return true;
-  const queries = on(steps, row.place)
-    .map(textOf)
-    .filter((text) => /\bselect\b/.test(text));
-  // If the queries only count these rows, or sum up other columns, this one is a code or a price.
-  if (kind === "sum" && queries.length > 0 && queries.every((text) => /\b(sum|count) ?\(/.test(text))) return false;
-  const [first] = on(steps, row.place);
-  // A plain read after the insert only fetches the new row.
-  return isOpaque(steps) || (first !== undefined && /\b(select|update)\b/.test(textOf(first)));
+  const queries = own.filter(isQuery);
+  if (queries.length > 0 && !queries.some((one) => mayShow(one, move))) return false;
+  // After the insert, a read can refuse only while a commit or another effect is still to come.
+  const end = steps.findLastIndex(({ at, isDurable }) => isDurable && !at.isLate);
+  return isOpaque(steps) || (own[0] !== undefined && looks(own[0])) || lists.some((one) => steps.indexOf(one) < end);
+}
+
+/** A query that only counts rows, or sums up other columns, does not show this one. */
+function mayShow(query: ObservedStep, { kind, column }: Move): boolean {
+  const results =
+    textOf(query)
+      .match(/\bselect\b.*?(\bfrom\b|$)/gs)
+      ?.join(" ") ?? "";
+  const isListed = results.split(/\W+/).includes(sqlNameOf(column)) || /(select |, ?|\.)\*/.test(results);
+  return kind === "count" || isListed || !/\b(sum|count) ?\(/.test(textOf(query));
+}
+
+/** The columns that select only rows of this request: the key, and each reference to another new row. */
+function namesOf({ table, place, after = {} }: ChangedRow, { ours, both }: Changes): readonly string[] {
+  // A small id may equal that of a new row by chance. The row of a second request then has it too.
+  const differs = (column: string): boolean =>
+    both?.some((one) => one.place === place && one.after?.[column] !== after[column]) ?? true;
+  const isNew = (column: string): boolean =>
+    ours.some((one) => !one.before && one.place !== place && one.id === after[column]);
+  return Object.keys(after).filter((column) => column === table.key.join() || (isNew(column) && differs(column)));
+}
+
+function filtersBy(query: ObservedStep, columns: readonly string[]): boolean {
+  const compared: readonly string[] = conditionOf(query).match(/\w+(?= ?(=|\bin\b))/g) ?? [];
+  return columns.some((column) => compared.includes(sqlNameOf(column)));
+}
+
+function isChangedIn({ before = {}, after = {} }: ChangedRow): (word: string) => boolean {
+  return (word) => Object.keys(after).some((column) => sqlNameOf(column) === word && before[column] !== after[column]);
 }
 
 /** Whether a statement computes the count of these rows, or a sum with this column. */
 export function isTotalled(steps: Steps, { kind, row, column }: Move): boolean {
-  const name = column.replace(/\/.*/, "").toLowerCase();
+  const name = sqlNameOf(column);
   return on(steps, row.place)
     .map(textOf)
     .some((text) =>
@@ -48,8 +79,17 @@ export function countedInRedis(steps: Steps, { ours }: Pick<Changes, "ours">): r
   return [...new Set(added.map(({ place }) => `members of ${place}`))];
 }
 
-export function mayRead(steps: Steps, place: string): boolean {
-  return isOpaque(steps) || on(steps, place).some((one) => /\b(select|update|merge)\b/.test(textOf(one)));
+export function mayReadNumbers(steps: Steps, place: string): boolean {
+  return isOpaque(steps) || on(steps, place).some(looks);
+}
+
+function isQuery(step: ObservedStep): boolean {
+  return step.at.kind === "read" || hasQuery(step);
+}
+
+/** Only a plain insert or delete is known to look at no number. */
+function looks(step: ObservedStep): boolean {
+  return !/^(insert|delete)\b(?!.*\b(select|update)\b)/s.test(textOf(step));
 }
 
 /** No proxy sees the statements of SQLite, and a function or a Redis command names no table. */
@@ -68,4 +108,12 @@ function on(steps: Steps, place: string): Steps {
 
 function textOf({ at }: ObservedStep): string {
   return at.statement?.name ?? "";
+}
+
+function conditionOf(query: ObservedStep): string {
+  return /\bwhere\b.*/s.exec(textOf(query))?.[0] ?? "";
+}
+
+function sqlNameOf(column: string): string {
+  return column.replace(/\/.*/, "").toLowerCase();
 }

@@ -9,11 +9,16 @@ const NEVER_REFUSED = impossible(
   "the request still worked with this number near the end of its column, or with over 1,000 more rows",
 );
 
-/** `found.free` counts only for `gauges`, since a request may read many other numbers. */
+const NEVER_CHECKED = impossible(
+  "never-checked",
+  "before its last commit, no statement of one request selects this number as the other one moves it",
+);
+
+/** `unchecked` has the gauges that the search has left out. `found.free` counts only for `gauges`, since a request may read many other numbers. */
 export function accountFor(
   log: CandidateLog,
   { id: whose, partner }: Omit<CandidateName, "situation">,
-  { free, open }: Pick<Found, "free" | "open">,
+  { free, open, unchecked = [] }: Pick<Found, "free" | "open"> & { readonly unchecked?: readonly string[] },
   gauges: readonly string[],
 ): void {
   const nameOf = (gauge: string): CandidateName => ({
@@ -22,6 +27,7 @@ export function accountFor(
     partner,
   });
   for (const id of free) if (gauges.includes(id)) log.settle(nameOf(id), NEVER_REFUSED);
+  for (const id of unchecked) log.settle(nameOf(id), NEVER_CHECKED);
   for (const id of open)
     log.leaveOpen(nameOf(id), `the ${id} could not be raised to find its limit. Let the test come close to that limit`);
 }

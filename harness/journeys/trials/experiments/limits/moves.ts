@@ -2,6 +2,7 @@
 
 import { isId } from "../../../../actions/origins.ts";
 import { grouped } from "../../../../core/grouped.ts";
+import { rounded } from "../../../../core/rounded.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Row, TableState } from "../../../../model/run/store-state.ts";
 import { isInRedis } from "../../../../model/run/writes.ts";
@@ -46,9 +47,9 @@ export function movesOf(changes: Changes): readonly Move[] {
 function cellMovesOf(row: ChangedRow, { theirs, both, atMs }: Changes): readonly Move[] {
   const same = (rows: readonly ChangedRow[]) => rows.find(({ place, id }) => place === row.place && id === row.id);
   return [...numbersOf(row.table, row.before, atMs).keys()].flatMap((column) => {
-    const [step, theirStep] = [stepOf(row, column), stepOf(same(theirs), column)];
+    const [step, theirStep] = [stepIn(row, column), stepIn(same(theirs), column)];
     // A state or an overwritten value does not add up.
-    const addsUp = both ? exact(step + theirStep) === stepOf(same(both), column) : theirStep !== 0;
+    const addsUp = both ? rounded(step + theirStep) === stepIn(same(both), column) : theirStep !== 0;
     const id = `${step > 0 ? "rising" : "falling"} ${row.place}.${column}`;
     return step !== 0 && addsUp ? { kind: "cell", id, row, column, step, theirStep } : [];
   });
@@ -64,7 +65,7 @@ function rowMovesOf(row: ChangedRow, changes: Changes): readonly Move[] {
     const steps = theirs.map((one) => numberIn(one.after, column) || 0);
     const theirStep = steps.find((one) => one * step > 0) ?? steps[0] ?? 0;
     const addsUp = changes.both?.some(
-      (one) => one.place === place && numberIn(one.after, column) === exact(step + theirStep),
+      (one) => one.place === place && numberIn(one.after, column) === rounded(step + theirStep),
     );
     const isCode = table.types?.[column] === "label" && !isShared && !after[column]?.includes(".");
     if (step === 0 || isCode || (isShared && !addsUp)) return [];
@@ -96,8 +97,8 @@ export function isCarried({ kind, row, column, theirStep }: Move, { both }: Chan
   return kind === "sum" && theirStep !== 0 && both !== undefined && both.filter(isAsAlone).length < expected;
 }
 
-/** The numbers of a row that may be quantities, also those inside JSON. */
-export function numbersOf(table: TableState, row: Row | undefined, atMs: number): ReadonlyMap<string, number> {
+/** The numbers of a row that may be quantities, also those inside JSON. It omits Unix times near `atMs`. */
+export function numbersOf(table: TableState, row: Row | undefined, atMs = Infinity): ReadonlyMap<string, number> {
   const isTime = (value: number) => [1e-3, 1, 1e3].some((unit) => Math.abs(value / (atMs * unit) - 1) < NEAR_NOW);
   const isName = (column: string): boolean =>
     [...table.key, ...(table.unique ?? [])].includes(column) || table.types?.[column] === "id" || isId(column);
@@ -113,11 +114,7 @@ export function numberIn(row: Row | undefined, column: string): number {
   return Number(cellsOf(row ?? {})[column] ?? Number.NaN);
 }
 
-function stepOf(row: ChangedRow | undefined, column: string): number {
-  return exact(numberIn(row?.after, column) - numberIn(row?.before, column)) || 0;
-}
-
-/** A decimal amount has no exact binary form. */
-export function exact(number: number): number {
-  return Number(number.toFixed(Math.abs(number) < 1e-3 ? 9 : 6));
+export function stepIn(row: ChangedRow | undefined, column: string): number {
+  const before = numberIn(row?.before, column);
+  return rounded(numberIn(row?.after, column) - before, before) || 0;
 }

@@ -55,6 +55,12 @@ export async function limitsOf(
     levels.set(move.id, [...(levels.get(move.id) ?? []), levelOf(move, tables) + requests * move.step]);
   }
   const unreached = hasRoom && found.limits.length === 0 ? countedInRedis(stored.steps, numbers.changes) : [];
-  accountFor(candidates, name, { free: areIgnored ? ids : found.free, open: [...found.open, ...unreached] }, ids);
+  const unchecked = numbers.moves.flatMap((move) => (ids.includes(move.id) ? [] : move.id));
+  accountFor(
+    candidates,
+    name,
+    { free: areIgnored ? ids : found.free, open: [...found.open, ...unreached], unchecked },
+    ids,
+  );
   return found.limits;
 }

@@ -179,3 +179,17 @@ test("one lowered ceiling closes one open count, but not two", async () => {
   };
   expect([await openOf(["seats"]), await openOf(["seats", "meals"])]).toEqual([[], ["seats", "meals"]]);
 });
+
+test("neither the ceiling of another count nor a limit on the amount closes an open count", async () => {
+  const meals = { id: "meals", isRead: true, isCount: true };
+  const foundIn = ({ probe }: ReturnType<typeof service>, more: Partial<LimitProbe>) =>
+    searchLimits({ ...probe, ...more, room: async (one) => (one.stored?.["meals"] ? "unknown" : probe.room(one)) });
+  const seats = service([meals, { id: "seats", most: 5_000, isCount: true, reach: 1_000 }]);
+  const ceilings = [{ id: "cap of seats", reach: 4_999, isReachedAt: () => false }];
+  expect(await foundIn(seats, { ceilings })).toMatchObject({ limits: [{}], open: ["meals"] });
+  const gauges = [{ ...meals, reach: REACH }];
+  expect(await foundIn(service([{ id: "funds", most: 777 }]), { gauges })).toMatchObject({
+    limits: [{}],
+    open: ["meals"],
+  });
+});

@@ -66,7 +66,19 @@ class Search {
     const { length } = this.limits;
     await this.#lowerCeilings();
     if (this.limits.length === 0 && this.#accepted > 1) await this.#raiseAmounts();
-    if (this.limits.length - length >= this.open.length) this.open = [];
+    for (const limit of this.limits.slice(length)) if (await this.#isOfOpenGauge(limit)) this.open = [];
+  }
+
+  /** A gauge that cannot be turned has met this limit only if no other gauge can have. */
+  async #isOfOpenGauge({ stored }: Limit): Promise<boolean> {
+    const { gauges } = this.#probe;
+    if (this.open.length !== 1) return false;
+    // A larger amount adds no rows.
+    if (!stored) return gauges.some(({ id, refill }) => this.open.includes(id) && refill !== undefined);
+    const further = gauges
+      .filter(({ id }) => id in this.stops || this.free.includes(id))
+      .map(({ id, refill = -2 }) => [id, Math.min(-refill, this.stops[id] ?? Infinity)]);
+    return (await this.#roomAt({ ...stored, ...Object.fromEntries(further) })) === "one";
   }
 
   async #advanceGauges(): Promise<void> {

@@ -14,6 +14,7 @@ import { furtherObjects } from "../requests/further-objects.ts";
 import { distinctSiblingsOf, type Series } from "../requests/siblings.ts";
 import { isRefusedForSession } from "../requests/used-sessions.ts";
 import { withRaised } from "./raised-amounts.ts";
+import { untilRefused } from "./repeats.ts";
 import { LATE_COMMIT } from "./room.ts";
 import { editedState, type Stored, storedOf } from "./stored-probe.ts";
 
@@ -126,13 +127,13 @@ export async function acceptedOf(
   const { plays } = route.run;
   let accepted = Infinity;
   await plays.send(sequenceTrial("clean", [], series.from), async (play) => {
-    accepted = await repeatUntilRefused(route, series, play, Math.min(most, series.length), heldFor);
+    accepted = await acceptedIn(route, series, play, Math.min(most, series.length), heldFor);
   });
   await plays.target.settle(plays.quietMs);
   return accepted;
 }
 
-async function repeatUntilRefused(
+async function acceptedIn(
   route: JourneyRoute,
   { nth }: Series,
   play: Play,
@@ -140,20 +141,21 @@ async function repeatUntilRefused(
   heldFor: Map<string, number>,
 ): Promise<number> {
   const { plays } = route.run;
-  for (let count = 0; count < most; count += 1) {
+  const { accepted, end } = await untilRefused(most, async (count) => {
     const before = play.end.changes;
     const [response] = await play.send([join(route, nth(count + 1))], 0);
-    if (play.hasMetRateLimit) break;
-    if (response?.reading !== "success") return count;
+    if (play.hasMetRateLimit) return "unsent";
+    if (response?.reading !== "success") return "refused";
     // An HTML page may refuse with status 200, so check that the state changed.
     // Wait briefly, since the commit may follow the response.
     const hasChanged = async (): Promise<boolean> => !plays.target.isEqual(await play.look(), before);
     if (count > 0 && before.length > 0 && !(await until(hasChanged, LATE_COMMIT.waitMs, LATE_COMMIT.lookEveryMs)))
-      return count;
+      return "refused";
     if (count === 0 || play.rules) await play.look();
     const broken = play.rules?.broken.map(({ rule }) => rule) ?? [];
     for (const rule of heldFor.keys()) if (!broken.includes(rule)) heldFor.delete(rule);
     for (const rule of broken) heldFor.set(rule, heldFor.get(rule) ?? count);
-  }
-  return Infinity;
+    return "accepted";
+  });
+  return end === "refused" ? accepted : Infinity;
 }

@@ -46,6 +46,13 @@ function played(start: Cells[], ours: Cells[], theirs: Cells[], both: Cells[], o
   return { ...numbers, tables, edited, rowsAt, ids: moves.map(({ id }) => id) };
 }
 
+function stepsOf(texts: readonly string[]): readonly ObservedStep[] {
+  return texts.map((name) => {
+    const kind = name === "commit" ? name : /^(insert|update)/.test(name) ? "write" : "read";
+    return { at: { kind, place: "t", statement: { name, nth: 1 } }, tables: ["t"], isDurable: kind === "commit" };
+  });
+}
+
 const inserted = (ours: Cells, theirs: Cells, others = {}) => played([], [ours], [theirs], [ours, theirs], others);
 
 test("any two decimal amounts find the room for one, above any floor", async () => {
@@ -145,15 +152,22 @@ test.for<[string[], string[]]>([
   ],
   [["insert into t select ? from t having sum(amount) > ?"], ["amount", ""]],
   [["insert into t", "select * from t"], []],
+  [["insert into t", "select * from t where id = ?", "commit"], []],
+  [
+    ["insert into t", "select * from t where hall = ?", "commit"],
+    ["amount", "kind", ""],
+  ],
+  [
+    ["select count(*), max(amount) from t", "insert into t"],
+    ["amount", ""],
+  ],
+  [
+    ["aggregate t", "insert t"],
+    ["amount", "kind", ""],
+  ],
   [[], ["amount", "kind", ""]],
 ])("the statements %j may check the columns %j of new rows", ([texts, columns]) => {
-  const steps = texts.map(
-    (name): ObservedStep => ({
-      at: { kind: "read", place: "t", statement: { name, nth: 1 } },
-      tables: ["t"],
-      isDurable: false,
-    }),
-  );
+  const steps = stepsOf(texts);
   const { moves, changes } = inserted({ amount: 5, kind: 2 }, { amount: 5, kind: 2 });
   expect(moves.filter((move) => mayCheck(steps, move, changes)).map(({ column }) => column)).toEqual(columns);
 });
@@ -167,4 +181,12 @@ test("two requests compete for a number only if they move it in one direction, i
   expect(competes(rows(7, 9), rows(6, 9))).toBe(true);
   expect(competes(rows(11, 9), rows(10, 9))).toBe(false);
   expect(competes(rows(9, 7), rows(8, 7))).toBe(false);
+});
+
+test("updated rows are counted if a query lists them by the column that changes", () => {
+  const rows = (...modes: string[]) => modes.map((mode) => ({ mode }));
+  const { moves, changes } = played(rows("off", "off"), rows("on", "off"), rows("off", "on"), rows("on", "on"));
+  const isChecked = (condition: string) =>
+    moves.some((move) => mayCheck(stepsOf([`select * from t where ${condition}`, "update t"]), move, changes));
+  expect(["mode = ?", "id = ? and mode = ?", "code = ?"].map(isChecked)).toEqual([true, false, false]);
 });

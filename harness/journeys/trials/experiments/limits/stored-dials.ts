@@ -1,10 +1,11 @@
 /** Gives each stored number its scale: how far the search may turn it, and where a limit is likely. */
 
 import { grouped } from "../../../../core/grouped.ts";
+import { rounded } from "../../../../core/rounded.ts";
 import type { TableState } from "../../../../model/run/store-state.ts";
 import { rowsOf } from "../../../../model/run/table-state.ts";
 import type { Ceiling, Gauge } from "./limit-probe.ts";
-import { type Changes, exact, type Move, numberIn, numbersOf } from "./moves.ts";
+import { type Changes, type Move, numberIn, numbersOf } from "./moves.ts";
 import type { ReadColumn, StoredNumbers } from "./stored-edits.ts";
 
 type Tables = ReadonlyMap<string, TableState>;
@@ -32,7 +33,9 @@ export function gaugeOf(
   const starts = moves.map((move) => ({ move, level: levelOf(move, facts.tables) }));
   const marksAt = (ends: readonly number[]) =>
     starts.flatMap(({ move: { step, theirStep }, level }) =>
-      ends.map((end) => Math.floor(exact(((end - level) / step - Math.max(1, theirStep / step)) / grain))),
+      ends.map((end) =>
+        Math.floor(rounded((rounded(end - level, level) / step - Math.max(1, theirStep / step)) / grain)),
+      ),
     );
   const signed = (ends: readonly number[]) => marksAt([...ends, ...ends.map((end) => -end)]);
   const overflows = signed(OVERFLOWS).flatMap((one) => [one - 1, one]);

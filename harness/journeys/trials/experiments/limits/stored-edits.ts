@@ -4,13 +4,14 @@ import { counted } from "../../../../core/counted.ts";
 import { grouped } from "../../../../core/grouped.ts";
 import { parseJson, valueAt } from "../../../../core/json.ts";
 import { withValue } from "../../../../core/payload-text.ts";
+import { rounded } from "../../../../core/rounded.ts";
 import type { Row } from "../../../../model/run/store-state.ts";
 import { withRows } from "../../../../model/run/table-state.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { type ChangedRow, type Checkpoint, tablesIn, withCells } from "../../../play/state/checkpoint.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";
 import { OWN_ROWS, type Positions } from "./limit-probe.ts";
-import { type Changes, exact, type Move, numberIn } from "./moves.ts";
+import { type Changes, type Move, numberIn } from "./moves.ts";
 import { copierOf, ownersOf } from "./row-copies.ts";
 
 /** A column that the requests only read, with the rows that they may mean. */
@@ -30,23 +31,24 @@ export interface StoredNumbers {
   readonly isOneRoute: boolean;
 }
 
-interface Edit {
+interface NamedEdit {
   readonly words: string;
   apply(checkpoint: Checkpoint): Checkpoint;
 }
 
-export function editOf(numbers: StoredNumbers, positions: Positions): Edit {
+export function editOf(numbers: StoredNumbers, positions: Positions): NamedEdit {
   const { moves, read, grain } = numbers;
   const cells = moves.filter(({ kind, id }) => kind === "cell" && positions[id]);
   const ofRows = moves.filter(({ kind, id }) => kind !== "cell" && id in positions);
   const edits = [
     ...cells.map((move) => {
       const { id, row, column } = move;
-      return cellEdit(row, column, exact(numberIn(row.before, column) + timesOf(move, grain * (positions[id] ?? 0))));
+      const before = numberIn(row.before, column);
+      return cellEdit(row, column, rounded(before + timesOf(move, grain * (positions[id] ?? 0)), before));
     }),
     ...[...grouped(ofRows, ({ row }) => row).values()].flatMap((some) => rowsEdit(numbers, some, positions) ?? []),
     ...read.flatMap(({ id, place, column, values }) => {
-      const most = exact(Math.max(...values.values()) - (positions[id] ?? 0));
+      const most = rounded(Math.max(...values.values()) - (positions[id] ?? 0), positions[id]);
       return [...values].flatMap(([row, value]) =>
         id in positions && value > most ? cellEdit({ place, id: row }, column, most) : [],
       );
@@ -58,7 +60,7 @@ export function editOf(numbers: StoredNumbers, positions: Positions): Edit {
   };
 }
 
-function cellEdit(at: Pick<ChangedRow, "place" | "id">, column: string, value: number): Edit {
+export function cellEdit(at: Pick<ChangedRow, "place" | "id">, column: string, value: number): NamedEdit {
   const rowIn = (now: Checkpoint): Row => tablesIn(now).get(at.place)?.rows.get(at.id) ?? {};
   return {
     words: `${at.place}.${column} set to ${value}`,
@@ -67,9 +69,13 @@ function cellEdit(at: Pick<ChangedRow, "place" | "id">, column: string, value: n
 }
 
 /** Adds plain copies for the count. If a sum has another position, one more row makes up the difference. */
-function rowsEdit(numbers: StoredNumbers, moves: readonly [Move, ...Move[]], positions: Positions): Edit | undefined {
+function rowsEdit(
+  numbers: StoredNumbers,
+  moves: readonly [Move, ...Move[]],
+  positions: Positions,
+): NamedEdit | undefined {
   const [{ row }] = moves;
-  const requestsOf = (move: Move | undefined): number => exact(numbers.grain * (positions[move?.id ?? ""] ?? 0));
+  const requestsOf = (move: Move | undefined): number => rounded(numbers.grain * (positions[move?.id ?? ""] ?? 0));
   const plain = Math.floor(requestsOf(moves.find(({ kind }) => kind === "count")));
   const sums = moves.filter((move) => move.kind === "sum" && requestsOf(move) !== plain);
   if (plain + sums.length === 0) return undefined;

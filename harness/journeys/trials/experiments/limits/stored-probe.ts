@@ -10,7 +10,7 @@ import type { RestorableTarget } from "../../../play/service/restorable-target.t
 import { type ChangedRow, type Checkpoint, changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
 import { conflictFactsOf } from "../../columns/races/pairs.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
-import { isTotalled, mayCheck, mayRead } from "./checks.ts";
+import { isTotalled, mayCheck, mayReadNumbers } from "./checks.ts";
 import { OWN_ROWS, type Positions } from "./limit-probe.ts";
 import { type Changes, type Move, movesOf } from "./moves.ts";
 import { ownersOf } from "./row-copies.ts";
@@ -57,7 +57,9 @@ export async function storedOf(route: JourneyRoute, { members, from }: Two) {
   const checkedByUs = effectsIn(mirrored).filter((move) => mayCheck(stepsOf(ours), move, mirrored));
   const requests = members.map((name) => plays.requestOf(name));
   const sent = requests.flatMap(({ request }) => [...fieldsOf(request).values(), ...request.path.split(/[/?&=]/)]);
-  const read = [...tables].filter(([place, { dependency }]) => !dependency && isEffect(place) && mayRead(steps, place));
+  const read = [...tables].filter(
+    ([place, { dependency }]) => !dependency && isEffect(place) && mayReadNumbers(steps, place),
+  );
   const numbers: StoredNumbers = {
     changes,
     moves: all.filter((move) => checked.includes(move) || checked.every(({ id }) => id !== move.id)),

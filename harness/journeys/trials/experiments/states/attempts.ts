@@ -3,10 +3,10 @@
  * that the outcome is the same with any stock or funds. The walker stops at the first attempt that has an effect.
  */
 
-import type { Edit } from "./room.ts";
-import { PLENTY, withMoreRoom, withRoom } from "./room.ts";
+import type { Level, Supply } from "../limits/supplies.ts";
+import type { Edit } from "../limits/supply-edits.ts";
+import { PLENTY, withMoreRoom, withRoom } from "../limits/supply-edits.ts";
 import type { Step } from "./steps.ts";
-import type { Level, Supply } from "./supplies.ts";
 
 /** A supply of the step, in the state in which the step begins. */
 export interface Reserve {

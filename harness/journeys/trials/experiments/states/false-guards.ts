@@ -2,10 +2,10 @@
 
 import { hasEffect } from "../../../../model/run/object-states.ts";
 import type { SavedState } from "../../../../model/target/saved-state.ts";
-import { levelAt } from "./room.ts";
+import { levelAt } from "./position.ts";
 import { savedSuppliesOf } from "./saved-lines.ts";
-import { FRESH, stepNamed, TO_LIMIT, variantOf } from "./steps.ts";
-import type { Passage, Walker } from "./walker.ts";
+import { FRESH, stepNamed, stepOf, TO_LIMIT, variantOf } from "./steps.ts";
+import type { Passage, Visit, Walker } from "./walker.ts";
 
 /** `passage` has an effect, although the line lists its step, as `name`, without one. */
 export async function wasNoGuard(walker: Walker, line: SavedState, name: string, passage: Passage): Promise<boolean> {
@@ -26,25 +26,42 @@ export async function wasNoGuard(walker: Walker, line: SavedState, name: string,
     const larger = await walker.take(from, variantOf(step, " times ten"));
     return larger?.outcome === "refused" && larger.sent.response.status < 500;
   }
-  const hasOwnSupply = sure.some(({ place }) => place === step.action.object?.place);
-  return hasOwnSupply && step.site === "" && wasSoldOut(walker, line, passage, saved.length === 0);
+  if (!sure.some(({ place }) => place === step.action.object?.place)) return false;
+  const closing = await closingSaleOf(walker, line, passage);
+  // A lost guard against a second use looks the same, unless the last sale changes a state, or was not the only one.
+  const hasFurtherSale =
+    from.path.filter((one) => one.step.name === step.name).length > 1 ||
+    line.steps[stepOf(step.action, "other").name] !== undefined ||
+    step.way === "other";
+  const isTelling = closing && (wordsSetBy(closing) > 0 || (saved.length === 0 && hasFurtherSale));
+  return Boolean(isTelling && (await isRightAfter(walker, line, closing, from)));
 }
 
-/**
- * Whether the whole line is right again if its last such request takes the last room. A lost guard against a second use
- * looks the same. So the last request must also change a state, or an older snapshot must show a further sale.
- */
-async function wasSoldOut(walker: Walker, line: SavedState, { step, from }: Passage, isOlder: boolean) {
+/** Whether a supply for one request explains a line of an older snapshot as well as a lost guard does. */
+export async function mayHaveRunOut(walker: Walker, line: SavedState, passage: Passage): Promise<boolean> {
+  const { action } = passage.step;
+  const sites = walker.supplies.get(action)?.sure.map(({ site }) => site) ?? [];
+  if (sites.length === 0 || savedSuppliesOf(walker, action).length > 0) return false;
+  // A step that marks its object, as with the time of its payment, has more than a supply to stop its repeat.
+  const marksObject = ({ transitions }: Passage): boolean =>
+    transitions.some(({ place, column }) => !sites.includes(`${place}.${column}`));
+  const closing = await closingSaleOf(walker, line, passage);
+  return closing !== undefined && !marksObject(closing) && isRightAfter(walker, line, closing, passage.from);
+}
+
+/** Sends the last such request of the line again, and lets it take the last room. */
+async function closingSaleOf(walker: Walker, line: SavedState, { step, from }: Passage): Promise<Passage | undefined> {
   const sales = from.path.filter((one) => one.step.action === step.action);
   const last = sales.at(-1);
   const isAtLimit = line.after.some((name) => name.endsWith(TO_LIMIT)) || sales.some((one) => one.step.site);
-  if (!last || isAtLimit || from.path.some((one) => wordsSetBy(one) > 0)) return false;
-  const closing = await walker.take(last.from, variantOf(last.step, " with the last room"));
-  const isFurtherSale =
-    isOlder && (step.way === "other" || sales.filter((one) => one.step.name === step.name).length > 1);
-  if (!closing || !(isFurtherSale || wordsSetBy(closing) > 0)) return false;
+  if (!last || step.site || isAtLimit || from.path.some((one) => wordsSetBy(one) > 0)) return undefined;
+  return walker.take(last.from, variantOf(last.step, " with the last room"));
+}
+
+async function isRightAfter(walker: Walker, line: SavedState, closing: Passage, from: Visit): Promise<boolean> {
   let visit = closing.to;
-  for (const later of from.path.slice(last.to.path.length)) visit = (await walker.take(visit, later.step))?.to ?? visit;
+  for (const later of from.path.slice(closing.to.path.length))
+    visit = (await walker.take(visit, later.step))?.to ?? visit;
   for (const [name, was] of Object.entries(line.steps)) {
     const other = stepNamed(walker.kind, name);
     if (other && hasEffect((await walker.take(visit, other))?.outcome) !== hasEffect(was)) return false;

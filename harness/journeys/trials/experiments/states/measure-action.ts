@@ -2,10 +2,10 @@
 
 import type { SavedState } from "../../../../model/target/saved-state.ts";
 import { amountFieldOf, amountLimitOf } from "../limits/amount-limit.ts";
-import { suppliesOf } from "./measure-supplies.ts";
+import { suppliesOf } from "../limits/measure-supplies.ts";
+import { PLENTY, withMoreRoom } from "../limits/supply-edits.ts";
 import type { ObjectAction, ObjectKind } from "./object-kinds.ts";
-import { recordedPosition } from "./position.ts";
-import { levelAt, PLENTY, withMoreRoom } from "./room.ts";
+import { levelAt, recordedPosition } from "./position.ts";
 import { savedStepsOf, savedSuppliesOf } from "./saved-lines.ts";
 import type { Sender } from "./sender.ts";
 

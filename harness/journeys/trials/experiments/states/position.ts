@@ -14,6 +14,7 @@ import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { effectsOf } from "../bounds/step-effects.ts";
+import type { Level, Supply } from "../limits/supplies.ts";
 import { haveOneUser } from "../requests/variants.ts";
 import type { ObjectKind, Sample } from "./object-kinds.ts";
 import type { Subject } from "./subjects.ts";
@@ -79,6 +80,13 @@ export function idAt(position: Position, { object, part }: Sample, id: string, p
       ? creatorAt(position, part)
       : position.trail.findLast(({ role, recorded }) => role !== "aside" && newRowOf(recorded, place)?.id === id);
   return (creator && newRowOf(creator.sent, place)?.id) ?? id;
+}
+
+export function levelAt(position: Position, sample: Sample, supply: Supply): Level | undefined {
+  return supply.levelIn({
+    tables: tablesIn(position.checkpoint),
+    idOf: (id, place) => idAt(position, sample, id, place),
+  });
 }
 
 export function newRowOf(request: JourneyRequest, place: string): ChangedRow | undefined {

@@ -2,9 +2,9 @@
 
 import { hasEffect } from "../../../../model/run/object-states.ts";
 import type { SavedState, StepOutcome } from "../../../../model/target/saved-state.ts";
-import { wasNoGuard } from "./false-guards.ts";
+import { atEndOfRoom, atLimitOf, atOlderLimitOf } from "../limits/step-limits.ts";
+import { mayHaveRunOut, wasNoGuard } from "./false-guards.ts";
 import type { ObjectAction } from "./object-kinds.ts";
-import { atEndOfRoom, atLimitOf, atOlderLimitOf } from "./repeat-limit.ts";
 import { savedSuppliesOf } from "./saved-lines.ts";
 import type { Step } from "./steps.ts";
 import { FRESH, MORE_ROOM, stepNamed, TO_LIMIT } from "./steps.ts";
@@ -30,6 +30,8 @@ export interface SavedCheck {
   readonly unchecked: readonly UnplayedLine[];
 }
 
+const MORE_STOCK = "either it has lost a guard, or the test has more stock or funds than for this older snapshot";
+
 /** Each line is played by its own steps, so it does not matter which states the search tells apart today. */
 export async function checkSaved(walker: Walker): Promise<SavedCheck> {
   const lost: LostGuard[] = [];
@@ -47,6 +49,8 @@ export async function checkSaved(walker: Walker): Promise<SavedCheck> {
       const passage = step && (await walker.take(visit, step));
       if (passage === undefined) unchecked.push({ line, cause: whyUnsent(name, step), actions: actionsIn([name]) });
       else if (!hasEffect(passage.outcome) || (await wasNoGuard(walker, line, name, passage))) continue;
+      else if (passage.outcome === "books" && (await mayHaveRunOut(walker, line, passage)))
+        unchecked.push({ line, cause: `\`${name}\` now books: ${MORE_STOCK}`, actions: actionsIn([name]) });
       else if (passage.outcome === "books") lost.push({ passage, line, was });
       else lost.push(...(await reopenedBy(walker, passage, line)));
     }

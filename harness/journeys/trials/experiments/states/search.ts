@@ -7,8 +7,8 @@
  */
 
 import { hasEffect } from "../../../../model/run/object-states.ts";
+import { atEndOfRoom, atLimitOf } from "../limits/step-limits.ts";
 import type { ObjectAction } from "./object-kinds.ts";
-import { atEndOfRoom, atLimitOf } from "./repeat-limit.ts";
 import { fingerprintOf } from "./state-values.ts";
 import type { Step } from "./steps.ts";
 import { isProbe, MORE_ROOM, stepOf, TO_LIMIT } from "./steps.ts";

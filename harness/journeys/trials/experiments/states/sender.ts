@@ -8,6 +8,8 @@ import { tablesIn } from "../../../play/state/checkpoint.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
+import { suppliesAmong } from "../limits/supplies.ts";
+import { type Edit, PLENTY, withMoreRoom } from "../limits/supply-edits.ts";
 import { recordingOf } from "../rivals/recording.ts";
 import { sendAction } from "../rivals/send-action.ts";
 import { freshVersions } from "./fresh-versions.ts";
@@ -15,8 +17,7 @@ import type { Wish } from "./new-operation.ts";
 import { newOperation } from "./new-operation.ts";
 import type { Sample } from "./object-kinds.ts";
 import type { Position, Trace } from "./position.ts";
-import { type Edit, levelAt, PLENTY, withMoreRoom } from "./room.ts";
-import { suppliesAmong } from "./supplies.ts";
+import { levelAt } from "./position.ts";
 
 export interface SentOperation {
   readonly trace: Trace;

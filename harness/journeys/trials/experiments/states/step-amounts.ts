@@ -1,10 +1,10 @@
 /** Works out how much a step asks for in a state, and how much is left for it. */
 
 import { type AmountLimit, SHARE, unitOf } from "../limits/amount-limit.ts";
+import type { Supplies } from "../limits/measure-supplies.ts";
 import type { Reserve, Situation } from "./attempts.ts";
-import type { Supplies } from "./measure-supplies.ts";
 import type { Position } from "./position.ts";
-import { levelAt } from "./room.ts";
+import { levelAt } from "./position.ts";
 import type { Step } from "./steps.ts";
 
 type Numbers = ReadonlyMap<string, number>;

@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
 import type { Row } from "../../../../model/run/store-state.ts";
 import { type ChangedRow, type Checkpoint, tablesIn } from "../../../play/state/checkpoint.ts";
-import { attemptsIn, type Reserve, type Situation } from "./attempts.ts";
+import { attemptsIn, type Reserve, type Situation } from "../states/attempts.ts";
 import { type Level, type Supply, suppliesAmong } from "./supplies.ts";
+import { withMoreRoom } from "./supply-edits.ts";
 
 function row(place: string, before: Row | undefined, after: Row, others: Row[] = []): ChangedRow {
   const rows = new Map([...(before ? [before] : []), ...others].map((one, at) => [`r${at}`, one]));
@@ -72,4 +73,13 @@ test.each([3, 1000])("the steps at a limit do not depend on a stock of %i", (sto
   expect(attempts(stock, { ...PLAIN, room: "little" })).toEqual(["2 of 6"]);
   expect(attempts(stock, { way: "whole", site: "a.x" }, { amount: stock })).toEqual([`${stock} of ${stock}`, "2 of 2"]);
   expect(attempts(stock, { way: "above", site: "a.x" }, { amount: stock + 1, isCapped: true })).toEqual(["2 of 1"]);
+});
+
+test("a stock inside JSON gets more room too", () => {
+  const recorded = row("a", { x: '{"left":8}' }, { x: '{"left":6}' });
+  const tables = tablesOf(recorded);
+  const [supply] = suppliesAmong([recorded], tables) as [Supply];
+  const edit = withMoreRoom(supply, supply.levelIn({ tables, idOf }) as Level, 1);
+  const edited = edit({ atMs: 0, states: [{ tables, counters: new Map() }] });
+  expect(tablesIn(edited).get("a")?.rows.get("r0")).toEqual({ x: '{"left":10}' });
 });

@@ -9,12 +9,12 @@ import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { effectsOf } from "../bounds/step-effects.ts";
 import { recordingOf } from "../rivals/recording.ts";
-import type { ObjectKind, Sample } from "./object-kinds.ts";
-import { recordedPosition } from "./position.ts";
-import { levelAt, withRoom } from "./room.ts";
-import type { Sender } from "./sender.ts";
-import { isSameSubject } from "./subjects.ts";
+import type { ObjectKind, Sample } from "../states/object-kinds.ts";
+import { levelAt, recordedPosition } from "../states/position.ts";
+import type { Sender } from "../states/sender.ts";
+import { isSameSubject } from "../states/subjects.ts";
 import { type Level, type Supply, suppliesAmong } from "./supplies.ts";
+import { withRoom } from "./supply-edits.ts";
 
 export interface Supplies {
   readonly sure: readonly Supply[];

@@ -1,12 +1,10 @@
-/** Reads and changes how much is left of a supply. */
+/** Changes how much is left of a supply. */
 
 import { rounded } from "../../../../core/rounded.ts";
-import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";
-import { tablesIn, withCells } from "../../../play/state/checkpoint.ts";
-import type { Sample } from "./object-kinds.ts";
-import type { Position } from "./position.ts";
-import { idAt } from "./position.ts";
+import { tablesIn } from "../../../play/state/checkpoint.ts";
+import { numberIn } from "./moves.ts";
+import { cellEdit } from "./stored-edits.ts";
 import type { Level, Supply } from "./supplies.ts";
 
 export type Edit = (now: Checkpoint) => Checkpoint;
@@ -16,13 +14,6 @@ export const PLENTY = [100, 1] as const;
 
 /** Another customer or item has another row. In a table up to this size, all rows change together. */
 const SMALL_TABLE_ROWS = 200;
-
-export function levelAt(position: Position, sample: Sample, supply: Supply): Level | undefined {
-  return supply.levelIn({
-    tables: tablesIn(position.checkpoint),
-    idOf: (id, place) => idAt(position, sample, id, place),
-  });
-}
 
 export function withRoom(supply: Supply, level: Level, room: number): Edit {
   return withValues(supply, level, supply.kind === "stock", () => level.value - level.room + room);
@@ -38,11 +29,8 @@ function withValues({ place, column }: Supply, level: Level, isForAll: boolean, 
     const rows = tablesIn(checkpoint).get(place)?.rows;
     const ids = isForAll && rows && rows.size <= SMALL_TABLE_ROWS ? [...rows.keys()] : [level.id];
     return ids.reduce((edited, id) => {
-      const old = rows?.get(id)?.[column];
-      if (!old || !isNumeric(old)) return edited;
-      const text = String(rounded(change(Number(old))));
-      const decimals = Math.max(...[old, text].map((one) => one.split(".")[1]?.length ?? 0));
-      return withCells(edited, { place, id }, { [column]: Number(text).toFixed(decimals) });
+      const old = numberIn(rows?.get(id), column);
+      return Number.isNaN(old) ? edited : cellEdit({ place, id }, column, rounded(change(old), old)).apply(edited);
     }, checkpoint);
   };
 }

@@ -2,28 +2,27 @@
 
 import { rounded } from "../../../../core/rounded.ts";
 import type { Move } from "../bounds/step-effects.ts";
-import { numbersAt, ownNumbersAt } from "./position.ts";
-import { levelAt } from "./room.ts";
-import type { Step } from "./steps.ts";
-import { variantOf } from "./steps.ts";
-import type { Passage, Visit, Walker } from "./walker.ts";
+import { levelAt, ownNumbersAt } from "../states/position.ts";
+import type { Step } from "../states/steps.ts";
+import { variantOf } from "../states/steps.ts";
+import type { Passage, Visit, Walker } from "../states/walker.ts";
+import { REPEATS_MAX, untilRefused } from "./repeats.ts";
 
-/** A limit that the snapshot knows is searched for longer, because the owner may have raised it. */
-const REPEATS_MAX = { unlikely: 4, likely: 13, saved: 60 };
+/** A limit of 12, as for monthly instalments, shows at the next request. */
+const STEPS_MAX = REPEATS_MAX.quick + 1;
 
 /**
  * Returns the state in which the step has reached a limit that more room does not lift, or undefined if none was found.
  * If the snapshot has a limit and the service has none, it returns the last state, in which the step still books.
  */
 export async function atLimitOf(walker: Walker, from: Visit, step: Step, isSaved: boolean): Promise<Visit | undefined> {
-  const most = REPEATS_MAX[isSaved ? "saved" : await chanceOfLimit(walker, from, step)];
-  const { visit, end } = await repeated(walker, from, step, most);
+  const { visit, end } = await repeated(walker, from, step, isSaved ? REPEATS_MAX.saved : STEPS_MAX);
   const supplies = walker.supplies.get(step.action)?.sure.map(({ site }) => site) ?? [];
   // The customers of the test may be all that the object has, as with the shares of a bill.
   if (end === "unsent") return step.way === "other" ? visit : undefined;
   // A weak guard lets steps pass after the object is used up, until another limit stops them.
   const usedUp = lastUsedUp(visit, from, step, supplies);
-  if (end === "stopped") return usedUp ?? visit;
+  if (end === "refused") return usedUp ?? visit;
   return isSaved ? (usedUp ?? (hasRoom(visit, from, step, supplies) ? undefined : visit)) : undefined;
 }
 
@@ -31,7 +30,7 @@ export async function atLimitOf(walker: Walker, from: Visit, step: Step, isSaved
 export async function atEndOfRoom(walker: Walker, from: Visit, step: Step): Promise<Visit | undefined> {
   const first = await walker.take(from, variantOf(step, " with little room"));
   if (first?.outcome !== "books") return undefined;
-  const { visit, end } = await repeated(walker, first.to, step, REPEATS_MAX.likely);
+  const { visit, end } = await repeated(walker, first.to, step, STEPS_MAX);
   const { sure = [] } = walker.supplies.get(step.action) ?? {};
   const isEmpty = ({ to }: Passage): boolean => sure.some((one) => levelAt(to, step.action, one)?.room === 0);
   return visit.path.slice(from.path.length).find(isEmpty)?.to ?? (end === "unsent" ? undefined : visit);
@@ -39,20 +38,21 @@ export async function atEndOfRoom(walker: Walker, from: Visit, step: Step): Prom
 
 /** Earlier releases did not say whether a supply or another limit has stopped the step. So the first one counts. */
 export async function atOlderLimitOf(walker: Walker, from: Visit, step: Step): Promise<Visit | undefined> {
-  const { visit, end } = await repeated(walker, from, step, REPEATS_MAX.likely);
+  const { visit, end } = await repeated(walker, from, step, STEPS_MAX);
   const lacking = visit.path.slice(from.path.length + 1).find(({ raised }) => raised.length > 0);
   if (lacking) return lastUsedUp(lacking.from, from, step, []) ?? lacking.from;
-  return end === "none" ? atEndOfRoom(walker, from, step) : atLimitOf(walker, from, step, true);
+  return end === "accepted" ? atEndOfRoom(walker, from, step) : atLimitOf(walker, from, step, true);
 }
 
 async function repeated(walker: Walker, from: Visit, step: Step, most: number) {
   let visit = from;
-  for (let left = most; left > 0; left -= 1) {
+  const { end } = await untilRefused(most, async () => {
     const passage = await walker.take(visit, step);
-    if (passage?.outcome !== "books") return { visit, end: passage ? "stopped" : "unsent" } as const;
+    if (passage?.outcome !== "books") return passage ? "refused" : "unsent";
     visit = passage.to;
-  }
-  return { visit, end: "none" } as const;
+    return "accepted";
+  });
+  return { visit, end };
 }
 
 /** The limit is only far away if a number still runs down, or counts up towards another one of the object. */
@@ -63,17 +63,6 @@ function hasRoom(visit: Visit, from: Visit, { action }: Step, supplies: readonly
   const moves = visit.path.at(-1)?.moves.filter(({ site }) => !supplies.includes(site));
   const runsDown = moves?.some(({ amount = 0, now: left = -1 }) => amount < 0 && left >= 0);
   return runsDown || now.some(([site, value]) => value > (before.get(site) ?? value) && value < most);
-}
-
-/** A near limit is likely if the object has a number that a few such bookings reach. */
-async function chanceOfLimit(walker: Walker, from: Visit, step: Step): Promise<"likely" | "unlikely"> {
-  const { moves = [] } = (await walker.take(from, step)) ?? {};
-  const limit = walker.limits.get(step.action);
-  const sizes = [1, ...(limit && limit.largest === limit.huge ? [] : moves.map(({ amount = 0 }) => Math.abs(amount)))];
-  const isNear = [...numbersAt(walker.sender.route, from, step.action).values()].some((value) =>
-    sizes.some((size) => value > size && value < size * REPEATS_MAX.likely),
-  );
-  return isNear || step.action.peers.length >= REPEATS_MAX.unlikely || step.way === "large" ? "likely" : "unlikely";
 }
 
 function lastUsedUp({ path }: Visit, from: Visit, step: Step, supplies: readonly string[]): Visit | undefined {

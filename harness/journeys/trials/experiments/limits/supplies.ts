@@ -5,9 +5,9 @@
 
 import { rounded } from "../../../../core/rounded.ts";
 import { WHOLE_TIME } from "../../../../core/timestamps.ts";
-import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Row, TableState } from "../../../../model/run/store-state.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
+import { numberIn, numbersOf, stepIn } from "./moves.ts";
 
 export interface StoredRows {
   readonly tables: ReadonlyMap<string, TableState>;
@@ -44,8 +44,8 @@ export function suppliesAmong(rows: readonly ChangedRow[], tables: StoredRows["t
   const kept = rows.filter(({ before, after }) => before && after);
   const inserted = rows.filter(({ before }) => !before);
   const ofCells = kept.flatMap((row) =>
-    numbersOf(row).flatMap((column) => {
-      const step = stepOf(row, column);
+    quantitiesIn(row).flatMap((column) => {
+      const step = stepIn(row, column);
       if (step !== 0) return step < 0 ? supplyOf("stock", row, column, { need: -step, usedIn: () => 0 }) : [];
       return [...[row, ...kept].flatMap(countersOf), ...inserted.flatMap((one) => countsOf(one, [row, ...kept]))]
         .sort((one, other) => one.need - other.need)
@@ -59,7 +59,7 @@ export function suppliesAmong(rows: readonly ChangedRow[], tables: StoredRows["t
 
 function supplyOf(kind: Supply["kind"], { place, id }: ChangedRow, column: string, { need, usedIn }: Usage): Supply {
   const levelIn = (rows: StoredRows): Level | undefined => {
-    const value = numberIn(rows, place, id, column);
+    const value = storedIn(rows, place, id, column);
     const room = rounded(value - usedIn(rows));
     return Number.isNaN(room) ? undefined : { id: rows.idOf(id, place), value, room };
   };
@@ -67,9 +67,9 @@ function supplyOf(kind: Supply["kind"], { place, id }: ChangedRow, column: strin
 }
 
 function countersOf(row: ChangedRow): readonly Usage[] {
-  return numbersOf(row)
-    .filter((column) => stepOf(row, column) > 0)
-    .map((column) => ({ need: stepOf(row, column), usedIn: (rows) => numberIn(rows, row.place, row.id, column) }));
+  return quantitiesIn(row)
+    .filter((column) => stepIn(row, column) > 0)
+    .map((column) => ({ need: stepIn(row, column), usedIn: (rows) => storedIn(rows, row.place, row.id, column) }));
 }
 
 /** Counts or adds up the rows that refer to the same owner as the new one. Small ids may fit several columns. */
@@ -115,24 +115,21 @@ function siblingsOf({ place, after = {} }: ChangedRow, reference: string, { tabl
   return [...(tables.get(place)?.rows ?? [])].filter(([, one]) => one[reference] === owner);
 }
 
-function numberIn({ tables, idOf }: StoredRows, place: string, id: string, column: string): number {
-  return Number(tables.get(place)?.rows.get(idOf(id, place))?.[column] ?? Number.NaN);
+function storedIn({ tables, idOf }: StoredRows, place: string, id: string, column: string): number {
+  return numberIn(tables.get(place)?.rows.get(idOf(id, place)), column);
 }
 
 function columnsOf({ table, after = {} }: ChangedRow): readonly string[] {
   return Object.keys(after).filter((column) => column !== table.key.join());
 }
 
-function numbersOf({ table: { key, types = {} }, after = {} }: ChangedRow): readonly string[] {
-  return Object.keys(after)
-    .filter((column) => !key.includes(column) && types[column] !== "id" && types[column] !== "label")
-    .filter((column) => isNumeric(after[column]) && !WHOLE_TIME.test(after[column] ?? ""));
+/** Unlike a gauge, a supply is never a code or a time. */
+function quantitiesIn({ table, after }: ChangedRow): readonly string[] {
+  return [...numbersOf(table, after)].flatMap(([column, value]) =>
+    table.types?.[column] === "label" || WHOLE_TIME.test(String(value)) ? [] : column,
+  );
 }
 
 function amountsOf(row: ChangedRow): readonly string[] {
-  return numbersOf(row).filter((column) => Number(row.after?.[column]) !== 0);
-}
-
-function stepOf({ before, after }: ChangedRow, column: string): number {
-  return rounded(Number(after?.[column]) - Number(before?.[column]));
+  return quantitiesIn(row).filter((column) => Boolean(Number(row.after?.[column])));
 }
