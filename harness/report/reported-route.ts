@@ -29,6 +29,10 @@ const reportedCandidate = z.strictObject({
   rule: z.string().optional().describe("The rule that makes it implied or impossible"),
   reason: z.string().optional().describe("Why it is open, or why its rule holds"),
   blocksPass: z.literal(true).optional().describe("It is open, and makes the run inconclusive"),
+  rank: z
+    .number()
+    .optional()
+    .describe("The open candidate with the highest rank gives the cell its reason. Default: 0"),
 });
 
 const reportedCell = z.strictObject({

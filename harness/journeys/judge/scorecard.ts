@@ -4,12 +4,13 @@
  */
 
 import { onceFor } from "../../core/once-for.ts";
-import { type Candidate, openCandidate } from "../../model/run/candidates.ts";
+import { type Candidate, openCandidate, RANKS } from "../../model/run/candidates.ts";
 import { plainRequests } from "../../model/run/key-use.ts";
 import { olderMissedSituation } from "../../model/run/older-files.ts";
 import { repeatOf } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import {
+  AS_CANDIDATE,
   type CellGap,
   type CellTrial,
   NO_TRIAL,
@@ -34,19 +35,11 @@ const NOT_PROVED = "it writes nothing that counts as an effect";
 /** This message names no route, so the report prints it once for all unfinished routes. */
 const UNFINISHED = "the run ended before its last trial. The scorecard says which trials each route has had";
 
-const STATES = {
-  pass: "passed",
-  fail: "failed",
-  limit: "open",
-  undecided: "open",
-  implied: "implied",
-  impossible: "impossible",
-} as const;
-
 /** What the history says about one candidate. */
 interface Evidence extends Omit<TrialResult, "state"> {
   readonly id: string;
-  readonly state: keyof typeof STATES;
+  readonly state: keyof typeof AS_CANDIDATE;
+  readonly rank?: number;
   readonly rule?: string | undefined;
   readonly situation: SituationId;
   readonly trial?: CellTrial;
@@ -79,14 +72,14 @@ export function racesWith(group: RouteGroup, other: string) {
   return { trials: shared.flatMap(({ trial }) => trial ?? []), candidates: shared.map(candidateOf) };
 }
 
-function candidateOf({ id, state, rule, reason }: Evidence): Candidate {
+function candidateOf({ id, state, rule, reason, rank }: Evidence): Candidate {
   return {
     // Rivals with equal names get their numbers in the order in which they are built.
     id: plainRequests(id).replace(/ \(\d+\)/g, ""),
-    state: STATES[state],
+    ...AS_CANDIDATE[state],
     ...(rule && { rule }),
     ...(reason && { reason }),
-    ...(state === "undecided" && { blocksPass: true }),
+    ...(rank && { rank }),
   };
 }
 
@@ -143,16 +136,13 @@ function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evi
   };
 }
 
-/** A listed candidate is open only if nothing else has its id. It goes last, because other entries have better reasons. */
+/** A listed candidate is open only if nothing else has its id. */
 function withoutFinished(gaps: readonly CellGap[], { trials }: RouteGroup): readonly CellGap[] {
   const others = gaps.filter(({ kind }) => kind !== "listed");
   const finished = new Set(
     [...others, ...trials.map(({ end }) => end)].map((one) => `${one.situation} ${one.candidate}`),
   );
-  return [
-    ...others,
-    ...gaps.filter((one) => one.kind === "listed" && !finished.has(`${one.situation} ${one.candidate}`)),
-  ];
+  return gaps.filter((one) => one.kind !== "listed" || !finished.has(`${one.situation} ${one.candidate}`));
 }
 
 function ofGap(gap: MissedGap): Evidence {
@@ -162,6 +152,7 @@ function ofGap(gap: MissedGap): Evidence {
     situation,
     state: kind === "partial" || kind === "listed" ? "limit" : kind,
     rule: gap.rule,
+    ...(kind === "listed" && { rank: RANKS.onlyListed }),
     partner: gap.partner ?? missed?.partner,
     reason,
     missed,

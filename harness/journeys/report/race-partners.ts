@@ -1,7 +1,7 @@
 /** Says in a route's `races` cell with which routes it has raced, and which rivals it has not met. */
 
 import { grouped } from "../../core/grouped.ts";
-import { type Candidate, impossible, openCandidate, settledCandidate } from "../../model/run/candidates.ts";
+import { type Candidate, impossible, openCandidate, RANKS, settledCandidate } from "../../model/run/candidates.ts";
 import type { PairResult } from "../../model/run/rivals.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { updatedColumns } from "../../model/run/route-identity.ts";
@@ -35,10 +35,7 @@ export function withPartners(cell: ScoreCell, group: RouteGroup, all: readonly R
     (!pairs && olderLackOf(group, partners, all)) ||
     (partners.length > 0 && !group.facts.isPage && partners.every(isPage) && ONLY_PAGES) ||
     (cell.state === "impossible" && mayRace && !hasRival && NO_RIVAL);
-  // The first open candidate gives the cell its reason, and a failed setup is the one that a user can act on.
-  const unbuilt = results.flatMap((one) => (one.result === "unbuilt" ? candidateOf(one, route) : []));
-  return withCandidates({ ...cell, partners, candidates: unbuilt }, [
-    ...(cell.candidates ?? []),
+  return withCandidates({ ...cell, partners }, [
     ...results.flatMap((one) => candidateOf(one, route)),
     ...(lack ? [openCandidate("a race with another writer", lack)] : []),
   ]);
@@ -62,9 +59,11 @@ function candidateOf(
 ): Candidate | [] {
   const rival = route === own ? "a second one of its kind" : route;
   if (result === "raced") return [];
-  return result === "open" || result === "unbuilt"
-    ? openCandidate(`a race with ${rival}`, `not raced with ${rival}: ${reason}`)
-    : settledCandidate(`a race with ${rival}`, route === own && result === "apart" ? ONLY_DUPLICATE : RULES[result]);
+  const open = openCandidate(`a race with ${rival}`, `not raced with ${rival}: ${reason}`);
+  if (result === "unbuilt") return { ...open, rank: RANKS.failedSetup };
+  return result === "open"
+    ? open
+    : settledCandidate(open.id, route === own && result === "apart" ? ONLY_DUPLICATE : RULES[result]);
 }
 
 /** A history of 0.9.0 lists no pairs, but its baselines show which routes change one column. */

@@ -3,6 +3,7 @@ import { reportOfGroup } from "../../dev/testing/route-sketch.ts";
 import { group, KEYED, played, row } from "../../dev/testing/trial-sketch.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import { type CellGap, SITUATION_IDS } from "../../model/run/scorecard.ts";
+import { scorecardOf } from "../../report/reporters/scorecard.ts";
 import { rowOf } from "./route-table.ts";
 
 const ONCE = [row("orders", { total: "30" })];
@@ -91,4 +92,13 @@ test.for<[string, Partial<RouteFacts>, string]>([
 
 test("a failed trial prevents a pass, even if it does not fail the run", () => {
   expect(marksOf(routeOf({}, TWICE))).toBe("inconclusive pass fail");
+});
+
+test("the row of the partner of a failed race says why it has a question mark, whatever else is open", () => {
+  const own = routeOf({ mayRace: true, gaps: [gap({})], pairs: [{ id: "a", route: "B", result: "unbuilt" }] });
+  const failed: object = { invariants: [{ violations: [{ route: { name: "B", partners: ["A"] } }] }] };
+  const routes = [rowOf(own, [own], { ...PASSED, ...failed })];
+  const { rows, footnotes } = scorecardOf({ ...PASSED, verdict: "inconclusive", routes });
+  expect(rows[0]).toMatchObject({ mark: "inconclusive", footnote: 1 });
+  expect(footnotes).toEqual(["the route is undecided, because it has a part in the failure of B"]);
 });

@@ -1,7 +1,7 @@
 /** Builds the report's table of routes, with the result of each route and the reason for it. */
 
 import type { Judgement } from "../../judge/judge.ts";
-import { openCandidate } from "../../model/run/candidates.ts";
+import { openCandidate, RANKS } from "../../model/run/candidates.ts";
 import type { RouteGap } from "../../model/run/route-facts.ts";
 import { repeatOf } from "../../model/run/route-facts.ts";
 import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
@@ -63,12 +63,12 @@ function asPartner(cell: ScoreCell, { facts }: RouteGroup, all: readonly RouteGr
   return withCandidates({ ...cell, trials }, candidates);
 }
 
-/** Withdraws a route's pass for races if it took part in the failed race of another route. That reason goes first. */
+/** Withdraws a route's pass for races if it took part in the failed race of another route. */
 function besideRival(cell: ScoreCell, route: string, { invariants }: Report): ScoreCell {
   const rival = invariants.flatMap(({ violations }) => violations).find((one) => one.route?.partners.includes(route));
   if (cell.situation !== "races" || !rival?.route) return cell;
   const open = openCandidate(`a race with ${rival.route.name}`, `it has a part in the failure of ${rival.route.name}`);
-  return withCandidates({ ...cell, candidates: [open] }, cell.candidates ?? []);
+  return withCandidates(cell, [{ ...open, rank: RANKS.failedRival }]);
 }
 
 export function rowOf(group: RouteGroup, all: readonly RouteGroup[], report: Report): ReportedRoute {

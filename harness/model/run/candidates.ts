@@ -5,6 +5,9 @@
 
 export const CANDIDATE_STATES = ["failed", "open", "passed", "implied", "impossible"] as const;
 
+/** The open candidate with the highest rank gives a cell its reason. A user can act on a failed rival or a failed setup. */
+export const RANKS = { failedRival: 2, failedSetup: 1, onlyListed: -1 } as const;
+
 export interface Candidate {
   /** Says what would be tried. It is the same in each run of one test on one service. */
   readonly id: string;
@@ -15,6 +18,8 @@ export interface Candidate {
   readonly reason?: string | undefined;
   /** Set if this open candidate makes the run inconclusive. */
   readonly blocksPass?: true | undefined;
+  /** One of `RANKS`. The default is 0. */
+  readonly rank?: number | undefined;
 }
 
 /** The only excuse for a candidate that is not played. Each rule needs a test that has its id in the title. */

@@ -3,6 +3,7 @@
  * only if trials tested it.
  */
 
+import { byRanks } from "../../core/by-ranks.ts";
 import { CANDIDATE_STATES, type Candidate } from "./candidates.ts";
 
 /** The columns, in their order, each with its heading and its meaning. */
@@ -77,8 +78,9 @@ export const NO_TRIAL = "no trial was played";
 
 /** Makes the mark of a cell. A tick needs a candidate that has passed, and none that is open. */
 export function markOf(candidates: readonly Candidate[]): Pick<ScoreCell, "state" | "reason"> {
+  const ranked = candidates.toSorted((one, other) => (other.rank ?? 0) - (one.rank ?? 0));
   const [failed, open, passed, implied, impossible] = CANDIDATE_STATES.map((state) =>
-    candidates.find((one) => one.state === state),
+    ranked.find((one) => one.state === state),
   );
   const blocking = candidates.find(({ blocksPass }) => blocksPass);
   if (failed) return { state: "fail", ...(failed.reason && { reason: failed.reason }) };
@@ -92,35 +94,48 @@ export function markOf(candidates: readonly Candidate[]): Pick<ScoreCell, "state
 /** Adds candidates to a cell, and makes its mark anew. Of several entries with one id, the worst one stays. */
 export function withCandidates(cell: Omit<ScoreCell, "state">, more: readonly Candidate[]): ScoreCell {
   const { reason: _, candidates: own = [], ...rest } = cell;
-  const rankOf = ({ state, blocksPass }: Candidate): number =>
-    2 * CANDIDATE_STATES.indexOf(state) + Number(!blocksPass);
+  const ranksOf = ({ state, blocksPass, rank = 0 }: Candidate) => [
+    CANDIDATE_STATES.indexOf(state),
+    Number(!blocksPass),
+    -rank,
+  ];
   const byId = new Map<string, Candidate>();
-  for (const one of [...own, ...more]) if (rankOf(one) <= rankOf(byId.get(one.id) ?? one)) byId.set(one.id, one);
+  for (const one of [...own, ...more])
+    if (byRanks(ranksOf(one), ranksOf(byId.get(one.id) ?? one)) <= 0) byId.set(one.id, one);
   const candidates = [...byId.values()];
   return { ...rest, ...markOf(candidates), candidates };
 }
+
+/** What a whole cell, or the result of a trial, counts as. The cells of `operations` have no candidates of their own. */
+export const AS_CANDIDATE = {
+  fail: { state: "failed" },
+  undecided: { state: "open", blocksPass: true },
+  limit: { state: "open" },
+  pass: { state: "passed" },
+  implied: { state: "implied" },
+  impossible: { state: "impossible" },
+} as const;
 
 /** Merges the scorecard rows of one route. Each situation gets one cell, with the worst state among the rows. */
 export function joinedCells(cells: readonly ScoreCell[]): ScoreCell[] {
   return SITUATION_IDS.flatMap((situation) => {
     const same = cells.filter((one) => one.situation === situation);
-    const state = CELL_STATES.find((worst) => same.some((one) => one.state === worst));
+    if (same.length === 0) return [];
+    const { state } = markOf(same.map((one) => ({ id: situation, ...AS_CANDIDATE[one.state] })));
     const reason = same.find((one) => one.state === state && one.reason)?.reason;
     const partners = [...new Set(same.flatMap((one) => one.partners ?? []))];
     const trialsLeft = same.reduce((sum, one) => sum + (one.trialsLeft ?? 0), 0);
     const candidates = same.flatMap((one) => one.candidates ?? []);
-    return state
-      ? {
-          situation,
-          state,
-          ...(reason && { reason }),
-          ...(partners.length > 0 && { partners }),
-          ...(trialsLeft > 0 && { trialsLeft }),
-          trials: same.flatMap(({ trials }) => trials),
-          ...(candidates.length > 0 && {
-            candidates: withCandidates({ situation, trials: [] }, candidates).candidates,
-          }),
-        }
-      : [];
+    return {
+      situation,
+      state,
+      ...(reason && { reason }),
+      ...(partners.length > 0 && { partners }),
+      ...(trialsLeft > 0 && { trialsLeft }),
+      trials: same.flatMap(({ trials }) => trials),
+      ...(candidates.length > 0 && {
+        candidates: withCandidates({ situation, trials: [] }, candidates).candidates,
+      }),
+    };
   });
 }

@@ -80,7 +80,10 @@ export function scorecardOf(report: Report, isWhole = false): Scorecard {
   const rows = routes.map((row): ScoreRow => {
     const mark = isBlocking(row, report) ? "inconclusive" : inRun(row.mark, report);
     if (row.cells.length === 0) return { ...row, mark, cells: [] };
-    const footnote = numberOf(reasonOfRow(row, headlines, report));
+    const dash = mark === "inconclusive" ? undecidingDashOf(row) : undefined;
+    const footnote = numberOf(
+      dash ? `the route is undecided, because ${dash.reason}` : reasonOfRow(row, headlines, report),
+    );
     const cells = ids.map((situation): ShownCell => {
       const cell = row.cells.find((one) => one.situation === situation) ?? { situation, state: "limit", trials: [] };
       const { reason, trials, candidates } = cell;
@@ -89,7 +92,7 @@ export function scorecardOf(report: Report, isWhole = false): Scorecard {
         ...SITUATIONS[situation],
         mark: shown,
         reason,
-        footnote: numberOf(shown === "skip" ? reasonOfDash(cell) : footnoteOf(cell)),
+        footnote: cell === dash ? footnote : numberOf(shown === "skip" ? reasonOfDash(cell) : footnoteOf(cell)),
         trials,
         candidates,
       };
@@ -124,6 +127,12 @@ function situationsIn(routes: readonly RouteRow[], report: Report): readonly Sit
   const hasKeys = !isKeylessRun(report) || isJourneyRun(report);
   const cells = routes.flatMap((one) => one.cells).filter(({ state }) => hasKeys || state !== "impossible");
   return SITUATION_IDS.filter((id) => cells.some(({ situation }) => situation === id));
+}
+
+/** The dash that explains a `?` in front of a row without such a cell. Both share one footnote. */
+function undecidingDashOf({ cells, reason }: RouteRow): ScoreCell | undefined {
+  if (reason === undefined || cells.some(({ state }) => state === "undecided")) return undefined;
+  return cells.find((one) => one.state === "limit" && one.reason === reason);
 }
 
 function reasonOfDash({ state, reason }: ScoreCell): string {

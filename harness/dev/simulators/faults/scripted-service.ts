@@ -48,7 +48,11 @@ export function scriptedService(serve: Serve) {
     arm: (one: Breakpoint) => armed.add(one) && (() => armed.delete(one)),
   };
   const target = {
-    ...{ gate, checkpoint, settle: nothing, drain: nothing, untilUp: nothing },
+    gate,
+    checkpoint,
+    settle: nothing,
+    drain: nothing,
+    untilUp: nothing,
     jobs: { untilDone: nothing },
     restarts: { all: gate.asking },
     aliases: { toService: Object, fromService: Object },

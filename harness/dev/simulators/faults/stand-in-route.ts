@@ -78,7 +78,10 @@ export function standInRoute(sketch: Sketch, situation = "") {
   Object.assign(target.gate, { sweeps: { on: () => [] } }, sketch.gate);
   const dependencies = { standIns: [{ name: "", file: {}, facts: {}, ...sketch.mock }], log: { calls: [] } };
   const stage = {
-    ...{ state: { trialPlans: new Map() }, signal: new AbortController().signal, secrets: [], now: () => 0 },
+    state: { trialPlans: new Map() },
+    signal: new AbortController().signal,
+    secrets: [],
+    now: () => 0,
     running: { urls: [""], controls: {}, clientLinks: [], dependencies, ...sketch.running },
     target: {
       file: { journeys: { smoke: sketch.settings } },
@@ -93,14 +96,18 @@ export function standInRoute(sketch: Sketch, situation = "") {
   const begin = async (plan: PlannedTrial): Promise<Play> =>
     new Play(plays as unknown as PlaySetting, plan, (await target.restore()) as never);
   const plays = {
-    ...{ target, begin, tools: { ...tools, stage }, main: request, replicas: 1, quietMs: 0, restoring: {} },
-    ...{
-      trials: [{ end }],
-      checkpoints: new Map(),
-      requests: new Map(),
-      keptTimes: new Set(),
-      varyingFields: new Set(),
-    },
+    target,
+    begin,
+    tools: { ...tools, stage },
+    main: request,
+    replicas: 1,
+    quietMs: 0,
+    restoring: {},
+    trials: [{ end }],
+    checkpoints: new Map(),
+    requests: new Map(),
+    keptTimes: new Set(),
+    varyingFields: new Set(),
     results: { watched: [], traces: [], unstoredIn: () => [] },
     cleanMsOf: () => 0,
     requestOf: (name: string) => ({ ...request, name }),
@@ -120,7 +127,15 @@ export function standInRoute(sketch: Sketch, situation = "") {
   const candidateOf = (plan: PlannedTrial) => ({ situation, id: lineOf(plan) }) as never;
   const hasEffect = (_: unknown, trial: RouteTrial) => trial.end.changes.some(({ place }) => place === "orders");
   const run = {
-    ...{ name: "A", plays, gaps, trials, candidates, candidateOf, records: [], omitted: new Set(), record: () => ({}) },
+    name: "A",
+    plays,
+    gaps,
+    trials,
+    candidates,
+    candidateOf,
+    records: [],
+    omitted: new Set(),
+    record: () => ({}),
     facts: { journey: "smoke", route: "A", ...sketch.facts },
     findings: { stops: new Set(), wrongStops: new Set() },
     player: { play: resultOf, reviewInFull: () => review },

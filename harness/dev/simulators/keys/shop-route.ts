@@ -81,7 +81,15 @@ function playsOn(setting: Setting, main: JourneyRequest) {
   const idle = { drain() {}, aliases: { learn() {} }, polls: { reads: () => false }, varying: {} };
   const file = { journeys: { shop: setting.journey } };
   return {
-    ...{ main, requests, checkpoints, requestOf, send, of, isEqual, restoring: {}, replicas: 2 },
+    main,
+    requests,
+    checkpoints,
+    requestOf,
+    send,
+    of,
+    isEqual,
+    restoring: {},
+    replicas: 2,
     trials: [{ end: main }],
     target: { ...idle, gate, isEqual, changes, checkpoint: () => now },
     tools: { stage: { target: { file }, secrets: [], running: { urls: ["one", "other"] } } },
@@ -115,7 +123,12 @@ export function shopRoute(setting: Setting) {
   const differs = (_: unknown, { end }: Trial): boolean => !isEqual(end.changes, request.changes);
   const review = { level: "right", sites: [], ...setting.review };
   const run = {
-    ...{ plays, gaps, candidates, candidateOf, name: request.name, records: ["keys"] },
+    plays,
+    gaps,
+    candidates,
+    candidateOf,
+    name: request.name,
+    records: ["keys"],
     facts: {
       journey: "shop",
       route: request.route,

@@ -95,16 +95,19 @@ test.for<[string, boolean]>([
   ["insert select bills", true],
   ["select view, update orders", true],
   ["", true],
-])("with the statements '%s', requests that write only their own rows share state: %s", async ([sql, isShared]) => {
-  const handle: Call["handle"] = (store, { id }) => [
-    store.add("orders.paid", 1, id),
-    store.insert("bills"),
-    store.insert("logs"),
-  ];
-  const { route } = routeIn(shop(0, { sql, handle }));
-  const two = await furtherObjects(route, 2);
-  expect(two && (await shareState(route, two))).toBe(isShared);
-});
+])(
+  "requests that write only their own rows share state only if they may read those of the other (%s)",
+  async ([sql, isShared]) => {
+    const handle: Call["handle"] = (store, { id }) => [
+      store.add("orders.paid", 1, id),
+      store.insert("bills"),
+      store.insert("logs"),
+    ];
+    const { route } = routeIn(shop(0, { sql, handle }));
+    const two = await furtherObjects(route, 2);
+    expect(two && (await shareState(route, two))).toBe(isShared);
+  },
+);
 
 const uniquelyNamed: Partial<Call> = {
   body: { name: "lunch" },

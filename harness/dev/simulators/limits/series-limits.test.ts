@@ -105,7 +105,7 @@ test.for<[string, World, string[]]>([
 test.for([
   [11, true],
   [49, false],
-] as const)("real requests reach a limit of %d if quick is %s", async ([most, isQuick]) => {
+] as const)("real requests reach a limit of %d (quick: %s)", async ([most, isQuick]) => {
   expect(await racesOf(tryLastAllowed, world(payment(), 10 * most), { ...QUICK, isQuick })).toEqual([
     `when ${most - 1} such requests had left room for one more`,
   ]);
@@ -176,7 +176,7 @@ test.for<[string, boolean, string?]>([
   ["select wallets, insert bills, commit bills", false],
   ["select logs, insert logs, commit logs", false, "logs"],
 ])(
-  "with the statements '%s', a row that the first request creates is raced later: %s",
+  "a row that the first request creates gets a later race only if a statement may read it (%s)",
   async ([sql, isRaced, place = "bills"]) => {
     expect(await racesOf(tryLaterRace, world({ sql, handle: upsert(place) }))).toEqual(
       isRaced ? ["after 1 such request"] : [],

@@ -73,7 +73,7 @@ test.for<[string[][], boolean]>([
   [[], false],
   [[["balance", "cap"]], false],
   [[["balance", "cap"], ["balance"]], true],
-])("after requests that raise %j, the balance counts as refilled alone: %s", async ([raises, isRefilled]) => {
+])("a balance counts as refilled only if a request raises it and no other limit (%j)", async ([raises, isRefilled]) => {
   const calls = raises.map(
     (columns): Call => ({
       path: `/${columns.join("-")}`,
@@ -130,7 +130,7 @@ test("an edit has failed if the store skips the rows of one of two tables", asyn
 });
 
 test.for(["scard", "ZCARD", "llen", "hlen", "xlen", "zcount", "get"])(
-  "collections in Redis stay open if the command %s counts them",
+  "collections in Redis stay open only if a command counts them (%s)",
   async (command) => {
     const places = ["redis:seats", "redis:guests"];
     const { route, stored, unplayed } = await probed(bill(`${command}, sadd`, [...places, "bills"]));

@@ -103,8 +103,18 @@ export class ScriptedService {
     const { length: count } = this.all.filter((one) => one.route === route);
     const { response, steps } = this.handle({ request, does });
     return {
-      ...{ name: count ? `${route} #${count + 1}` : route, route, shape: route, does, request, response, steps },
-      ...{ before, responded: this.now, settled: this.now, after: this.now, dependencies: [] },
+      name: count ? `${route} #${count + 1}` : route,
+      route,
+      shape: route,
+      does,
+      request,
+      response,
+      steps,
+      before,
+      responded: this.now,
+      settled: this.now,
+      after: this.now,
+      dependencies: [],
       changes: changesBetween(before, this.now),
       reads: steps.flatMap(({ at, tables }) => (at.kind === "read" && !at.isLate ? tables : [])),
       ...more,

@@ -30,7 +30,12 @@ export function standIn(scripts: readonly Script[], at = 0): StandIn {
     const candidates = new CandidateLog(gaps, String);
     const candidateOf = (plan: PlannedTrial) => ({ situation: "races", id: candidateIdOf(plan) }) as const;
     const run = {
-      ...{ name: request.name, gaps, candidates, candidateOf, trials: played, records: ["log"] },
+      name: request.name,
+      gaps,
+      candidates,
+      candidateOf,
+      trials: played,
+      records: ["log"],
       plays: playsOf(service, request),
       facts: { mayRace: true, route: request.route, journey: "smoke" },
       record: () => ({ rules: { ignore: [] } }),
@@ -71,7 +76,12 @@ function playsOf(service: ScriptedService, own: JourneyRequest) {
   const differences = (one: readonly StateChange[], other: readonly StateChange[]) =>
     differencesBetween(one, other, {});
   const target = {
-    ...{ varying: {}, polls: { reads: () => false }, gate: { observed: [] }, jobPeriodMs: 0, drain() {}, settle() {} },
+    varying: {},
+    polls: { reads: () => false },
+    gate: { observed: [] },
+    jobPeriodMs: 0,
+    drain() {},
+    settle() {},
     aliases: { learn() {}, noteHelp() {} },
     checkpoint: () => service.now,
     changes: changesBetween,
@@ -93,8 +103,15 @@ function playsOf(service: ScriptedService, own: JourneyRequest) {
     return { base: service.now, open, outcomes, points, end: { responses }, send, setting: { target }, forget() {} };
   };
   return {
-    ...{ requests, checkpoints, requestOf, differences, target, begin },
-    ...{ restoring: {}, tools: { stage: { secrets: [] } }, forget() {} },
+    requests,
+    checkpoints,
+    requestOf,
+    differences,
+    target,
+    begin,
+    restoring: {},
+    tools: { stage: { secrets: [] } },
+    forget() {},
     async send(start: Start, work: (play: unknown) => Promise<unknown>) {
       const play = begin(start);
       await work(play);
