@@ -47,7 +47,9 @@ export type ReportedStep = z.output<typeof step>;
 /** Lists each object once, those with the worst marks first. */
 export function objectsIn(groups: readonly RouteGroup[]): { readonly objects?: ReportedObject[] } {
   const objects = [...grouped(groups, ({ facts }) => facts.journey)].flatMap(([journey, routes]) => {
-    const copies = routes.flatMap(({ facts }) => facts.objects ?? []);
+    const whole = routes.flatMap(({ facts }) => facts.objects ?? []);
+    const unfinished = routes.flatMap(({ facts }) => facts.unfinishedObjects ?? []);
+    const copies = [...whole, ...unfinished.filter((one) => whole.every(({ object }) => object !== one.object))];
     return [...grouped(copies, ({ object }) => object)].map(([object, same]) => ({ journey, object, ...joined(same) }));
   });
   const worstIn = ({ states }: ReportedObject): number =>

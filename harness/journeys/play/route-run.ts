@@ -31,6 +31,7 @@ import { isWrong } from "./ending/ending.ts";
 import type { Findings, NamedPlan } from "./findings.ts";
 import { explainFailure } from "./follow-up/explain-failure.ts";
 import type { Healer } from "./follow-up/healing.ts";
+import { isMinorLoss } from "./follow-up/minor-loss.ts";
 import { hasRecovered, secondPlay } from "./follow-up/second-play.ts";
 import type { Play } from "./play.ts";
 import { OPTIONAL_STEP, reachedPlay } from "./reached-play.ts";
@@ -194,7 +195,20 @@ export class RouteRun {
     const first = await reachedPlay(this.player, plan, isGuess);
     if (first === "missed") this.noteMissed(plan);
     if (first === "absent") this.candidates.settle(this.candidateOf(plan), OPTIONAL_STEP);
-    return typeof first === "string" ? null : this.#conclude(plan, first);
+    if (typeof first === "string") return null;
+    return this.#postpones(plan, first) ? first : this.#conclude(plan, first);
+  }
+
+  /** A postponed trial is not recorded yet, so its candidate stays open if the run ends. */
+  #postpones(plan: TrialPlan, first: Played): boolean {
+    const { postponed } = this.turn;
+    if (postponed === undefined || !isWrong(first.review)) return false;
+    const clean = this.plays.trials[0]?.end.changes ?? [];
+    if (!isMinorLoss(first.review, clean, this.judge.bookingsIn(this.record(), clean))) return false;
+    const note = `after an error, ${this.facts.route} seemed to lose ${first.review.places.join(", ")}. The run ended before the restart that decides this`;
+    this.omitted.add(note);
+    postponed.push(() => this.#conclude(plan, first).then(() => this.omitted.delete(note)));
+    return true;
   }
 
   /**

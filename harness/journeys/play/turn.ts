@@ -8,6 +8,8 @@ interface Slice {
   readonly title: string;
   isOver(): boolean;
   onTrial?(): void;
+  /** Takes slow work that the phase will do at the end of the run. Without it, nothing may wait. */
+  readonly postponed?: (() => Promise<unknown>)[] | undefined;
 }
 
 export class Turn<Result> {
@@ -33,6 +35,10 @@ export class Turn<Result> {
 
   get isOver(): boolean {
     return this.#slice?.isOver() ?? false;
+  }
+
+  get postponed(): Slice["postponed"] {
+    return this.#slice?.postponed;
   }
 
   /** Ends the turn now. The caller must remember the work that it has done. */

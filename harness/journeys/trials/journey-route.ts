@@ -36,11 +36,19 @@ export interface Part {
   help(route: JourneyRoute): Promise<boolean>;
 }
 
+/** What the openings of all routes share. */
+export interface Opening {
+  /** For each contested column: the pair of requests that races on it first. */
+  readonly pairsByColumn: Map<string, string>;
+}
+
 export interface Extent {
   readonly isQuick: boolean;
   /** Whether to test the route's background job too. `--quick` tests a job once for each shape of its data. */
   readonly triesJob: boolean;
-  /** Plays the parts of a phase with the help of idle environments. A phase may call it once. */
+  /** If set, the phase plays only the trials that most likely show harm. A later call plays the rest. */
+  readonly opening?: Opening | undefined;
+  /** Plays the parts of a phase with the help of idle environments. It skips those that an earlier call has finished. */
   share(parts: readonly Part[]): Promise<void>;
 }
 

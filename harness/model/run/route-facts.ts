@@ -135,6 +135,8 @@ export interface RouteFacts {
   readonly pairs?: readonly PairResult[];
   /** The objects on which the request acts. Each of their routes has a copy, in which only its own steps are `failed` or `asked`. */
   readonly objects?: readonly ObjectStates[];
+  /** What the search had found when the run ended. It is only drawn, and no snapshot gets it. */
+  readonly unfinishedObjects?: readonly ObjectStates[];
   /** The journey's snapshot file, if any, and the tables that it lists as logs. Earlier releases wrote no `logs`. */
   readonly snapshot?: { readonly name: string; readonly logs?: readonly string[] };
   /** Open questions only produce warnings, because the target file sets `tables.undecided: warn`. */

@@ -44,7 +44,9 @@ export const playedTwice = ofTrials("was recorded twice", (all, trial) => playsO
 export const unconfirmed = ofTrials(
   "was wrong, and has not failed",
   (all, trial) =>
-    trial.outcome === "wrong" && playsOf(all, trial) > 0 && !all.agenda.findingsOf(trial.route).hasFailedAt(trial.id),
+    ["wrong", "minor"].includes(trial.outcome) &&
+    playsOf(all, trial) > 0 &&
+    !all.agenda.findingsOf(trial.route).hasFailedAt(trial.id),
 );
 
 export const misplaced = ofTrials(
@@ -55,16 +57,36 @@ export const misplaced = ofTrials(
 
 export const tooEarly = ofTrials("ran before a trial that it must follow", (all, trial) => {
   const { route, phase } = trial;
-  const mustFollow = ({ route: theirs, phase: other }: WorldTrial): boolean => {
+  const mustFollow = ({ route: theirs, phase: other, isOfOpening }: WorldTrial): boolean => {
     if (all.world.restartEndsSessions && phase.restarts && !other.restarts) return true;
     if (theirs !== route || other === phase) return false;
     if (other.situation === phase.situation) return PHASES.indexOf(other) < PHASES.indexOf(phase);
+    if (trial.isOfOpening && !isOfOpening) return other.title === REPEATS;
     const simpler = all.agenda.findingsOf(route).hasFailedIn(other.situation) ? [] : CELLS[phase.situation].follows;
     return [REPEATS, phase.after, simpler].flat().includes(other.title);
   };
   const first = all.log.findIndex((one) => one.trial === trial);
-  return first >= 0 && all.log.slice(first).some((one) => one.trial && mustFollow(one.trial));
+  // The later phases of its own cell do not wait for a postponed confirmation.
+  const later = all.log
+    .slice(first)
+    .filter((one) => !(isPostponable(one) && one.trial?.phase.situation === phase.situation));
+  return first >= 0 && later.some((one) => one.trial && mustFollow(one.trial));
 });
+
+/** Holds for one environment with much work, and without minor routes. */
+export const overtaken: Mistakes = ({ log }) => {
+  const plays = log.flatMap(({ trial, isSecondPlay }) => (trial && !isSecondPlay ? trial : []));
+  const stageOf = ({ phase, isOfOpening }: WorldTrial): number =>
+    phase.title === REPEATS ? 0 : isOfOpening ? 1 : phase.restarts || phase.title.includes("states") ? 3 : 2;
+  return plays.flatMap((one, at) => {
+    const earlier = plays.slice(0, at).find((other) => stageOf(other) > stageOf(one));
+    return earlier ? `${earlier.id} ran before ${one.id}` : [];
+  });
+};
+
+function isPostponable({ trial, isSecondPlay }: Simulation["log"][number]): boolean {
+  return isSecondPlay === true && trial?.outcome === "minor" && trial.phase.mayPostpone === true;
+}
 
 /** Other work, or the end of the run, would erase the late write of an error. */
 export const unawaited: Mistakes = ({ log }) =>

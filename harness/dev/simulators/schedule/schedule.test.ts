@@ -8,6 +8,7 @@ import {
   type Mistakes,
   misplaced,
   needlesslyOpen,
+  overtaken,
   playedTwice,
   tooEarly,
   unawaited,
@@ -32,6 +33,32 @@ function assertNone(mistakes: readonly Mistakes[], all: fc.Arbitrary<World>, num
 
 test("each chosen trial runs once and in its order, however turns and helpers divide the work", () =>
   assertNone([...OF_ANY_RUN, playedTwice, unconfirmed, tooEarly, unawaited], worlds(), 30));
+
+const alone = { tokensMs: fc.constant([Infinity]), choice: fc.constant(undefined) };
+
+test("all routes get their repeats, then their openings, then the rest, and last searches and restarts", () => {
+  const long = worlds(alone).filter(({ routes }) => routes.length > 1 && routes.every(({ isMinor }) => !isMinor));
+  return assertNone([overtaken], long, 15);
+});
+
+test.each([
+  ["minor", 50_000, "deadlocks 0"],
+  ["minor", 0, "errors 0"],
+  ["wrong", 50_000, "errors 0"],
+] as const)(
+  "an error that is %s, with a restart of %d ms, is confirmed after %s",
+  async (outcome, restartMs, before) => {
+    const trials: World["routes"][number]["trials"] = {
+      errors: [outcome, "wrong", "right"],
+      deadlocks: ["right"],
+      kills: ["right"],
+    };
+    const [world] = fc.sample(worlds(alone), 1) as [World];
+    const { log } = await simulate({ ...world, restartMs, routes: [{ isMinor: false, trials }] });
+    const ids = log.flatMap(({ trial }) => trial?.id.split(": ")[1] ?? []);
+    expect(ids[ids.lastIndexOf("errors 0") - 1]).toBe(before);
+  },
+);
 
 test("the trials that an expired token has spoiled run again", () => assertNone(OF_ANY_RUN, worlds({ tokensMs }), 50));
 

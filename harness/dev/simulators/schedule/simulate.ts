@@ -34,6 +34,7 @@ export async function simulate(world: World): Promise<Simulation> {
     agenda: new Agenda(standIn<KeyChecks>({}), world.choice && { ...world.choice, headings: [] }),
     runs: [],
   };
+  simulation.agenda.costs.restartMs = world.restartMs;
   const originals = PHASES.map((phase) => ({ ...phase }));
   try {
     for (const phase of PHASES) Object.assign(phase, workOf(phase, simulation));
@@ -45,21 +46,23 @@ export async function simulate(world: World): Promise<Simulation> {
   }
 }
 
-function workOf(phase: ListedPhase, { trials }: Stage): Pick<ListedPhase, "size" | "play" | "isBasicFor"> {
+function workOf(phase: ListedPhase, { trials }: Stage): Partial<ListedPhase> {
   const own = [...trials.values()].filter((one) => one.phase === phase);
-  const partsOf = ({ run }: JourneyRoute): readonly Part[] =>
+  const partsOf = ({ run }: JourneyRoute, isOpening = false): readonly Part[] =>
     own
-      .filter(({ route }) => route === run.name)
+      .filter(({ route, isOfOpening }) => route === run.name && (isOfOpening || !isOpening))
       .map(({ id }) => {
         const plan = standIn<TrialPlan>({ kind: "at-once", words: id, steps: [] });
         return { id, play: () => run.try(plan), help: (helper) => helper.run.tryUnlessWrong(plan) };
       });
   return {
     ...(phase.isBasicFor && { isBasicFor: () => true }),
+    ...(phase.hasOpening && { hasOpening: ({ route }) => partsOf(route, true).length > 0 }),
     size: ({ route }) => partsOf(route).length,
-    async play(route, { share }) {
-      if (phase.hasParts) await share(partsOf(route));
-      else for (const part of partsOf(route)) await part.play();
+    async play(route, { share, opening }) {
+      const parts = partsOf(route, opening !== undefined);
+      if (phase.hasParts) await share(parts);
+      else for (const part of parts) await part.play();
     },
   };
 }

@@ -21,7 +21,7 @@ export interface Stage {
   readonly time: VirtualTime;
   readonly random: Random;
   /** Each play as it begins. An entry without a trial is a wait for late writes. */
-  readonly log: { readonly environment: number; readonly trial?: WorldTrial }[];
+  readonly log: { readonly environment: number; readonly trial?: WorldTrial; readonly isSecondPlay?: boolean }[];
 }
 
 export type Environment = ReturnType<typeof environmentOf>;
@@ -54,8 +54,18 @@ export function routeIn(stage: Stage, target: Environment, recorded: Recorded): 
   };
   const plays = standIn<CleanPlays>({
     target,
-    tools: { stage: { state: target, secrets: [] } },
+    tools: { stage: { state: target, secrets: [], routeJudge: { bookingsIn: () => [] } } },
     main: request,
+    trials: [
+      {
+        end: {
+          changes: [
+            { place: "orders", kind: "insert" },
+            { place: "mail", kind: "call" },
+          ],
+        },
+      },
+    ],
     restoring: {},
     replicas: stage.world.restartEndsSessions ? 1 : 2,
     restartCount: 0,
@@ -74,7 +84,11 @@ export function routeIn(stage: Stage, target: Environment, recorded: Recorded): 
     return player.play(plan, true);
   };
   Object.defineProperty(run, "writesOnlyRecords", { value: isMinor });
-  return standIn<JourneyRoute>({ run: Object.assign(run, { player, confirm }), request, all: [request] });
+  return standIn<JourneyRoute>({
+    run: Object.assign(run, { player, confirm, record: () => ({}) }),
+    request,
+    all: [request],
+  });
 }
 
 function playerOf(stage: Stage, target: Environment, run: RouteRun, works: () => boolean) {
@@ -86,7 +100,7 @@ function playerOf(stage: Stage, target: Environment, run: RouteRun, works: () =>
       const trial = trials.get(words) as WorldTrial;
       const isMissed = trial.outcome === "unreached" || (trial.outcome === "unlucky" && !tried.has(trial));
       tried.add(trial);
-      log.push({ environment: target.index, trial });
+      log.push({ environment: target.index, trial, isSecondPlay });
       await time.sleep(CLEAN_MS + random.below(PLAY_MS_MAX));
       if (trial.phase.restarts) target.kills += 1;
       const played = resultOf(trial, isSecondPlay, works(), works() && random.below(2) === 0);
@@ -110,11 +124,12 @@ function playerOf(stage: Stage, target: Environment, run: RouteRun, works: () =>
 }
 
 function resultOf({ id, route, outcome }: WorldTrial, isSecondPlay: boolean, isAccepted: boolean, hasEffect: boolean) {
-  const wrong = isAccepted && outcome === "wrong" ? [id] : [];
+  const wrong = isAccepted && ["wrong", "minor"].includes(outcome) ? [id] : [];
   const review = {
     level: wrong.length > 0 ? "failure" : "right",
     wrong,
-    sites: wrong,
+    sites: wrong.map((one) => `${outcome === "minor" ? "less" : "more"} ${one}`),
+    places: ["mail"],
     nearest: hasEffect ? [route] : [],
   };
   const end = { isSecondPlay, responses: [{ status: isAccepted ? 200 : 401 }] };

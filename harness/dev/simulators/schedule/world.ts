@@ -5,14 +5,15 @@ import { PHASES } from "../../../journeys/trials/columns/list.ts";
 import type { ListedPhase } from "../../../journeys/trials/columns/listed-phase.ts";
 import type { ScenarioChoice } from "../../../model/run/route-choice.ts";
 
-/** `unreached` never hits its breakpoint, and `unlucky` misses it once. */
-type Outcome = "right" | "wrong" | "unreached" | "unlucky";
+/** `unreached` never hits its breakpoint, and `unlucky` misses it once. `minor` loses a notification. */
+type Outcome = "right" | "wrong" | "minor" | "unreached" | "unlucky";
 
 export interface WorldTrial {
   readonly id: string;
   readonly route: string;
   readonly phase: ListedPhase;
   readonly outcome: Outcome;
+  readonly isOfOpening: boolean;
 }
 
 export interface World {
@@ -21,6 +22,7 @@ export interface World {
   /** How long the token of the first recording works in each environment. The first entry is the first environment. */
   readonly tokensMs: readonly number[];
   readonly restartEndsSessions: boolean;
+  readonly restartMs: number;
   readonly isQuick: boolean;
   readonly choice: Omit<ScenarioChoice, "headings"> | undefined;
   readonly budgetMs: number | undefined;
@@ -28,9 +30,12 @@ export interface World {
   readonly seed: number;
 }
 
+const OPENING_TRIALS = 2;
+const WITH_OPENING = ["held duplicates", "errors", "races with other requests"];
+
 const seldom = <Usual, Rare>(usual: Usual, rare: fc.Arbitrary<Rare>, weight = 3) =>
   fc.oneof({ withCrossShrink: true }, { arbitrary: fc.constant(usual), weight }, { arbitrary: rare, weight: 1 });
-const outcome = seldom("right" as const, fc.constantFrom<Outcome>("wrong", "unreached", "unlucky"), 12);
+const outcome = seldom("right" as const, fc.constantFrom<Outcome>("wrong", "minor", "unreached", "unlucky"), 12);
 const outcomes = (maxLength: number) => fc.array(outcome, { maxLength, size: "max" });
 const outcomesOf = ({ hasParts, restarts }: ListedPhase) =>
   hasParts ? outcomes(20) : restarts ? outcomes(2) : seldom([] as Outcome[], outcomes(6));
@@ -45,6 +50,7 @@ export function worlds(more: { readonly [Key in keyof World]?: fc.Arbitrary<Worl
     routes: fc.array(fc.record({ isMinor: seldom(false, fc.constant(true)), trials }), { minLength: 1, maxLength: 2 }),
     tokensMs: fc.array(fc.constant(Infinity), { minLength: 1, maxLength: 4 }),
     restartEndsSessions: fc.constant(false),
+    restartMs: fc.constantFrom(0, 50_000),
     isQuick: fc.boolean(),
     choice: seldom(undefined, fc.oneof(fc.record({ only: scenarios }), fc.record({ except: scenarios }))),
     budgetMs: fc.constant(undefined),
@@ -66,6 +72,7 @@ export function trialsOf({ routes }: World): readonly WorldTrial[] {
         route,
         phase,
         outcome,
+        isOfOpening: at < OPENING_TRIALS && WITH_OPENING.includes(phase.title),
       })),
     );
   });

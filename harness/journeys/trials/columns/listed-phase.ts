@@ -27,6 +27,10 @@ export interface ListedPhase {
   readonly size: (clean: CleanFacts) => number;
   /** How many plays one of its trials takes with its setups, baselines, and waits, until the run has measured that. */
   readonly effort?: number;
+  /** Whether its likeliest trials go before the other phases of all routes. `extent.opening` asks for them. */
+  readonly hasOpening?: (clean: CleanFacts) => boolean;
+  /** The phase needs the search of states, which is slow, and goes last. */
+  readonly searches?: true;
   /** The titles of phases in other cells whose results it needs. */
   readonly after?: readonly string[];
   /** The scenario ids by which `--only` and `--except` select this phase. A phase without ids always runs. */
@@ -45,13 +49,15 @@ export interface ListedPhase {
   readonly needsFirstEnvironment?: true;
   /** The phase passes its parts to `extent.share`, so several environments can work on it. */
   readonly hasParts?: true;
+  /** The phase needs no result of its trials, so one that only a slow restart can decide may wait for the end. */
+  readonly mayPostpone?: true;
   /** The phase shares its work among the routes, so it waits until all are known. */
   readonly needsAllRoutes?: true;
   /** Before other work follows this phase, the run waits for delayed writes that its trials may have caused. */
   readonly awaitsLateWrites?: true;
   /** The phase also tests the route's job. If `--quick` does that on another route, the cell waits for that one. */
   readonly testsJob?: true;
-  /** The phase restarts the service. It runs last if a restart may end the sessions in the service's memory. */
+  /** The phase restarts the service. It goes last, and after all others if a restart may end the sessions. */
   readonly restarts?: true;
 }
 
@@ -59,7 +65,7 @@ export interface ListedPhase {
 export interface CellList {
   /** How likely its trials find a defect that is worth fixing, compared with the other columns. */
   readonly worth: number;
-  /** The titles of simpler phases whose failure would explain its own. It waits until each has ended, or its cell has failed. */
+  /** The titles of simpler phases whose failure would explain its own. All but its opening wait until each has ended, or its cell has failed. */
   readonly follows?: readonly string[];
   readonly phases: readonly Omit<ListedPhase, "situation">[];
 }

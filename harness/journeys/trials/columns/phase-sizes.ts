@@ -5,6 +5,7 @@ import type { CleanFacts, ListedPhase } from "./listed-phase.ts";
 /** The size of a phase that only few routes get, and whose clean play does not show which. */
 export const RARE = 0.1;
 export const rare = (): number => RARE;
+export const always = (): boolean => true;
 export const ifOnce = (size: number) => (clean: CleanFacts) => (clean.isOnce ? size : 0);
 export const ifKey = (size: number) => (clean: CleanFacts) => (clean.hasKey ? size : 0);
 export const hasJob = ({ handler }: CleanFacts): boolean => handler.points.some(({ at }) => at.isLate);
@@ -12,7 +13,7 @@ export const hasJob = ({ handler }: CleanFacts): boolean => handler.points.some(
 export const scaled = (size: number) => (clean: CleanFacts) => (clean.isQuick ? size : 4 * size);
 
 /** The routes of an object share one search, whose checkpoints belong to one environment. */
-export const OF_STATES = { needsAllRoutes: true, needsFirstEnvironment: true } as const;
+export const OF_STATES = { searches: true, needsAllRoutes: true, needsFirstEnvironment: true } as const;
 
 /**
  * Creates a phase for the contract checks, which apply `--only` themselves.

@@ -59,24 +59,30 @@ test("what cannot occur is settled before the first trial, and the plain repeat 
   expect(next()).toEqual(["held duplicates: A"]);
 });
 
-test.each([
-  [500, ["kills: A", "races with other requests: A"]],
-  [30_000, ["races with other requests: A", "kills: A"]],
-])("with a restart of %d ms, the order after one turn of races is %j", (restartMs, order) => {
-  const { agenda, next } = agendaOf(["A"]);
-  agenda.costs.restartMs = restartMs;
+test("even a cheap kill or search comes after a long list of races", () => {
+  const { agenda, next } = agendaOf(["A"], { ...SIZES, "the states of objects": 5 });
   finish(agenda.listOf("A"), "repeats", "held duplicates", "errors");
   agenda.listOf("A").workOn(phase("races with other requests")).turns = 1;
-  expect(next()).toEqual(order);
+  expect(next()).toEqual(["races with other requests: A", "kills: A", "the states of objects: A"]);
 });
 
-test("a failed cell and a sign-up go last, and the failed cell keeps no other one waiting", () => {
+test.each([
+  [0, "errors: A"],
+  [1, "errors: A"],
+  [4, "the states of objects: A"],
+])("beside %d helpers, who must not wait for its search, the first environment takes %s", (helpers, title) => {
+  const { agenda, next } = agendaOf(["A"], { errors: 400, "the states of objects": 100 });
+  agenda.helpers = helpers;
+  expect(next()[0]).toBe(title);
+});
+
+test("a sign-up goes last, and a failed cell keeps its place without keeping another one waiting", () => {
   const { agenda, next } = agendaOf(["sign-up", "A"], { repeats: 1, "held duplicates": 4, errors: 1000 });
   for (const name of ["sign-up", "A"]) finish(agenda.listOf(name), "repeats");
   agenda.listOf("sign-up").isLast = true;
   expect(next()).toEqual(["held duplicates: A", "held duplicates: sign-up"]);
   fail(agenda.listOf("A"), "at-once");
-  expect(next()).toEqual(["errors: A", "held duplicates: sign-up", "held duplicates: A"]);
+  expect(next()).toEqual(["held duplicates: A", "errors: A", "held duplicates: sign-up"]);
 });
 
 test("finished phases correct the estimate for the other routes, and one slow route only a little", () => {

@@ -1,9 +1,8 @@
 /**
  * The lists of all routes of a recorded test, and the order of their cells. All parallel environments share one agenda.
  *
- * The cell with the most worth for the time of its next turn goes first. So a cheap kill comes before the twentieth race,
- * and a slow one does not. Failed cells, page views, and sign-ups go last. An environment that finds no cell helps
- * another one.
+ * The likeliest harm goes first: see `STAGES`. Within a stage, the cell with the most worth for the time of its next turn
+ * does. A failure moves no cell, because a trivial one may stand before a serious one.
  */
 
 import type { ScenarioChoice } from "../../../model/run/route-choice.ts";
@@ -13,7 +12,7 @@ import { isPage } from "../../record/journey-requests.ts";
 import { CELLS, PHASES } from "../columns/list.ts";
 import type { ListedPhase } from "../columns/listed-phase.ts";
 import { REPEATS } from "../columns/retry/phases.ts";
-import type { JourneyRoute } from "../journey-route.ts";
+import type { JourneyRoute, Opening } from "../journey-route.ts";
 import type { KeyChecks } from "../keys/key-checks.ts";
 import { Costs } from "./costs.ts";
 import { RouteList } from "./route-list.ts";
@@ -22,8 +21,28 @@ import { RouteList } from "./route-list.ts";
 export const TURN_MS = 15_000;
 /** Other environments can do the rest, so the first one prefers the work that only it can do. This counts for each of them. */
 const ONLY_FIRST_TIMES = 5;
-/** A further trial of a failed cell seldom finds another defect. */
-const FAILED_TIMES = 0.3;
+/** With less work than this, openings would only add control runs and waits. */
+const SHORT_RUN_MS = 2 * TURN_MS;
+/** The time of a search is hard to foresee, so it begins as if it took this many times as long. */
+const SEARCH_MARGIN = 2;
+
+const STAGES = {
+  /** Phases without a trial, which only give their reason. */
+  reasons: 0,
+  repeats: 1,
+  /** A held duplicate and an error after each commit for each route, and a race for each contested column. */
+  openings: 2,
+  /** The same for sign-ups, and for routes that write only logs. */
+  minorOpenings: 3,
+  rest: 4,
+  /** The search of states, restarts, page views, and the rest of those minor routes. */
+  last: 5,
+  /** One part of a phase that another environment has begun. */
+  help: 6,
+};
+/** The cheapest go first. One that needs a further turn waits for the first turns of all. */
+const OPENINGS: readonly SituationId[] = ["at-once", "errors", "races"];
+const SEARCHES = PHASES.filter(({ searches }) => searches);
 
 export interface Task {
   readonly phase: ListedPhase;
@@ -35,6 +54,7 @@ export interface Task {
 export class Agenda {
   readonly #lists = new Map<string, RouteList>();
   readonly costs = new Costs();
+  readonly opening: Opening = { pairsByColumn: new Map() };
 
   readonly keyChecks: KeyChecks;
   /** The selection made by `--only` or `--except`. If it is undefined, all kinds of trials run. */
@@ -96,11 +116,23 @@ export class Agenda {
     return lists.length > 0;
   }
 
+  skipOpeningsIfShort(): void {
+    if (!this.isSurveyed || this.leftMs >= SHORT_RUN_MS) return;
+    for (const list of this.#lists.values())
+      for (const phase of list.openings) if (list.workOn(phase).by === undefined) list.openings.delete(phase);
+  }
+
   /** Sorts the tasks, the best first. `extraMs` is the time that an environment needs to get ready for one. */
   ordered(tasks: readonly Task[], extraMs: (task: Task) => number = () => 0): readonly Task[] {
+    const searchStage = tasks.some(({ phase }) => phase.searches) ? this.#searchStage : STAGES.last;
     return tasks
-      .map((task) => ({ task, tier: this.#tierOf(task), score: this.#scoreOf(task, extraMs(task)) }))
-      .sort((one, other) => one.tier - other.tier || other.score - one.score)
+      .map((task) => ({
+        task,
+        stage: this.stageOf(task, searchStage),
+        round: this.#roundOf(task),
+        score: this.#scoreOf(task, extraMs(task)),
+      }))
+      .sort((one, other) => one.stage - other.stage || one.round - other.round || other.score - one.score)
       .map(({ task }) => task);
   }
 
@@ -134,12 +166,30 @@ export class Agenda {
     return known.reduce((sum, [route]) => sum + this.leftMsOf(route), 0) / (known.length + 1);
   }
 
-  #tierOf({ phase, route: { run, request }, isHelp }: Task): number {
+  stageOf({ phase, route: { run, request }, isHelp }: Task, searchStage = this.#searchStage): number {
     const list = this.listOf(run.name);
-    if (isHelp) return 4;
-    if (list.sizes.get(phase) === 0) return 0;
-    if (phase.title === REPEATS && !isPage(request)) return 1;
-    return list.isLast || list.findings.hasFailedIn(phase.situation) ? 3 : 2;
+    if (isHelp) return STAGES.help;
+    if (list.sizes.get(phase) === 0) return STAGES.reasons;
+    if (phase.title === REPEATS && !isPage(request)) return STAGES.repeats;
+    // Bursts that stand in for a held duplicate are not the first phase of their cell.
+    if (list.openIn(phase.situation).some((one) => list.openings.has(one)))
+      return list.isLast ? STAGES.minorOpenings : STAGES.openings;
+    if (list.isLast || phase.restarts || list.workOn(phase).isParked) return STAGES.last;
+    return phase.searches ? searchStage : STAGES.rest;
+  }
+
+  /** Only the first environment can search. It begins early enough that the others need not wait for it at the end. */
+  get #searchStage(): number {
+    if (this.helpers === 0) return STAGES.last;
+    const searchMs = [...this.#lists.keys()].reduce((sum, route) => sum + this.leftMsOf(route, SEARCHES), 0);
+    return (this.leftMs - searchMs) / this.helpers < SEARCH_MARGIN * searchMs ? STAGES.rest : STAGES.last;
+  }
+
+  #roundOf({ phase, route: { run } }: Task): number {
+    const list = this.listOf(run.name);
+    return list.openings.has(phase)
+      ? OPENINGS.length * list.workOn(phase).turns + OPENINGS.indexOf(phase.situation)
+      : 0;
   }
 
   #scoreOf({ phase, route: { run } }: Task, extraMs: number): number {
@@ -149,10 +199,10 @@ export class Agenda {
     const worth =
       (CELLS[situation].worth + (list.workOn(phase).turns > 0 ? worthAfter(list, phase) : 0)) *
       list.weight *
-      (list.findings.hasFailedIn(situation) ? FAILED_TIMES : 1) *
       (isOnlyForFirst ? 1 + ONLY_FIRST_TIMES * this.helpers : 1);
+    const next = list.openIn(situation).filter((one) => one.searches === phase.searches);
     // A kill cannot be interrupted, so it costs its whole time.
-    const turnMs = Math.min(this.leftMsOf(run.name, list.openIn(situation)), phase.restarts ? Infinity : TURN_MS);
+    const turnMs = Math.min(this.leftMsOf(run.name, next), phase.restarts ? Infinity : TURN_MS);
     // Each list begins with the trials that most often find a defect.
     return worth / (1 + list.workOn(phase).turns) / (1 + turnMs + extraMs);
   }

@@ -62,9 +62,10 @@ export class Costs {
     if (guessMs === 0) return 0;
     const { measured = 0, guessed = 0 } = this.#phases.get(phase) ?? {};
     const work = list.workOn(phase);
+    if (work.isParked) return this.restartMs;
     const [ms, { done, all }] = [spentMsOf(work), work.parts.counts];
     const wholeMs = (guessMs * (measured + GUESS_PLAYS)) / (guessed + GUESS_PLAYS);
-    if (done === 0) return Math.max(wholeMs - ms, OVERRUN_SHARE * ms);
+    if (done === 0 || list.openings.has(phase)) return Math.max(wholeMs - ms, OVERRUN_SHARE * ms);
     return ((all - done) * (ms + (GUESS_PARTS * wholeMs) / all)) / (done + GUESS_PARTS);
   }
 

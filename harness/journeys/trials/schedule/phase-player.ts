@@ -6,17 +6,16 @@ import { expiredTokenIn } from "../../play/clean/expired-token.ts";
 import { LEFT_BY_QUICK } from "../columns/common-gaps.ts";
 import { PHASES } from "../columns/list.ts";
 import { noteLife } from "../experiments/life/key-life.ts";
-import type { JourneyRoute, Part } from "../journey-route.ts";
-import { type Agenda, type Task, TURN_MS } from "./agenda.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+import type { Agenda, Task } from "./agenda.ts";
 import { isPhaseChosen, whyUnchosen } from "./chosen-phases.ts";
 import { gets, jobOwnerOf, type Listing } from "./derive-list.ts";
 import { traceLateWrites } from "./late-writes.ts";
+import { playSlice } from "./phase-slice.ts";
 import { survivesRestarts } from "./restart-recovery.ts";
 
 /** The statuses that suggest an ended session: a refusal, or a redirect to the sign-in page. */
 const SIGNED_OUT = [302, 303, 401, 403, 419];
-/** A failure ends the turn only of a phase with more trials, because a resumed phase repeats its probes. */
-const SHORT_PHASE = 4;
 
 type Mark = ReturnType<typeof markOf>;
 
@@ -95,26 +94,28 @@ export class PhasePlayer {
     const [begun, stopClock, hasTrials] = [list.workOn(phase), this.#startClock(task), list.sizes.get(phase) !== 0];
     if (hasTrials) run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
     Object.assign(begun, { by: run.plays.target, since: performance.now() });
-    const slice = { title: phase.title, isOver: this.#endOfTurn(task), onTrial: () => (begun.trials += 1) };
+    const wasOpening = list.openings.has(phase);
     this.#shareFacts(route);
     let isDone = true;
     const play = async (): Promise<void> => {
-      const share = async (parts: readonly Part[]) => void ((await begun.parts.play(parts)) || run.turn.yield());
-      const extent = { isQuick: this.#isQuick, triesJob: await this.#triesJob(task), share };
+      const extent = { isQuick: this.#isQuick, triesJob: await this.#triesJob(task) };
       const isLast = (): boolean =>
         isDone && PHASES.every((one) => one === phase || list.done.has(one.title) || !list.sizes.get(one));
       // The cell gets no tick before its next phase has ended. Only a control right after a kill can blame the restart.
       const mayWait = (): boolean =>
         isDone && !phase.restarts && list.openIn(phase.situation).some((one) => one !== phase && list.sizes.get(one));
       const work = async (): Promise<void> => {
-        isDone = await run.turn.take(slice, () => phase.play(route, extent, [...this.#shared.routes.values()]));
+        isDone = await playSlice(this.#shared, task, extent);
       };
       await this.#unlessControlIsLost(route, phase.title, () => run.controlled(work, { hasTrials, isLast, mayWait }));
     };
     await (phase.restarts && hasTrials ? this.#withRestarts(task, play) : play());
     this.#shareFacts(route);
     stopClock();
-    Object.assign(begun, { since: undefined, turns: begun.turns + 1, ...(isDone && { by: undefined }) });
+    const hasOpened = wasOpening && !list.openings.has(phase);
+    // The parts say what an opening has played, so any environment can play the rest.
+    if (isDone || (hasOpened && phase.hasParts && begun.postponed.length === 0)) begun.by = undefined;
+    Object.assign(begun, { since: undefined, turns: hasOpened ? 0 : begun.turns + 1 });
     if (isDone && hasTrials) costs.noteFinished(list, phase);
     await this.traceLateWrites(route);
     return isDone;
@@ -141,22 +142,6 @@ export class PhasePlayer {
     plays.keptTimes = new Set(keptTimes);
     const { forgotten } = this.#shared.routes.get(name)?.run.facts.keyLife ?? {};
     if (forgotten && !facts.keyLife?.forgotten) noteLife(route, { forgotten });
-  }
-
-  /** A turn ends after its time, or when its cell fails. That pays only if much other work waits. */
-  #endOfTurn({ phase, route: { run } }: Task): () => boolean {
-    const agenda = this.#agenda;
-    const list = agenda.listOf(run.name);
-    // Each turn is longer than the one before, because it repeats the probes of its phase.
-    const endsAt = performance.now() + TURN_MS * (1 + list.workOn(phase).turns);
-    // A route that needed a restart would need another one.
-    const mayYield = !phase.restarts && run.plays.restartCount === 0 && list.sizes.size > 0;
-    const hasMuchLeft = agenda.leftMs - agenda.leftMsOf(run.name, [phase]) > TURN_MS || !agenda.isSurveyed;
-    const mayFail = !list.findings.hasFailedIn(phase.situation) && (list.sizes.get(phase) ?? 0) > SHORT_PHASE;
-    return () =>
-      mayYield &&
-      hasMuchLeft &&
-      (performance.now() > endsAt || (mayFail && list.findings.hasFailedIn(phase.situation)));
   }
 
   async #triesJob({ phase, route }: Task): Promise<boolean> {

@@ -108,12 +108,16 @@ export class PhaseRunner {
   async #take(first: Task, isWanted: Wish): Promise<void> {
     const [{ route }, { situation }] = [first, first.phase];
     const list = this.#agenda.listOf(route.run.name);
+    const stage = this.#agenda.stageOf(first);
     const next = (): Task | undefined => {
-      if (!route.run.needsControl || this.#unawaited || list.findings.hasFailedIn(situation)) return undefined;
+      if (!route.run.needsControl || this.#unawaited) return undefined;
       return list
         .openIn(situation)
         .map((phase) => ({ phase, route }))
-        .find((task) => list.isDue(task.phase) && this.#isFree(task) && isWanted(task));
+        .find(
+          (task) =>
+            list.isDue(task.phase) && this.#isFree(task) && isWanted(task) && this.#agenda.stageOf(task) <= stage,
+        );
     };
     list.busy.add(situation);
     try {
@@ -133,9 +137,9 @@ export class PhaseRunner {
   async #playTurn(task: Task): Promise<void> {
     const { plays, name } = task.route.run;
     const [{ restartCount }, list] = [plays, this.#agenda.listOf(name)];
-    const { trials } = list.workOn(task.phase);
+    const { trials, isParked } = list.workOn(task.phase);
     await (task.isHelp ? this.#player.help(task) : this.#player.play(task));
-    const hasPlayed = task.isHelp || list.workOn(task.phase).trials > trials;
+    const hasPlayed = task.isHelp || isParked || list.workOn(task.phase).trials > trials;
     if (task.phase.awaitsLateWrites && hasPlayed) this.#unawaited = task.route;
     if (plays.restartCount > restartCount && !plays.restoring.restarts) this.#restarted = task.route;
   }
@@ -146,9 +150,9 @@ export class PhaseRunner {
     const tasksOn = (routes: readonly JourneyRoute[]) => agenda.ordered(this.freeTasks(routes).filter(isWanted));
     const [same] = this.#restarted ? tasksOn([this.#restarted]) : [];
     if (same || !this.#unawaited || best?.phase.awaitsLateWrites) return same;
-    return tasksOn(this.#routes).find(
-      ({ phase, route }) => phase.awaitsLateWrites && agenda.leftMsOf(route.run.name, [phase]) < 2 * LATE_WRITE_MS,
-    );
+    const isShort = ({ phase, route }: Task): boolean => agenda.leftMsOf(route.run.name, [phase]) < 2 * LATE_WRITE_MS;
+    const isOpening = best !== undefined && agenda.listOf(best.route.run.name).openings.has(best.phase);
+    return isOpening ? undefined : tasksOn(this.#routes).find((task) => task.phase.awaitsLateWrites && isShort(task));
   }
 
   async #awaitLateWrites(): Promise<void> {

@@ -33,7 +33,7 @@ export class Rounds {
 
   /**
    * Call this after each clean play. It settles what cannot occur on the new routes, and plays their repeats.
-   * A route with a key, an amount, or a call also gets one turn of duplicates, which often find the first failure.
+   * A route with a key, an amount, or a call also gets its likeliest duplicate, which often finds the first failure.
    */
   async open(routes: readonly JourneyRoute[]): Promise<void> {
     const { agenda } = this.#journey;
@@ -44,7 +44,7 @@ export class Rounds {
       if (list.sizes.get(phase) === 0) return true;
       if (isPage(request) || (run.plays.restoring.restarts && run.plays.hasSlowRestarts)) return false;
       if (phase.title === REPEATS) return true;
-      const isUntouched = list.workOn(phase).turns === 0 && !list.findings.hasFailedIn(phase.situation);
+      const isUntouched = list.openings.has(phase) && list.workOn(phase).turns === 0;
       return phase.situation === "at-once" && hasStake(request) && isUntouched;
     };
     await (await this.#runnerFor(fresh)).runFree(isFirstWork);
@@ -75,6 +75,7 @@ export class Rounds {
     const journey = this.#journey;
     journey.compareRepeats();
     for (const one of routes) if (!one.run.facts.notTested) await deriveList(journey, one, this.#isQuick);
+    journey.agenda.skipOpeningsIfShort();
     return new PhaseRunner(journey, routes, this.#isQuick);
   }
 

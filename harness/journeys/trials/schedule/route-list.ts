@@ -19,6 +19,10 @@ export interface Begun {
   /** The environment that has its setups and results. Others can only help with its parts. */
   by: object | undefined;
   readonly parts: SharedParts;
+  /** The trials that wait for a slow restart to decide them. */
+  readonly postponed: (() => Promise<unknown>)[];
+  /** Whether only those are left. The later phases of the cell do not wait for them. */
+  isParked?: boolean;
   trials: number;
   turns: number;
   /** The time of its finished turns, and of the parts that helpers have played. */
@@ -33,6 +37,8 @@ export class RouteList {
   readonly findings = new Findings();
   /** About how many trials each phase has. Absent until the route has had its clean plays. */
   readonly sizes = new Map<ListedPhase, number>();
+  /** The phases whose likeliest trials have yet to run. */
+  readonly openings = new Set<ListedPhase>();
   /** The cells on which an environment works right now. */
   readonly busy = new Set<SituationId>();
   /** How many environments help with a part right now. */
@@ -64,7 +70,14 @@ export class RouteList {
   }
 
   workOn(phase: ListedPhase): Begun {
-    const begun = this.#begun.get(phase) ?? { by: undefined, parts: new SharedParts(), trials: 0, turns: 0, ms: 0 };
+    const begun = this.#begun.get(phase) ?? {
+      by: undefined,
+      parts: new SharedParts(),
+      postponed: [],
+      trials: 0,
+      turns: 0,
+      ms: 0,
+    };
     this.#begun.set(phase, begun);
     return begun;
   }
@@ -103,10 +116,15 @@ export class RouteList {
     const { title, situation, after = [] } = phase;
     if (this.done.has(title)) return false;
     if (title === REPEATS || this.sizes.get(phase) === 0) return true;
+    const { follows = [] } = CELLS[situation];
+    const isPast = (one: ListedPhase): boolean =>
+      this.done.has(one.title) ||
+      this.findings.hasFailedIn(one.situation) ||
+      (this.openings.has(phase) && !this.openings.has(one));
     return (
-      this.openIn(situation)[0] === phase &&
+      this.openIn(situation).find((one) => one === phase || !this.workOn(one).isParked) === phase &&
       [REPEATS, ...after].every((one) => this.done.has(one)) &&
-      (CELLS[situation].follows ?? []).every((one) => this.done.has(one) || this.#isOfFailedCell(one))
+      follows.flatMap((one) => BY_TITLE.get(one) ?? []).every(isPast)
     );
   }
 
@@ -126,10 +144,5 @@ export class RouteList {
       0,
     );
     return { played, left: Math.max(1, Math.round(left)) };
-  }
-
-  #isOfFailedCell(title: string): boolean {
-    const phase = BY_TITLE.get(title);
-    return phase !== undefined && this.findings.hasFailedIn(phase.situation);
   }
 }

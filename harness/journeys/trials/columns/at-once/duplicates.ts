@@ -1,21 +1,44 @@
 /** Sends a duplicate while the request or its job is running. */
 
-import { burstTrials, heldTrials } from "../../../plans/route-plans.ts";
+import { type PlannedTrial, toPlay } from "../../../plans/planned-trial.ts";
+import { burstTrials, type Handler, heldTrials } from "../../../plans/route-plans.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import type { Extent } from "../../journey-route.ts";
 import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
 import { handlerOf, tryAll, tryHolds } from "../try-plans.ts";
-import { jobRaces } from "./candidates.ts";
+import { jobRaces, likeliestHold } from "./candidates.ts";
 
 /** The rounds of concurrent duplicates under `--quick`, for a route that needs a service restart before each round. */
 const BURSTS_WITH_RESTARTS = 2;
+/** An opening plays this many trials in their order. With more, it looks at the likeliest one first. */
+const IN_ORDER_MAX = 2;
+
+/** The routes whose likeliest pause has looked wrong. Their opening may take several turns. */
+const suspects = new WeakSet<RouteRun>();
 
 export async function tryDuplicates(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   // Test the job against itself first. Otherwise a race between two workers would be blamed on the duplicate request.
   const ofJob = run.plays.target.polls.size > 0 ? withoutTriedJobs(jobRaces(handler, extent.isQuick), extent) : [];
+  const all = withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), extent);
+  const holds = extent.opening ? upToLikeliest(run, all, handler) : all;
+  if (extent.opening && (await passesLast(run, toPlay([...ofJob, ...holds])))) return;
   await tryAll(run, ofJob);
-  await tryHolds(run, withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), extent), handler, extent);
+  await tryHolds(run, holds, handler, extent);
+}
+
+function upToLikeliest(run: RouteRun, plans: readonly PlannedTrial[], handler: Handler): readonly PlannedTrial[] {
+  const likeliest = likeliestHold(plans, handler, run.records);
+  return likeliest ? plans.slice(0, plans.indexOf(likeliest) + 1) : [];
+}
+
+/** If the last trial looks wrong, all run in their order, because the first one that fails points at the wrong check. */
+async function passesLast(run: RouteRun, plans: readonly PlannedTrial[]): Promise<boolean> {
+  const last = plans.at(-1);
+  if (last === undefined || plans.length <= IN_ORDER_MAX || suspects.has(run)) return false;
+  if (await run.tryUnlessWrong(last)) return true;
+  suspects.add(run);
+  return false;
 }
 
 export async function tryBursts(run: RouteRun, { isQuick }: Pick<Extent, "isQuick">): Promise<void> {

@@ -3,7 +3,7 @@
 import { toPlay } from "../../../plans/planned-trial.ts";
 import { burstTrials, heldTrials } from "../../../plans/route-plans.ts";
 import type { CellList } from "../listed-phase.ts";
-import { hasJob, RARE } from "../phase-sizes.ts";
+import { always, hasJob, RARE } from "../phase-sizes.ts";
 import { jobRaces } from "./candidates.ts";
 import { tryBursts, tryDuplicates } from "./duplicates.ts";
 
@@ -15,6 +15,7 @@ export const AT_ONCE: CellList["phases"] = [
       RARE +
       toPlay(heldTrials(clean.handler, clean.handler, clean.isQuick)).length +
       (hasJob(clean) ? toPlay(jobRaces(clean.handler, clean.isQuick)).length : 0),
+    hasOpening: always,
     testsJob: true,
     scenarios: [
       ...["orders-of-equal-requests", "duplicates-against-slow-handler", "duplicates-at-completion"],
@@ -25,6 +26,8 @@ export const AT_ONCE: CellList["phases"] = [
     title: "bursts",
     play: ({ run }, extent) => tryBursts(run, extent),
     size: ({ handler }) => burstTrials(handler).length,
+    // No duplicate can be held without a statement, as with SQLite.
+    hasOpening: ({ handler }) => !handler.points.some(({ at }) => at.statement && at.kind === "write"),
     scenarios: ["duplicates-at-once", "double-click", "scheduled-run"],
     isBasic: true,
     needsFirstEnvironment: true,

@@ -39,6 +39,29 @@ export function errorTrials({ member, points }: Handler): readonly PlannedTrial[
     });
 }
 
+/**
+ * Chooses the errors that most likely leave work half done: those of each call, and the first one after each commit or call.
+ * If no step follows a commit, the loss of its reply stands for that error.
+ */
+export function errorsAfterCommits(plans: readonly TrialPlan[], { points }: Handler): readonly TrialPlan[] {
+  const faults = plans.flatMap((plan) => {
+    const [step] = plan.steps;
+    if (step?.do !== "fail" || step.hasDuplicate) return [];
+    return {
+      plan,
+      isLostReply: step.fault.id === "reply-lost",
+      index: points.findIndex(({ at }) => at === step.fault.at),
+    };
+  });
+  const chosen = points.flatMap(({ at, isDurable }, index) => {
+    if (!isDurable) return [];
+    const next = faults.find((one) => one.index > index && !one.isLostReply);
+    const own = faults.filter((one) => one.index === index);
+    return at.kind === "call" ? [...own, next] : [next ?? own.find(({ isLostReply }) => isLostReply)];
+  });
+  return faults.filter((one) => chosen.includes(one)).map(({ plan }) => plan);
+}
+
 /** Plans trials that drop the database's reply to a commit. */
 export function lostCommitTrials({ member, points }: Handler): readonly PlannedTrial[] {
   return points

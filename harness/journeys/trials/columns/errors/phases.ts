@@ -2,7 +2,7 @@
 
 import { toPlay } from "../../../plans/planned-trial.ts";
 import type { CellList } from "../listed-phase.ts";
-import { ifKey, ifOnce, keyChecks, RARE, rare, scaled } from "../phase-sizes.ts";
+import { always, ifKey, ifOnce, keyChecks, RARE, rare, scaled } from "../phase-sizes.ts";
 import { errorTrials } from "./candidates.ts";
 import { tryDeadlocks, tryDeclines, tryDisconnects, tryOutages, tryThrottles } from "./failure-trials.ts";
 import { tryLookups } from "./lookup-trials.ts";
@@ -16,7 +16,9 @@ export const ERRORS: CellList["phases"] = [
     title: "errors",
     play: ({ run }, extent) => tryErrors(run, extent),
     size: ({ handler, isOnce }) => 2 + toPlay(errorTrials(handler)).length + 2 * Number(isOnce),
+    hasOpening: always,
     hasParts: true,
+    mayPostpone: true,
     awaitsLateWrites: true,
     testsJob: true,
     scenarios: [

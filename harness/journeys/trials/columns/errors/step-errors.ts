@@ -3,36 +3,50 @@
 import { grouped } from "../../../../core/grouped.ts";
 import { type CandidateRule, implied } from "../../../../model/run/candidates.ts";
 import { baseNameOf, isFile, isPattern } from "../../../../model/run/writes.ts";
-import { settled } from "../../../plans/planned-trial.ts";
+import { settled, toPlay } from "../../../plans/planned-trial.ts";
 import type { Handler, ObservedStep } from "../../../plans/route-plans.ts";
 import { ANY_TABLE } from "../../../play/background/polls.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
-import type { Extent } from "../../journey-route.ts";
+import type { Extent, Part } from "../../journey-route.ts";
 import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
 import { handlerOf, listed } from "../try-plans.ts";
-import { earlySuccessTrials, errorTrials, lostCommitTrials, lostResponseTrial } from "./candidates.ts";
+import {
+  earlySuccessTrials,
+  errorsAfterCommits,
+  errorTrials,
+  lostCommitTrials,
+  lostResponseTrial,
+} from "./candidates.ts";
+
+/** So few errors all belong to the opening, and keep the order of their steps. */
+const FEW_ERRORS = 8;
 
 const AS_REPEAT = implied("lost-response-as-repeat", "without Toxiproxy, the plain repeat stands for a lost response");
 const WITH_STATEMENT = implied("fails-with-statement", "a trigger, a cascade, or a function fails with its statement");
 
 export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
-  await tryUnobservedWrites(run, handler);
-  await noteUntriedWrites(run, handler);
   const mayBeEarly = run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled;
-  const plans = [
-    ...errorTrials(handler),
-    ...(mayBeEarly ? earlySuccessTrials(handler) : []),
-    // Lost commit replies come last, so that a defect which a plain error also shows keeps its name in known-failures files.
-    ...lostCommitTrials(handler),
-  ];
-  await extent.share(
-    listed(run, withoutTriedJobs(plans, extent)).map((plan) => ({
+  const plain = withoutTriedJobs(errorTrials(handler), extent);
+  const early = withoutTriedJobs(mayBeEarly ? earlySuccessTrials(handler) : [], extent);
+  // Lost commit replies come last, because a plain error explains the same defect better.
+  const plans = [...plain, ...early, ...withoutTriedJobs(lostCommitTrials(handler), extent)];
+  // An error beside a duplicate must wait for the held duplicates, whose failure would explain its own.
+  const inOrder = toPlay(toPlay(early).length > 0 ? plain : plans);
+  const first = toPlay(plain).length > FEW_ERRORS ? errorsAfterCommits(toPlay(plans), handler) : inOrder;
+  const unobserved: Part = {
+    id: "the writes that no step names",
+    play: () => tryUnobservedWrites(run, handler).then(() => noteUntriedWrites(run, handler)),
+    help: async () => false,
+  };
+  const parts = [...new Set([...first, ...(extent.opening ? [] : listed(run, plans))])].map(
+    (plan): Part => ({
       id: JSON.stringify(plan),
       play: () => run.try(plan),
       help: (helper) => helper.run.tryUnlessWrong(plan),
-    })),
+    }),
   );
+  await extent.share([unobserved, ...parts]);
 }
 
 export async function tryLostResponse(run: RouteRun): Promise<void> {

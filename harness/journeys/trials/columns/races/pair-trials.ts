@@ -16,7 +16,8 @@ import { isSealed, NO_SIGNER } from "../../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { UnsteadyRival } from "../../experiments/rivals/probe.ts";
 import { recordingOf } from "../../experiments/rivals/recording.ts";
-import type { Extent, JourneyRoute, Part, Phase } from "../../journey-route.ts";
+import type { Extent, JourneyRoute, Opening, Part, Phase } from "../../journey-route.ts";
+import { contestedColumns, raceIfFirst } from "./contested-columns.ts";
 import { triggersWebhook, tryOtherOrders } from "./event-trials.ts";
 import { type Outcome, tryPair } from "./pair-race.ts";
 import { conflictFactsOf, type Pair, pairsOf, resultBeforePlays } from "./pairs.ts";
@@ -66,10 +67,21 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     what: "rivals for a route",
     idOf: ({ other }) => `a race with ${other.name}`,
   });
+  if (extent.opening) return tryContested(route, chosen, extent, extent.opening);
   const unsteady = await withFreshCustomers(route, () => tryOtherOrders(route, extent, isTested));
   if (unsteady) leaveOpen("another order of events", unsteady.reason);
   await extent.share(chosen.map((pair) => partOf(route, pair, extent)));
 };
+
+async function tryContested(route: JourneyRoute, pairs: readonly Pair[], extent: Extent, { pairsByColumn }: Opening) {
+  for (const pair of pairs) {
+    const id = idOf(route, pair);
+    await raceIfFirst(pairsByColumn, { id, columns: contestedColumns(route.request, pair) }, async () => {
+      await extent.share([partOf(route, pair, extent)]);
+      return route.run.facts.pairs?.some((one) => one.id === id && one.result === "raced") ?? false;
+    });
+  }
+}
 
 /** A failure in one pair changes no trial of another pair, so a helper also confirms it. */
 function partOf(route: JourneyRoute, pair: Pair, extent: Extent): Part {

@@ -3,7 +3,7 @@
 import { toPlay } from "../../../plans/planned-trial.ts";
 import { heldTrials } from "../../../plans/route-plans.ts";
 import type { CellList } from "../listed-phase.ts";
-import { OF_STATES, RARE, rare, scaled } from "../phase-sizes.ts";
+import { always, OF_STATES, RARE, rare, scaled } from "../phase-sizes.ts";
 import { tryLastAllowed, tryLaterRace, tryOtherObjects } from "./limit-trials.ts";
 import { tryLostWebhook } from "./lost-webhooks.ts";
 import { countPairs, tryPairs } from "./pair-trials.ts";
@@ -17,6 +17,7 @@ export const RACES: CellList["phases"] = [
     size: ({ route, isQuick, handler }) =>
       RARE + countPairs(route) * Math.min(toPlay(heldTrials(handler, handler, isQuick)).length, isQuick ? 3 : Infinity),
     effort: 4,
+    hasOpening: always,
     hasParts: true,
     needsAllRoutes: true,
     scenarios: ["race", "distinct-keys-at-once", "same-fact", "out-of-order"],
@@ -24,6 +25,6 @@ export const RACES: CellList["phases"] = [
   { title: "the last allowed request", play: tryLastAllowed, size: scaled(1), effort: 5, scenarios: ["race"] },
   { title: "races after a first request", play: tryLaterRace, size: rare, effort: 5, scenarios: ["race"] },
   { title: "races on two objects", play: tryOtherObjects, size: scaled(0.5), effort: 4, scenarios: ["race"] },
-  { title: "races in other states", play: tryRacesInStates, size: scaled(0.5), scenarios: ["race"], ...OF_STATES },
   { title: "lost webhooks", play: tryLostWebhook, size: rare, scenarios: ["out-of-order"] },
+  { title: "races in other states", play: tryRacesInStates, size: scaled(0.5), scenarios: ["race"], ...OF_STATES },
 ];

@@ -1,5 +1,6 @@
 /** The kinds of trials in the column `retry`, in their order. */
 
+import { stepsToSearch } from "../../experiments/states/explore.ts";
 import { hasSavedStates } from "../../experiments/states/open-states.ts";
 import type { CellList } from "../listed-phase.ts";
 import { ifOnce, keyChecks, OF_STATES, RARE, rare, scaled } from "../phase-sizes.ts";
@@ -58,12 +59,16 @@ export const RETRY: CellList["phases"] = [
     isBasic: true,
   },
   { title: "related operations in turn", play: tryBounds, size: rare, effort: 5, scenarios: ["same-fact"] },
+  { title: "batches", play: tryBatches, size: rare, scenarios: ["equal-spellings"], isBasic: true },
+  { title: "finished jobs", play: tryFinishedJob, size: rare, scenarios: ["work-paused"] },
+  // A scenario is not judged if a trial of its kind has failed.
+  { title: "checks of the key", ...keyChecks(false), after: ["bursts", "other users", "different operations"] },
   {
     title: "the states of objects",
     play: tryStates,
     isBasicFor: hasSavedStates,
-    size: () => 1,
-    effort: 5,
+    size: ({ route }) => RARE + stepsToSearch(route),
+    effort: 1,
     scenarios: ["same-fact"],
     ...OF_STATES,
   },
@@ -74,8 +79,4 @@ export const RETRY: CellList["phases"] = [
     scenarios: ["same-fact"],
     ...OF_STATES,
   },
-  { title: "batches", play: tryBatches, size: rare, scenarios: ["equal-spellings"], isBasic: true },
-  { title: "finished jobs", play: tryFinishedJob, size: rare, scenarios: ["work-paused"] },
-  // A scenario is not judged if a trial of its kind has failed.
-  { title: "checks of the key", ...keyChecks(false), after: ["bursts", "other users", "different operations"] },
 ];

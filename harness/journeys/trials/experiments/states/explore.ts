@@ -8,12 +8,15 @@ import type { ObjectKind } from "./object-kinds.ts";
 import { actionsOf, objectKindsOf, ownKindOf } from "./object-kinds.ts";
 import type { SavedCheck } from "./saved-guards.ts";
 import { checkSaved } from "./saved-guards.ts";
-import type { Search } from "./search.ts";
-import { searchOf } from "./search.ts";
+import type { Search, State } from "./search.ts";
+import { BOUNDS, searchOf } from "./search.ts";
 import type { Marks } from "./state-graph.ts";
 import { graphOf } from "./state-graph.ts";
 import type { Passage } from "./walker.ts";
 import { type Walker, walkerOf } from "./walker.ts";
+
+/** Rough figures for the price of a search. An action needs its limits, and further steps in some states. */
+const USUAL = { stepsToMeasure: 8, statesPerAction: 2, stepsPerState: 1.5 };
 
 export interface Explored {
   readonly walker: Walker;
@@ -37,9 +40,20 @@ export async function explore(route: JourneyRoute, routes: readonly JourneyRoute
     routes.find((one) => one.request.route === request.route && ownKindOf(one)?.name === alone?.name)?.run.name ===
     run.name;
   if (alone && isFirst) all.push(await exploreKind(route, alone));
+  delete run.facts.unfinishedObjects;
   return all.filter(
     ({ walker }) => walker.saved.length > 0 || walker.passages.some(({ outcome }) => hasEffect(outcome)),
   );
+}
+
+/** About how many steps the route adds to the searches of its objects. Each action is sent in each state. */
+export function stepsToSearch(route: JourneyRoute): number {
+  if (route.run.plays.losesMemory) return 0;
+  const shared = objectKindsOf(route).filter((kind) => actionsOf(kind, route).length > 0);
+  return (shared.length > 0 ? shared : [ownKindOf(route) ?? []].flat()).reduce((sum, kind) => {
+    const states = Math.min(BOUNDS.states, USUAL.statesPerAction * kind.actions.length);
+    return sum + actionsOf(kind, route).length * (USUAL.stepsToMeasure + USUAL.stepsPerState * states);
+  }, 0);
 }
 
 /** A checkpoint does not bring back the state that the service keeps in its memory. */
@@ -57,9 +71,18 @@ export function noteStates({ run }: JourneyRoute, all: readonly Explored[], mark
   if (!run.plays.losesMemory) run.facts.objects = graphs.filter((one) => one.hasLostGuard || hasGuard(one));
 }
 
+function noteUnfinished({ run: { facts } }: JourneyRoute, walker: Walker, states: readonly State[]): void {
+  const graph = graphOf(walker, { states, bound: "the end of the run" }, { lost: [], unchecked: [] }, new Map());
+  const others = (facts.unfinishedObjects ?? []).filter(({ object }) => object !== graph.object);
+  facts.unfinishedObjects = [...others, graph];
+}
+
 async function exploreKind(route: JourneyRoute, kind: ObjectKind): Promise<Explored> {
   const walker = walkerOf(route, kind);
-  const [search, check] = [await searchOf(walker), await checkSaved(walker)];
+  const [search, check] = [
+    await searchOf(walker, (states) => noteUnfinished(route, walker, states)),
+    await checkSaved(walker),
+  ];
   const actions = actionsOf(kind, route);
   const own = walker.passages
     .filter(({ step }) => actions.includes(step.action))

@@ -31,13 +31,16 @@ export interface Search {
 }
 
 /** The same for `--quick`, a full run, and `init`, so that all three find the same lines. */
-const BOUNDS = { depth: 10, states: 40 };
+export const BOUNDS = { depth: 10, states: 40 };
 
 const searches = new WeakMap<Walker, Search>();
 
-/** The end of a turn may interrupt the search. The next call then finds the played steps in the walker. */
-export async function searchOf(walker: Walker): Promise<Search> {
-  const search = searches.get(walker) ?? (await new StateSearch(walker).run());
+/**
+ * The end of a turn may interrupt the search. The next call then finds the played steps in the walker.
+ * `onStates` gets the states so far, because the run may end at any time.
+ */
+export async function searchOf(walker: Walker, onStates?: (states: readonly State[]) => void): Promise<Search> {
+  const search = searches.get(walker) ?? (await new StateSearch(walker).run(onStates));
   searches.set(walker, search);
   return search;
 }
@@ -57,12 +60,13 @@ class StateSearch {
     this.#walker = walker;
   }
 
-  async run(): Promise<Search> {
+  async run(onStates?: (states: readonly State[]) => void): Promise<Search> {
     await this.#stateAt(await this.#walker.start(), [], undefined);
     for (const state of this.#states)
       for (const passage of state.like ? [] : state.passages) {
         const { step, outcome, to } = passage;
         if (!hasEffect(outcome) || isProbe(step) || this.#onlyHasLessRoom(passage)) continue;
+        onStates?.(this.#states);
         const isLoop = this.#loops.has(step.name) && this.#fingerprintOf(to) === this.#fingerprintOf(state.visit);
         const target = isLoop ? state : await this.#stateAt(to, [...state.after, step.name], state);
         if (target) state.targets.set(step.name, target);

@@ -84,7 +84,8 @@ export class Walker {
   async start(): Promise<Visit> {
     if (this.#start) return this.#start;
     const { sender, kind } = this;
-    for (const action of kind.actions) {
+    for (const action of kind.actions.filter((one) => !this.supplies.has(one))) {
+      if (sender.route.run.turn.isOver) sender.route.run.turn.yield();
       const { supplies, limit } = await measureAction(sender, kind, action, this.saved);
       this.supplies.set(action, supplies);
       this.limits.set(action, limit);

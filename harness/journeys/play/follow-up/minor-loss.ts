@@ -1,0 +1,21 @@
+/** Only a restart shows whether missing work is lost or late. If that is slow, a minor loss must not delay other trials. */
+
+import type { EffectPattern } from "../../../model/run/effect-bound.ts";
+import type { TrialReview } from "../../../model/run/route-facts.ts";
+import type { StateChange } from "../../../model/run/state-changes.ts";
+
+/**
+ * Whether a trial lacks only calls or new rows without an amount, such as a notification, and has done other work.
+ * `clean` are the changes of a clean play, and `bookings` its calls and amounts.
+ */
+export function isMinorLoss(
+  { level, sites, places }: Pick<TrialReview, "level" | "sites" | "places">,
+  clean: readonly StateChange[],
+  bookings: readonly EffectPattern[],
+): boolean {
+  const lost = clean.filter(({ place }) => places.includes(place));
+  const hasAmount = bookings.some(({ place, cells = {} }) => places.includes(place) && Object.keys(cells).length > 0);
+  const isLoss = level === "failure" && lost.length > 0 && sites.every((site) => site.startsWith("less "));
+  const isAside = lost.length < clean.length && lost.every(({ kind }) => kind === "call" || kind === "insert");
+  return isLoss && isAside && !hasAmount;
+}

@@ -1,0 +1,37 @@
+/** Chooses the first races of a run: one for each column that two operations change. */
+
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import type { UsedRow } from "../../experiments/rivals/recording.ts";
+import type { Pair } from "./pairs.ts";
+
+/**
+ * A route that races its own kind counts apart, because two restocks that are safe say nothing about two checkouts.
+ * A table stands for the columns of a row that both save, and change differently.
+ */
+export function contestedColumns(request: JourneyRequest, { other, conflicts }: Pair): readonly string[] {
+  const columns = conflicts.flatMap(({ kind, sides: [ours, theirs] }) => {
+    if (kind !== "column" || !ours.row || !theirs.row) return [];
+    const [{ place }, changed] = [ours.row, changedIn(theirs.row)];
+    const shared = changedIn(ours.row).filter((column) => changed.includes(column));
+    return shared.length > 0 ? shared.map((column) => `${place}.${column}`) : place;
+  });
+  return other === request ? columns.map((column) => `${column} by ${request.route}`) : columns;
+}
+
+/**
+ * Plays the race unless other pairs have all of its columns. `race` says whether the two requests have met. If not, the
+ * next pair gets its columns.
+ */
+export async function raceIfFirst(
+  pairsByColumn: Map<string, string>,
+  { id, columns }: { readonly id: string; readonly columns: readonly string[] },
+  race: () => Promise<boolean>,
+): Promise<void> {
+  const own = columns.filter((column) => (pairsByColumn.get(column) ?? id) === id);
+  for (const column of own) pairsByColumn.set(column, id);
+  if (own.length > 0 && !(await race())) for (const column of own) pairsByColumn.delete(column);
+}
+
+function changedIn({ before, after }: UsedRow): readonly string[] {
+  return Object.keys({ ...before, ...after }).filter((column) => before?.[column] !== after?.[column]);
+}
