@@ -9,6 +9,7 @@ import type { Memory } from "./memory.ts";
 import type { Facts } from "./roles.ts";
 import { unusualRowsOf } from "./row-states.ts";
 import { amountOf } from "./standard.ts";
+import { isSkippedByReplays } from "./timer-writes.ts";
 import { type Bookings, booked, type Environment } from "./windows.ts";
 import { isControl, isFirst, type WrittenUse } from "./written-uses.ts";
 
@@ -34,8 +35,9 @@ export function factsOf(
   evidence: Evidence,
 ): ReadonlyMap<string, readonly Facts[]> {
   const all = [...measures].flatMap(([endpoint, own]) => own.map((measure) => [endpoint, measure] as const));
+  const bySite = grouped(all, ([, measure]) => idOf(measure));
   const bookings = new Map<string, Bookings | null>(
-    [...grouped(all, ([, measure]) => idOf(measure))].map(([id, same]) => {
+    [...bySite].map(([id, same]) => {
       // If operations' rows always identify their operation, any other row comes from a background job. This does not
       // hold for rows that retries write.
       const isTied = same.every(([endpoint, one]) => {
@@ -54,11 +56,18 @@ export function factsOf(
       return [id, evidence.memory.bookingsOf(site, book)];
     }),
   );
+  const confirmed = (one: Measure): Measure => {
+    if (!one.isByOthers || !evidence.hasWindows || evidence.isOfLoad) return one;
+    return { ...one, isByOthers: !isSkippedByReplays(new Map(bySite.get(idOf(one))), evidence.environments) };
+  };
   return new Map(
     [...measures].map(([endpoint, own]) => {
       const isOwn = ({ endpoints }: WrittenUse): boolean => endpoints.join() === endpoint;
       const uses = evidence.environments.map((one) => one.uses.filter(isOwn));
-      return [endpoint, own.map((one) => factsOfOne(one, own, bookings.get(idOf(one)) ?? null, uses, evidence))];
+      return [
+        endpoint,
+        own.map((one) => factsOfOne(confirmed(one), own, bookings.get(idOf(one)) ?? null, uses, evidence)),
+      ];
     }),
   );
 }

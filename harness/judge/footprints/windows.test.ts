@@ -30,6 +30,8 @@ interface Options {
   readonly traits?: readonly Trait[];
   readonly isPerAttempt?: boolean;
   readonly isByOthers?: boolean;
+  /** A timer adds this amount during each retried sample and each GET, and the first attempts get their responses. */
+  readonly timer?: number;
   readonly rules?: Partial<TableRules>;
   readonly isRefused?: boolean;
   readonly plants?: boolean;
@@ -44,15 +46,21 @@ function judged(changes: Readonly<Record<number, readonly number[]>>, options: O
     const key = `3f1c0a52-7d1e-4c57-9a55-0d6a4f6b1e0${index}`;
     for (const [number, [from, until]] of attempts.entries()) {
       const last = options.isRefused && operation === "d" ? answer(422) : answer(201, { id: index });
-      sketch.attempt({ operation: `op-${operation}`, key }, from, until, number < attempts.length - 1 ? lost : last);
+      const isLost = number < attempts.length - 1 && options.timer === undefined;
+      sketch.attempt({ operation: `op-${operation}`, key }, from, until, isLost ? lost : last);
     }
   }
   const write: SampleWrite = { ...BALANCE, traits: ["untied", ...(options.traits ?? ["amount"])], transactions: [0] };
+  const { timer = write.net } = options;
+  const writes: Partial<Record<Sample["kind"], SampleWrite>> = {
+    retried: options.isPerAttempt ? { ...write, net: write.net + timer, commits: 2 } : write,
+    other: { ...write, net: timer },
+  };
   const sample = (kind: Sample["kind"]): Sample => ({
     endpoint: "create",
     kind,
     request: '/orders {"reference":""}',
-    writes: [kind === "retried" && options.isPerAttempt ? { ...write, net: 100, commits: 2 } : write],
+    writes: [writes[kind] ?? write],
   });
   const reading: TableReading = {
     written: [],
@@ -151,3 +159,17 @@ test("a write that grows with each attempt is settled by evidence or by the targ
     expect(each({ traits: [], ...options })).toEqual({ ...CLEAN, isUndecided: true });
   }
 });
+
+test.each([
+  [7, { 50: [2, 12, 9002], 7: [1000, 2000, 3000, 4000, 5000] }],
+  [50, { 50: [2, 12, 5000, 9002] }],
+])("a timer that adds %i during the retried samples and the GETs does not make a sum a log", (timer, changes) => {
+  expect(judged(changes, { traits: [], isPerAttempt: true, isByOthers: true, timer })).toEqual(ASKS);
+});
+
+test.each([{ 50: [2, 12, 22, 32, 42, 9002] }, { 150: [25, 9002] }])(
+  "a sum that counts each request of the run is a log, also in batches: %j",
+  (changes) => {
+    expect(judged(changes, { traits: [], isPerAttempt: true, isByOthers: true, timer: 50 }).questions).toEqual([]);
+  },
+);

@@ -56,6 +56,8 @@ export interface WrittenUse extends ReferenceUse {
    * response.
    */
   readonly due: readonly Span[];
+  /** The number of attempts with a successful response. */
+  readonly successes: number;
   /** The allowed number of executions. 0 if the operation was refused. */
   readonly allowed: number;
   /** For each attempt: the period in which it may have written to the database. */
@@ -125,6 +127,7 @@ export function writtenUses(
       hasLostRedis: losses.some((loss) => loss.until >= from && attempts.some((one) => one.completedAt >= loss.from)),
       mayBeCutAtCall: endpoints.some(hasPlainCall) && attempts.some(hasFailed),
       due: witnesses.map((one) => ({ from, until: one.completedAt })),
+      successes: attempts.filter((one) => isSuccess(history, one)).length,
       allowed: hasKeys && isPlain ? Math.min(requests, accepted) : accepted && Math.max(requests, accepted),
       flights: attempts.map((one) => flightOf(history, one)),
     };

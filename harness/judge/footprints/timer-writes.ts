@@ -1,0 +1,42 @@
+/**
+ * Tells a timer from a request log. On a slow machine, a timer can write during each retried sample and each GET, so
+ * that an effect at the same place looks like a log. But only a log also grows with the replays of the whole run.
+ */
+import { type Write, writeOf } from "../../model/run/writes.ts";
+import type { Measure } from "./measures.ts";
+import { isNear } from "./standard.ts";
+import type { Environment } from "./windows.ts";
+
+/** The replays of one operation that count. A counter of requests may lose updates in a larger burst. */
+const REPLAYS_MAX = 2;
+/** The share of those replays that a log must show. A fault may lose some entries. */
+const LOGGED_SHARE = 0.5;
+
+/** Whether the run made too few changes for a write of every request. `measures` has one place, by operation name. */
+export function isSkippedByReplays(measures: ReadonlyMap<string, Measure>, all: readonly Environment[]): boolean {
+  const required = new Map([...measures].filter(([, one]) => !one.isOptional));
+  const [site] = required.values();
+  if (site === undefined || site.kind === "state") return false;
+  const requestsIn = (writes: readonly Write[]): number => {
+    const write = writeOf(site, writes);
+    return write ? Math.max(...[...required.values()].map((one) => requestsBehind(write, one))) : 0;
+  };
+  let [actual, expected] = [0, 0];
+  for (const { uses, untied } of all) {
+    for (const { writes, spans } of untied) actual += requestsIn(writes) * spans.length;
+    for (const { writes, endpoints, successes } of uses) {
+      actual += requestsIn(writes);
+      if (successes > 0 && required.has(endpoints.join()))
+        expected += 1 + LOGGED_SHARE * Math.min(successes - 1, REPLAYS_MAX);
+    }
+  }
+  return actual < expected;
+}
+
+/** A log may write several requests in one transaction. A change of a sum by another step belongs to no request. */
+function requestsBehind({ kind, net, deleted = 0, commits }: Write, { unit }: Measure): number {
+  if (unit === null) return commits;
+  if (kind !== "sum") return Math.max(commits, (net + deleted) / unit);
+  const steps = Math.round(net / unit);
+  return steps > 0 && isNear(net, steps * unit) ? steps : 0;
+}
