@@ -57,3 +57,29 @@ test("keys, ids, and facts about secrets are no secrets", () => {
 test.each(["a", "a=", "<a ", "eyJ-", "://a:", " "])("a long run of %j is searched within the time limit", (part) => {
   expect(secretsInMessage({ body: part.repeat(200_000) })).toEqual([]);
 });
+
+const CARD = "4242424242424242";
+
+test.each<[string, HttpMessage]>([
+  ["1234567890123", json({ card: { number: "1234567890123" } })],
+  ["1234567890123", json({ creditCards: [{ no: 1234567890123 }] })],
+  ["1234 5678 9012", json({ card: { details: { number: "1234 5678 9012" } } })],
+  ["1234567890123", { body: "cards[0][number]=1234567890123" }],
+  ["73a9f1c2", json({ verification: { code: "73a9f1c2" } })],
+  [SECRET, json({ api: { key: SECRET } })],
+  [CARD, json({ source: { number: CARD } })],
+  [CARD, json({ query: `mutation { pay(card: { number: "${CARD}" }) { id } }` })],
+  [CARD, { body: `<card><number>${CARD}</number></card>` }],
+  ["3782-822463-10005", json({ pan: "3782-822463-10005" })],
+])("the whole path of a field, or the format of a card's number, reveals %s in %j", (secret, message) => {
+  expect(secretsInMessage(message)).toContain(secret);
+});
+
+test("other numbers and codes in nested fields are no secrets", () => {
+  const message = json({
+    order: { number: "4242424242424241", id: CARD },
+    card: { note: "table 12345678", invoice: { number: "2027000123" } },
+    errors: { email: { code: "already_taken" } },
+  });
+  expect(secretsInMessage(message)).toEqual([]);
+});

@@ -3,6 +3,7 @@
  * Values are searched recursively, because a value may itself be JSON, a URL, or a connection string.
  */
 import { isMap, parseJson } from "../../core/json.ts";
+import { isCardNumber } from "./card-number.ts";
 import { secretsInPath } from "./path-secrets.ts";
 import {
   DATA_TOKEN,
@@ -90,6 +91,8 @@ const OPAQUE = /^(?!(tok|pm|cs)_)(?=.*(\d|[a-z][A-Z]))\S{16,}$/;
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 /** The maximum nesting depth of encoded texts, such as a URL in JSON in a form. */
 const LAYERS_MAX = 5;
+/** How many enclosing fields can be part of a secret's name, as in `card.details.number`. */
+const PARENTS_MAX = 2;
 
 /**
  * Returns the secrets, longest first, in both decoded and original form. Omits idempotency keys, which are not secret,
@@ -185,24 +188,36 @@ function inVariables(
 /** Walks the document without recursion, because a body may have any depth. */
 function inJson(document: unknown, search: Search): readonly string[] {
   const found: (readonly string[])[] = [];
-  const fields = [{ name: "", key: "", value: document, isEnclosed: false }];
-  for (const { name, key, value, isEnclosed } of fields) {
-    if (Array.isArray(value)) for (const one of value) fields.push({ name, key, value: one, isEnclosed });
+  const fields = [{ name: "", key: "", parents: [""], value: document, isEnclosed: false }];
+  for (const { name, key, parents, value, isEnclosed } of fields) {
+    if (Array.isArray(value)) for (const one of value) fields.push({ name, key, parents, value: one, isEnclosed });
     else if (typeof value === "object" && value !== null) {
       const entries = Object.entries(value);
       found.push(inVariables(value, search));
       // Handles name-value pairs such as `{ "name": "api_key", "value": "…" }`.
       const [, label = name] = entries.find(([key, one]) => /^(name|key)$/i.test(key) && typeof one === "string") ?? [];
       const encloses = isEnclosed || isSecretField(name) || name === "auth";
+      const path = [...parents, name].slice(-PARENTS_MAX);
       for (const [key, one] of entries)
-        fields.push({ name: /^value$/i.test(key) ? label : key, key, value: one, isEnclosed: encloses });
+        fields.push({ name: /^value$/i.test(key) ? label : key, key, parents: path, value: one, isEnclosed: encloses });
     } else {
       const text = String(value);
       const isInherited = isEnclosed && typeof value === "string" && !LABEL.test(snakeCased(name));
-      found.push(isInherited || holdsSecret(name, text, search) ? noted(key, text, search) : [], inText(text, search));
+      const isSecret = isInherited || holdsSecret(name, text, search) || isSecretByPath(parents, name, text);
+      found.push(isSecret ? noted(key, text, search) : [], inText(text, search));
     }
   }
   return found.flat();
+}
+
+/**
+ * Whether only the whole path names a secret, as `card.number` does. A value without a digit does not count, because
+ * `email.code` may be an error's code.
+ */
+function isSecretByPath(parents: readonly string[], name: string, value: string): boolean {
+  if (!/\d/.test(value) || LABEL.test(snakeCased(name))) return false;
+  const outer = parents.join(".");
+  return isSecretOrCardField(`${outer}.${name}`) && !isSecretOrCardField(outer);
 }
 
 function inParameters(text: string, search: Search): readonly string[] {
@@ -226,6 +241,7 @@ function inParameters(text: string, search: Search): readonly string[] {
 function holdsSecret(name: string, value: string, { isLogin, isResponse }: Search): boolean {
   const words = snakeCased(name);
   if (isSecretOrCardField(name)) return !LABEL.test(words);
+  if (isCardNumber(name, value)) return true;
   const isOtherCode = COUPON.test(value) || (isResponse && RESULT_CODE.test(value));
   if (isLogin && isCodeField(name) && LOGIN_CODE.test(value) && !isOtherCode) return true;
   if (SESSION_ID.test(words)) return OPAQUE.test(value) && !UUID.test(value);

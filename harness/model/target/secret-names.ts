@@ -21,6 +21,7 @@ const SECRET_FIELDS = [
 const ABOUT_A_SECRET = /idempot|_(type|name|at|in|ttl|length|url|uri|header|prefix|enabled|required|status|version)$/;
 const OF_A_CARD = [
   /(^|_)(m?pin|[th]?otp|cv[cvn]2?|csc)(_?(code|number|value|token|confirm(ation)?))?$|card_?number/,
+  /(card|(^|_)cc)s?_((\d+|details|data|info)_)*(number|num|no|nr|pan)$/,
   /(^|_)(verif(y|ication)|security|auth(ori[sz]ation|entication|enticator)?|access|log_?in|sign_?in|sms|e?mail|pass)_?code$/,
   /(^|_)(mfa|2fa|factor|one_?time|activation|reset|pairing|challenge|unlock|device|magic|card)_?code$/,
 ];
