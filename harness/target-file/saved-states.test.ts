@@ -53,6 +53,10 @@ test("an update accepts no lost guard, and only a complete one removes an object
 test.each([
   ["states:\n  orders:\n    at first: { refusd: [pay] }", /^3: .*did you mean .?refused/],
   ["states:\n  orders:\n    paid: { refused: [pay] }", /^3: .*`at first`/],
+  [
+    "states:\n  orders:\n    at first: { refused: [pay], books: [pay] }",
+    /^3: .*"pay" under both `refused` and `books`/,
+  ],
   ["states: [orders]", /^1: .*a map of objects/],
   ["POST /pay: once per", /^1: .*once per :id/],
 ])("%j is an error that names its line", (text, problem) => {

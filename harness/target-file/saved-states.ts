@@ -50,7 +50,12 @@ export function readStates(
         return [];
       },
     );
-    return { after: namesIn(after), steps: Object.fromEntries(steps), line };
+    const byName = Object.fromEntries(steps);
+    for (const [step, outcome] of steps.filter(([step, outcome]) => byName[step] !== outcome))
+      problems.push(
+        `${line}: found ${JSON.stringify(step)} under both \`${outcome}\` and \`${byName[step]}\`, expected one outcome. Delete the wrong one`,
+      );
+    return { after: namesIn(after), steps: byName, line };
   };
   const objects = entriesOf(value, "a map of objects, such as `orders:`").map(([object, lines]) => [
     object,
