@@ -7,7 +7,6 @@ import { type JourneyFile, plainRoute, valueFor } from "../../model/target/journ
 import type { Responded } from "../../model/target/operation.ts";
 import type { Scope } from "../../model/target/route-answer.ts";
 import { plainAnswerOf, type RouteAnswer, scopeOf } from "../../model/target/route-answer.ts";
-import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { FixedRequest } from "../play/play.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import type { Checkpoint } from "../play/state/checkpoint.ts";
@@ -15,20 +14,13 @@ import { amountFieldsOf } from "./amount-fields.ts";
 import { idFieldsOf } from "./id-fields.ts";
 import { type OnceEvidence, onceEvidenceOf } from "./once-evidence.ts";
 import type { Exchanged, RecordedTest } from "./record-test.ts";
-import { formerIdWords, type IsIdWord, idWordsOf, itemWordsOf, routeOf } from "./route-names.ts";
+import { namesOf, type RouteNames } from "./request-names.ts";
 import type { TaskEvidence } from "./task-evidence.ts";
 
 /** Replaces a response that was not recorded. Replays are then classified against a plain 200. */
 const NO_RESPONSE: Responded = { kind: "responded", status: 200, headers: {}, body: { text: "", bytes: 0 } };
 
-export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence, TaskEvidence {
-  /**
-   * The route's name in earlier releases, which a saved snapshot may still use.
-   * Never print it, because it may contain a secret token.
-   */
-  readonly formerRoute: string;
-  /** The route's name in earlier releases with secret tokens masked, which is safe to print. */
-  readonly formerName: string;
+export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence, TaskEvidence, RouteNames {
   readonly answer: RouteAnswer | undefined;
   /** What the answer says beyond `once`. */
   readonly scope?: Scope | undefined;
@@ -54,13 +46,7 @@ export function requestsOf(
   const counts = new Map<string, number>();
   const answers = new Map(Object.entries(journey.routes ?? {}).map(([route, answer]) => [plainRoute(route), answer]));
   return exchanges.map((one, index) => {
-    const isIdWord = idWordsOf(one, exchanges.slice(0, index));
-    const isItem = itemWordsOf(one, exchanges);
-    const nameBy = (isId: IsIdWord): string => one.inSuite?.route ?? routeOf(one.request, isId, one.pathTokens);
-    const [route, withItem] = [nameBy((...word) => isIdWord(...word) || isItem(...word)), nameBy(isIdWord)];
-    const wasId = route === withItem ? formerIdWords(one.settled) : isIdWord;
-    const formerRoute =
-      one.inSuite?.formerRoute ?? withoutEnvironment(route === withItem ? routeOf(one.request, wasId) : withItem);
+    const { route, withItem, formerRoute, formerName } = namesOf(one, exchanges, journey);
     const next = exchanges[index + 1];
     const count = (counts.get(route) ?? 0) + 1;
     counts.set(route, count);
@@ -77,7 +63,7 @@ export function requestsOf(
         name: `${prefix}${route}${count > 1 ? ` #${count}` : ""}`,
         route,
         formerRoute,
-        formerName: one.inSuite?.formerRoute ?? routeOf(one.request, wasId, one.pathTokens),
+        formerName,
         answer: plainAnswerOf(answer) ?? (answer && !evidence.onceBy ? "allowed" : undefined),
         scope: scopeOf(answer),
         response,

@@ -1,11 +1,15 @@
 /** Names the route of a recorded request, in the same way in each run. */
 
+import { unescape as percentDecoded } from "node:querystring";
 import { fieldsOf } from "../../actions/request/exact-request.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { type Checkpoint, changedRows, tablesIn } from "../play/state/checkpoint.ts";
 import type { Exchanged } from "./record-test.ts";
 
 const VERSION = /^(v\d[a-z\d.]{0,8}|\d\.\d|\d{4}-\d\d(-\d\d)?|oauth2|2fa|3ds|s3|i18n|b2[bc])$/;
+/** Ends a fixed word, as in `ship-v2`. */
+const VERSION_SUFFIX = /(?<=\p{L}{2})[-_.,:;]v\d{1,2}$/u;
+const ID_SHAPE = /[\d%@]|^(?=.*[a-z])(.*[A-Z]){4}/;
 /** The first field of a GraphQL operation, after its alias. */
 const GRAPHQL_FIELD = /^\s*(?:mutation|query)?[^{]*\{\s*(?:\w+\s*:\s*)?(\w+)/;
 
@@ -42,7 +46,6 @@ export function idWordsOf(exchange: Exchange, earlier: readonly Exchange[]): IsI
  */
 export function itemWordsOf(exchange: Item, all: readonly Item[]): IsIdWord {
   const { request, before, settled, way } = exchange;
-  const segmentsOf = ({ path }: HttpRequest): readonly string[] => path.replace(/\?.*/s, "").split("/");
   const own = segmentsOf(request);
   return (word) => {
     if (["POST", "GET"].includes(request.method)) return false;
@@ -66,19 +69,34 @@ export function formerIdWords(state: Checkpoint): IsIdWord {
 /** Names a request's route, such as `POST /orders/:id/ship` or `POST /graphql createOrder`. `tokens` are secret path segments. */
 export function routeOf(request: HttpRequest, isIdWord: IsIdWord, tokens: readonly string[] = []): string {
   const isId = (part: string, index: number, parts: readonly string[]): boolean => {
-    if (tokens.includes(part)) return true;
-    if (/[\d%@]|^(?=.*[a-z])(.*[A-Z]){4}/.test(part)) return !VERSION.test(part);
+    if (tokens.map(withLetters).includes(part)) return true;
+    if (ID_SHAPE.test(part.replace(VERSION_SUFFIX, ""))) return !VERSION.test(part);
     return index > 1 && part !== "" && isIdWord(part, parts[index - 1] ?? "");
   };
-  const path = request.path
-    .replace(/\?.*/s, "")
-    .split("/")
-    .map((part, index, parts) => (isId(part, index, parts) ? ":id" : part));
+  const path = segmentsOf(request).map((part, index, parts) => (isId(part, index, parts) ? ":id" : part));
   const fields = fieldsOf(request);
   const operation = fields.has("/jsonrpc")
     ? fields.get("/method")
     : (GRAPHQL_FIELD.exec(fields.get("/query") ?? "")?.[1] ?? fields.get("/operationName"));
   return [request.method, path.join("/"), ...(operation ? [operation] : [])].join(" ");
+}
+
+/** The route's name up to 7ec009f5, where an escaped letter or a version made a word an id. */
+export function withFormerIds(route: string): string {
+  const wasId = (part: string): boolean => /\P{ASCII}/u.test(part) || VERSION_SUFFIX.test(part);
+  return route.replace(/ \S+/, (path) => path.replace(/[^/ ]+/g, (part) => (wasId(part) ? ":id" : part)));
+}
+
+function segmentsOf({ path }: HttpRequest): readonly string[] {
+  return path.replace(/\?.*/s, "").split("/").map(withLetters);
+}
+
+/** Decodes the letters that every client must escape. Other escapes stay, because they show an inserted value. */
+function withLetters(segment: string): string {
+  return segment.replace(/(%[89a-f][\da-f])+/gi, (escaped) => {
+    const text = percentDecoded(escaped);
+    return /^[\p{L}\p{M}]+$/u.test(text) ? text : escaped;
+  });
 }
 
 /** Whether a path segment refers to a table, as `gift-cards` does to `shop_giftcard`. */

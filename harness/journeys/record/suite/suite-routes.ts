@@ -1,7 +1,7 @@
 /** Names the route of a request of a suite, with the help of the application's router. */
 import type { SourceFile } from "../../../detect/source/project-files.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
-import { routeOf } from "../route-names.ts";
+import { routeOf, withFormerIds } from "../route-names.ts";
 import type { NamedRequest } from "./harvest.ts";
 
 /** Such as `withdraw`, `wallet.createV2`, or a batch of tRPC: `deposit,withdraw`. */
@@ -19,7 +19,7 @@ export type RouteNamer = (
 export function routeNamerFor(sources: readonly SourceFile[]): RouteNamer {
   const words = new Set(sources.flatMap(({ text }) => text.match(/[a-z][\w-]*/gi) ?? []));
   return (request, params = []) => {
-    const formerRoute = routeOf(request, () => false, params);
+    const formerRoute = withFormerIds(routeOf(request, () => false, params));
     const [, last = ""] = /^[^?]*\/([^/?]+)\/?(\?|$)/.exec(request.path) ?? [];
     const isProcedure =
       request.method === "POST" && PROCEDURE.test(last) && last.split(/[.,]/).every((one) => words.has(one));
