@@ -7,6 +7,9 @@ export type TextOf = (path: string) => string;
 
 /** A versioned migration or a baseline. */
 export const FLYWAY_NAME = /^[VB]\d+([._]\d+)*__/;
+/** Lists the migrations of its parent folder. */
+export const DRIZZLE_JOURNAL = "meta/_journal.json";
+export const TERN_DOWN = "---- create above / drop below ----";
 export const CREATED_TABLE = /create table (?:if not exists )?(?:\S+\.)?\W?(\w+)/g;
 
 /** Tools reserve these names for files that undo a migration. */
@@ -51,7 +54,11 @@ export function folderOfSeries(first: string, paths: readonly string[]): string 
 /** Whether a tool's name or comment declares the file a forward migration. */
 export function hasUpMark(path: string, textOf: TextOf): boolean {
   const isNamed = FLYWAY_NAME.test(basename(path)) || /^R__|(^|\.)up\.[a-z]+$|^migration\.sql$/.test(basename(path));
-  return isNamed || /^\s*--\s*(\+goose\s+|\+migrate\s+|migrate:)up\b/im.test(textOf(path));
+  return (
+    isNamed ||
+    textOf(path).includes(TERN_DOWN) ||
+    /^\s*--\s*(\+goose\s+|\+migrate\s+|migrate:)up\b/im.test(textOf(path))
+  );
 }
 
 /**

@@ -267,3 +267,11 @@ test("a setting that the log asks for is found by the end of its name, and an al
   ]);
   expect(askedVariables("JWT_ALGORITHM\n  Field required", [], project)).toMatchObject([{ value: "HS256" }]);
 });
+
+test.each<[string, Files]>([
+  ["push", {}],
+  ["migrate", { "drizzle/meta/_journal.json": "{}" }],
+])("a project with Drizzle gets `%s` with the files %j", async (command, files) => {
+  const plan = await proposed({ ...express(""), "drizzle.config.ts": "", ...files });
+  expect(JSON.stringify(plan?.steps)).toContain(`drizzle-kit ${command}`);
+});

@@ -39,11 +39,16 @@ export function folderPlan(paths: readonly string[], textOf: TextOf, dialect: Di
     const baseline = named(/^B\d/).sort(byFlywayVersion).at(-1);
     const isReplaced = (path: string) => baseline && path !== baseline && byFlywayVersion(path, baseline) <= 0;
     leaveOut((path) => FLYWAY_NAME.test(basename(path)) && isReplaced(path) && "files that a baseline replaces");
-    const applied = [
-      ...named(/^beforeMigrate(__|\.)/).sort(byName),
+    const callbacks = (event: string) => named(new RegExp(`^${event}(__|\\.)`)).sort(byName);
+    const migrations = [
       ...named(FLYWAY_NAME).sort(byFlywayVersion),
       ...named(/^R__/).sort((one, other) => (descriptionOf(one) < descriptionOf(other) ? -1 : 1)),
-      ...named(/^afterMigrate(Applied)?(__|\.)/).sort(byName),
+    ];
+    const [beforeEach, afterEach] = [callbacks("beforeEachMigrate"), callbacks("afterEachMigrate")];
+    const applied = [
+      ...callbacks("beforeMigrate"),
+      ...migrations.flatMap((path) => [...beforeEach, path, ...afterEach]),
+      ...callbacks("afterMigrate(Applied)?"),
     ];
     leaveOut((path) => !applied.includes(path) && "files without the name of a Flyway migration");
     return { applied, leftOut };
@@ -55,8 +60,10 @@ export function folderPlan(paths: readonly string[], textOf: TextOf, dialect: Di
     return { applied: left.sort((one, other) => (dirname(one) < dirname(other) ? -1 : 1)), leftOut };
   }
   leaveOut((path) => /(^|\/)(?!v?\d)[^/]*\//i.test(path) && "files in a subfolder without a number");
-  if (left.some((path) => versionOf(path) !== undefined && hasUpMark(path, textOf)))
-    leaveOut((path) => versionOf(path) === undefined && "files without a version");
+  const ofTool = left.filter((path) => versionOf(path) !== undefined && hasUpMark(path, textOf));
+  if (ofTool.some((path) => dirname(path) === "."))
+    leaveOut((path) => dirname(path) !== "." && "files in a subfolder, which the migration tool does not read");
+  if (ofTool.length > 0) leaveOut((path) => versionOf(path) === undefined && "files without a version");
   return { applied: inOrderOfNeed(left, textOf), leftOut };
 }
 

@@ -2,8 +2,9 @@
 import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { sqlTextAt } from "../../environment/start/migration-files.ts";
+import { DRIZZLE_JOURNAL, sqlTextAt } from "../../environment/start/migration-files.ts";
 import { folderPlan } from "./folder-plan.ts";
+import { journalPlan } from "./journal-plan.ts";
 import type { Loading } from "./load-script.ts";
 
 /** Ends a cycle of links. */
@@ -15,7 +16,7 @@ export function listedFiles(
   directory: string,
   names: readonly string[],
   skipped: readonly string[],
-  { dialect, remark }: Omit<Loading, "url">,
+  { dialect, remark }: Pick<Loading, "dialect" | "remark">,
 ): readonly string[] {
   const missing = names.find((name) => !existsSync(resolve(directory, name)));
   if (missing !== undefined) throw new Failure("usage", `found no file or folder ${missing}`);
@@ -39,8 +40,13 @@ export function listedFiles(
     for (const path of paths.filter((one) => /^\d.*\.(sh|sql\.\w+)$/.test(basename(one))))
       remark("leaves out files that are not plain SQL", join(name, path));
     const sql = paths.filter((path) => /\.sql$/i.test(path));
-    const { applied, leftOut } = folderPlan(sql, (path) => sqlTextAt(join(real(name), path)), dialect);
+    const textOf = (path: string): string => sqlTextAt(join(real(name), path));
+    const hasJournal = existsSync(join(real(name), DRIZZLE_JOURNAL));
+    const { applied, leftOut } = hasJournal ? journalPlan(name, sql, textOf) : folderPlan(sql, textOf, dialect);
     for (const [path, what] of leftOut) if (isWanted(path)) remark(`leaves out ${what}`, join(name, path));
+    const isUp = (path: string): boolean => path.endsWith(".up.sql");
+    for (const path of applied.some(isUp) ? applied.filter((one) => !isUp(one) && isWanted(one)) : [])
+      remark("runs files without .up in their name, which golang-migrate would skip", join(name, path));
     if (applied.length === 0)
       throw new Failure("usage", `found no migration in ${name}, expected files such as 001_orders.sql`);
     return applied.filter(isWanted).map((path) => join(name, path));

@@ -5,6 +5,7 @@ import { sqlTextAt, sqlTextOf } from "../../environment/start/migration-files.ts
 import { remarkLine, SQL_LOADER } from "../../environment/start/sql-command.ts";
 import { listedFiles } from "./listed-files.ts";
 import { type Loading, loadScript } from "./load-script.ts";
+import { OneDatabase } from "./one-database.ts";
 
 const [skipped = "[]", url = "", ...names] = process.argv.slice(2);
 try {
@@ -13,9 +14,11 @@ try {
       "usage",
       `expected the URL of PostgreSQL or MySQL first, as in ${SQL_LOADER} '\${postgres}' migrations`,
     );
+  const dialect = url.startsWith("postgres") ? "postgres" : "mysql";
   const loading: Loading = {
     url,
-    dialect: url.startsWith("postgres") ? "postgres" : "mysql",
+    dialect,
+    database: new OneDatabase(url, dialect),
     remark: (what, place) => process.stdout.write(`${remarkLine(what, place)}\n`),
   };
   if (names.length === 0) await loadScript("input", sqlTextOf(await buffer(process.stdin)), loading);

@@ -6,11 +6,13 @@ import { dirname, join } from "node:path";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { sqlTextAt, versionOf } from "../../environment/start/migration-files.ts";
 import { type Connection, connect } from "./connection.ts";
+import type { OneDatabase } from "./one-database.ts";
 import { type Dialect, type Statement, statementsIn } from "./script.ts";
 
 export interface Loading {
   readonly url: string;
   readonly dialect: Dialect;
+  readonly database: OneDatabase;
   /** Names a file or a statement that does not run as it is written. */
   readonly remark: (what: string, place: string) => void;
 }
@@ -54,7 +56,8 @@ export async function loadScript(path: string, text: string, loading: Loading): 
   const { url, dialect } = loading;
   await using connection = await connect(url, dialect);
   const script: OpenScript = { ...loading, connection, paths: [path] };
-  const statements = [...statementsIn(text, dialect)];
+  const statements = [...statementsIn(text, dialect, path)];
+  loading.database.beginFile();
   const commits = OWN_TRANSACTIONS.test(text) || statements.some(({ code }) => /^(begin|start|commit)\b/i.test(code));
   if (dialect === "mysql" || versionOf(path) === undefined || commits) return await runAll(statements, script);
   // Migration tools use one transaction for each file, which `lock table` and `set local` need.
@@ -64,6 +67,7 @@ export async function loadScript(path: string, text: string, loading: Loading): 
   } catch (error) {
     if (!NEEDS_COMMIT.test(codeOf((error as Error).cause))) throw error;
     await connection.run("rollback");
+    loading.database.beginFile();
     await runAll(statements, script);
   }
 }
@@ -80,6 +84,7 @@ async function runAll(statements: Iterable<Statement>, script: OpenScript): Prom
 async function run(statement: Statement, place: string, script: OpenScript): Promise<void> {
   const { text, code, line, rows, generates } = statement;
   const { connection, dialect, remark } = script;
+  script.database.check(code);
   const [, setting] = DATABASE_SETTING[dialect].exec(code) ?? [];
   if (setting !== undefined) {
     const [name] = dialect === "mysql" ? [""] : await connection.run("select quote_ident(current_database())");
@@ -109,7 +114,7 @@ async function runCommand({ code, rows }: Statement, script: OpenScript): Promis
     throw new Error(`only psql knows ${code.replace(/\s.*/s, "")}. Load this file with psql in start.migrate`);
   const path = /^ir|relative/.test(command) ? join(dirname(paths[0]), name) : name;
   if (paths.includes(path)) throw new Error(`${path} includes itself`);
-  await runAll(statementsIn(sqlTextAt(path), dialect), { ...script, paths: [path, ...paths] });
+  await runAll(statementsIn(sqlTextAt(path), dialect, path), { ...script, paths: [path, ...paths] });
 }
 
 /** Runs the statement. An error with one of these codes leaves an open transaction usable. */

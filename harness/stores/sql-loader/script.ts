@@ -1,4 +1,5 @@
 /** Splits a file of SQL into statements, as psql and the mysql client do. */
+import { forwardPartOf, STATEMENT_END } from "./tool-marks.ts";
 
 export type Dialect = "postgres" | "mysql";
 
@@ -14,8 +15,6 @@ export interface Statement {
   readonly generates?: boolean;
 }
 
-/** goose, dbmate, and sql-migrate keep both directions in one file. */
-const DIRECTION = /^\s*--\s*(?:\+goose\s+|\+migrate\s+|migrate:)(up|down)\b/i;
 const TOKEN = {
   postgres:
     /\s+|--.*|\/\*|e'[^'\\]*(?:(?:\\[\s\S]|'')[^'\\]*)*'|'[^']*'|"[^"]*"|(\$(?:[\p{L}_][\p{L}\w]*)?\$)[\s\S]*?\1|[\p{L}\w][\p{L}\w$]*|\\.*|[\s\S]/iuy,
@@ -27,9 +26,12 @@ const BLANK = { postgres: /^(\s|--|\/\*)/, mysql: /^(\s|--|#|\/\*[\s\S]*\*\/$)/ 
 /** These commands need no semicolon. */
 const CLIENT_COMMAND = { postgres: /\\.*/y, mysql: /delimiter[ \t]+\S+|(?:use|source|\\\.)[ \t]+[^;\n]+/iy };
 const ROUTINE = /^create (or replace )?(definer ?= ?\S+ )?(function|procedure|trigger|event)\b/i;
+const END_MARK = new RegExp(STATEMENT_END, "iy");
+/** The rest of a MySQL routine whose body is one `if` or one loop, without `begin`. */
+const BARE_BODY = /\bend\s+(if|loop|while|repeat)\s*\w*[\s;]*$/i;
 
-export function* statementsIn(file: string, dialect: Dialect): Generator<Statement> {
-  const script = withoutDownSections(file);
+export function* statementsIn(file: string, dialect: Dialect, path = "input"): Generator<Statement> {
+  const script = forwardPartOf(file, path);
   let [at, line, delimiter] = [0, 1, ";"];
   const take = (length: number): string => {
     const text = script.slice(at, at + length);
@@ -60,7 +62,9 @@ export function* statementsIn(file: string, dialect: Dialect): Generator<Stateme
 function scan(script: string, from: number, dialect: Dialect, delimiter: string) {
   let [end, code, previous, parentheses, blocks] = [from, "", "", 0, 0];
   while (end < script.length) {
-    if (script.startsWith(delimiter, end) && (delimiter !== ";" || (parentheses <= 0 && blocks <= 0))) break;
+    const mayEnd = script.startsWith(delimiter, end) && (delimiter !== ";" || (parentheses <= 0 && blocks <= 0));
+    if (mayEnd && !(dialect === "mysql" && isInBareBody(code, script, end))) break;
+    if (matchAt(END_MARK, script, end)) break;
     if (dialect === "postgres" && script[end] === "\\") break;
     const token = tokenAt(script, end, dialect);
     end += token.length;
@@ -79,6 +83,13 @@ function scan(script: string, from: number, dialect: Dialect, delimiter: string)
   return { end, code: code.replaceAll(/ +/g, " ") };
 }
 
+/** Such a body has semicolons, so only the tool's next mark shows where it ends. */
+function isInBareBody(code: string, script: string, at: number): boolean {
+  if (!ROUTINE.test(code.replaceAll(/ +/g, " "))) return false;
+  const [rest = ""] = script.slice(at).split(STATEMENT_END, 1);
+  return BARE_BODY.test(rest) && !/\b(create|drop|alter|use|grant|revoke)\s/i.test(rest);
+}
+
 /** Only `begin` and `case` count as blocks. So the `if` of `end if` takes back its `end`. */
 function depthChange(word: string, previous: string): number {
   if (word === "end") return -1;
@@ -86,7 +97,7 @@ function depthChange(word: string, previous: string): number {
 }
 
 function tokenAt(script: string, at: number, dialect: Dialect): string {
-  const token = matchAt(TOKEN[dialect], script, at);
+  const token = matchAt(END_MARK, script, at) || matchAt(TOKEN[dialect], script, at);
   if (token !== "/*") return token;
   // PostgreSQL nests comments.
   let depth = 0;
@@ -101,16 +112,4 @@ function tokenAt(script: string, at: number, dialect: Dialect): string {
 function matchAt(pattern: RegExp, text: string, at: number): string {
   pattern.lastIndex = at;
   return pattern.exec(text)?.[0] ?? "";
-}
-
-/** Keeps the numbers of the lines. */
-function withoutDownSections(file: string): string {
-  let direction = "up";
-  return file
-    .split(/\r\n?|\n/)
-    .map((line) => {
-      direction = DIRECTION.exec(line)?.[1]?.toLowerCase() ?? direction;
-      return direction === "up" ? line : "";
-    })
-    .join("\n");
 }

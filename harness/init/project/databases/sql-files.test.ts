@@ -20,6 +20,8 @@ test.each([
   ["migrations", "beforeMigrate V1__a +V2__b R__10_views R__2_views afterMigrate -notes"],
   ["migrations", "-B1__old -V1__a -V2.0__b B2__all V3__c"],
   ["migrations", "tables/V1__a keys/V2__b +tables/V3__c"],
+  ["migrations", "1_a.up -2024_archive/1_old.up"],
+  ["migrations", "beforeEachMigrate V1__a afterEachMigrate afterMigrate"],
   ["migrations", "2025/001_a +2026/002_b"],
   ["migrations", "1_a.up -1_a.down 2_cool_down.up -2_cool_down.down +10_c.up -schema"],
   ["migrations", "0_init/migration 10_cool_down/migration +2_c/migration -2_c/down +later/migration"],
@@ -56,4 +58,25 @@ test("a migration in code stops the loader, unless the target file skips it", as
   const files = { "db/1_a.sql": "create table a ();", "db/2_b.go": "", "db/embed.go": "" };
   await expect(loaded(files)).rejects.toThrow("db/2_b.go is a migration in code");
   expect(await loaded(files, files, ["db/2_b.go"])).toEqual({ applied: ["db/1_a.sql"], named: ["db/2_b.go"] });
+});
+
+test("Drizzle's journal chooses and orders the files", async () => {
+  const withJournal = (text: string) =>
+    loaded({
+      "db/0_a.sql": "create table a ()",
+      "db/1_b.sql": "create table b ()",
+      "db/2_c.sql": "create table c ()",
+      "db/meta/_journal.json": text,
+    });
+  const listing = (...tags: string[]) => withJournal(JSON.stringify({ entries: tags.map((tag) => ({ tag })) }));
+  expect(await listing("2_c", "0_a")).toEqual({ applied: ["db/2_c.sql", "db/0_a.sql"], named: ["db/1_b.sql"] });
+  await expect(listing("3_d")).rejects.toThrow("lists 3_d.sql, which is missing");
+  await expect(withJournal("<<<<<<< HEAD")).rejects.toThrow("merge conflict");
+});
+
+test("a file that golang-migrate would skip runs with a remark, and tern reads no subfolder", async () => {
+  const [table, index] = ["create table a ()", "create unique index on a (key)"];
+  expect((await loaded({ "db/1_a.up.sql": table, "db/2_b.sql": index })).named).toEqual(["db/2_b.sql"]);
+  const ofTern = { "db/1_a.sql": `${table}\n---- create above / drop below ----` };
+  expect((await loaded(ofTern, { ...ofTern, "db/2024/2_b.sql": index })).applied).toEqual(["db/1_a.sql"]);
 });

@@ -3,6 +3,7 @@
 import { isMap, parseJson } from "../../../core/json.ts";
 import { ranked } from "../../../detect/sample.ts";
 import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import { DRIZZLE_JOURNAL } from "../../../environment/start/migration-files.ts";
 import { schemaScript } from "../databases/sql-files.ts";
 import { nodeCommands, withDeployedStart } from "../documented-commands.ts";
 import { hasFixedRedis, NODE_REDIS_FILES } from "../settings/hooks.ts";
@@ -214,7 +215,8 @@ function otherMigration(files: ProjectFiles, scripts: Scripts, packages: readonl
   const isDocumented = packages.includes("sequelize") && /sequelize(-cli)? db:migrate/.test(files.text("README.md"));
   if (packages.includes("sequelize-cli") || isDocumented) return "npx sequelize-cli db:migrate";
   if (files.paths.some((path) => /^knexfile\./.test(path))) return "npx knex migrate:latest";
-  if (files.paths.some((path) => /^drizzle\.config\./.test(path))) return "npx drizzle-kit push";
+  if (files.paths.some((path) => /^drizzle\.config\./.test(path)))
+    return `npx drizzle-kit ${files.paths.some((path) => path.endsWith(DRIZZLE_JOURNAL)) ? "migrate" : "push"}`;
   const { path } = schemaScript(files, /\.[cm]?[jt]s$/) ?? {};
   const own = path && Object.keys(scripts).find((name) => scripts[name]?.includes(path));
   // A server or a worker that creates its tables never exits.

@@ -1,0 +1,48 @@
+/** All files load into the run's database. This stops files that are meant for several, or that write to another. */
+import type { Dialect } from "./script.ts";
+
+const SWITCH = /^(?:\\c(?:onnect)?|use)\s+(?:-reuse-previous=\w+\s+)?["'`]?(?:dbname='?)?(\w[\w$-]*)/i;
+const NEW_DATABASE = /^create database (?!if )["`]?([\w$-]+)/i;
+const CONTENT =
+  /^((create|alter|drop) (?!(or replace )?(database|schema|role|user|extension|default|system)\b)|(insert|replace|update|delete|truncate|\\?copy)\b)/i;
+/** Captures the database in the name that a MySQL statement changes. */
+const QUALIFIED =
+  /^(?:create|alter|drop|rename|truncate|insert|replace|update|delete) (?:(?:or replace|temporary|unique|ignore|into|from|table|view|trigger|function|procedure|event|if (?:not )?exists|index \S+ on) )*`?([\w$-]+)`?\./i;
+/** Stands for the database of a file without a switch. Other files may call it by any name that they do not create. */
+const UNNAMED = "";
+
+export class OneDatabase {
+  readonly #ownName: string;
+  readonly #dialect: Dialect;
+  readonly #filled = new Set<string>();
+  /** The databases that were created after the unnamed one got its content. */
+  readonly #further = new Set<string>();
+  #current = UNNAMED;
+
+  constructor(url: string, dialect: Dialect) {
+    this.#ownName = URL.parse(url)?.pathname.slice(1) ?? "";
+    this.#dialect = dialect;
+  }
+
+  beginFile(): void {
+    this.#current = UNNAMED;
+  }
+
+  /** Call it before each statement runs. */
+  check(code: string): void {
+    const [, qualifier = this.#ownName] = (this.#dialect === "mysql" && QUALIFIED.exec(code)) || [];
+    if (qualifier !== this.#ownName)
+      throw new Error(
+        `this statement names the database ${qualifier}, but the run has its own. Remove "${qualifier}." from the names, or load the file with mysql in start.migrate`,
+      );
+    const [, created] = NEW_DATABASE.exec(code) ?? [];
+    if (created && this.#filled.has(UNNAMED)) this.#further.add(created);
+    this.#current = SWITCH.exec(code)?.[1] ?? this.#current;
+    if (!CONTENT.test(code)) return;
+    const named = [...this.#filled.add(this.#current)].filter((name) => name !== UNNAMED);
+    if (named.length > 1 || this.#further.has(this.#current))
+      throw new Error(
+        `this statement is for a second database, ${this.#current}, but the run has one. Move such statements to a file in start.skipMigrations, or use your own client in start.migrate`,
+      );
+  }
+}
