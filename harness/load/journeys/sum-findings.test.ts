@@ -80,3 +80,19 @@ test("a threshold names a route as people write it", () => {
   for (const route of ["POST /orders/:id/ship", "post /orders/{orderId}/ship "])
     expect(loadThresholdOf(`${route}: p99 < 1s`)).toMatchObject({ operation: "POST /orders/:id/ship", limit: 1e6 });
 });
+
+test("a sum that is wrong beside right row counts has lost updates, also if requests move it both ways", () => {
+  const refund = {
+    script: { method: "POST" },
+    unit: new Map(Object.entries({ orders: 1, stock: 2 })),
+  } as unknown as JourneyStep;
+  const oneWay = countedWith();
+  const bothWays = { ...oneWay, journeys: oneWay.journeys.map((one) => ({ ...one, steps: [...one.steps, refund] })) };
+  const lostUpdates = (counted: Counted, sums: Partial<typeof RIGHT>) =>
+    sumFindings(counted, grown(sums)).flatMap(({ isOverwritten, harm }) => (isOverwritten ? [harm] : []));
+  expect(lostUpdates(bothWays, { stock: -204 })).toEqual(["lost"]);
+  expect(lostUpdates(oneWay, { stock: -196 })).toEqual(["lost"]);
+  expect(lostUpdates(oneWay, { stock: -204 })).toEqual([]);
+  expect(lostUpdates(bothWays, { stock: -204, orders: 102 })).toEqual([]);
+  expect(lostUpdates({ ...bothWays, hasFaults: true }, { stock: -204 })).toEqual([]);
+});

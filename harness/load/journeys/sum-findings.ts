@@ -24,6 +24,8 @@ export interface SumFinding {
   readonly site: Site;
   /** Undefined if requests move the sum in both directions, so that a duplicate cannot be told from a loss. */
   readonly harm: Harm | undefined;
+  /** The amount is wrong although its requests have made the right rows, which points to lost updates. */
+  readonly isOverwritten?: true;
   /** The minimum number of affected requests. */
   readonly count: number;
   /** How far the sum is outside its expected range. Negative if it is below. */
@@ -39,7 +41,21 @@ export interface SumFinding {
 /** `grown` is the change of each sum since before the first user. */
 export function sumFindings(counted: Counted, grown: Sums): readonly SumFinding[] {
   const all = counted.sites.flatMap((site) => findingAt(site, counted, grown.get(site.name) ?? 0) ?? []);
-  return all.map((one) => ({ ...one, excuse: excuseOf(one, all, counted, grown) }));
+  return all.map((one) => ({
+    ...one,
+    excuse: excuseOf(one, all, counted, grown),
+    ...(hasLostUpdates(one, all, counted) && { harm: "lost", isOverwritten: true }),
+  }));
+}
+
+/** A request that ran twice, or not at all, would also show in a count of rows. A fault could split the two. */
+function hasLostUpdates({ site, harm, steps }: SumFinding, all: readonly SumFinding[], counted: Counted): boolean {
+  if (site.kind !== "amount" || harm === "twice" || steps.length === 0 || counted.hasFaults) return false;
+  const addsRow = ({ unit }: JourneyStep): boolean =>
+    counted.sites.some(({ kind, name }) => kind === "rows" && unit.has(name));
+  const isUpdated = steps.some(({ unit }) => !unit.has(site.place));
+  const isRepeated = steps.some(({ isOnce, repeat }) => isOnce && repeat?.adds.has(site.name));
+  return isUpdated && steps.every(addsRow) && !isRepeated && all.every((one) => one.site.kind !== "rows");
 }
 
 /**

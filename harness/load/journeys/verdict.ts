@@ -224,6 +224,8 @@ function violationsOf(
     const { id, statement } = harm === "lost" ? acknowledgedEffectExists : atMostOneEffect;
     const more = own.length > SHOWN_MAX ? `; and ${counted(own.length - SHOWN_MAX, "other sum")}` : "";
     const when = harm === "twice" ? beginningText(own, ready, earlier) : "";
+    const overwritten = own.flatMap(({ isOverwritten, site }) => (isOverwritten ? site.name : [])).join(", ");
+    const how = overwritten && `All row counts are right, so updates of ${overwritten} were probably lost in a race. `;
     return {
       invariant: id,
       statement,
@@ -231,7 +233,7 @@ function violationsOf(
       ...(harm && { harm }),
       count: Math.max(...own.map((one) => (one.harm === harm ? one.count : 0))),
       atMs: ready.stage.now() / 1000,
-      message: `${own.slice(0, SHOWN_MAX).map(findingText).join("; ")}${more}. ${when}${causeOf(own, ready)}`,
+      message: `${own.slice(0, SHOWN_MAX).map(findingText).join("; ")}${more}. ${when}${how}${causeOf(own, ready)}`,
       expected,
       actual,
       key: null,
