@@ -28,7 +28,7 @@ export function documentOf(title: string, content: VNode, moreStyle = ""): strin
 }
 
 /** Splits HTML into elements whose content must not change, tags, and the text between tags. */
-const PARTS = /<(pre|code|style|script|svg|title)\b.*?<\/\1>|<(?:[^>"]|"[^"]*")*>|[^<]+/gs;
+const PARTS = /<(pre|code|samp|style|script|svg|title)\b.*?<\/\1>|<(?:[^>"]|"[^"]*")*>|[^<]+/gs;
 
 /** Converts backticks in messages to `<code>` elements. The text is already escaped. */
 function withCode(html: string): string {

@@ -112,3 +112,13 @@ test("a line of 10 MB is cut, and the page says how much is missing and where it
   expect(Buffer.byteLength(page)).toBeLessThan(300_000);
   expect(page).toContain("9996000 more characters, see report.json or history.ndjson");
 });
+
+test("backticks in a response stay in the trace", () => {
+  const page = pageOf(
+    new HistorySketch()
+      .attempt({}, 0, 20, answer(201, { id: "1", note: "a `b` c" }))
+      .attempt({}, 1, 21, answer(201, { id: "2", note: "a `d` c" }))
+      .books([effect("op", { id: "1" }), effect("op", { id: "2" })]),
+  );
+  expect(/<ol class="trace">.*?<\/figure>/s.exec(page)?.[0].replace(/<[^>]*>/g, "")).toContain("a `b` c");
+});

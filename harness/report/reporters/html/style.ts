@@ -81,7 +81,7 @@ figure { margin-top: 24px; position: relative; }
 .bolt { fill: var(--fault); }
 .broken { fill: none; stroke: var(--fault); stroke-width: 1.5; }
 .pic .halo { paint-order: stroke; stroke: var(--bg); stroke-width: 16px; stroke-linejoin: round; }
-.pic code { font: inherit; }
+.pic code, samp { font: inherit; }
 .narrow { display: none; }
 /* The trace, beside its recipe and its repair. */
 .explained { display: grid; grid-template-columns: minmax(0, 1.9fr) minmax(0, 1fr); gap: 24px 40px; margin-top: 20px; align-items: start; }

@@ -66,14 +66,14 @@ function Row({ row, bars }: { row: NumberedRow; bars: readonly Bar[] }): VNode {
       <Bars bars={bars} number={number} by={row.by} />
       <span class="by">{makerOf(row)}</span>
       <div class="what">
-        <span
+        <samp
           class="text"
           title={shown === text ? undefined : text}
-        >{`${kind === "request" ? "→ " : kind === "response" ? "← " : ""}${shown}`}</span>
+        >{`${kind === "request" ? "→ " : kind === "response" ? "← " : ""}${shown}`}</samp>
         {result !== undefined && (
-          <span class="result">
+          <samp class="result">
             {kind === "request" || kind === "response" ? ` ${result}` : ` ${unbroken(`→ ${result}`)}`}
-          </span>
+          </samp>
         )}
         {row.source?.[0] && (
           <span class="result" title={sourceText(row.source)}>{` · ${lineText(row.source[0])}`}</span>
