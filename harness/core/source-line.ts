@@ -9,7 +9,8 @@ export interface SourceLine {
 /** The line that sent the statement or call, followed by its callers. */
 export type Source = readonly SourceLine[];
 
-const CALLERS_MAX = 3;
+/** How many callers a report shows. */
+export const CALLERS_MAX = 3;
 
 export function lineText({ file, line }: SourceLine): string {
   return `${file}:${line}`;

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { grouped } from "../../core/grouped.ts";
-import { lineText, type Source, type SourceLine } from "../../core/source-line.ts";
+import { CALLERS_MAX, lineText, type Source, type SourceLine } from "../../core/source-line.ts";
 import type { LineNote } from "../../environment/lines/line-notes.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { type NotedSent, notedTexts, type Sent } from "./noted-texts.ts";
@@ -22,6 +22,10 @@ export class SentLines {
   readonly #files = new Map<string, readonly string[]>();
   /** All distinct statements so far, with all their stack frames. */
   readonly #seen = new Map<string, Sent>();
+  /** For each frame so far, the frames that have called it. */
+  readonly #callers = new Map<string, Set<string>>();
+  /** For each frame so far, the distinct statements that have passed through it. */
+  readonly #uses = new Map<string, number>();
 
   constructor(root: string, secrets: readonly string[]) {
     this.#root = root;
@@ -31,7 +35,7 @@ export class SentLines {
   read(notes: readonly LineNote[]): readonly NotedSent[] {
     const all = notedTexts(notes, (text) => redacted(text, this.#secrets));
     const nameOf = ({ text, source }: Sent): string => JSON.stringify([text, source]);
-    for (const one of all) this.#seen.set(nameOf(one), one);
+    for (const one of all) this.#note(nameOf(one), one);
     const sources = new Map([...grouped(all, nameOf)].map(([name, [one]]) => [name, this.#sourceOf(one)]));
     // Packages get lines only if the project sends nothing itself. Otherwise its own nearest line says more.
     const hasOwn = [...sources.values()].some(([line]) => line && !isInstalled(line));
@@ -39,11 +43,22 @@ export class SentLines {
     return all.map((one) => ({ ...one, source: sources.get(nameOf(one))?.filter(isShown) ?? [] }));
   }
 
+  #note(name: string, sent: Sent): void {
+    if (this.#seen.has(name)) return;
+    this.#seen.set(name, sent);
+    const frames = sent.source.map(lineText);
+    for (const [at, frame] of frames.entries()) {
+      const caller = frames[at + 1];
+      if (caller) this.#callers.set(frame, (this.#callers.get(frame) ?? new Set<string>()).add(caller));
+      this.#uses.set(frame, (this.#uses.get(frame) ?? 0) + 1);
+    }
+  }
+
   #sourceOf(sent: Sent): Source {
     const [inner] = sent.source;
     if (inner && HANDS_ON.test(this.#linesOf(inner.file)[inner.line - 1] ?? "") && !this.#quotes(inner, sent.text))
       return [];
-    const lines = withoutDetours(this.#withoutWrappers(sent));
+    const lines = this.#withOwnFrame(this.#withoutDetours(this.#withoutWrappers(sent)));
     const source = [...grouped(lines, lineText).values()].map(([first]) => first);
     // Stop at a line that cannot be read. Its file may be build output that exists only in the project's copy.
     const unknown = source.findIndex((one) => !isInstalled(one) && this.#linesOf(one.file)[one.line - 1] === undefined);
@@ -61,6 +76,33 @@ export class SentLines {
     return source.slice(
       quoting >= 0 ? quoting : source.findIndex((one, at) => at === source.length - 1 || !this.#isWrapper(one, at)),
     );
+  }
+
+  /**
+   * Removes the frame of a wrapper in another file that only runs a callback, such as `transaction(work)`, and the
+   * frame that calls it. A handler between two frames of its base class stays.
+   */
+  #withoutDetours(source: Source): Source {
+    const at = source.findIndex((inner, index) => {
+      const [middle, outer] = source.slice(index + 1);
+      if (middle === undefined || middle.file === inner.file || outer?.file !== inner.file) return false;
+      return this.#isNested(inner, outer) || (this.#callers.get(lineText(middle))?.size ?? 0) > 1;
+    });
+    return at < 0 ? source : this.#withoutDetours(source.toSpliced(at + 1, 2));
+  }
+
+  /** Whether `inner` is in a block that `outer` opens, judging by the indentation. */
+  #isNested(inner: SourceLine, outer: SourceLine): boolean {
+    const lines = this.#linesOf(outer.file).slice(outer.line - 1, inner.line);
+    const [opening, ...block] = lines.map((text) => text.search(/\S/)).filter((indent) => indent >= 0);
+    return opening !== undefined && block.every((indent) => indent > opening);
+  }
+
+  /** Drops the shared helpers that would push the least shared frame out of the shown ones. */
+  #withOwnFrame(source: Source): Source {
+    const uses = source.map((one) => this.#uses.get(lineText(one)) ?? 0);
+    const own = uses.indexOf(Math.min(...uses));
+    return own > CALLERS_MAX ? source.toSpliced(1, own - 1) : source;
   }
 
   #quotes(line: SourceLine, text: string, reach = NEAR_LINES): boolean {
@@ -100,15 +142,4 @@ function isInstalled({ file }: SourceLine): boolean {
 
 function bare(text: string): string {
   return text.toLowerCase().replace(/[\s"'`]/g, "");
-}
-
-/**
- * Removes the stack frame of a wrapper in another file that only runs a callback, such as `transaction(work)`, and the
- * frame that calls the wrapper.
- */
-function withoutDetours(source: Source): Source {
-  const at = source.findIndex(
-    ({ file }, index) => source[index + 1]?.file !== file && source[index + 2]?.file === file,
-  );
-  return at < 0 ? source : withoutDetours(source.toSpliced(at + 1, 2));
 }

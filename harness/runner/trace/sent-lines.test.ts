@@ -1,0 +1,30 @@
+import { expect, test } from "vitest";
+import { sourceText } from "../../core/source-line.ts";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { SentLines } from "./sent-lines.ts";
+
+const PLAIN = "work()\n".repeat(9);
+const FILES = { base: PLAIN, pay: PLAIN, ship: PLAIN, db: PLAIN, app: "transaction(() => {\n\n  work()\n})" };
+
+/** Each stack sends the same call. Returns the lines that are shown for the first. */
+async function shown(...stacks: string[]): Promise<string> {
+  const notes = stacks.map((stack) => {
+    const frames = stack.split(" ").map((one) => ({ file: one.slice(0, -2), line: Number(one.at(-1)) }));
+    return { kind: "call", text: "POST /charges", pid: 1, at: 0, frames } as const;
+  });
+  return sourceText(new SentLines(await temporaryFiles(FILES), []).read(notes)[0]?.source ?? []);
+}
+
+test("a handler stays between the frames of its base class", async () => {
+  expect(await shown("base:1 pay:2 base:5")).toBe("base:1, called from pay:2 ← base:5");
+});
+
+test("a wrapper that runs an inline callback, or that other routes call too, is left out", async () => {
+  expect(await shown("app:3 db:2 app:1")).toBe("app:3");
+  expect(await shown("pay:1 db:2 pay:5", "ship:1 db:2 ship:5")).toBe("pay:1");
+});
+
+test("shared helpers make room for the frame that other routes do not share", async () => {
+  const stackOf = (handler: string) => `base:1 base:2 base:3 base:4 ${handler}:2 base:8`;
+  expect(await shown(stackOf("pay"), stackOf("ship"))).toBe("base:1, called from pay:2 ← base:8");
+});
