@@ -3,7 +3,7 @@
  * previous one.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { SerialQueue } from "../environment/serial-queue.ts";
+import { SerialQueue } from "../core/serial-queue.ts";
 import {
   type ChangeLog,
   type Commit,

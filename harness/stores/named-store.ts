@@ -3,7 +3,7 @@
  * calls one at a time.
  */
 import { messageOf } from "../core/fail.ts";
-import { SerialQueue } from "../environment/serial-queue.ts";
+import { SerialQueue } from "../core/serial-queue.ts";
 import type { RestorableStore, StoreState } from "../model/run/store-state.ts";
 import { TooManyRows } from "./row-budget.ts";
 

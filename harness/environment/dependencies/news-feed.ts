@@ -1,8 +1,9 @@
 /**
  * Passes the events and payments that calls create ("news") to the runner. Events without a listener are never sent.
  */
+
+import { SerialQueue } from "../../core/serial-queue.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
-import { SerialQueue } from "../serial-queue.ts";
 import type { SeenCall } from "./seen-call.ts";
 
 export interface News {

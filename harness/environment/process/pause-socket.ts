@@ -6,7 +6,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
 import { basename, dirname } from "node:path";
-import { SerialQueue } from "../serial-queue.ts";
+import { SerialQueue } from "../../core/serial-queue.ts";
 import { until } from "../until.ts";
 import { isGroupStopped } from "./process-group.ts";
 import type { KeptProcess } from "./reaper.ts";

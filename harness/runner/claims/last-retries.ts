@@ -4,8 +4,8 @@
  * retries once more.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { SerialQueue } from "../../core/serial-queue.ts";
 import { settleAll } from "../../core/settle-all.ts";
-import { SerialQueue } from "../../environment/serial-queue.ts";
 import type { Claim } from "../../model/run/blocked-key.ts";
 import { endsInTime } from "../../model/run/retry-policy.ts";
 import { CLAIM_MS_MAX, RESOLVE_MARGIN_MS, RETRY_MS } from "../../model/run/tolerances.ts";

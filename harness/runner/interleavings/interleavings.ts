@@ -3,7 +3,7 @@
  * runs first. Then come the other interleavings with few switches, from all pairs.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { SerialQueue } from "../../environment/serial-queue.ts";
+import { SerialQueue } from "../../core/serial-queue.ts";
 import { FLOOR_SWITCHES, type InterleavingLimits } from "../../model/run/interleaving.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import { EMPTY_CATALOGUE, UNKNOWN_CATALOGUE } from "../../store-proxy/catalogue.ts";

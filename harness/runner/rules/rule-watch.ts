@@ -5,8 +5,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../core/grouped.ts";
+import { SerialQueue } from "../../core/serial-queue.ts";
 import { probeDirectory } from "../../environment/running-target.ts";
-import { SerialQueue } from "../../environment/serial-queue.ts";
 import {
   type BrokenRule,
   type RuleReading,

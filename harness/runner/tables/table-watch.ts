@@ -4,7 +4,7 @@
  */
 
 import { messageOf } from "../../core/fail.ts";
-import { SerialQueue } from "../../environment/serial-queue.ts";
+import { SerialQueue } from "../../core/serial-queue.ts";
 import { untilQuiet } from "../../environment/until-quiet.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import {

@@ -1,5 +1,5 @@
 /** A session that lasts for a whole run. It runs one task at a time, and reconnects after a server restart. */
-import { SerialQueue } from "../../environment/serial-queue.ts";
+import { SerialQueue } from "../../core/serial-queue.ts";
 import { MysqlSession } from "./session.ts";
 
 const STATEMENT_MS = 60_000;

@@ -6,7 +6,7 @@
 
 import { randomBytes } from "node:crypto";
 import { messageOf } from "../../core/fail.ts";
-import { SerialQueue } from "../../environment/serial-queue.ts";
+import { SerialQueue } from "../../core/serial-queue.ts";
 import { type ChangeLog, type Commit, type RowChange, truncationOf } from "../../probes/tables/change-log.ts";
 import { ServerClock } from "../server-clock.ts";
 import type { ChangeLogOptions } from "../store.ts";

@@ -1,6 +1,6 @@
 /** Restores a database in place, while the service keeps its connections. */
 
-import { SerialQueue } from "../../environment/serial-queue.ts";
+import { SerialQueue } from "../../core/serial-queue.ts";
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
 import { RESTORE_LOCK_MS, type Rewrite, rewriteOf } from "../restoring.ts";
 import { restoringLargeObjects } from "./large-objects.ts";

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { freePort } from "../../environment/network/port.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import { startPostgres } from "./postgres.ts";
@@ -66,4 +66,16 @@ test("a server that cannot be reached is named, without the password of the URL"
     code: "not-ready",
     message: `could not connect to PostgreSQL at 127.0.0.1:${port} (connect ECONNREFUSED 127.0.0.1:${port})`,
   });
+});
+
+test("concurrent queries run in their order, also after an error, and the driver prints no warning", async () => {
+  const warnings: Error[] = [];
+  const note = (warning: Error): void => void warnings.push(warning);
+  process.on("warning", note);
+  onTestFinished(() => void process.off("warning", note));
+  await using session = await PostgresSession.open(url);
+  const texts = ["create temp table t ()", "wrong", "select from t"];
+  const results = await Promise.allSettled(texts.map((text) => session.query(text)));
+  expect(results.map(({ status }) => status)).toEqual(["fulfilled", "rejected", "fulfilled"]);
+  expect(warnings).toEqual([]);
 });

@@ -2,6 +2,7 @@
 import { Socket } from "node:net";
 import pg from "pg";
 import { Failure, messageOf } from "../../core/fail.ts";
+import { SerialQueue } from "../../core/serial-queue.ts";
 import { placeOf } from "../../probes/address.ts";
 
 export type { QueryResult, QueryResultRow } from "pg";
@@ -36,6 +37,7 @@ export class PostgresSession extends pg.Client implements AsyncDisposable {
   private constructor(url: string, options: SessionOptions, socket: Socket) {
     super(configurationOf(url, options, socket));
     this.#socket = socket;
+    this.query = oneAtATime(this.query.bind(this));
   }
 
   /** Connects to the server. On failure, throws a `Failure` with the host and port, but not the password. */
@@ -75,6 +77,20 @@ export class PostgresSession extends pg.Client implements AsyncDisposable {
  */
 export function statementLimit(ms: number): string {
   return `set local statement_timeout = ${Math.ceil(ms)}`;
+}
+
+/**
+ * The driver's own queue is deprecated, and prints a warning. A query that submits itself gives no promise, so its
+ * caller must wait for the session.
+ */
+function oneAtATime(query: pg.Client["query"]): pg.Client["query"] {
+  const queue = new SerialQueue();
+  return new Proxy(query, {
+    apply(target, self, parameters) {
+      const send = () => Reflect.apply(target, self, parameters);
+      return parameters[0]?.submit ? send() : queue.run(send);
+    },
+  });
 }
 
 function configurationOf(url: string, options: SessionOptions, socket: Socket): pg.ClientConfig {

@@ -5,7 +5,7 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../core/fail.ts";
-import { SerialQueue } from "../../environment/serial-queue.ts";
+import { SerialQueue } from "../../core/serial-queue.ts";
 import { unreadWriteText } from "../../model/run/watch-gaps.ts";
 import type { UnreadWrite } from "../../model/run/writes.ts";
 import type { ChangeLog, Commit, RowRewrite, StoredRow, Values } from "../../probes/tables/change-log.ts";

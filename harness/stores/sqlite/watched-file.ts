@@ -2,7 +2,7 @@
 import { fork } from "node:child_process";
 import { once } from "node:events";
 import { rm } from "node:fs/promises";
-import { SerialQueue } from "../../environment/serial-queue.ts";
+import { SerialQueue } from "../../core/serial-queue.ts";
 import { newCopyPath } from "./file-copy.ts";
 import type { FileJob, FileOptions, FileResult, TextRow } from "./file-process.ts";
 

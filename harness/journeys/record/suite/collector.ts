@@ -2,7 +2,7 @@
 
 import { bodyTextOf, exactRequest } from "../../../actions/request/exact-request.ts";
 import { messageOf } from "../../../core/fail.ts";
-import { SerialQueue } from "../../../environment/serial-queue.ts";
+import { SerialQueue } from "../../../core/serial-queue.ts";
 import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
 import { type RowReading, readRowsBefore } from "./database/row-reading.ts";
 import type { SuiteDatabase } from "./database/suite-database.ts";

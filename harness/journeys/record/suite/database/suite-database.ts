@@ -3,9 +3,9 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { messageOf } from "../../../../core/fail.ts";
+import { SerialQueue } from "../../../../core/serial-queue.ts";
 import { warn } from "../../../../core/warning.ts";
 import { type Backend, urlOf } from "../../../../environment/backend.ts";
-import { SerialQueue } from "../../../../environment/serial-queue.ts";
 import type { StartedStore } from "../../../../environment/store.ts";
 import { until } from "../../../../environment/until.ts";
 import { STORES } from "../../../../stores/list.ts";
