@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { type RouteSketch, reportOfRoutes, type StatementSketch } from "../../dev/testing/route-sketch.ts";
 import { FAULT, row, set } from "../../dev/testing/trial-sketch.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
@@ -184,4 +184,33 @@ test("between two routes, the read of the row that both change comes before a la
   const check = { text: "select * from orders where kind = ?", result: "SELECT 0" };
   expect(blamed(pair, [READ, check], [INSERT, WRITE])).toBe(READ);
   expect(blamed({ ...RACE, changes }, [READ, check], [INSERT, WRITE])).toBe(check.text);
+});
+
+test("code that locks the row after its check is told to check again, and not to lock", () => {
+  const titleWith = (lock: Step) =>
+    findingsIn({ ...RACE, statements: raced([READ], [lock, WRITE, INSERT]) })[0]?.repair?.title;
+  for (const text of [`${READ} for update`, "select * from users where id = ? for update"]) {
+    expect(titleWith(text)).toBe("check again after you have the lock");
+    expect(titleWith({ text, isOwn: true })).toBe("check and write in one step");
+  }
+});
+
+describe("after a success despite an error", () => {
+  const at = (line: number, more: Partial<TracedStatement> = {}) => ({ source: [{ file: "app.js", line }], ...more });
+  const FAILED = { hasFailed: true, transaction: 1 } as const;
+  const codeOf = (rows: number, ...statements: StatementSketch[]) =>
+    JSON.stringify(findingsIn({ route: RACE.route, trial: FAULT, rows, statements })[0]?.code);
+
+  test("the first error of an aborted transaction is blamed, and not the write after it", () => {
+    expect(codeOf(0, [0, READ, at(11, FAILED)], [0, INSERT, at(22, FAILED)])).toContain("11");
+  });
+
+  test("a failed statement outside the transaction of the harm is blamed, unless the request has repeated it", () => {
+    const writes: StatementSketch[] = [
+      [0, INSERT, at(22, { transaction: 5 })],
+      [1, INSERT, at(22, { transaction: 6 })],
+    ];
+    expect(codeOf(2, [0, READ, at(11, FAILED)], ...writes)).toContain("11");
+    expect(codeOf(2, [0, READ, at(11, FAILED)], [0, READ, at(11, { transaction: 2 })], ...writes)).toContain("22");
+  });
 });

@@ -144,3 +144,34 @@ test("a duplicate is blamed for releasing a lock only if it has not taken it", (
     undefined,
   ]);
 });
+
+test("the worst member leads a cause, also if its trace suggests another repair", () => {
+  const mild: RouteSketch = {
+    route: "POST /orders",
+    trial: FAULT,
+    statuses: [500, 409],
+    statements: [
+      [0, INSERT],
+      [0, "insert into keys values (?)", KEY],
+      [1, "select * from keys", { ...KEY, result: "SELECT 0" }],
+      [1, "select * from orders"],
+    ],
+  };
+  const once = [row("refunds", { amount: "50" })];
+  const worst: RouteSketch = {
+    ...TWICE,
+    route: "POST /refunds",
+    changes: { once, actual: [...once, ...structuredClone(once)] },
+    statements: [
+      [0, "select * from keys", { ...KEY, hasFailed: true }],
+      [0, "insert into refunds values (?)"],
+      [1, "insert into refunds values (?)"],
+    ],
+  };
+  const [[alone], [cause, ...others]] = [causesOf(mild), causesOf(mild, worst)];
+  expect(others).toEqual([]);
+  expect(cause?.lead.route?.name).toBe("POST /refunds");
+  expect(cause?.lead.advice?.title).toBe(alone?.lead.advice?.title);
+  expect(cause?.lead.advice?.facts.join()).toContain("The same code fails in POST /orders");
+  expect(cause?.id).toBe(alone?.id);
+});

@@ -10,19 +10,19 @@ import type { Step } from "../../model/run/scenario.ts";
 import { TRIGGERS } from "../../report/failures/trigger.ts";
 import type { IsKnown } from "../../report/journey-report.ts";
 import type { Report, ReportedRecipe, ReportedViolation } from "../../report/report.ts";
-import { routeHeadline, severityOf } from "../../report/reported-route.ts";
+import { severityOf } from "../../report/reported-route.ts";
 import { witnessOf } from "../../report/reported-violation.ts";
 import type { Case } from "../../report/trace/case.ts";
 import { traceOf } from "../../report/trace/make-trace.ts";
 import { isWrong } from "../judge/assessment.ts";
 import { assessmentsOf } from "../judge/route-tallies.ts";
+import { adviceOf, ledByWorst } from "./cause-lead.ts";
 import { type FailedTrial, failedTrialOf } from "./failed-trial.ts";
-import { transactionOf } from "./repairs/key-layer.ts";
-import { type Repair, seenIn } from "./repairs/seen.ts";
+import { seenIn } from "./repairs/seen.ts";
 import { repairOf } from "./route-advice.ts";
 import { routeRemarks } from "./route-remarks.ts";
 import { routeSource } from "./route-source.ts";
-import { followsFrom, haveOneCause, isFurtherStep, type Listed } from "./same-cause.ts";
+import { followsFrom, haveOneCause, type Listed } from "./same-cause.ts";
 import { stepAtFault } from "./step-at-fault.ts";
 
 type Cause = NonNullable<Report["causes"]>[number];
@@ -68,34 +68,11 @@ function causesOf(all: readonly Listed[]) {
     if (cluster) cluster.push(one);
     else clusters.push([one]);
   }
-  return clusters.map(ledBy).map((members) => {
+  return clusters.map((members) => {
     const followers = all.filter((one) => culpritOf(one) && members.includes(rootOf(one)));
-    const lead = withFurtherSteps(members);
-    return { lead, cause: causeOf([lead, ...members.slice(1)], followers) };
+    const led = ledByWorst(members);
+    return { lead: led[0], cause: causeOf(led, followers) };
   });
-}
-
-/** Completes a repair that rewrites the code for keys, so that it covers each failure of its cause. */
-function withFurtherSteps([lead, ...others]: readonly [Listed, ...Listed[]]): Listed {
-  const { repair } = lead;
-  if (!repair?.isWholeClaim) return lead;
-  const kinds = [...grouped(others, (one) => one.repair?.id)].flatMap(([id, [one]]) => (id === repair.id ? [] : one));
-  const steps = kinds.flatMap((one) => (one.repair && isFurtherStep(one.repair) ? one.repair.text : []));
-  const routes = [
-    ...grouped(
-      others.filter((one) => one.route.name !== lead.route.name),
-      ({ route }) => route.name,
-    ),
-  ];
-  const text = [
-    repair.text,
-    ...steps,
-    ...routes.flatMap(([name, [one]]) =>
-      transactionOf(one) === transactionOf(lead) ? [] : `For ${name}, use ${transactionOf(one)}.`,
-    ),
-  ].join("\n");
-  const facts = [...repair.facts, ...kinds.map(({ route }) => `The same code fails in ${routeHeadline(route)}.`)];
-  return { ...lead, reported: { ...lead.reported, advice: adviceOf({ ...repair, text, facts }) } };
 }
 
 function listed(failed: FailedTrial, invariant: string, number: number, writers: readonly string[]): Listed {
@@ -134,19 +111,6 @@ function listed(failed: FailedTrial, invariant: string, number: number, writers:
   return { ...seen, reported, repair };
 }
 
-function adviceOf({ id, title, text, facts, about }: Repair): ReportedViolation["advice"] {
-  const steps = text.split("\n");
-  return {
-    id,
-    title,
-    text: steps.join(" "),
-    ...(steps.length > 1 && { steps }),
-    facts,
-    code: "",
-    ...(about?.source && { source: [...about.source] }),
-  };
-}
-
 /**
  * Orders failures for grouping: those with the widest fix first, then by the most common trigger,
  * then by the fewest concurrent requests and the least preparation.
@@ -165,21 +129,6 @@ function rankOf({ repair, trigger, trial, violation }: Listed): number {
           : 1;
   const preparation = Number(trial.plan?.setup !== undefined) + 2 * Number(trial.end.hasExpired === true);
   return (repair?.isWholeClaim ? 0 : repair ? 100 : 200) + 10 * TRIGGERS.indexOf(trigger) + atOnce + preparation / 4;
-}
-
-/**
- * Moves a group's representative failure to the front: the most severe one with the group's fix,
- * preferably with a known source line.
- */
-function ledBy(members: readonly [Listed, ...Listed[]]): [Listed, ...Listed[]] {
-  const costOf = ({ route, reported }: Listed): number =>
-    2 * severityOf(route) + Number(reported.route?.source === undefined);
-  const lead = members
-    .filter(
-      ({ repair }) => repair?.id === members[0].repair?.id && repair?.isWholeClaim === members[0].repair?.isWholeClaim,
-    )
-    .reduce((best, one) => (costOf(one) < costOf(best) ? one : best));
-  return [lead, ...members.filter((one) => one !== lead)];
 }
 
 function causeOf(members: readonly [Listed, ...Listed[]], followers: readonly Listed[]): Cause {

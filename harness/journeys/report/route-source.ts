@@ -1,6 +1,7 @@
 /** Finds the line in the service's source code to show for a failed trial. */
 import type { Source } from "../../core/source-line.ts";
 import { type Deed, isAt, isLasting, isStatement, isWrite, placeOf } from "../../report/trace/timeline.ts";
+import { ignoredErrorIn } from "./ignored-error.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
 
 /**
@@ -25,7 +26,12 @@ export function likelySource(seen: Seen, repair: Repair | undefined): Source | u
     const tables = seen.trial.end.brokenRules?.flatMap(({ table }) => table ?? []) ?? [];
     return seen.deeds.findLast((one) => isLasting(one) && isAt(one, tables))?.step.source;
   }
-  const steps = [repair?.about, repair?.sharedStep, ...likelyDeeds(seen).map(({ step }) => step)];
+  const steps = [
+    repair?.about,
+    repair?.sharedStep,
+    ignoredErrorIn(seen)?.step,
+    ...likelyDeeds(seen).map(({ step }) => step),
+  ];
   const step = steps.find((one) => one?.source);
   // A search finds only some statements, so the next one with a line may be far from the defect.
   return step?.isSearched && repair?.about && step !== repair.about ? undefined : step?.source;

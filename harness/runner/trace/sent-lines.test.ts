@@ -10,7 +10,7 @@ const FILES = { base: PLAIN, pay: PLAIN, ship: PLAIN, db: PLAIN, app: "transacti
 async function shown(...stacks: string[]): Promise<string> {
   const notes = stacks.map((stack) => {
     const frames = stack.split(" ").map((one) => ({ file: one.slice(0, -2), line: Number(one.at(-1)) }));
-    return { kind: "call", text: "POST /charges", pid: 1, at: 0, frames } as const;
+    return { kind: "call", text: "POST /charges", sender: "", pid: 1, at: 0, frames } as const;
   });
   return sourceText(new SentLines(await temporaryFiles(FILES), []).read(notes)[0]?.source ?? []);
 }

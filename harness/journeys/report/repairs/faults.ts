@@ -1,6 +1,7 @@
 /** Suggests fixes for work that a fault leaves undone or half done. */
 
 import { isAt, isChange, isLasting, isRemoval, isSql, isWrite, note } from "../../../report/trace/timeline.ts";
+import { ignoredErrorIn } from "../ignored-error.ts";
 import { redoneAfterError } from "../route-remarks.ts";
 import { committedAt, quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
 
@@ -60,15 +61,18 @@ export function jobEndedFirst({ trial, violation, statements, route }: Seen): Re
   };
 }
 
-export function swallowedError({ trial, violation, first, route }: Seen): Repair | undefined {
-  const refused = first.find(({ step }) => step.hasFailed);
+export function swallowedError(seen: Seen): Repair | undefined {
+  const { trial, violation, first, route } = seen;
+  const ignored = ignoredErrorIn(seen);
+  const refused = ignored ?? first.find(({ step }) => step.hasFailed);
   const write = first.findLast(
     (one) => one.step.transaction === refused?.step.transaction && isWrite(one) && isAt(one, route.places),
   );
   const isAccepted = trial.end.responses[0]?.reading === "success" && trial.fault?.id === "write-refused";
   const isLostDespiteSuccess = isAccepted && !trial.end.isInJob && violation.harm === "lost";
   if (!write || !isSql(write) || !isLostDespiteSuccess) return undefined;
-  if (refused && refused.step.at > write.step.at && refused.step.kind !== "commit")
+  const isOtherStatement = refused !== write && (ignored !== undefined || (refused?.step.at ?? 0) > write.step.at);
+  if (refused && isOtherStatement && refused.step.kind !== "commit")
     return {
       id: "confirm-after-commit",
       about: refused.step,
@@ -76,11 +80,14 @@ export function swallowedError({ trial, violation, first, route }: Seen): Repair
       text: "Let the error of this statement fail the request. If the statement is optional, give it a savepoint, or run it after the commit.",
       facts: [`The error of ${quoted(refused)} undoes ${quoted(write)}, and the client still gets a success.`],
     };
+  const isApart = first.some((one) => isWrite(one) && one.step.transaction !== write.step.transaction);
   return {
     id: "confirm-after-commit",
     about: write.step,
     title: "do not respond with a success after a failed write",
-    text: "Wait for this write, make it in the transaction of the others, and let its error fail the request.",
+    text: isApart
+      ? "Wait for this write, make it in the transaction of the others, and let its error fail the request."
+      : "Wait for this write and its commit, and let their errors fail the request.",
     facts: [`${quoted(write)} is not committed, and the client still gets a success.`],
   };
 }

@@ -1,5 +1,6 @@
 /** Suggests fixes for races between two requests or jobs. */
-import { isChange, isLasting, isLock, isSameActor, isSql, note, rowsOf } from "../../../report/trace/timeline.ts";
+import { isChange, isLasting, isSameActor, isSql, note, rowsOf } from "../../../report/trace/timeline.ts";
+import { lateLock } from "./late-lock.ts";
 import { committedAt, quoted, type Repair, type Seen, type Statement } from "./seen.ts";
 import { AGGREGATE, type StaleCheck, staleCheckIn } from "./stale-check.ts";
 
@@ -109,30 +110,11 @@ export function unlockedRead(seen: Seen): Repair | undefined {
       note(read.step, (stepOf) => `this reads without a lock, before the write of ${stepOf(missed.step)} is committed`),
     ],
     ...(check.kind === "overwrite" && check.write && { sharedStep: check.write.step }),
-    ...(beforeLock(seen, check) ?? ofJob(seen, check) ?? (isSql(read) ? inSql(seen, check) : inRedis(check))),
+    ...(lateLock(seen, check) ?? ofJob(seen, check) ?? (isSql(read) ? inSql(seen, check) : inRedis(check))),
   };
 }
 
 type Words = Pick<Repair, "title" | "text"> & { readonly id?: string };
-
-function beforeLock({ statements, effects }: Seen, { read, missed }: StaleCheck): Words | undefined {
-  const later = statements.filter((one) => isSameActor(one, read) && one.step.at > read.step.at);
-  const until = effects.find((one) => isSameActor(one, read) && one.step.at > read.step.at)?.step.at ?? 0;
-  const isMutex = (one: Statement): boolean =>
-    isSql(one)
-      ? isLock(one) && one.step.reads.length === 0
-      : /^setnx |^set .* NX\b/i.test(one.step.text) && isChange(one);
-  const lock = later.find((one) => isMutex(one) && one.step.at < until && (one.step.endedAt ?? 0) > missed.step.at);
-  if (
-    lock === undefined ||
-    later.some(({ step }) => step.at > lock.step.at && step.at < until && step.text === read.step.text)
-  )
-    return undefined;
-  return {
-    title: "read again after you have the lock",
-    text: `The other request can finish between this read and ${quoted(lock)}. Repeat the read under the lock, and stop if the work is done.`,
-  };
-}
 
 function ofJob({ statements, group, trial }: Seen, { read }: StaleCheck): Words | undefined {
   const hasItem = statements.some((one) => {

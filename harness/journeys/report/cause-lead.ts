@@ -1,0 +1,73 @@
+/** Chooses the failure that stands for a cause, and gives it the repair for the whole cause. */
+
+import { grouped } from "../../core/grouped.ts";
+import type { ReportedViolation } from "../../report/report.ts";
+import { routeHeadline, severityOf } from "../../report/reported-route.ts";
+import { transactionOf } from "./repairs/key-layer.ts";
+import type { Repair } from "./repairs/seen.ts";
+import { isFurtherStep, type Listed } from "./same-cause.ts";
+
+type Members = readonly [Listed, ...Listed[]];
+
+/** `members` begin with the widest repair. The worst one gives the headline, the harm, the trace, and the script. */
+export function ledByWorst(members: Members): Members {
+  const byRepair = ledByRepair(members);
+  const worst = byRepair.reduce((best, one) => (severityOf(one.route) < severityOf(best.route) ? one : best));
+  const { advice, route: repaired } = withFurtherSteps(byRepair, worst).reported;
+  const route = worst.reported.route && {
+    ...worst.reported.route,
+    ...(repaired?.atFault && { atFault: repaired.atFault }),
+    ...(repaired?.source && { source: repaired.source }),
+  };
+  const reported = { ...worst.reported, ...(advice && route && { advice, route }) };
+  return [{ ...worst, reported }, ...byRepair.filter((one) => one !== worst)];
+}
+
+/** Puts first the most severe failure with the group's fix, preferably with a known source line. */
+function ledByRepair(members: Members): Members {
+  const costOf = ({ route, reported }: Listed): number =>
+    2 * severityOf(route) + Number(reported.route?.source === undefined);
+  const lead = members
+    .filter(
+      ({ repair }) => repair?.id === members[0].repair?.id && repair?.isWholeClaim === members[0].repair?.isWholeClaim,
+    )
+    .reduce((best, one) => (costOf(one) < costOf(best) ? one : best));
+  return [lead, ...members.filter((one) => one !== lead)];
+}
+
+/** Completes a repair that rewrites the code for keys, so that it covers each failure of its cause. */
+function withFurtherSteps([lead, ...others]: Members, shown: Listed): Listed {
+  const { repair } = lead;
+  if (!repair?.isWholeClaim) return lead;
+  const kinds = [...grouped(others, (one) => one.repair?.id)].flatMap(([id, [one]]) => (id === repair.id ? [] : one));
+  const steps = kinds.flatMap((one) => (one.repair && isFurtherStep(one.repair) ? one.repair.text : []));
+  const routes = [
+    ...grouped(
+      others.filter((one) => one.route.name !== lead.route.name),
+      ({ route }) => route.name,
+    ),
+  ];
+  const text = [
+    repair.text,
+    ...steps,
+    ...routes.flatMap(([name, [one]]) =>
+      transactionOf(one) === transactionOf(lead) ? [] : `For ${name}, use ${transactionOf(one)}.`,
+    ),
+  ].join("\n");
+  const unshown = shown === lead ? kinds : [lead, ...kinds.filter((one) => one.repair?.id !== shown.repair?.id)];
+  const facts = [...repair.facts, ...unshown.map(({ route }) => `The same code fails in ${routeHeadline(route)}.`)];
+  return { ...lead, reported: { ...lead.reported, advice: adviceOf({ ...repair, text, facts }) } };
+}
+
+export function adviceOf({ id, title, text, facts, about }: Repair): ReportedViolation["advice"] {
+  const steps = text.split("\n");
+  return {
+    id,
+    title,
+    text: steps.join(" "),
+    ...(steps.length > 1 && { steps }),
+    facts,
+    code: "",
+    ...(about?.source && { source: [...about.source] }),
+  };
+}

@@ -1,0 +1,14 @@
+/** Finds the statement whose error the service has ignored. The writes after it only show the harm. */
+import type { Seen, Statement } from "./repairs/seen.ts";
+
+export function ignoredErrorIn({ trial, first }: Seen): Statement | undefined {
+  const isAccepted = trial.fault?.id === "write-refused" && trial.end.responses[0]?.reading === "success";
+  if (!isAccepted || trial.end.isInJob) return undefined;
+  const last = first.findLastIndex(({ step }) => step.hasFailed);
+  if (last < 0) return undefined;
+  // In an aborted transaction, all statements after the first error fail too.
+  const start = 1 + first.findLastIndex(({ step }, at) => at < last && !step.hasFailed);
+  const failed = first[start];
+  const isRetried = first.slice(last + 1).some(({ step }) => step.text === failed?.step.text);
+  return isRetried || failed?.step.kind === "commit" ? undefined : failed;
+}
