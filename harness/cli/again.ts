@@ -34,7 +34,7 @@ import { repeatsOf } from "./repeats.ts";
 const TIMES = 10;
 const TIMES_MAX = 1_000;
 
-interface Options extends EnvironmentChoices, Pick<GivenAgain, "header"> {
+interface Options extends EnvironmentChoices, Pick<GivenAgain, "header" | "otherUser"> {
   readonly times: number;
   /** True if the user passed `--times`. */
   readonly hasTimes: boolean;
@@ -68,6 +68,7 @@ export function againCommand(): Command {
     .addOption(new Option("--json", "print the result as JSON").conflicts("keep"))
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
     .option("--header <line>", "after a run with --url: its header, 'name: value' (repeatable)", collect)
+    .option("--other-user <line>", "after a run with --url: its second user's header (repeatable)", collect)
     .action(async (target: string | undefined, given: Options) => {
       const options = { ...given, hasTimes: command.getOptionValueSource("times") !== "default" };
       process.exitCode = await (options.keep === undefined ? replayOpen : keepOpen)(target, options);
@@ -118,7 +119,7 @@ async function readFailures(
   directory: string,
   failures: readonly OpenFailure[],
   target: string | undefined,
-  { header }: Options,
+  options: Options,
 ): Promise<readonly Listed[]> {
   const listed: Listed[] = [];
   for (const [run, ofRun] of grouped(failures, (one) => one.run)) {
@@ -126,7 +127,7 @@ async function readFailures(
     let routes: readonly RouteGroup[] | undefined;
     for (const failure of ofRun)
       try {
-        const replay = await recordedViolation(path, failure.violation, header === undefined ? {} : { header });
+        const replay = await recordedViolation(path, failure.violation, headersOf(options));
         if (!isOfTarget(replay.report.target, target)) continue;
         routes ??= replay.target.file.journeys ? await savedRoutes(join(directory, run, "history.ndjson")) : [];
         listed.push({ failure, path, replay, saved: savedFailureOf(replay, routes) });
@@ -142,8 +143,12 @@ function isOfTarget(name: string, target: string | undefined): boolean {
   return target === undefined || name === target || PART_NAMES.some((part) => name === `${target}-${part}`);
 }
 
+function headersOf({ header, otherUser }: Options): GivenAgain {
+  return { ...(header && { header }), ...(otherUser && { otherUser }) };
+}
+
 async function keepOpen(target: string | undefined, options: Options): Promise<number> {
-  const { keep, header } = options;
+  const { keep } = options;
   const open = (await openFailures()).flatMap(({ directory, failures }) =>
     failures.map(({ run, violation }) => ({ violation, path: join(directory, run, "report.json") })),
   );
@@ -162,7 +167,7 @@ async function keepOpen(target: string | undefined, options: Options): Promise<n
       others.length === 0 ? "Call it in the folder in which a run has failed" : `These are open: ${others.join(", ")}`;
     throw new Failure("usage", `found no open failure${wanted && ` for ${wanted}`}. ${remedy}`);
   }
-  const replay = await recordedViolation(chosen.path, chosen.violation, header === undefined ? {} : { header });
+  const replay = await recordedViolation(chosen.path, chosen.violation, headersOf(options));
   const reportDir = join(".idemproof", "keep");
   await using _ = await ReportDirectory.claim(reportDir);
   await debugFailure(replay, { ...options, reportDir }, interruption());

@@ -40,6 +40,7 @@ export function replayCommand(): Command {
     .option("--json", "print the result as JSON")
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
     .option("--header <line>", "after a run with --url: its header, 'name: value' (repeatable)", collect)
+    .option("--other-user <line>", "after a run with --url: its second user's header (repeatable)", collect)
     .option("--url <url>", "for a run with --url: where the service is now (repeatable)", several)
     .option("--body <text>", "for a run with --url: its body again, if it contained a secret")
     .action(async (path: string, id: string, options: Given) => {
@@ -48,8 +49,13 @@ export function replayCommand(): Command {
 }
 
 async function replayViolation(path: string, id: string, given: Given): Promise<number> {
-  const { url, body, header } = given;
-  const again = { ...(url && { url }), ...(body !== undefined && { body }), ...(header && { header }) };
+  const { url, body, header, otherUser } = given;
+  const again = {
+    ...(url && { url }),
+    ...(body !== undefined && { body }),
+    ...(header && { header }),
+    ...(otherUser && { otherUser }),
+  };
   const replay = await recordedViolation(path, id, again);
   // One repeat is enough for a journey. It confirms a failed trial itself, and after a passing trial it runs all trials
   // of the route.

@@ -40,6 +40,8 @@ const WITH_URL = [
   "request",
   "body",
   "header",
+  "otherUser",
+  "otherQuery",
   "success",
   "outcome",
   "volatile",

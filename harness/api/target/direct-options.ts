@@ -14,6 +14,9 @@ export interface DirectOptions {
   readonly request?: string;
   readonly body?: string;
   readonly header?: readonly string[];
+  /** The headers that differ for a second user. */
+  readonly otherUser?: readonly string[];
+  readonly otherQuery?: string;
   readonly success?: readonly string[];
   readonly outcome?: readonly string[];
   readonly volatile?: readonly string[];

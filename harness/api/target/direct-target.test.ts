@@ -1,8 +1,8 @@
-import { expect, test } from "vitest";
+import { assert, expect, test } from "vitest";
 import { withKeyInBody } from "../../model/target/payload.ts";
 import { chosenTarget } from "./chosen-target.ts";
 import { partsAt } from "./target-parts.ts";
-import { sourceArguments } from "./target-source.ts";
+import { sourceArguments, targetAgain } from "./target-source.ts";
 
 const given = { url: ["http://127.0.0.1:1"], request: "POST /orders" };
 
@@ -47,4 +47,28 @@ test("the command that repeats a run has the options of its connection", async (
   expect(again.source).toMatchObject({
     connection: [{ name: "insecure" }, { name: "location" }, { name: "pass", value: "${env:HOME}" }],
   });
+});
+
+const USERS = {
+  header: ["Authorization: Bearer of-alice", "x-tenant: north"],
+  otherUser: ["authorization: Bearer of-bob"],
+};
+
+test("flags give a second user and another query, and a replay asks for that user again", async () => {
+  const [{ target, source }] = await partsAt(undefined, { ...given, ...USERS, otherQuery: "?channel=phone" });
+  expect(target.file.callers["other"]?.headers).toEqual({ authorization: "Bearer of-bob", "x-tenant": "north" });
+  expect(target.file.operations["request"]?.query).toBe("channel=phone");
+  expect(JSON.stringify(source)).not.toContain("of-bob");
+  assert(source);
+  await expect(targetAgain(source, { header: USERS.header })).rejects.toThrow("--other-user 'authorization: …'");
+  expect((await targetAgain(source, USERS)).file).toEqual(target.file);
+});
+
+test.each([
+  [{ otherUser: ["bob"] }, /--other-user: .*expected 'name: value'/],
+  [{ otherUser: ["authorization: Bearer of-alice"] }, /expected that of a second user/],
+  [{ effects: "GET /orders" }, /Run once with each/],
+  [{ otherQuery: "a b" }, /--other-query/],
+])("%j is refused beside a second user", async (options, message) => {
+  await expect(chosenTarget(undefined, { ...given, ...USERS, ...options })).rejects.toThrow(message);
 });

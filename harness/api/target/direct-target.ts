@@ -8,6 +8,7 @@ import { connectionOptions, curlRequest } from "../../detect/curl/curl-request.t
 import { flagOf } from "../../detect/curl/options.ts";
 import { unexpandedIn } from "../../detect/curl/words.ts";
 import { isFormText } from "../../detect/given-request.ts";
+import type { Headers } from "../../model/target/operation.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { foundSecret } from "../../target-file/mistake.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
@@ -55,10 +56,11 @@ export async function directTarget(options: DirectOptions): Promise<DescribedTar
     ...(envelope && { envelope }),
     name: nameOf(options.url ?? []),
     urls: options.url,
-    callers: { caller: { headers } },
+    callers: { caller: { headers }, ...(options.otherUser && { other: { headers: otherHeaders(headers, options) } }) },
     operations: {
       request: {
         request,
+        ...(options.otherQuery !== undefined && { query: options.otherQuery.replace(/^\?/, "") }),
         success: (statuses.length > 0 ? statuses : ["200", "201", "202"]).map(Number),
         outcome: options.outcome?.filter((field) => field !== "none") ?? [],
       },
@@ -75,6 +77,21 @@ export async function directTarget(options: DirectOptions): Promise<DescribedTar
   });
   for (const url of target.file.urls ?? []) reachLikeCurl(new URL(url), options.connection ?? []);
   return { ...target, remote: remoteOf(options), warnings: [...(target.warnings ?? []), ...curlWarnings(options)] };
+}
+
+/** The first user's headers, with those of `--other-user` in their place. */
+function otherHeaders(first: Headers, { otherUser = [], effects }: DirectOptions): Headers {
+  if (effects !== undefined)
+    throw new Failure(
+      "usage",
+      "found --other-user with --effects, whose list may lack the second user's objects. Run once with each",
+    );
+  const lowerCased = (headers: Headers): Headers =>
+    Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
+  const [shared, own] = [lowerCased(first), lowerCased(headersIn(otherUser, "--other-user"))];
+  if (Object.entries(own).every(([name, value]) => shared[name] === value))
+    throw new Failure("usage", "--other-user: found the first user's header, expected that of a second user");
+  return { ...shared, ...own };
 }
 
 /** Splits `--success` into statuses, and values of a field such as `/code=0`. `/error=` says that a success lacks the field. */
@@ -108,6 +125,8 @@ const FLAGS: readonly (readonly [RegExp, string])[] = [
   [/^operations\.request\.request\.(body|form)[^:]*|request\.body/g, "--body"],
   [/^operations\.request\.request[^:]*/, "--request"],
   [/^callers\.caller\.headers\.?/, "--header "],
+  [/^callers\.other\.headers\.?/, "--other-user "],
+  [/^operations\.request\.query/, "--other-query"],
   [/^contract\.replay\.volatile[^:]*/, "--volatile"],
   [/^urls[^:]*/, "--url"],
 ];
@@ -136,17 +155,22 @@ export async function fileText(file: string, place = ""): Promise<string> {
 }
 
 /** The values of a repeated header are joined, as HTTP does. */
-export function headersIn(lines: readonly string[]): Record<string, string> {
-  const byName = [...grouped(lines.map(headerOf), ([name]) => name.toLowerCase())];
+export function headersIn(lines: readonly string[], flag?: string): Record<string, string> {
+  const byName = [
+    ...grouped(
+      lines.map((line) => headerOf(line, flag)),
+      ([name]) => name.toLowerCase(),
+    ),
+  ];
   return Object.fromEntries(
     byName.map(([name, same]) => [same[0][0], same.map(([, value]) => value).join(name === "cookie" ? "; " : ", ")]),
   );
 }
 
-export function headerOf(line: string): [string, string] {
+export function headerOf(line: string, flag = "--header"): [string, string] {
   const [, name, value] = /^([^:\s]+):\s*(.*)$/.exec(line) ?? [];
   if (name === undefined || value === undefined) {
-    throw new Failure("usage", `--header: found ${foundSecret(line)}, expected 'name: value'`);
+    throw new Failure("usage", `${flag}: found ${foundSecret(line)}, expected 'name: value'`);
   }
   return [name, value];
 }

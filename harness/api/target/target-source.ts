@@ -36,7 +36,9 @@ export function sourceOf({ file }: DescribedTarget, path: string | undefined, op
     ...(connection.length > 0 && { connection }),
     ...(key && { placesKey: true }),
     ...(key && "header" in key && { keyHeader: `${key.header}: ${key.quoted ? '"${key}"' : "${key}"}` }),
-    headers: Object.values(file.callers).flatMap(({ headers }) => Object.keys(headers)),
+    headers: Object.keys(Object.values(file.callers)[0]?.headers ?? {}),
+    ...(options.otherUser && { otherUser: options.otherUser.map(headerNameOf) }),
+    ...(options.otherQuery && { otherQuery: redacted(options.otherQuery, secrets) }),
     withheld: [...(keepsUrl ? [] : (["url"] as const)), ...(keepsBody ? [] : (["body"] as const))],
   };
 }
@@ -65,6 +67,7 @@ export function sourceArguments(source: Source): readonly string[] {
     ...flag("--volatile", source.volatile?.join(",")),
     ...flag("--curl", connectionCommand(source)),
     ...flag("--effects", source.effects),
+    ...flag("--other-query", source.otherQuery),
     ...rate,
     ...flag("--max-objects", source.maxObjects),
     ...flag("--header", source.keyHeader),
@@ -77,12 +80,19 @@ function connectionCommand({ connection, urls: [url = "…"] }: DirectSource): s
   return connection && ["curl", shellWord(url), ...connectionWords(connection)].join(" ");
 }
 
-export function headerArguments({ headers }: DirectSource): readonly string[] {
-  return headers.flatMap((name) => ["--header", `${name}: …`]);
+export function headerArguments({ headers, otherUser = [] }: DirectSource): readonly string[] {
+  return [
+    ...headers.flatMap((name) => ["--header", `${name}: …`]),
+    ...otherUser.flatMap((name) => ["--other-user", `${name}: …`]),
+  ];
+}
+
+function headerNameOf(line: string): string {
+  return line.slice(0, Math.max(0, line.indexOf(":"))).toLowerCase();
 }
 
 /** What the user must give a replay again, since a report contains no secrets. */
-export type GivenAgain = Pick<DirectOptions, "url" | "body" | "header">;
+export type GivenAgain = Pick<DirectOptions, "url" | "body" | "header" | "otherUser">;
 
 /** Reads the target of an earlier run again. It may have changed since then. */
 export function targetAgain(source: Source, again: GivenAgain): Promise<DescribedTarget> {
@@ -98,16 +108,20 @@ async function fileAgain(
   throw new Failure("usage", `found --${given}, expected it only for a run with --url: this run read a target file`);
 }
 
-async function directAgain(source: DirectSource, { url, body, header = [] }: GivenAgain): Promise<DescribedTarget> {
+async function directAgain(
+  source: DirectSource,
+  { url, body, header = [], otherUser }: GivenAgain,
+): Promise<DescribedTarget> {
   const given = { url, body };
   const missing = source.withheld.filter((name) => given[name] === undefined);
-  const names = header.map((line) => line.slice(0, Math.max(0, line.indexOf(":"))).toLowerCase());
-  const missingHeaders = source.headers.filter((name) => !names.includes(name.toLowerCase()));
+  const lacking = (flag: string, names: readonly string[] = [], lines: readonly string[] = []) =>
+    names.flatMap((name) => (lines.map(headerNameOf).includes(name.toLowerCase()) ? [] : `${flag} '${name}: …'`));
+  const missingHeaders = [
+    ...lacking("--header", source.headers, header),
+    ...lacking("--other-user", source.otherUser, otherUser),
+  ];
   if (missing.length > 0 || missingHeaders.length > 0) {
-    const options = [
-      ...missing.map((name) => `--${name} '…'`),
-      ...missingHeaders.map((name) => `--header '${name}: …'`),
-    ];
+    const options = [...missing.map((name) => `--${name} '…'`), ...missingHeaders];
     throw new Failure("usage", `a report contains no secrets. Give these again, as in the run: ${options.join(" ")}`);
   }
   const { effects, rateLimit, maxObjects, keyHeader, volatile, connection = [] } = source;
@@ -129,6 +143,8 @@ async function directAgain(source: DirectSource, { url, body, header = [] }: Giv
     connection,
     ...(volatile && { volatile }),
     header: keyHeader ? [...header, keyHeader] : header,
+    ...(source.otherUser && otherUser && { otherUser }),
+    ...(source.otherQuery && { otherQuery: source.otherQuery }),
     ...(effects && { effects }),
     ...(rateLimit && { rateLimit }),
     ...(maxObjects && { maxObjects }),

@@ -13,6 +13,8 @@ const URL_FLAGS = [
   "--request",
   "--body",
   "--header",
+  "--other-user",
+  "--other-query",
   "--curl",
   "--effects",
   "--success",

@@ -15,6 +15,8 @@ export function addUrlOptions(command: Command): Command {
     .option("--request <line>", "the request to send to --url, such as 'POST /orders'")
     .option("--body <text>", "the request body: JSON, a form, or @file")
     .option("--header <line>", "a request header, such as 'authorization: Bearer …' (repeatable)", collect)
+    .option("--other-user <line>", "a header that differs for a second user (repeatable)", collect)
+    .option("--other-query <text>", "a query string that changes the outcome, such as channel=phone")
     .option("--success <status>", "statuses of a success, or /code=0 (default: 200,201,202)", several)
     .option(
       "--outcome <pointer>",

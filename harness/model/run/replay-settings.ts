@@ -38,6 +38,9 @@ const source = z.discriminatedUnion("kind", [
     keyHeader: z.string().optional(),
     /** Names of the caller's headers. Their values are secrets. */
     headers: z.array(z.string()),
+    /** Names of the headers in `--other-user`. */
+    otherUser: z.array(z.string()).optional(),
+    otherQuery: z.string().optional(),
     /** The options that were not stored, because their values contain a secret. */
     withheld: z.array(z.enum(["url", "body"])),
   }),

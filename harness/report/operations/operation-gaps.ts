@@ -22,7 +22,7 @@ const OF_SOURCES: readonly (SkipKind | undefined)[] = [
 ];
 
 const OF_KEYS: readonly SituationId[] = ["payload", "user", "expiry"];
-const NEEDS_FILE = "what needs a target file, such as a database error or a second user → idemproof init";
+const NEEDS_FILE = "what needs a target file, such as a database error → idemproof init";
 
 /** Whether the scenario was skipped, or passed without its main check. */
 export function provesNothing({ verdict, skipKind }: Scenario): boolean {

@@ -132,6 +132,7 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   "one-caller": {
     topic: "one key from two users",
     fix: "callers: { alice: { headers: … }, bob: { headers: … } }",
+    flag: "--other-user 'authorization: …', without --effects",
     entry: "callers",
     rank: RANKS.likely,
   },
@@ -210,6 +211,7 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   "no-query": {
     topic: "a used key with another query string",
     fix: "operations.<name>.query: channel=phone",
+    flag: "--other-query channel=phone",
     entry: "operations.<name>.query",
   },
   "no-compensated": {
