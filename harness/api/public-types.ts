@@ -101,6 +101,8 @@ export interface RunOptions extends ExploreOptions {
   readonly concurrency?: number | undefined;
   /** Runs only the scenarios with these ids. */
   readonly only?: readonly string[] | undefined;
+  /** Tests only the routes that have changed since this Git branch or commit, such as `"origin/main"`. */
+  readonly since?: string | undefined;
   /** Tests only these routes, such as `"POST /orders/:id/ship"` or `"/ship"`. */
   readonly route?: string | readonly string[] | undefined;
   /** Leaves out the scenarios with these ids. */

@@ -43,6 +43,7 @@ export function runCommand(): Command {
   );
   addShardOptions(addEnvironmentOptions(addSizeOptions(command)))
     .option("--route <text>", "test only this route, such as 'POST /orders' (repeatable)", collect)
+    .option("--since <ref>", "test only the routes that changed since this Git branch or commit")
     .option("--update-routes", "update the snapshot of how each route handles a repeat")
     .option("--only <scenario>", "run only these scenarios (repeatable, or comma-separated)", several)
     .option("--except <scenario>", "skip these scenarios (repeatable, or comma-separated)", several)

@@ -31,11 +31,12 @@ export function forUpdate(
 export async function updateRoutes(
   parts: TargetParts,
   whole: WholeRun,
-  { route, bail, budgetMs }: RunChoices,
+  { route, since, bail, budgetMs }: RunChoices,
 ): Promise<void> {
   const groups = whole.parts.flatMap(({ judgement }) => routeGroupsOf(judgement));
   if (groups.length === 0) return;
-  const isComplete = !route && !bail && !budgetMs && whole.parts.every(({ report }) => report.ending === "done");
+  const isComplete =
+    !route && !since && !bail && !budgetMs && whole.parts.every(({ report }) => report.ending === "done");
   for (const { target } of parts)
     for (const line of await saveSnapshots(target, groups, isComplete ? "only" : "some"))
       process.stderr.write(`${line}\n`);

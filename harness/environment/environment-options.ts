@@ -11,6 +11,8 @@ export interface EnvironmentOptions extends ServerOptions {
    * If true, replicas and workers preload the hook that maps statements to source lines. The hook starts switched off.
    */
   readonly hasLineHook?: boolean;
+  /** That hook also reports which functions run, for `--since`. */
+  readonly hasCoverage?: boolean;
   /** The `start.env` of earlier tries of `init`, whose migration may serve again. */
   readonly triedVariables?: readonly object[] | undefined;
   /**

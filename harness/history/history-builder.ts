@@ -13,6 +13,7 @@ import { groupFromStored } from "../model/run/stored-route.ts";
 import type { TableReading } from "../model/run/writes.ts";
 import { headersJudged } from "../model/target/contract.ts";
 import type { Micros } from "../model/target/operation.ts";
+import type { JourneySelection } from "../model/target/selection.ts";
 import { AttemptTemplates } from "./attempt-templates.ts";
 import { AttemptStore } from "./attempts/attempt-store.ts";
 import { type LastReading, type Truths, truthsIn } from "./ground-truth.ts";
@@ -41,6 +42,7 @@ export class HistoryBuilder {
   #busy: History["busy"] = [];
   #spending: RunHistory["spending"];
   readonly #scripts: ScriptTry[] = [];
+  readonly #selections = new Map<string, JourneySelection>();
   readonly #deals = new Map<string, RouteDeal>();
   #lastAt: Micros = 0;
   /** The number of outcomes whose attempt is missing. */
@@ -75,6 +77,9 @@ export class HistoryBuilder {
         this.#run = event.run;
         this.#attempts.keepHeaders(headersToKeep(event.run));
         return;
+      case "selected":
+        this.#selections.set(event.journey, event);
+        break;
       case "dealt":
         this.#deals.set(event.deal.journey, event.deal);
         return;
@@ -182,6 +187,7 @@ export class HistoryBuilder {
       ...(this.#tables.size > 0 && { tables: new Map(this.#tables) }),
       ...(this.#experiments && { experiments: { ...this.#experiments, trials: this.#experiments.trials.build() } }),
       ...(this.#scripts.length > 0 && { scripts: [...this.#scripts] }),
+      ...(this.#selections.size > 0 && { selections: [...this.#selections.values()] }),
       ...(this.#deals.size > 0 && { deals: [...this.#deals.values()] }),
       ...(this.#spending && { spending: this.#spending }),
       durationMs: Math.round(this.#lastAt / 1000),

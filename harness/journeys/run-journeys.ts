@@ -21,6 +21,7 @@ import { scriptMemoryOf } from "./trials/replay/script-service.ts";
 import { Agenda } from "./trials/schedule/agenda.ts";
 import { orBareRecord } from "./trials/schedule/bare-record.ts";
 import { cellCountOf } from "./trials/schedule/cell-count.ts";
+import { ChangedRoutes } from "./trials/schedule/changed-routes.ts";
 import { unchosenInWords } from "./trials/schedule/chosen-phases.ts";
 import { ChosenRoutes } from "./trials/schedule/chosen-routes.ts";
 import { FurtherEnvironments } from "./trials/schedule/further-environments.ts";
@@ -43,10 +44,13 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   const phases = again ? undefined : chosen?.scenarios;
   const isQuick = step.isQuick ?? false;
   const { stage, scenario } = tools;
+  const { since } = stage.target;
   const capacity = new SpareCapacity();
   await using target = first?.target.movedTo(stage) ?? (await RestorableTarget.open(stage));
   using traces = new TrialTraces(stage, only?.trials ?? again?.failures.flat().map(({ plan }) => plan));
   if (first) traces.endIdleTime(first.statements);
+  const coverage = stage.running.lineHook?.coverage;
+  await coverage?.enter("idle");
   const { start, restless } = first ?? (await observeIdleService(target, traces));
   scriptMemoryOf(stage.journal).seed = start;
   const choice = new ChosenRoutes(chosen);
@@ -57,12 +61,16 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   );
   let isUsed = false;
   const runOne = async ([name, file]: (typeof journeys)[number], spare?: string) => {
-    const isWanted = (one: JourneyRequest): boolean => (spare === undefined ? choice.wants(one) : one.route === spare);
+    if (isUsed) await coverage?.enter("start");
     if (isUsed) await target.restore(start, { restarts: true });
     const journey = new JourneyRun(tools, target, name, file, new Agenda(keyChecks, phases));
+    const changed = new ChangedRoutes(journey);
+    const isWanted = (one: JourneyRequest): boolean =>
+      spare === undefined ? choice.wants(one) && changed.wants(one) : one.route === spare;
     if (first?.recorded && !isUsed) journey.adopt(first);
     isUsed = true;
     journey.onRequests = (all) => {
+      changed.selectAmong(all);
       const deal = spare === undefined && choice.deal(name, all);
       if (deal) stage.journal.record({ type: "dealt", at: stage.now(), deal });
     };
@@ -103,7 +111,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
       else {
         // The saved snapshot already gives the number of routes,
         // so parallel copies of the service can start before the recording.
-        if (!chosen?.routes && !chosen?.shard) further.growFor(Object.keys(journey.file.saved ?? {}).length);
+        if (!chosen?.routes && !chosen?.shard && !since) further.growFor(Object.keys(journey.file.saved ?? {}).length);
         journey.hasNamedRoutes = chosen?.routes !== undefined;
         const rounds = new Rounds(journey, isQuick);
         stage.trialWatch?.countWith?.(() => cellCountOf(journey));
@@ -114,6 +122,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
         );
         if (chosen?.routes) journey.lostRoutes = [];
         await rounds.playAll();
+        changed.end();
       }
       isDone = !chosen?.isSurvey;
     } finally {
@@ -121,13 +130,13 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
       await further.end(isDone);
       save(own);
     }
-    const wantsAllRoutes = !only && !again && !chosen?.routes && !choice.spares.has(name);
+    const wantsAllRoutes = !only && !again && !chosen?.routes && !choice.spares.has(name) && !changed.mayLeaveNoRoute;
     if (wantsAllRoutes && journey.routes.size === 0) throw noWriter(name, target);
   };
   for (const one of journeys) if (!only || groups.length === 0) await runOne(one);
-  choice.check(groups.map(({ facts }) => facts.route));
+  choice.check(since ? undefined : groups.map(({ facts }) => facts.route));
   // A history without a trial proves nothing, so a shard that got no route tests one of another shard.
-  for (const one of journeys.filter(([name]) => choice.spares.has(name)))
+  for (const one of journeys.filter(([name]) => !since && choice.spares.has(name)))
     if (groups.every(({ facts }) => facts.answer === "untested")) await runOne(one, choice.spares.get(one[0]));
   // Reset the stores, because an inconclusive scenario may run again in this environment.
   await target.restore(start);

@@ -75,6 +75,9 @@ function joinedHistory(histories: readonly RunHistory[], verdicts: readonly Scen
     run: first === undefined ? null : { ...(facts as typeof first), startedAt },
     scenarios,
     ...(watched.length > 0 && { watchedTables: joinedTables(watched) }),
+    ...(histories.some(({ selections }) => selections) && {
+      selections: histories.flatMap(({ selections = [] }) => selections),
+    }),
     ...joinedExperiments(histories),
     scripts: histories.flatMap(({ scripts = [] }) => scripts),
     // Uses the longest duration, because shards run in parallel.

@@ -12,7 +12,7 @@ import { weight } from "./finding.ts";
 import { withFootprints } from "./footprints/footprints.ts";
 import { withQuestions } from "./ledger/questions.ts";
 import { unjudgedRowReasons } from "./owner-rule-reasons.ts";
-import { clockReason, runReasons } from "./run-reasons.ts";
+import { clockReason, runReasons, selectsNoRoute } from "./run-reasons.ts";
 import { judgeScenario, type OnShare, type ScenarioVerdict } from "./scenario-verdict.ts";
 import { concludeSearch } from "./search.ts";
 import { withTrials } from "./trials/minimised.ts";
@@ -53,7 +53,7 @@ export function judge(recorded: RunHistory, invariants: readonly Invariant[], on
 
 /** Like `judge`, but does not announce the verdict. Use it for any verdict other than the run's own. */
 export function judgeQuietly(recorded: RunHistory, invariants: readonly Invariant[], onShare?: OnShare): Judgement {
-  const tallied = withFootprints(withTrials(recorded));
+  const tallied = withFootprints(withTrials(selectsNoRoute(recorded) ? { ...recorded, scenarios: [] } : recorded));
   const judged = judgeScenarios(tallied, invariants, new Set(), onShare);
   const { scenarios, reasons: ofSearch } = concludeSearch(judged);
   const history = withQuestions(

@@ -14,8 +14,14 @@ interface Judged extends JudgedWork {
   readonly hasSeveralIds?: boolean;
 }
 
+/** Whether `--since` left no route to test. The history then needs no trial. */
+export function selectsNoRoute({ selections, ending, damage }: RunHistory): boolean {
+  return ending === "done" && damage.length === 0 && selections?.every(({ withoutRoute }) => withoutRoute) === true;
+}
+
 export function runReasons(history: RunHistory, scenarios: readonly Judged[]): string[] {
-  const reasons: string[] = [];
+  const reasons = (history.selections ?? []).flatMap(({ withoutRoute = [] }) => withoutRoute);
+  if (selectsNoRoute(history)) return reasons;
   if (history.run === null) reasons.push("the history does not say which run it belongs to");
   if (history.attempts === 0) reasons.push("nothing was checked: the history contains no request");
   if (history.ending !== "done") reasons.push(endingReason(history));

@@ -10,6 +10,7 @@ import { together } from "../judge/reconciliation.ts";
 import type { ScenarioFacts } from "../model/run/history.ts";
 import { routeGroupsIn } from "../model/run/route-group.ts";
 import type { SkipKind } from "../model/run/skip-kind.ts";
+import { joinedSelection } from "../model/target/selection.ts";
 import { failuresOf, reportedLimits } from "./failures/causes.ts";
 import { foundIn } from "./failures/found.ts";
 import { searchIn, withSequence } from "./fuzz/make-sequence-report.ts";
@@ -83,6 +84,7 @@ function withoutSummary(
       violations: listed.filter((one) => one.invariant === invariant.id).map((one) => withSequence(one, judgement)),
     }),
   );
+  const since = joinedSelection((history.selections ?? []).map(({ selection }) => selection));
   const limits = reportedLimits(judgement);
   const orders = reportedInterleavings(history.scenarios);
   return {
@@ -137,6 +139,7 @@ function withoutSummary(
     ...(history.spending && { spent: history.spending }),
     ...objectsIn(routeGroupsIn(history.scenarios)),
     ...searchIn(judgement),
+    ...(since && { since }),
     ...(run?.shard && { shard: run.shard }),
     ...(causes.length > 0 && { causes }),
     ...(orders.length > 0 && { orders }),

@@ -26,7 +26,7 @@ export function notCovered(report: Report, harm?: Harm): readonly string[] {
   return [
     ...openColumns(report, isOfAnswers ? OF_WRONG_ANSWERS : SITUATION_IDS),
     ...(isOfAnswers ? new Set(urls) : []),
-    ...(hasUntested ? ["some routes"] : []),
+    ...(hasUntested || report.since?.unchanged.length ? ["some routes"] : []),
   ];
 }
 

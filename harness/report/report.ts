@@ -9,6 +9,7 @@ import { SKIP_KINDS } from "../model/run/skip-kind.ts";
 import { spendingSchema } from "../model/run/spending.ts";
 import { LEVELS } from "../model/target/contract.ts";
 import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
+import { selectionSchema } from "../model/target/selection.ts";
 import { reportedSearch } from "./fuzz/sequence-report.ts";
 import { mergedShards } from "./parts/shard-report.ts";
 import { wholeSchema } from "./parts/whole.ts";
@@ -234,6 +235,8 @@ export const reportSchema = z.strictObject({
   spent: spendingSchema.optional(),
   /** Only for `fuzz`: how much it searched. */
   fuzz: reportedSearch.optional(),
+  /** Only with `--since`. If it selects no route, the verdict is `skip`, and the exit code is 0. */
+  since: selectionSchema.optional(),
   /** Only with `--shard`: the report covers this part of a run. */
   shard: shardStartSchema.optional(),
   /** The shards that this report combines. Set only by `merge`. */

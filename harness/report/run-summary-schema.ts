@@ -1,6 +1,8 @@
 /** The format of `summary.json`: all that a program needs to repair a service. A field that is added must be optional. */
+
 import { z } from "zod";
 import { HARM_IDS } from "../model/target/harm.ts";
+import { selectionSchema } from "../model/target/selection.ts";
 import { stepAtFault } from "./reported-route.ts";
 import { reportedSource } from "./reported-trace.ts";
 
@@ -58,6 +60,9 @@ export const runSummarySchema = z.object({
     .array(z.string())
     .optional()
     .describe("The columns with a dash or a `?`, and `some routes` if a route got no request. A defect may hide there"),
+  since: selectionSchema
+    .optional()
+    .describe("Only with `--since`: the selected routes with their reasons, and the unchanged ones"),
   error: z.object({ exitCode: z.int(), message: z.string() }).optional().describe("What ended the command"),
 });
 

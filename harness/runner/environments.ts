@@ -89,6 +89,7 @@ export async function openEnvironments(
       ...shared,
       ...turn,
       ...firstStart,
+      hasCoverage: target.since !== undefined,
       stage,
       usesLinks: usesLinks && stage === LINKED_STAGE,
       // The fault-free (`calm`) environment gets the store proxy only if needed, because the proxy slows it down.

@@ -48,6 +48,7 @@ const run: Record<keyof RunOptions, Rule> = {
   concurrency: wholeNumber(2, CONCURRENCY_MAX),
   only: arrayOf("scenario ids"),
   except: arrayOf("scenario ids"),
+  since: { expected: "a Git branch or commit, such as origin/main", accepts: isText },
   route: {
     expected: 'a route such as "POST /orders", or an array of them',
     accepts: (value) => [value].flat().every(isText),

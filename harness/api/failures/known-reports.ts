@@ -1,4 +1,5 @@
 /** `--known` and the key `known`: compares a run with the failures that a team accepts, and fails it only for others. */
+
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
@@ -6,6 +7,7 @@ import type { TargetFile } from "../../model/target/target.ts";
 import { comparedWith, knownFileOf } from "../../report/known.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import type { Report } from "../../report/report.ts";
+import { isUnchanged } from "../../report/reporters/selection-lines.ts";
 import { ownCommand } from "../own-command.ts";
 import { readKnown } from "../reports/report-file.ts";
 import { shownPath } from "../reports/shown-path.ts";
@@ -40,5 +42,5 @@ export function knownPathsOf({ directory, file }: KnowingTarget): readonly strin
 }
 
 export function withKnown(report: Report, earlier: readonly KnownFile[] | undefined): Report {
-  return earlier === undefined ? report : { ...report, known: comparedWith(report, earlier) };
+  return earlier === undefined || isUnchanged(report) ? report : { ...report, known: comparedWith(report, earlier) };
 }

@@ -35,7 +35,9 @@ import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
 import { withRoutesInCode } from "./routes-in-code.ts";
 import { type Observer, runParts } from "./run-parts.ts";
 import { sizeOf } from "./run-size.ts";
+import { partsSince } from "./since.ts";
 import type { StartedService } from "./started-service.ts";
+import { finishUnchanged } from "./unchanged-run.ts";
 import type { WholeRun } from "./whole-run.ts";
 
 const CERTAIN_AT_THE_END = "--bail did not shorten this run, because no failure was certain before the final check";
@@ -44,6 +46,8 @@ export interface RunChoices extends EngineChoices, ShardChoices {
   readonly only?: readonly string[];
   readonly except?: readonly string[];
   readonly route?: string | readonly string[] | undefined;
+  /** A Git ref. Only the routes that have changed since the merge base are tested. */
+  readonly since?: string | undefined;
   /** Measured from the start of the process. Each command and each API call has its own process. */
   readonly budgetMs?: number | undefined;
   readonly bail?: boolean;
@@ -79,7 +83,7 @@ interface BegunWork extends Work {
 
 export async function runTarget(whole: TargetParts, given: RunChoices, observer: RunObserver): Promise<WholeRun> {
   const choices = withSharedSeed(given);
-  const all = partsWithRoutes(whole, routeTexts(given.route));
+  const all = await partsSince(partsWithRoutes(whole, routeTexts(given.route)), choices);
   const work = { ...(await workOf(all, choices)), known: await knownFiles(choices.known, whole[0].target) };
   const parts = partsWithScenarios(all, work.scenarios);
   await using _ = await ReportDirectory.claim(resolve(choices.reportDir));
@@ -113,6 +117,7 @@ async function beginRunShard(
     "--only": listSetting(choices.only),
     "--except": listSetting(choices.except),
     "--route": listSetting(routeTexts(choices.route)),
+    ...(parts[0].target.since && { "--since": parts[0].target.since.base }),
     "--rounds": rounds,
     "--concurrency": concurrency,
     "--timeout": timeoutMs,
@@ -182,6 +187,11 @@ async function runPart(
   await using _ = part.folder === undefined ? null : await ReportDirectory.claim(directory);
   if (shard && !scenarios.some(ownIn(part, work, choices)))
     return await finishIdle({ ...part, shard, seed: size.seed, directory }, observer);
+  const { since } = part.target;
+  if (since && !since.selectRoutes)
+    return await finishUnchanged({ ...part, shard, seed: size.seed, directory }, since, observer);
+  if (since && !part.target.file.journeys)
+    warn("--since selects among the routes of `journeys`, so all `operations` run");
   if (part.target.remote?.isDirect)
     announceBound(part.target, outlineOf(part.target, scenarios, size, ownIn(part, work, choices)));
   for (let bail = choices.bail ?? false; ; bail = false) {

@@ -11,18 +11,21 @@ import { version } from "../package.ts";
 import { reportOf } from "../reports/run-report.ts";
 import { type FinishedRun, finish, type PartObserver } from "../run/finished-run.ts";
 
-interface Idle {
+export interface Idle {
   readonly target: Target;
-  readonly shard: ShardStart;
+  readonly shard: ShardStart | undefined;
   readonly seed: number;
   readonly directory: string;
 }
 
-/** Finishes a shard that has no tasks: writes empty reports, and starts no server. */
-export function finishIdle({ target, shard, seed, directory }: Idle, observer: PartObserver): Promise<FinishedRun> {
-  const judgement: Judgement = { ...judge(historyOf([]), invariants), result: "skip", reasons: [] };
+/** Finishes a run that has no tasks: writes empty reports, and starts no server. */
+export function finishIdle(
+  { target, shard, seed, directory }: Idle,
+  observer: PartObserver,
+  judgement: Judgement = { ...judge(historyOf([]), invariants), result: "skip", reasons: [] },
+): Promise<FinishedRun> {
   const facts = { target: target.file.name, contract: target.contract.id, startedAt: new Date().toISOString() };
-  const report = { ...reportOf(judgement), ...facts, seed, version, shard };
+  const report = { ...reportOf(judgement), ...facts, seed, version, ...(shard && { shard }) };
   return finish({ report, judgement, directory, result: "pass" }, observer);
 }
 

@@ -66,7 +66,17 @@ export const HELP_LAYOUTS: Readonly<Record<string, HelpLayout>> = {
   },
   run: {
     groups: {
-      [EVERYDAY]: ["--quick", "--route", "--bail", "--open", "--keep", "--update-routes", "--seed", "--verbose"],
+      [EVERYDAY]: [
+        "--quick",
+        "--since",
+        "--route",
+        "--bail",
+        "--open",
+        "--keep",
+        "--update-routes",
+        "--seed",
+        "--verbose",
+      ],
       "In CI": ["--budget", "--known", "--fail-on-limits", "--report-dir", "--json", "--shard", "--run-name"],
       [AT_URL]: URL_FLAGS,
       [LIMITS]: LIMIT_FLAGS,

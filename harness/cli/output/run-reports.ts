@@ -6,6 +6,7 @@
 import { join } from "node:path";
 import { PAGE, saveReports } from "../../api/reports/save-reports.ts";
 import { shownPath } from "../../api/reports/shown-path.ts";
+import { escaped } from "../../core/escaped.ts";
 import { exitCodes } from "../../core/exit.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { storiesOf } from "../../report/failures/make-story.ts";
@@ -13,6 +14,7 @@ import { idleShardLine, isIdleShard } from "../../report/parts/shard-report.ts";
 import type { Report } from "../../report/report.ts";
 import { jsonReport } from "../../report/reporters/json.ts";
 import { markdownSummary } from "../../report/reporters/markdown/markdown.ts";
+import { isUnchanged, selectionLines, unchangedText } from "../../report/reporters/selection-lines.ts";
 import { type TerminalOptions, terminalReport } from "../../report/reporters/terminal/terminal.ts";
 import { briefReport } from "../../report/reporters/terminal/terminal-brief.ts";
 import { hasColor } from "../../terminal/color.ts";
@@ -41,6 +43,8 @@ export function printReport(report: Report, judgement: Judgement | null, printin
 export function readableReport(report: Report, options: Printing & TerminalOptions): string {
   const { directory, notice, exitCode = exitCodes.pass } = options;
   if (isIdleShard(report) && exitCode === exitCodes.pass) return idleShardLine(report.shard);
+  if (isUnchanged(report) && exitCode === exitCodes.pass)
+    return [...selectionLines(report, isVerbose()), `SKIP  ${unchangedText(report.since)}`, ""].map(escaped).join("\n");
   // Only verbose output needs this line, because the brief report already shows the path of report.html.
   const folder = isVerbose() && directory !== null ? `reports in ${shownPath(directory)}` : null;
   const notices = [notice, costHint(report, options.isNarrowed), folder];

@@ -15,6 +15,7 @@ import { copyPythonHook } from "../python/python-hook.ts";
 import { withoutLinks } from "../sandbox/paths.ts";
 import { sayOnce } from "../sandbox/say-once.ts";
 import { blamesServiceVariable } from "../start/blamed-variables.ts";
+import { CoverageLog } from "./coverage-log.ts";
 import { type LineNote, notesIn, senderName } from "./line-notes.ts";
 
 const PREFIX = "idemproof-lines-";
@@ -29,6 +30,8 @@ const NAMES_HOOK = new RegExp(`${PREFIX}\\S*/hook\\.cjs(?!:\\d)|in NODE_OPTIONS`
 export class LineHook implements Disposable {
   /** The user's folder to which the paths in the notes are relative. */
   readonly root: string;
+  /** Set by `addCoverage`. */
+  coverage: CoverageLog | undefined;
   readonly #reaper: Reaper;
   readonly #directory: string;
   readonly #roots: readonly string[];
@@ -73,6 +76,11 @@ export class LineHook implements Disposable {
       // The folder may be gone, because an environment can be removed before its trials are written to the history.
       return false;
     }
+  }
+
+  /** Makes the processes that start from now on report which functions they run. */
+  addCoverage(): void {
+    this.coverage = new CoverageLog(join(this.#directory, "coverage"), this.#roots, this.#started);
   }
 
   /** Each process notices the switch at its next request, statement, or call. */
@@ -135,7 +143,7 @@ export class LineHook implements Disposable {
     const settings = { notes: this.#notes, bytesMax: NOTES_BYTES_MAX, loaded, sender: name, roots: this.#roots };
     const preload = `--require ${JSON.stringify(join(this.#directory, "hook.cjs"))}`;
     return {
-      IDEMPROOF_LINES: JSON.stringify(settings),
+      IDEMPROOF_LINES: JSON.stringify({ ...settings, coverage: this.coverage?.folder }),
       NODE_OPTIONS: `${env["NODE_OPTIONS"] ?? ""} ${preload}`.trim(),
       PYTHONPATH: [this.#directory, env["PYTHONPATH"]].filter(Boolean).join(delimiter),
     };

@@ -18,7 +18,6 @@ import { allTextsOf, bodyTextOf } from "../../actions/request/exact-request.ts";
 import { Failure } from "../../core/fail.ts";
 import { epochMsOf, TIME } from "../../core/timestamps.ts";
 import { adviceOnResponses, type TestRequest } from "../../environment/dependencies/poor-responses.ts";
-import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import { exitInWords } from "../../environment/process/exit-in-words.ts";
 import { endOfLog } from "../../environment/start/likely-fix.ts";
 import { until } from "../../environment/until.ts";
@@ -27,6 +26,7 @@ import type { SuiteGap } from "../../model/run/route-facts.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { type HttpRequest, type Outcome, withoutIds } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
+import type { CoverageWindow } from "../../model/target/selection.ts";
 import { asLogin } from "../../model/target/tokens.ts";
 import { keepSecretsOf, keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
 import type { Stage } from "../../runner/stage.ts";
@@ -66,6 +66,8 @@ export interface Exchanged {
   readonly settled: Checkpoint;
   /** The request's writing statements and calls, joined into a fingerprint of its code path. */
   readonly way: string;
+  /** With `--since`: the windows of coverage that belong to the request. */
+  readonly windows?: readonly CoverageWindow[];
   /** The tables that the request has read. */
   readonly reads: readonly string[];
   /** The statements and calls of the request and of its background work. */
@@ -112,7 +114,7 @@ export async function recordTest(
   await using recorder = await Recorder.open(
     service,
     journey.port ?? 0,
-    withCheckpoints(target, exchanges, PAUSES_MS[pauses], new PathTokens(secrets), calls),
+    withCheckpoints(target, exchanges, PAUSES_MS[pauses], new PathTokens(secrets), running),
   ).catch((error: Error) => Promise.reject(new TestFailure("usage", `journeys.${name}: ${error.message}`)));
   const { origin } = recorder.url;
   const variables = { IDEMPROOF_URL: origin, [journey.urlVariable ?? "IDEMPROOF_URL"]: origin };
@@ -183,8 +185,9 @@ export function withCheckpoints(
   exchanges: (Exchanged & Work)[],
   pauseMs: number,
   tokens: PathTokens,
-  calls: readonly SeenCall[],
+  { dependencies: mocks, lineHook }: Stage["running"],
 ): Around {
+  const calls = mocks?.log.calls ?? [];
   const { gate } = target;
   /** The routes that did no work after their response. The recorder skips the pause for their later requests. */
   const prompt = new Set<string>();
@@ -201,6 +204,7 @@ export function withCheckpoints(
       for (const ms of times) if (Math.abs(ms - Date.now()) > NOW_MS) target.origin.namedTimes.add(ms);
     }
     await target.untilUp();
+    const ofRequest = await lineHook?.coverage?.enter("request");
     const before = await target.checkpoint();
     const pathTokens = tokens.hideIn(request.path, before);
     tokens.learnFrom(message);
@@ -218,6 +222,7 @@ export function withCheckpoints(
     const responded = await target.checkpoint();
     const way = wayNow();
     const reads = gate.observed.flatMap(({ at, tables }) => (at.kind === "read" ? tables : []));
+    const ofJob = await lineHook?.coverage?.enter("job");
     const route = `${pauseMs} ${request.method} ${withoutIds(request.path)} ${way}`;
     // To save time, do not pause after a GET that wrote nothing. Later replays still find any background work of it.
     const mayWork = pauseMs > 0 && (request.method !== "GET" || changedRows(before, responded).length > 0);
@@ -249,6 +254,7 @@ export function withCheckpoints(
       steps: [...gate.observed],
       dependencies,
       ofJobs,
+      ...(ofRequest && ofJob && { windows: [ofRequest, ofJob] }),
     });
   };
 }

@@ -8,6 +8,7 @@ import type { Limit } from "../target/harm.ts";
 import type { Job, Pending } from "../target/job.ts";
 import type { Attempt, Micros, Outcome } from "../target/operation.ts";
 import type { GroupKind } from "../target/related.ts";
+import type { JourneySelection } from "../target/selection.ts";
 import type { Account } from "./account.ts";
 import type { BlockedKey } from "./blocked-key.ts";
 import type { InterleavingStart, Side } from "./interleaving.ts";
@@ -450,6 +451,8 @@ export type Event =
   | { readonly type: "written"; readonly at: Micros; readonly stage: StageName; readonly reading: TableReading }
   /** Only in a shard. The latest event of each journey is the valid one. */
   | { readonly type: "dealt"; readonly at: Micros; readonly deal: RouteDeal }
+  /** With `--since`. A later event of a journey replaces the earlier one. */
+  | ({ readonly type: "selected"; readonly at: Micros } & JourneySelection)
   /** The latest `spent` event is the valid one, even if it follows the end of the run. */
   | { readonly type: "spent"; readonly at: Micros; readonly spending: Spending }
   /**

@@ -6,6 +6,7 @@
 import type { Contract } from "../target/contract.ts";
 import type { Job } from "../target/job.ts";
 import type { Attempt, Micros, Outcome } from "../target/operation.ts";
+import type { JourneySelection } from "../target/selection.ts";
 import type { BlockedKey } from "./blocked-key.ts";
 import type { Effect, Ending, Event, KeyRecord, RaceReceipt, RunFacts, StageName } from "./event.ts";
 import type { Footprints, WatchedTables } from "./footprint.ts";
@@ -244,6 +245,8 @@ export interface RunHistory {
   readonly scripts?: readonly ScriptTry[];
   /** How a shard has divided the routes of each journey. Absent without shards, and in older histories. */
   readonly deals?: readonly RouteDeal[];
+  /** Only with `--since`. */
+  readonly selections?: readonly JourneySelection[];
   readonly durationMs: number;
   readonly attempts: number;
   /** How the run ended. `cut` means that the history is truncated. */

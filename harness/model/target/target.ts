@@ -14,6 +14,7 @@ import { group } from "./related.ts";
 import type { Remote } from "./remote.ts";
 import { data, type Rows } from "./rows.ts";
 import { field, route, text } from "./schema-text.ts";
+import type { Since } from "./selection.ts";
 import { SIZE_NAMES } from "./size.ts";
 import { delivery } from "./target-delivery.ts";
 import { dependencies } from "./target-dependencies.ts";
@@ -215,6 +216,8 @@ export interface Target {
   readonly onlyMembers?: readonly string[];
   /** For journeys: the routes that the code of the service declares, such as `DELETE /orders/:id`. */
   readonly routesInCode?: readonly string[];
+  /** With `--since`. It has no `selectRoutes` if only documents and comments have changed. */
+  readonly since?: Since;
   /** For journeys: reads the code of the service. */
   readonly sources?: () => readonly SourceText[];
   /** Like `sources`, but includes code in any language, schemas, and OpenAPI documents. */

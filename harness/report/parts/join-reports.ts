@@ -3,6 +3,7 @@
 import { grouped } from "../../core/grouped.ts";
 import { together } from "../../judge/reconciliation.ts";
 import { worstOf } from "../../model/run/invariant.ts";
+import { joinedSelection } from "../../model/target/selection.ts";
 import { missesWrites } from "../older-report.ts";
 import { withFewQuestions } from "../remarks/few-questions.ts";
 import { sourcesOf } from "../remarks/sources.ts";
@@ -11,6 +12,7 @@ import type { Report, ReportedViolation } from "../report.ts";
 import { testedAmong } from "../reported-route.ts";
 import { resultOf } from "../reporters/failures/known-text.ts";
 import type { Warning } from "../reporters/questions.ts";
+import { isUnchanged } from "../reporters/selection-lines.ts";
 import { joinedRoutes, withSharedTicks } from "../route-table.ts";
 import { joinedSummary } from "./join-summaries.ts";
 import { idIn, type JoinedReport, textsFromParts } from "./report-parts.ts";
@@ -31,7 +33,8 @@ type TestedPart = PlannedPart & { readonly report: Report };
  */
 export function joinedReport(planned: readonly PlannedPart[], whyUntested: string): JoinedReport {
   const finished = planned.flatMap(({ report, ...part }) => (report === undefined ? [] : { ...part, report }));
-  const busy = finished.filter(({ report }) => !isIdleShard(report));
+  const isIdle = (report: Report): boolean => isIdleShard(report) || isUnchanged(report);
+  const busy = finished.filter(({ report }) => !isIdle(report));
   const parts = (busy.length > 0 ? busy : finished).map(withJoinedIds);
   const first = finished[0]?.report;
   if (first === undefined) throw new Error("a joined report needs the report of a part");
@@ -53,15 +56,17 @@ export function joinedReport(planned: readonly PlannedPart[], whyUntested: strin
   const sum = (of: (report: Report) => number): number => reports.reduce((total, one) => total + of(one), 0);
   const notTested = untested.length === 0 ? [] : [`[${untested.join(", ")}] not tested: ${whyUntested}`];
   const summaries = planned
-    .filter(({ report }) => report === undefined || busy.length === 0 || !isIdleShard(report))
+    .filter(({ report }) => report === undefined || busy.length === 0 || !isIdle(report))
     .map(({ name, folder, report }) => ({ name, folder, summary: report?.summary }));
   const { unresolved, ...counts } = together(parts.map(reconciliationOf));
   const routes = joinedRoutes(withSharedTicks(reports.flatMap((one) => one.routes ?? [])));
+  const since = joinedSelection(finished.flatMap(({ report }) => report.since ?? []));
   const watched = joinedWatched(reports);
   return {
     ...base,
     verdict: resultBy(({ verdict }) => verdict),
     reasons: [...textsFromParts(base, ({ reasons }) => reasons), ...notTested],
+    ...(since && { since }),
     summary: joinedSummary(summaries),
     routes,
     ...(reports.some((one) => one.testedRoutes !== undefined) && { testedRoutes: testedAmong(routes) }),

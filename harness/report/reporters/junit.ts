@@ -22,6 +22,7 @@ import { countsLabel, countsText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
 import { leftOutOfRoutes } from "./route-limits.ts";
 import { routeRows, testedLines } from "./route-rows.ts";
+import { isUnchanged, selectionLines, unchangedText } from "./selection-lines.ts";
 import { summaryRows } from "./summary-rows.ts";
 import { proofLines } from "./terminal/proof-terminal.ts";
 import { watchedText } from "./watched-text.ts";
@@ -60,6 +61,11 @@ export function junitReport(given: Report): string {
     const reasons = [shardNote(report.shard)];
     const run: Case = { name: "the whole run", verdict: "skip", message: "", reasons, text: "", seconds: 0 };
     addCase(scenarios, `${report.target}.run`, run);
+  }
+  if (report.since) {
+    const reasons = isUnchanged(report) ? [unchangedText(report.since)] : selectionLines(report, true).slice(0, 1);
+    const others: Case = { name: "the unchanged routes", verdict: "skip", message: "", reasons, text: "", seconds: 0 };
+    if (isUnchanged(report) || report.since.unchanged.length > 0) addCase(scenarios, `${report.target}.run`, others);
   }
   const invariants: Suite = { name: "invariants", cases: [] };
   for (const { id, statement, verdict, level, reasons, violations, violationCount } of report.invariants) {

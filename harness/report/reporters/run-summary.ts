@@ -19,13 +19,14 @@ export function runSummaryOf(report: Report): RunSummary {
     findings: findingsOf(report),
     questions,
     reasons: [...new Set(reasons)].filter((reason) => questions.every(({ text }) => text !== reason)),
+    ...(report.since && { since: report.since }),
     ...(open.length > 0 && { notCovered: [...open] }),
   });
 }
 
 export function summaryWith(
   given: Report["verdict"] | "error",
-  content: Partial<Pick<RunSummary, "findings" | "questions" | "reasons" | "notCovered" | "error">>,
+  content: Partial<Pick<RunSummary, "findings" | "questions" | "reasons" | "notCovered" | "since" | "error">>,
 ): RunSummary {
   const result = given === "skip" ? "inconclusive" : given;
   return { format: 1, passed: result === "pass", result, findings: [], questions: [], reasons: [], ...content };

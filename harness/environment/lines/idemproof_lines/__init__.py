@@ -3,6 +3,7 @@
 import contextlib
 
 from . import drivers, orms, sqlite
+from .coverage import Coverage
 from .settings import SETTINGS
 
 PATCHES = {
@@ -27,6 +28,8 @@ PATCHES = {
 
 
 def start() -> None:
-    """Tell Idemproof that this process has loaded the hook."""
+    """Tell Idemproof that this process has loaded the hook, and report coverage if it asks for that."""
     with contextlib.suppress(Exception):
         open(SETTINGS["loaded"], "w").close()
+        if "coverage" in SETTINGS:
+            Coverage(SETTINGS["coverage"]).start()

@@ -17,6 +17,8 @@ if TYPE_CHECKING:
         bytesMax: int
         # The file that the hook creates at its start.
         loaded: str
+        # The folder for the logs of coverage. Only `run --since` has one.
+        coverage: str
         # The name of the replica or the worker.
         sender: str
         # The folders of the project, each with a slash at its end.

@@ -4,13 +4,14 @@
  */
 const channels: typeof import("node:diagnostics_channel") = require("node:diagnostics_channel");
 const modules: typeof import("node:module") = require("node:module");
+const { reportCoverage }: import("./coverage.cts").Exports = require("./coverage.cjs");
 const { DRIVERS }: import("./drivers.cts").Exports = require("./drivers.cjs");
 const { isOn, note, sayLoaded }: import("./notes.cts").Exports = require("./notes.cjs");
 const { watchPromises }: import("./origins.cts").Exports = require("./origins.cjs");
-const { after, textOf }: import("./patch.cts").Exports = require("./patch.cjs");
+const { after, safely, textOf }: import("./patch.cts").Exports = require("./patch.cjs");
 const { patchClassOf }: import("./postgres-js.cts").Exports = require("./postgres-js.cjs");
 const { followTicks }: import("./prisma.cts").Exports = require("./prisma.cjs");
-const { keepSourceMaps }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
+const { keepSourceMaps, settings }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
 const sqlite: import("./sqlite.cts").Exports = require("./sqlite.cjs");
 
 const PATCHES = [...DRIVERS, ...sqlite.DRIVERS];
@@ -39,6 +40,7 @@ module.exports = Object.entries(listeners).map(([name, listener]) => {
   return channel;
 });
 sayLoaded();
+safely(() => settings.coverage && reportCoverage(settings.coverage));
 
 function noteCall(request: unknown): void {
   note("call", () => `${textOf(request, "method")} ${textOf(request, "path")}`);

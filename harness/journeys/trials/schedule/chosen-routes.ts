@@ -48,11 +48,11 @@ export class ChosenRoutes {
 
   /**
    * Throws if a `--route` value matches no tested route.
-   * With `--shard`, any recorded route counts, since another shard may test it.
+   * With `--shard` or without `tested`, any recorded route counts, because the run may leave it out.
    */
-  check(tested: readonly string[]): void {
+  check(tested: readonly string[] | undefined): void {
     const { routes = [], shard } = this.#choice;
-    const recorded = shard ? [...this.#formerNames.keys()] : tested;
+    const recorded = shard || !tested ? [...this.#formerNames.keys()] : tested;
     const text = routes.find((one) => !recorded.some((route) => this.#names(one, route)));
     if (text !== undefined)
       throw new TestFailure(

@@ -185,6 +185,7 @@ export class JourneyRun {
     if (!this.#adopted) stage.trialWatch?.tell(`recording ${this.name}`, "recording");
     const recorded = this.#adopted ?? (await this.#recordTest());
     this.#adopted = undefined;
+    await stage.running.lineHook?.coverage?.end();
     const prefix = Object.keys(stage.target.file.journeys ?? {})[0] === this.name ? "" : `${this.name}: `;
     const named = requestsOf(recorded, this.file, this.target, prefix, this.#contract);
     for (const one of named) this.target.aliases.learn(one);
@@ -235,6 +236,7 @@ export class JourneyRun {
       if (error.mayNeedHaste) this.#pauses = "none";
       else if (await this.target.rights.giveBack()) this.#pauses = "short";
       else throw error;
+      if (this.#recorded === undefined) await this.tools.stage.running.lineHook?.coverage?.enter("start");
       return this.#recordTest();
     }
   }

@@ -6,16 +6,15 @@ import { idIn, reportsIn, splitId } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { fewNames } from "../few-names.ts";
+import { isUnchanged } from "../selection-lines.ts";
 import { causeWith, isDefectOf, toldCauses } from "./told-causes.ts";
 
 type Known = NonNullable<Report["known"]>;
 
 /** The verdict that the reports show. It decides the exit code. Known failures do not count. */
-export function resultOf({
-  known,
-  verdict,
-  failsOnLimits,
-}: Pick<Report, "known" | "verdict" | "failsOnLimits">): Report["verdict"] {
+export function resultOf(report: Pick<Report, "known" | "verdict" | "failsOnLimits" | "since">): Report["verdict"] {
+  const { known, verdict, failsOnLimits } = report;
+  if (isUnchanged(report)) return "pass";
   return failsOnLimits ? "fail" : (known?.result ?? verdict);
 }
 

@@ -1,8 +1,10 @@
 /** The scorecard with its footnotes. A route that failed links to its cause, and each cell to its trials. */
+
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { sentence, toldCauses } from "../failures/told-causes.ts";
 import { MEANINGS, type ScoreRow, scorecardOf, withoutScorecard } from "../scorecard.ts";
+import { selectionLines } from "../selection-lines.ts";
 import { MARKS } from "../terminal/terminal-style.ts";
 import { CellTrials } from "./cell-trials.tsx";
 import { Facts } from "./coverage.tsx";
@@ -13,7 +15,8 @@ const TRIALS_MAX = 5_000;
 
 export function Routes({ report }: { report: Report }): VNode {
   const { columns, rows, folded, footnotes, legend } = scorecardOf(report);
-  if (rows.length === 0 && folded === undefined) return <Facts facts={withoutScorecard(report).map(sentence)} />;
+  if (rows.length === 0 && folded === undefined)
+    return <Facts facts={[...withoutScorecard(report), ...selectionLines(report, true)].map(sentence)} />;
   const unreached = (report.routes ?? []).filter(({ isUnreached }) => isUnreached);
   const causes = toldCauses(report);
   const causeOf = (route: string) => {
@@ -72,6 +75,7 @@ export function Routes({ report }: { report: Report }): VNode {
           ))}
         </ol>
       )}
+      <Facts facts={selectionLines(report, true).map(sentence)} />
       {folded !== undefined && (
         <details>
           <summary>{folded}</summary>

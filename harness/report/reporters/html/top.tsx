@@ -5,6 +5,7 @@ import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { failureCounts, resultOf } from "../failures/known-text.ts";
 import { toldCauses } from "../failures/told-causes.ts";
+import { isUnchanged } from "../selection-lines.ts";
 
 const VERDICTS = { pass: "Passed", fail: "Failed", inconclusive: "Inconclusive", skip: "Nothing checked" };
 export const SHAPES = {
@@ -19,7 +20,7 @@ export function Top({ report }: { report: Report }): VNode {
   const result = resultOf(report);
   // A passing shard gets the neutral mark, because it does not prove that the whole run passes.
   const shard = result === "pass" ? report.shard : undefined;
-  const verdict = shard ? "skip" : result;
+  const verdict = shard || isUnchanged(report) ? "skip" : result;
   const causes = toldCauses(report);
   const [first] = causes;
   return (

@@ -10,6 +10,7 @@ import { sentence } from "../failures/told-causes.ts";
 import { questionsOf } from "../questions.ts";
 import { isProved } from "../reconciled-keys.ts";
 import { routeCounts } from "../route-rows.ts";
+import { isUnchanged, unchangedText } from "../selection-lines.ts";
 import { watchedText } from "../watched-text.ts";
 import { Facts, Remarks } from "./coverage.tsx";
 import { Keys } from "./keys.tsx";
@@ -39,6 +40,7 @@ function headlineOf(report: Report): string {
   if (ending === "interrupted") return "The run was interrupted, so a part was not checked";
   if (verdict === "inconclusive" && resultOf(report) === "pass") return "No new failure";
   if (verdict === "inconclusive") return "This run cannot tell whether every promise is kept";
+  if (isUnchanged(report)) return sentence(unchangedText(report.since));
   if (verdict === "skip") return "Nothing was checked";
   if (report.shard) return `Shard ${shardFinding(report.shard, report)}. Only the merge gives the verdict`;
   if (questionsOf(report).length > 0) return "No violation was found, but a question is open";

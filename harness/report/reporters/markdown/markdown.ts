@@ -20,6 +20,7 @@ import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
 import { allNotes } from "../route-rows.ts";
 import { isSaidIn, scorecardOf } from "../scorecard.ts";
+import { isUnchanged, selectionLines, unchangedText } from "../selection-lines.ts";
 import { fittedLines, SUMMARY_LINES_MAX } from "../short-scorecard.ts";
 import { stateLines } from "../state-lines.ts";
 import { summaryRows } from "../summary-rows.ts";
@@ -37,6 +38,7 @@ const FOLD_LINES = 4;
 /** A pass shows its summary, and folds the rest. Known failures are always folded. */
 export function markdownReport(given: Report): string {
   const report = printable(given);
+  if (isUnchanged(report)) return head(report).join("\n");
   const causes = toldCauses(report);
   const known = causes.filter(({ isKnown, isAdvice }) => isKnown && !isAdvice);
   const others = causes.filter((one) => !known.includes(one)).flatMap(causeSection);
@@ -54,7 +56,7 @@ export function markdownReport(given: Report): string {
 
 /** For the page of a CI job. A pass leaves out what report.md folds. */
 export function markdownSummary(report: Report): string {
-  if (resultOf(report) !== "pass") return markdownReport(report);
+  if (resultOf(report) !== "pass" || isUnchanged(report)) return markdownReport(report);
   return `${[...passSummary(printable(report)), "All results are in report.md and report.html.", ""].join("\n")}\n`;
 }
 
@@ -71,7 +73,7 @@ function listed(lines: readonly string[]): readonly string[] {
 
 function head(report: Report, changesMax?: number): readonly string[] {
   const counts = report.known ? [`**${sentence(failureCounts(report))}.**`, ""] : [];
-  return [titleOf(report), "", ...counts, ...listed(knownLines(report, changesMax))];
+  return [titleOf(report), "", ...counts, ...listed(knownLines(report, changesMax)), ...listed(selectionLines(report))];
 }
 
 function passSummary(report: Report): readonly string[] {
@@ -135,6 +137,7 @@ function details(report: Report, tables: readonly string[]): readonly string[] {
 
 function titleOf(report: Report): string {
   const [target, result] = [cell(report.target), resultOf(report)];
+  if (isUnchanged(report)) return `# ${MARKS.skip} ${target}: ${cell(unchangedText(report.since))}`;
   return result === "pass" && report.shard
     ? `# ${target}: shard ${shardFinding(report.shard, report)}; ${MERGE_DECIDES}`
     : `# ${MARKS[result]} ${target}: ${result}`;

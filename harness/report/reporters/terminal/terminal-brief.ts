@@ -9,6 +9,7 @@ import { sentence } from "../failures/told-causes.ts";
 import { printable } from "../printable.ts";
 import { questionLines, questionsOf } from "../questions.ts";
 import { type Scorecard, withoutScorecard } from "../scorecard.ts";
+import { selectionLines } from "../selection-lines.ts";
 import { fittedLines, SUMMARY_LINES_MAX } from "../short-scorecard.ts";
 import { stateLines } from "../state-lines.ts";
 import { watchedText } from "../watched-text.ts";
@@ -53,11 +54,22 @@ export function briefReport(given: Report, options: TerminalOptions, usedLines =
     others: { share: 7, linesIn: (lines) => otherLines(others, lines, options, colors) },
     worst: { share: 36, linesIn: (lines) => (worst ? worstLines(worst, lines, options, colors) : []) },
     card: { share: 12, linesIn: (lines) => fittedLines(card, lines, (one) => cardLines(one, colors)) },
+    selection: section(8, selectionLines(report)),
     states: section(2, stateLines(report)),
   });
   const lines = [
     [shown.changes, shown.worst, shown.others, fixed.secrets],
-    [fixed.titles, shown.card, shown.states, fixed.watched, shown.harms, fixed.notes, shown.fit, shown.obstacles],
+    [
+      fixed.titles,
+      shown.card,
+      shown.selection,
+      shown.states,
+      fixed.watched,
+      shown.harms,
+      fixed.notes,
+      shown.fit,
+      shown.obstacles,
+    ],
     [shown.questions, fixed.page, shown.reasons, fixed.verdict],
   ];
   return `${lines.flat(2).join("\n")}\n`;

@@ -14,6 +14,7 @@ import { proofOfRun } from "../proof-table.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
 import { allNotes } from "../route-rows.ts";
 import { scorecardOf, withoutScorecard } from "../scorecard.ts";
+import { selectionLines } from "../selection-lines.ts";
 import { stateLines } from "../state-lines.ts";
 import { watchedText } from "../watched-text.ts";
 import type { Ending } from "./last-line.ts";
@@ -75,6 +76,7 @@ function head(report: Report, options: TerminalOptions, colors: Colors): string[
     ...(card.legend.length > 0 ? [`    ${legendText(card, colors)}`] : []),
     ...footnoteLines(card),
     ...keyTableLines(keyRows(report), colors),
+    ...selectionLines(report, true),
     ...stateLines(report),
     ...obstacleLines(report, options),
   ];

@@ -37,7 +37,7 @@ export async function openServiceClient(
 ): Promise<ServiceClient> {
   const sent: (Exchanged & Work)[] = [];
   const calls = stage.running.dependencies?.log.calls ?? [];
-  const around = withCheckpoints(target, sent, pauseMs, new PathTokens(stage.secrets), calls);
+  const around = withCheckpoints(target, sent, pauseMs, new PathTokens(stage.secrets), stage.running);
   const recorder = await Recorder.open(stage.running.urls[0] as URL, 0, around);
   const send: ServiceClient["send"] = async (request, tested) => {
     const earlierCalls = calls.length;

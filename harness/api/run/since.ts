@@ -1,0 +1,56 @@
+/** Prepares the parts of a target for `run --since`. */
+import { dirname, relative, resolve } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { leavesOf } from "../../core/leaves.ts";
+import { withoutLinks } from "../../environment/sandbox/paths.ts";
+import type { Target } from "../../model/target/target.ts";
+import { knownPathsOf } from "../failures/known-reports.ts";
+import type { TargetPart, TargetParts } from "../target/target-parts.ts";
+
+interface SinceChoices {
+  readonly since?: string | undefined;
+  readonly known?: readonly string[];
+  readonly reportDir: string;
+}
+
+/** Throws a `usage` failure before anything starts, if Git cannot tell what has changed. */
+export async function partsSince(
+  parts: TargetParts,
+  { since: ref, known = [], reportDir }: SinceChoices,
+): Promise<TargetParts> {
+  if (ref === undefined) return parts;
+  const [first, ...others] = parts;
+  const { file, directory } = first.target;
+  if (file.start === undefined)
+    throw new Failure(
+      "usage",
+      "--since: the run does not start this service, so its code is unknown. Use a target file with `start`, or leave out --since",
+    );
+  // Import lazily, so that other runs load no parser.
+  const { changesSince } = await import("../../changes/git-changes.ts");
+  const { routeSelector } = await import("../../changes/select-routes.ts");
+  const project = resolve(directory, file.start.directory ?? ".");
+  const changes = changesSince(ref, project);
+  const inRepository = (path: string): string => relative(changes.root, withoutLinks(resolve(path)));
+  const journeys = parts.flatMap(({ target }) => Object.values(target.file.journeys ?? {}));
+  const snapshots = journeys.flatMap(({ snapshot }) => (snapshot ? resolve(directory, snapshot) : []));
+  const ownFile = first.source?.kind === "file" ? [first.source.path ?? []].flat() : [];
+  const reports = changes.changed
+    .filter((one) => /\/(history\.ndjson|junit\.xml|open-failures\.json)$/.test(one))
+    .map(dirname);
+  const compared = { ref, base: changes.base };
+  const selectRoutes = routeSelector(compared, changes, {
+    directory: inRepository(project),
+    start: leavesOf([file.start, file.work]).map(({ pointer, value }) =>
+      pointer.includes("compose") ? `compose ${value}` : String(value),
+    ),
+    tests: journeys.flatMap((one) => one.file ?? one.suite ?? one.command),
+    answers: [...ownFile, ...snapshots, ...known, ...knownPathsOf(first.target)].map(inRepository),
+    outputs: [inRepository(reportDir), ...reports].filter(
+      (folder) => !changes.files.some((one) => one.startsWith(`${folder}/`) && !changes.changed.includes(one)),
+    ),
+  });
+  const since: Target["since"] = { ...compared, selectRoutes };
+  const marked = (part: TargetPart): TargetPart => ({ ...part, target: { ...part.target, since } });
+  return [marked(first), ...others.map(marked)];
+}

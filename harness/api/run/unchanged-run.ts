@@ -1,0 +1,25 @@
+/** Ends a run with `--since` in which only documents and comments have changed. It starts no server. */
+import { join } from "node:path";
+import { Journal } from "../../history/journal.ts";
+import { emptyOf, RUN_FILES } from "../../history/report-directory.ts";
+import { invariants } from "../../judge/invariants/list.ts";
+import type { Selection } from "../../model/target/selection.ts";
+import { judgedFile } from "../judged-file.ts";
+import { finishIdle, type Idle } from "../shards/idle-shard.ts";
+import type { FinishedRun, PartObserver } from "./finished-run.ts";
+
+export async function finishUnchanged(
+  idle: Idle,
+  { ref, base }: Pick<Selection, "ref" | "base">,
+  observer: PartObserver,
+): Promise<FinishedRun> {
+  const path = join(idle.directory, "history.ndjson");
+  await emptyOf(idle.directory, RUN_FILES);
+  {
+    await using journal = new Journal(path);
+    const selection = { ref, base, changed: [], unchanged: [], unreached: [] };
+    journal.record({ type: "selected", at: 0, journey: "", selection, withoutRoute: [] });
+    journal.record({ type: "ended", at: 0, ending: "done", message: null, clockSetMs: 0 });
+  }
+  return finishIdle(idle, observer, await judgedFile(path, invariants, observer.progress));
+}

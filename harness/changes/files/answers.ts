@@ -1,0 +1,35 @@
+/** A changed line of a target file, a snapshot, or the known failures concerns the routes that it names. */
+import { parse } from "yaml";
+import { isContainer } from "../../core/json.ts";
+import { orElse } from "../../core/or-else.ts";
+import { namesRoute } from "../../model/run/route-choice.ts";
+import type { CoveredRecording } from "../../model/target/selection.ts";
+import type { Changes } from "../git-changes.ts";
+import { type Concern, inDoubt } from "../reach/evidence.ts";
+import { requestsUsing } from "../reach/tables.ts";
+
+const ROUTE = /\b(?:GET|POST|PUT|PATCH|DELETE) \/[^\s"]*/g;
+
+export function concernOfAnswers(file: string, changes: Changes, recording: CoveredRecording): Concern {
+  const [old = [], now = []] = [changes.oldTextOf(file), changes.textOf(file)].map((text = "") =>
+    linesOf(orElse(() => parse(text, { logLevel: "error" }), text)),
+  );
+  const differing = [...old.filter((one) => !now.includes(one)), ...now.filter((one) => !old.includes(one))];
+  const named = differing.map((line) => {
+    const [, table = ""] = /^states (\S+)/.exec(line) ?? [];
+    if (recording.tables.includes(table)) return requestsUsing([table], recording);
+    // These keys name the routes of a mock, or the readiness check.
+    const routes = /^(dependencies|start) /.test(line) ? null : line.match(ROUTE);
+    return routes && recording.requests.filter(({ route }) => routes.some((text) => namesRoute(text, route)));
+  });
+  return named.length === 0 || named.includes(null)
+    ? inDoubt(file, "it has the settings of the run")
+    : { change: file, requests: named.flatMap((all) => all ?? []) };
+}
+
+/** One line for each value, with the keys that lead to it. An entry of a list is one value. */
+function linesOf(value: unknown): readonly string[] {
+  if (Array.isArray(value) && value.some(isContainer)) return value.map((one) => JSON.stringify(one));
+  if (Array.isArray(value) || !isContainer(value)) return [JSON.stringify(value)];
+  return Object.entries(value).flatMap(([key, one]) => linesOf(one).map((line) => `${key} ${line}`));
+}

@@ -1,0 +1,106 @@
+/** A migration concerns the routes that use its tables. */
+import { orElse } from "../../core/or-else.ts";
+import type { CoveredRecording } from "../../model/target/selection.ts";
+import { statementsIn } from "../../stores/sql-loader/script.ts";
+import type { ProjectCode } from "../project-code.ts";
+import { type Concern, inDoubt } from "../reach/evidence.ts";
+import { requestsUsing, tablesInSql, tablesOfModel } from "../reach/tables.ts";
+import { isCode } from "../syntax/languages.ts";
+import { type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
+
+/** For each change of a migration, its tables. An empty list means that they are unknown. */
+type Touched = readonly (readonly string[])[];
+
+const FOLDER = /(^|\/)(migrations?|alembic\/versions|db\/migrate)\//;
+const IS_SQL = /^\s*(create|alter|drop|insert|update|delete|truncate|do|set|select|call)\s/i;
+/** Any other statement, such as one on a function or a view, may concern tables that it does not name. */
+const ON_TABLES =
+  /^((create|alter|drop)\s+(unlogged\s+)?table|(create|drop)\s+(unique\s+|or\s+replace\s+)?(index|trigger)|insert|update|delete|truncate)\b/i;
+const HARMLESS = /^(begin|commit|start\s+transaction)\s*;?$|^comment\s+on\b/i;
+
+export function isMigration(file: string): boolean {
+  return /\.(sql|prisma)$/.test(file) || (FOLDER.test(file) && isCode(file) && /\d/.test(file.replace(/.*\//, "")));
+}
+
+/** Drizzle keeps these lists beside its migrations. A longer list changes no more than the new migration does. */
+export function onlyListsMigrations(file: string, { changes }: ProjectCode): boolean {
+  if (/\/meta\/\d+_snapshot\.json$/.test(file)) return true;
+  if (!file.endsWith("/meta/_journal.json")) return false;
+  const tagsIn = (text = ""): readonly string[] => text.match(/(?<="tag":\s*")[^"]+/g) ?? [];
+  const [old, now] = [tagsIn(changes.oldTextOf(file)), tagsIn(changes.textOf(file))];
+  const isChanged = (tag: string): boolean => changes.changed.some((one) => one.endsWith(`/${tag}.sql`));
+  return (
+    now.length > old.length && now.every((tag, index) => (index < old.length ? old[index] === tag : isChanged(tag)))
+  );
+}
+
+export function concernOfMigration(file: string, code: ProjectCode, recording: CoveredRecording): Concern {
+  const touched = touchedBy(file, code, recording.tables);
+  if (touched === undefined || touched.some((tables) => tables.length === 0))
+    return inDoubt(file, "not all of its tables are known");
+  const tables = [...new Set(touched.flat())];
+  return {
+    change: tables.length > 0 ? `${file} (${tables.join(", ")})` : file,
+    requests: requestsUsing(tables, recording),
+  };
+}
+
+function touchedBy(file: string, code: ProjectCode, tables: readonly string[]): Touched | undefined {
+  const [old = "", now = ""] = [code.changes.oldTextOf(file), code.changes.textOf(file)];
+  if (isCode(file))
+    return code.isUnderstood(file) ? touchedByCode([code.oldTreeOf(file), code.treeOf(file)], tables) : undefined;
+  if (/(^|[/._])down\.sql$/.test(file)) return [];
+  if (file.endsWith(".sql")) return touchedBySql(old, now, tables);
+  const blocksOf = (text: string): readonly string[] =>
+    text
+      .replace(/^\s*\/\/.*/gm, "")
+      .split(/^(?=\w+ \w+ \{)/m)
+      .map(spaced);
+  return differing(blocksOf(old), blocksOf(now)).map((block) => {
+    const name = /@@map\("([^"]+)"/.exec(block) ?? /^model (\w+)/.exec(block);
+    return tablesOfModel(name?.[1] ?? "", tables);
+  });
+}
+
+function touchedBySql(old: string, now: string, tables: readonly string[]): Touched | undefined {
+  // A foreign key changes its parent table only for a delete that cascades, and such a request uses both tables.
+  const own = (sql: string): string => sql.replace(/\breferences\s+\S+/gi, "");
+  return changedStatements(old, now)
+    ?.filter((sql) => !HARMLESS.test(sql))
+    .map((sql) => (ON_TABLES.test(sql) ? tablesInSql(own(sql), tables) : []));
+}
+
+function touchedByCode(versions: readonly Piece[], tables: readonly string[]): Touched | undefined {
+  const isSkipped = ({ names, defines }: Piece): boolean =>
+    (defines ? /^down(grade)?$/ : /^dependencies$/).test(names[0] ?? "");
+  const pieces = versions.flatMap(piecesIn).filter((one) => !piecesAround(one).some(isSkipped));
+  const touched = pieces.flatMap((piece): Touched => {
+    const queries = piece.strings.filter((text) => IS_SQL.test(text));
+    const named = piece.strings.flatMap((text) => tablesOfModel(text, tables));
+    const isUnclear = piece.calls.some((chain) => /^(execute|query|raw|RunSQL|drop_index)$/.test(chain.at(-1) ?? ""));
+    if (queries.length > 0) return queries.flatMap((sql) => touchedBySql("", sql, tables) ?? [[]]);
+    return named.length > 0 || isUnclear ? [named] : [];
+  });
+  return touched.length > 0 ? touched : undefined;
+}
+
+/** The statements that only one version has, or has in another order. Undefined if the SQL cannot be split. */
+export function changedStatements(old: string, now: string): readonly string[] | undefined {
+  const withoutComments = (sql: string): string =>
+    sql.replace(/('[^']*')|--.*|\/\*(?![!+])[\s\S]*?\*\//g, (_, text = " ") => text);
+  const split = (sql: string): readonly string[] =>
+    [...statementsIn(sql, "postgres")]
+      .map(({ text, rows = "" }) => spaced(withoutComments(text) + rows))
+      .filter(Boolean);
+  return orElse(() => differing(split(old), split(now)), undefined);
+}
+
+function differing(old: readonly string[], now: readonly string[]): readonly string[] {
+  const [kept, still] = [old.filter((one) => now.includes(one)), now.filter((one) => old.includes(one))];
+  const moved = [...kept.filter((one, index) => still[index] !== one), ...still.slice(kept.length)];
+  return [...old.filter((one) => !kept.includes(one)), ...now.filter((one) => !still.includes(one)), ...moved];
+}
+
+function spaced(text: string): string {
+  return text.replace(/\s+/g, " ").trim();
+}

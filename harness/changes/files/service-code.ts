@@ -1,0 +1,63 @@
+/** The routes that a changed file of JavaScript, TypeScript, or Python concerns. */
+import { posix } from "node:path";
+import { type Concern, type Evidence, inDoubt } from "../reach/evidence.ts";
+import { Reach } from "../reach/reach.ts";
+import { isRegistered } from "../reach/roles.ts";
+import { declaredRoutesOf } from "../syntax/declared-routes.ts";
+import type { Edit } from "../syntax/edits.ts";
+import { type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
+import { isInstalledCopy } from "./other-projects.ts";
+
+export function concernsOfCode(file: string, evidence: Evidence): readonly Concern[] {
+  const { code, runs } = evidence;
+  const doubt = doubtAbout(file, evidence);
+  if (doubt !== undefined) return [inDoubt(file, doubt)];
+  const concerns = code.editsOf(file).map((edit) => concernOf(edit, evidence));
+  if (!runs.loadedFiles.has(file))
+    return concerns.map((one) => (one.doubt || one.requests.length > 0 ? one : { ...one, change: file }));
+  return [...concerns, { change: file, requests: runs.unseenRequests }].filter(
+    (one) => one.change !== file || one.requests.length > 0,
+  );
+}
+
+function doubtAbout(file: string, evidence: Evidence): string | undefined {
+  const { code, runs, coverage, startScripts, references } = evidence;
+  const [silent] = coverage?.silentProcesses ?? [];
+  if (silent !== undefined) return `the ${silent} reports no coverage`;
+  if (runs.loadedFiles.has(file)) return code.isUnderstood(file) ? undefined : "its syntax was not understood";
+  if (startScripts.has(file)) return "it runs before the start";
+  if (runs.unknownFiles.length > 0) return `the service runs ${runs.unknownFiles[0]} without a source map`;
+  if (isInstalledCopy(file, evidence)) return "the service runs an installed copy of it";
+  if (references.usersOfFile(file).length > 0)
+    return code.isUnderstood(file) ? undefined : "its syntax was not understood";
+  const isBesideLoaded = [...runs.loadedFiles].some((one) => posix.dirname(one) === posix.dirname(file));
+  return isBesideLoaded && code.changes.oldTextOf(file) !== undefined
+    ? "the service may load it by a computed name"
+    : undefined;
+}
+
+function concernOf({ kind, piece, was }: Edit, evidence: Evidence): Concern {
+  const reach = new Reach(evidence);
+  const trail = { step: "edit" } as const;
+  reach.follow(piece, trail);
+  // A removed decorator leaves no sign in the new version.
+  if (was?.decorators.some((one) => !piece.decorators.includes(one)))
+    reach.follow({ ...was, parent: piece.parent }, trail);
+  if (kind === "added") {
+    reach.followFunctionsIn(piece, trail);
+    const runsAtStart = ({ parent }: Piece): boolean =>
+      parent?.kind === "function" && evidence.runs.ranIn(parent, "start");
+    for (const one of piecesIn(piece)) if (runsAtStart(one) || isRegistered(one)) reach.follow(one, trail);
+  }
+  return { change: placeOf(piece), requests: [...reach.requests], doubt: reach.doubt };
+}
+
+/** Such as `src/orders.js:12 (ship)`. */
+function placeOf(piece: Piece): string {
+  const around = piecesAround(piece);
+  const inner =
+    around.find((one) => one.defines !== undefined || declaredRoutesOf(one)) ??
+    around.findLast(({ kind }) => kind === "definition");
+  const name = inner?.names[0] ?? (inner && declaredRoutesOf(inner)?.paths[0]);
+  return `${piece.file}:${piece.line}${name ? ` (${name})` : ""}`;
+}

@@ -1,0 +1,79 @@
+/** A changed test concerns the routes whose requests may differ, and later ones that use what those write. */
+import type { CoveredRecording, CoveredRequest } from "../../model/target/selection.ts";
+import type { ProjectCode } from "../project-code.ts";
+import { matchingRequests } from "../reach/declared-requests.ts";
+import { type Concern, inDoubt } from "../reach/evidence.ts";
+import { References } from "../reach/references.ts";
+import { onlyLogs } from "../reach/roles.ts";
+import { stringsIn } from "../reach/tables.ts";
+import { hasWord, methodsAmong } from "../syntax/declared-routes.ts";
+import { isCode } from "../syntax/languages.ts";
+import { isRemoved, type Piece, piecesIn } from "../syntax/piece.ts";
+
+const ANY_REQUEST = "any request of the test may differ";
+
+export function concernsOfTest(
+  file: string,
+  tests: ReadonlySet<string>,
+  code: ProjectCode,
+  recording: CoveredRecording,
+): readonly Concern[] {
+  if (!isCode(file) || !code.isUnderstood(file)) return [inDoubt(file, ANY_REQUEST)];
+  const references = new References(code, [...tests].filter(isCode));
+  return code.editsOf(file).map(({ piece, was }) => {
+    const change = `${file}:${piece.line}`;
+    const [open, sent] = [new Set([piece]), [...(was ? (sentBy(was, recording) ?? []) : [])]];
+    for (const one of open) {
+      const requests = sentBy(one, recording);
+      sent.push(...(requests ?? []));
+      const next = affectedBy(one, requests !== undefined, references);
+      if (next === undefined) return inDoubt(change, ANY_REQUEST);
+      for (const other of next) open.add(other);
+    }
+    return { change, requests: [...sent, ...sent.flatMap((one) => readersAfter(one, recording))] };
+  });
+}
+
+/** The pieces whose requests may differ if this one does. Undefined if they are unknown. */
+function affectedBy(piece: Piece, sends: boolean, references: References): readonly Piece[] | undefined {
+  const { kind, parent } = piece;
+  if (kind === "definition" || kind === "import") {
+    const users = references.usersOf(piece);
+    const isHarmless =
+      sends || (kind === "import" ? piece.names.length > 0 : piecesIn(piece).every(({ calls }) => calls.length === 0));
+    // An awaited call may write to the database, beside the value that it returns.
+    return isHarmless || (!piece.awaits && (users.length > 0 || isRemoved(piece))) ? users : undefined;
+  }
+  if (kind === "statement" && (onlyChecks(piece) || (sends && !/Assign/.test(piece.code)))) return [];
+  return parent && parent.kind !== "file" ? [parent] : undefined;
+}
+
+function onlyChecks(piece: Piece): boolean {
+  const isCheck = (chain: readonly string[]): boolean =>
+    chain[0] === "" || chain.some((word) => /^(assert|expect$|len$|json$)/.test(word));
+  return (
+    onlyLogs(piece) || (/assert|expect/i.test(piece.code) && piecesIn(piece).every(({ calls }) => calls.every(isCheck)))
+  );
+}
+
+/** The recorded requests that a piece sends. Undefined if it names no path of the recording. */
+function sentBy(piece: Piece, { requests }: CoveredRecording): readonly CoveredRequest[] | undefined {
+  const strings = stringsIn(piece);
+  const paths = strings
+    .flatMap(
+      (text) => /^(?:\{[^}]*\}|https?:\/\/[^/]+|[A-Z]+ )?(\/[^?\s]*)/.exec(text.replace(/\{[^}]*\}/g, "{}"))?.[1] ?? [],
+    )
+    .filter(hasWord);
+  const methods = methodsAmong(strings);
+  // `"/orders/" + id` names only the start of a path.
+  const sent = paths.map((path) =>
+    matchingRequests({ methods: paths.length === 1 ? methods : [], paths: [path.replace(/\/$/, "/*")] }, requests),
+  );
+  return paths.length > 0 && sent.every((all) => all.length > 0) ? sent.flat() : undefined;
+}
+
+function readersAfter(request: CoveredRequest, { requests }: CoveredRecording): readonly CoveredRequest[] {
+  return requests
+    .slice(requests.indexOf(request) + 1)
+    .filter(({ reads }) => reads.some((table) => request.writes.includes(table)));
+}

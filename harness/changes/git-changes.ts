@@ -1,0 +1,111 @@
+/** Asks Git which files differ from the merge base. Uncommitted and untracked files count too. */
+import { spawnSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { Failure } from "../core/fail.ts";
+import { orElse } from "../core/or-else.ts";
+import { shellWord } from "../core/shell-word.ts";
+import { TOOL_LIMIT } from "../environment/machine/program.ts";
+
+/** Paths start at the root of the repository. A text is undefined where the file does not exist, or is a submodule. */
+export interface Changes {
+  readonly files: readonly string[];
+  readonly changed: readonly string[];
+  readonly textOf: (file: string) => string | undefined;
+  readonly oldTextOf: (file: string) => string | undefined;
+}
+
+export interface GitChanges extends Changes {
+  readonly root: string;
+  readonly base: string;
+}
+
+const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
+/** What an installation or a run leaves behind in a project without a `.gitignore`. */
+const LEFTOVERS = [
+  "node_modules/",
+  ".venv/",
+  "venv/",
+  "__pycache__/",
+  ".pytest_cache/",
+  "*.egg-info/",
+  "*.log",
+  ".DS_Store",
+];
+const DEEPEN = "Run `git fetch --unshallow`. In GitHub Actions, give actions/checkout `fetch-depth: 0`";
+
+/** Throws a `usage` failure if Git cannot find the merge base. */
+export function changesSince(ref: string, directory: string): GitChanges {
+  const root = rootOf(directory);
+  const base = mergeBaseOf(ref, root);
+  const list = (...words: readonly string[]): readonly string[] => {
+    const { status, stdout, stderr } = git(root, words);
+    if (status !== 0) throw usage(`\`git ${words[0]}\` failed: ${stderr.trim()}`);
+    return stdout.split("\0").filter(Boolean);
+  };
+  const untracked = list(
+    "ls-files",
+    "-z",
+    "--others",
+    "--exclude-standard",
+    ...LEFTOVERS.map((one) => `--exclude=${one}`),
+  );
+  const differing = list("diff", "-z", "--name-only", "--no-renames", "--ignore-submodules=untracked", base, "--");
+  return {
+    root,
+    base,
+    files: [...list("ls-files", "-z"), ...untracked],
+    changed: [...new Set([...differing, ...untracked])].sort(),
+    textOf: (file) => plain(orElse(() => readFileSync(join(root, file), "utf8"), undefined)),
+    oldTextOf: (file) => plain(outputOf(root, "cat-file", "blob", `${base}:${file}`)),
+  };
+}
+
+function rootOf(directory: string): string {
+  const { status, stdout, stderr, error } = git(directory, ["rev-parse", "--show-toplevel"]);
+  if (error) throw usage(`Git does not start in ${directory} (${error.message}). Install Git, or leave out --since`);
+  if (status === 0) return stdout.trimEnd();
+  throw usage(
+    `Git cannot read a repository in ${directory}. Run this in a clone, or leave out --since. Git says: ${stderr.trim()}`,
+  );
+}
+
+function mergeBaseOf(ref: string, root: string): string {
+  if (ref.trim() === "" || ref.startsWith("-"))
+    throw usage(`found ${JSON.stringify(ref)}, expected a branch or a commit, such as origin/main`);
+  const commitOf = (name: string) => outputOf(root, "rev-parse", "--verify", "--quiet", `${name}^{commit}`)?.trim();
+  const commit = commitOf(ref);
+  const base = commit && outputOf(root, "merge-base", commit, "HEAD")?.trim();
+  if (base) return base;
+  if (commitOf("HEAD") === undefined) throw usage("the repository has no commit. Commit the project first");
+  if (commit === undefined && commitOf(`origin/${ref}`))
+    throw usage(`found no local branch ${ref}. Use --since ${shellWord(`origin/${ref}`)}`);
+  const isShallow = outputOf(root, "rev-parse", "--is-shallow-repository")?.trim() === "true";
+  if (commit !== undefined)
+    throw usage(
+      isShallow
+        ? `this shallow clone lacks the commit at which HEAD left ${ref}. ${DEEPEN}`
+        : `${ref} and HEAD have no common commit. Name the branch from which this one started`,
+    );
+  const branch = ref.replace(/^origin\//, "");
+  const fetch = `Check its name, or fetch it with \`git fetch origin ${shellWord(`${branch}:refs/remotes/origin/${branch}`)}\``;
+  const advice = /[~^@]|^[\da-f]{7,}$/.test(ref) ? "Check it with `git log`" : fetch;
+  throw usage(`found no branch or commit ${ref}. ${advice}${isShallow ? `. This clone is shallow. ${DEEPEN}` : ""}`);
+}
+
+function outputOf(root: string, ...words: readonly string[]): string | undefined {
+  const { status, stdout } = git(root, words);
+  return status === 0 ? stdout : undefined;
+}
+
+function git(cwd: string, words: readonly string[]) {
+  return spawnSync("git", words, { cwd, encoding: "utf8", maxBuffer: OUTPUT_BYTES_MAX, ...TOOL_LIMIT });
+}
+
+function plain(text: string | undefined): string | undefined {
+  return text?.replace(/^\uFEFF/, "").replaceAll("\r\n", "\n");
+}
+
+function usage(text: string): Failure {
+  return new Failure("usage", `--since: ${text}`);
+}

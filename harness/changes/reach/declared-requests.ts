@@ -1,0 +1,41 @@
+/** Finds the recorded requests of the routes that a piece declares. */
+import type { CoveredRequest } from "../../model/target/selection.ts";
+import { type DeclaredRoutes, endsPath, hasWord } from "../syntax/declared-routes.ts";
+import { functionsIn, isRemoved, type Piece, piecesRunWith } from "../syntax/piece.ts";
+import type { Evidence } from "./evidence.ts";
+
+export function declaredRequests(
+  piece: Piece,
+  declared: DeclaredRoutes,
+  { runs, requests }: Evidence,
+): readonly CoveredRequest[] {
+  const own = functionsIn(piece).flatMap((one) => runs.requestsOf(one));
+  // A decorator belongs to one handler. Coverage tells its requests from those of another router with the same path.
+  if (piece.decorators.length > 0 && !isRemoved(piece)) return own;
+  const matching = matchingRequests(declared, requests);
+  if (declared.paths.length > 1) return [...own, ...matching];
+  if (own.length > 0) return own;
+  if (isRemoved(piece) || declared.paths.some(hasWord)) return matching;
+  // A path such as `/:id` matches too much, so the handler decides.
+  if (piece.children.at(-1)?.kind === "function") return [];
+  const handler =
+    piecesRunWith(piece)
+      .flatMap(({ uses }) => uses)
+      .at(-1)
+      ?.at(-1) ?? "";
+  const handled = runs
+    .named(handler)
+    .flatMap((one) => runs.requestsOf(one))
+    .filter((one) => matching.includes(one));
+  return handled.length > 0 ? handled : matching;
+}
+
+export function matchingRequests(
+  { methods, paths }: DeclaredRoutes,
+  requests: readonly CoveredRequest[],
+): readonly CoveredRequest[] {
+  return requests.filter(
+    ({ method, path }) =>
+      (methods.length === 0 || methods.includes(method)) && paths.some((one) => endsPath(one, path)),
+  );
+}

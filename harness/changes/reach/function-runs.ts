@@ -1,0 +1,87 @@
+/** Says when each function of the project ran during a recording. */
+import { grouped } from "../../core/grouped.ts";
+import { LineStarts } from "../../core/line-starts.ts";
+import { onceFor } from "../../core/once-for.ts";
+import type { Coverage, CoverageWindow, CoveredRequest, RanFunction } from "../../model/target/selection.ts";
+import type { ProjectCode } from "../project-code.ts";
+import { functionsIn, type Piece } from "../syntax/piece.ts";
+
+export class FunctionRuns {
+  readonly loadedFiles: ReadonlySet<string>;
+  /** Loaded code that is no file of the repository, such as the output of a compiler without source maps. */
+  readonly unknownFiles: readonly string[];
+  readonly #code: ProjectCode;
+  readonly #requests: readonly CoveredRequest[];
+  readonly #byFile: ReadonlyMap<string | undefined, readonly RanFunction[]>;
+
+  constructor(code: ProjectCode, coverage: Coverage, requests: readonly CoveredRequest[]) {
+    const known = new Set(code.changes.files);
+    const sourceOf = (file: string): string | undefined => {
+      const found = known.has(file) ? [file] : code.files.filter((one) => one.endsWith(`/${file}`));
+      return found.length === 1 ? found[0] : undefined;
+    };
+    const sources = new Map([...coverage.loadedFiles].map((file) => [file, sourceOf(file)]));
+    this.loadedFiles = new Set([...sources.values()].flatMap((file) => file ?? []));
+    const unknown = [...sources.keys()].filter(
+      (file) => !sources.get(file) && !/(^|\/)(node_modules|webpack)\//.test(file),
+    );
+    this.unknownFiles = [...coverage.unmappedFiles, ...unknown];
+    this.#code = code;
+    this.#requests = requests;
+    this.#byFile = grouped(coverage.functions, ({ file }) => sources.get(file));
+  }
+
+  windowsOf(ran: Piece): ReadonlySet<CoverageWindow> {
+    return this.#windowsIn(this.#code.treeOf(ran.file)).get(ran) ?? new Set();
+  }
+
+  ranIn(ran: Piece, kind: CoverageWindow["kind"]): boolean {
+    return [...this.windowsOf(ran)].some((window) => window.kind === kind);
+  }
+
+  /** The requests that ran a function themselves, or in a job. */
+  requestsOf(ran: Piece): readonly CoveredRequest[] {
+    const windows = this.windowsOf(ran);
+    return this.#requests.filter((one) => one.windows.some((window) => windows.has(window)));
+  }
+
+  /** The functions with this name that ran. */
+  named(name: string): readonly Piece[] {
+    const files = [...this.loadedFiles].filter(
+      (file) => this.#byFile.has(file) && this.#code.textOf(file).includes(name),
+    );
+    return files
+      .flatMap((file) => [...this.#windowsIn(this.#code.treeOf(file)).keys()])
+      .filter(({ parent }) => parent?.names.includes(name));
+  }
+
+  /** The requests during which no function of the repository ran, so that coverage says nothing about them. */
+  get unseenRequests(): readonly CoveredRequest[] {
+    const seen = new Set([...this.#byFile].flatMap(([file, all]) => (file ? all.map(({ window }) => window) : [])));
+    return this.#requests.filter(({ windows }) => !windows.some((one) => seen.has(one)));
+  }
+
+  readonly #windowsIn = onceFor((tree: Piece): ReadonlyMap<Piece, ReadonlySet<CoverageWindow>> => {
+    const [functions, lines] = [functionsIn(tree), new LineStarts(this.#code.textOf(tree.file))];
+    const found = new Map<Piece, Set<CoverageWindow>>();
+    for (const ran of this.#byFile.get(tree.file) ?? [])
+      for (const one of functionsAt(ran, functions, lines))
+        found.set(one, (found.get(one) ?? new Set<CoverageWindow>()).add(ran.window));
+    return found;
+  });
+}
+
+function functionsAt(
+  { line, column, name }: RanFunction,
+  functions: readonly Piece[],
+  lines: LineStarts,
+): readonly Piece[] {
+  if (column === undefined) {
+    const nameOf = ({ parent, to }: Piece) =>
+      parent?.defines === "function" && parent.to === to ? parent.names[0] : "<lambda>";
+    return functions.filter((one) => one.line === line && nameOf(one) === name);
+  }
+  const offset = lines.offsetOf(line, column);
+  const around = functions.filter(({ from, to }) => from <= offset && offset < to);
+  return around.sort((a, b) => b.from - a.from).slice(0, 1);
+}

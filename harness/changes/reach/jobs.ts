@@ -1,0 +1,34 @@
+/** A job runs when its timer says so, and not always in the window of the request that gave it work. */
+import type { CoveredRequest } from "../../model/target/selection.ts";
+import { type Piece, scopeOf } from "../syntax/piece.ts";
+import { callersOf } from "./callers.ts";
+import type { Evidence } from "./evidence.ts";
+import { requestsUsing, tablesInQueriesOf } from "./tables.ts";
+
+const TIMER = /interval|cron|schedul|every|periodic|^setTimeout$/i;
+
+/** The requests that ran a function, or that may give it work. Undefined if any request may do so. */
+export function requestsWithJobs(ran: Piece, evidence: Evidence): readonly CoveredRequest[] | undefined {
+  const { runs, requests, tables } = evidence;
+  const own = runs.requestsOf(ran);
+  const ofTables = requestsUsing(tablesInQueriesOf(ran, tables), evidence);
+  if (isTimed(ran, evidence)) return ofTables.length > 0 ? ofTables : undefined;
+  if (!runs.ranIn(ran, "job")) return own;
+  // A slow job ends in the window of a later request.
+  const earlier = own
+    .filter(({ hasJob }) => hasJob)
+    .flatMap((one) => requests.slice(0, requests.indexOf(one)).findLast(({ writes }) => writes.length > 0) ?? []);
+  return [...own, ...earlier, ...ofTables];
+}
+
+/** Whether a function runs without a request: it polls, or it recovers. */
+function isTimed(ran: Piece, evidence: Evidence): boolean {
+  const { runs } = evidence;
+  if (runs.ranIn(ran, "idle")) return true;
+  if (!runs.ranIn(ran, "request") && !runs.requestsOf(ran).some(({ hasJob }) => hasJob)) return true;
+  const isAtStart = (one: Piece): boolean => scopeOf(one).kind === "file" || runs.requestsOf(scopeOf(one)).length === 0;
+  const setsTimer = ({ calls }: Piece): boolean => calls.some((chain) => TIMER.test(chain.at(-1) ?? ""));
+  return [...(ran.parent ? [ran.parent] : []), ...callersOf(ran, evidence)].some(
+    (one) => isAtStart(one) && setsTimer(one),
+  );
+}

@@ -1,0 +1,148 @@
+/** Follows a changed import, definition, or member to the code that uses its name. */
+import { declaredRoutesOf, methodsAmong } from "../syntax/declared-routes.ts";
+import {
+  functionsIn,
+  isClass,
+  isRemoved,
+  ownerOf,
+  type Piece,
+  piecesAround,
+  piecesIn,
+  piecesRunWith,
+  scopeOf,
+} from "../syntax/piece.ts";
+import { callsNamesake } from "./callers.ts";
+import { isRegistered, isSetting, mayHandleErrors, tablesDefinedBy } from "./roles.ts";
+import type { Search, Trail } from "./search.ts";
+import { requestsUsing } from "./tables.ts";
+
+const UNKNOWN_USE = "may be used by a framework";
+
+export function followImport(piece: Piece, { step }: Trail, search: Search): void {
+  const { code, references } = search.evidence;
+  const users = references.usersOf(piece);
+  for (const one of users) search.follow(one, { step: afterUse(step) });
+  if (step === "further") return;
+  const [name] = piece.names;
+  const trees = code.importsOf(piece).files.map(code.treeOf);
+  // The pieces of a new file are judged on their own.
+  if (trees.length > 0 && trees.every(({ children }) => children.every((one) => code.isNew(one)))) return;
+  const wasUsed = piecesIn(code.oldTreeOf(piece.file)).some(({ uses }) => uses.some(([root]) => root === name));
+  const hasEffects = trees.some(({ children }) =>
+    children.some((one) => one.kind === "statement" || isRegistered(one)),
+  );
+  if (
+    name === undefined ||
+    name === "*" ||
+    (users.length === 0 && !wasUsed && hasEffects && code.importsOf(piece).name === "*")
+  )
+    search.addAll(piece, "loads a whole module");
+}
+
+export function followDefinition(piece: Piece, { step, member }: Trail, search: Search): void {
+  const { evidence } = search;
+  const tables = tablesDefinedBy(piece, evidence.tables);
+  const users = evidence.references.usersOf(piece, member);
+  if (member === undefined) search.followFunctionsIn(piece, { step: isClass(piece) ? "further" : step });
+  search.add(requestsUsing(tables, evidence));
+  if (tables.length > 0) return;
+  const isSeen = isClass(piece) && functionsIn(piece).some((one) => evidence.runs.requestsOf(one).length > 0);
+  for (const one of users) search.follow(one, { step: isSeen ? "further" : afterUse(step) });
+  if (declaredRoutesOf(piece)) return;
+  if (piece.decorators.length > 0 && mayHandleErrors(piece)) search.addAll(piece, "may handle the errors of any route");
+  else if (step !== "further" && !isSeen && isUsedElsewhere(piece, users, step, search))
+    search.addAll(piece, UNKNOWN_USE);
+}
+
+/** Whether code outside the project may use a definition. */
+function isUsedElsewhere(piece: Piece, users: readonly Piece[], step: Trail["step"], { evidence }: Search): boolean {
+  const { code, references, runs } = evidence;
+  const hasRun = functionsIn(piece).some((one) => runs.requestsOf(one).length > 0);
+  const isNewOrRemoved = code.isNew(piece) || isRemoved(piece);
+  if (isSetting(piece))
+    return !code.isNew(piece) || references.usersOfMember(piece, "anywhere").length + users.length === 0;
+  if (isRegistered(piece) && !hasRun && users.length === 0) return true;
+  // `const timer = setInterval(job)` and `const server = app.listen()` do more than define a name.
+  const calls = piece.defines ? [] : piecesRunWith(piece).flatMap((one) => one.calls);
+  if (
+    calls.some((chain) =>
+      /^(setInterval|setTimeout|use|on|listen|schedule|add_job|CronJob|Worker)$/.test(chain.at(-1) ?? ""),
+    )
+  )
+    return !hasRun || step !== "edit" || !code.isNew(piece);
+  if (users.length > 0 || methodsAmong(piece.names).length > 0) return false;
+  if (
+    piece.awaits ||
+    (calls.length > 0 &&
+      !isRemoved(piece) &&
+      calls.some(([root = ""]) => references.meaningsOf(root, piece).some((one) => !one.defines && !code.isNew(one))))
+  )
+    return true;
+  if (isNewOrRemoved) return piece.names.includes("default") && !hasRun && !piecesIn(piece).some(declaredRoutesOf);
+  return (
+    scopeOf(piece).kind === "file" &&
+    (step === "edit" ||
+      !piece.defines ||
+      piece.names.includes("default") ||
+      functionsIn(piece).some((one) => runs.ranIn(one, "start")))
+  );
+}
+
+export function followMember(piece: Piece, { step }: Trail, search: Search): void {
+  const owner = ownerOf(piece);
+  search.followFunctionsIn(piece, { step });
+  if (declaredRoutesOf(piece) || owner === undefined) return;
+  if (piece.defines === "function") followMethod(piece, owner, step, search);
+  else if (isClass(owner)) followField(piece, owner, step, search);
+  else search.follow(owner, { step, member: owner.calls.length === 0 ? piece.names[0] : undefined });
+}
+
+function followField(field: Piece, owner: Piece, step: Trail["step"], search: Search): void {
+  const { evidence } = search;
+  if (isOnlyAdded(field, owner, search)) return;
+  if (!isInModel(owner, search)) {
+    const users = evidence.code.isNew(field) ? [] : evidence.references.usersOfMember(field, "near");
+    for (const one of users) search.follow(one, { step: afterUse(step) });
+  } else if (step === "further") return;
+  search.follow(owner, { step });
+}
+
+function followMethod(method: Piece, owner: Piece, step: Trail["step"], search: Search): void {
+  const { evidence } = search;
+  const [name = ""] = method.names;
+  const isImplicit = /^(constructor|__\w+__)$/.test(name);
+  const users = isImplicit ? [] : evidence.references.usersOfMember(method, step === "edit" ? "anywhere" : "near");
+  for (const one of isOnlyAdded(method, owner, search) ? [] : users)
+    if (!callsNamesake(one, method, evidence)) search.follow(one, { step: afterUse(step) });
+  if (isImplicit) search.follow(owner, { step });
+  const hasRun = functionsIn(method).some((one) => evidence.runs.requestsOf(one).length > 0);
+  if (isImplicit || hasRun) return;
+  const isHook = users.length === 0 || isRegistered(method) || name === "catch";
+  const member = isClass(owner) ? undefined : name;
+  if (isHook && mayHandleErrors(method)) search.follow(owner, { step: "user", member });
+  if (!isHook || step === "further" || isOnlyAdded(method, owner, search)) return;
+  // NestJS starts the timers and the listeners of a decorated class.
+  if (isRegistered(method) && owner.decorators.length > 0 && !isInModel(owner, search))
+    search.addAll(method, UNKNOWN_USE);
+  if (step === "edit" || owner.defines !== "class") search.follow(owner, { step, member });
+}
+
+/** A new member of a plain class overrides nothing, and its users are edits of their own. */
+function isOnlyAdded(member: Piece, owner: Piece, { evidence }: Search): boolean {
+  const isPlain = owner.defines === "class" && owner.kind === "definition" && !isRegistered(member);
+  const isAtStart = functionsIn(member).some((one) => evidence.runs.ranIn(one, "start"));
+  return (
+    isPlain &&
+    !isAtStart &&
+    (member.defines !== undefined || member.decorators.length === 0) &&
+    evidence.code.isNew(member)
+  );
+}
+
+function isInModel(piece: Piece, { evidence }: Search): boolean {
+  return piecesAround(piece).some((one) => tablesDefinedBy(one, evidence.tables).length > 0);
+}
+
+function afterUse(step: Trail["step"]): Trail["step"] {
+  return step === "edit" ? "user" : step;
+}

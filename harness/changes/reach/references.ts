@@ -1,0 +1,157 @@
+/** Finds the pieces that use a name. It reads no types, so it may find too many. */
+import { moduleNameOf, type ProjectCode } from "../project-code.ts";
+import { declaredRoutesOf, methodsAmong } from "../syntax/declared-routes.ts";
+import { isPython } from "../syntax/languages.ts";
+import { type Chain, ownerOf, type Piece, piecesAround, piecesIn, piecesRunWith, scopeOf } from "../syntax/piece.ts";
+
+export class References {
+  readonly #code: ProjectCode;
+  readonly #files: readonly string[];
+
+  /** Searches only `files`. */
+  constructor(code: ProjectCode, files: readonly string[]) {
+    this.#code = code;
+    this.#files = files;
+  }
+
+  /** The users of a definition or an import. With `member`, it leaves out those that read only other members. */
+  usersOf(definition: Piece, member?: string): readonly Piece[] {
+    const [named, users] = [new Set([definition]), new Set<Piece>()];
+    for (const one of named) {
+      const scope = scopeOf(one);
+      for (const name of one.names) {
+        const far = scope.kind === "file" ? this.#usersInOtherFiles(one, name, member) : [];
+        for (const user of [...usersIn(scope, name, member), ...far])
+          (user.kind === "import" ? named : users).add(user);
+      }
+    }
+    return [...users].filter((user) => !piecesAround(user).includes(definition));
+  }
+
+  /** The pieces that read a member of this name from any value. `near` keeps to files that name its class or its file. */
+  usersOfMember(member: Piece, where: "near" | "anywhere"): readonly Piece[] {
+    const [name = ""] = member.names;
+    const pieces = this.#filesWith(name, member.file).flatMap((file) => this.#code.piecesOf(file));
+    const isUnique = pieces.every((one) => one === member || one.kind !== "member" || one.names[0] !== name);
+    const words = [...(ownerOf(member)?.names.slice(0, 1) ?? []), moduleNameOf(member.file)];
+    const isNear = ({ file }: Piece): boolean =>
+      file === member.file || words.some((word) => this.#code.textOf(file).includes(word));
+    return pieces.filter(
+      (one) =>
+        readsMember(one, name) &&
+        !piecesAround(one).includes(member) &&
+        (where === "anywhere" || isUnique || isNear(one)),
+    );
+  }
+
+  /** The pieces that import a file, or name it in a text, as `new Worker("./job.js")` does. */
+  usersOfFile(file: string): readonly Piece[] {
+    const name = file.replace(/.*\//, "");
+    const loads = (one: Piece): boolean =>
+      this.#code.importsOf(one).files.includes(file) || one.strings.some((text) => `/${text}`.endsWith(`/${name}`));
+    return this.#files
+      .filter((one) => one !== file && this.#code.textOf(one).includes(moduleNameOf(file)))
+      .flatMap((one) => this.#code.piecesOf(one).filter(loads));
+  }
+
+  /** What a name means where `user` stands: a definition, a whole file, or nothing for a name of a library. */
+  meaningsOf(name: string, user: Piece): readonly Piece[] {
+    const scopes = piecesAround(user).filter((one) => one === scopeOf(one));
+    const found = scopes.map((scope) => definitionsIn(scope, name)).find((all) => all.length > 0) ?? [];
+    return found.flatMap((one) => {
+      if (one.kind !== "import") return one;
+      const { files, name: imported } = this.#code.importsOf(one);
+      return files.map(this.#code.treeOf).map((tree) => definitionsIn(tree, imported)[0] ?? tree);
+    });
+  }
+
+  #usersInOtherFiles(definition: Piece, name: string, member: string | undefined): readonly Piece[] {
+    const { file } = definition;
+    const direct = this.usersOfFile(file).flatMap((one) => {
+      const imported = this.#code.importsOf(one).name;
+      if (one.kind !== "import" || imported === name || (name === "default" && imported === "*")) return one;
+      return imported === "*" || imported === "default"
+        ? one.names.flatMap((alias) => usersOfModule(one, alias, name))
+        : [];
+    });
+    if (name === "default" || definition.kind === "import") return direct;
+    // The name may also come through a file that exports all names of another, or through an unknown alias.
+    const others = this.#filesWith(name, file).filter((one) => one !== file);
+    return [...direct, ...others.flatMap((one) => this.#indirectUsers(one, name, member))];
+  }
+
+  #indirectUsers(file: string, name: string, member: string | undefined): readonly Piece[] {
+    const [tree, pieces] = [this.#code.treeOf(file), this.#code.piecesOf(file)];
+    const mayPassOn = (one: Piece): boolean =>
+      this.#code.importsOf(one).files.every((source) => definitionsIn(this.#code.treeOf(source), name).length === 0);
+    const imports = pieces.filter((one) => one.kind === "import" && mayPassOn(one));
+    const modules = imports
+      .filter((one) => this.#code.importsOf(one).name === "*" && this.#code.importsOf(one).files.length > 0)
+      .flatMap(({ names }) => names);
+    return [
+      ...imports.filter(({ imported }) => imported === name),
+      ...pieces.filter(({ uses }) =>
+        uses.some(([root = "", ...members]) => modules.includes(root) && members.includes(name)),
+      ),
+      ...pieces.filter(({ strings }) =>
+        strings.some((text) => /^[\w.]+[.:](\w+)$/.exec(text)?.[1] === name && isPython(file)),
+      ),
+      ...(definitionsIn(tree, "*").length > 0 && definitionsIn(tree, name).length === 0
+        ? usersIn(tree, name, member)
+        : []),
+    ];
+  }
+
+  #filesWith(word: string, like: string): readonly string[] {
+    return this.#files.filter((file) => isPython(file) === isPython(like) && this.#code.textOf(file).includes(word));
+  }
+}
+
+function definitionsIn(scope: Piece, name: string): readonly Piece[] {
+  return piecesRunWith(scope).filter(
+    ({ kind, names }) => (kind === "definition" || kind === "import") && names.includes(name),
+  );
+}
+
+function usersIn(scope: Piece, name: string, member: string | undefined): readonly Piece[] {
+  const reads = (piece: Piece, chain: Chain): boolean =>
+    chain[0] === name &&
+    (member === undefined ||
+      chain.length === 1 ||
+      chain[1] === member ||
+      (chain.length === 2 && isCalled(piece, chain)));
+  return piecesIn(scope).filter((one) => one.uses.some((chain) => reads(one, chain)) && !isHidden(name, one, scope));
+}
+
+/** Whether a parameter or a local variable has the same name. */
+function isHidden(name: string, user: Piece, scope: Piece): boolean {
+  const around = piecesAround(user.parent);
+  // In Python, a function may assign to a global name.
+  const hasLocal = ({ children }: Piece): boolean =>
+    !isPython(user.file) && children.some((one) => one.kind === "definition" && one.names.includes(name));
+  return (
+    user !== scope &&
+    around
+      .slice(0, around.indexOf(scope))
+      .some((one) => one.kind === "function" && (one.names.includes(name) || hasLocal(one)))
+  );
+}
+
+/** A piece that passes the whole module on may use any of its names. */
+function usersOfModule(imported: Piece, alias: string, name: string): readonly Piece[] {
+  const reads = (chain: Chain): boolean =>
+    chain[0] === alias && (chain.includes(name, 1) || (chain.length === 1 && imported.imported !== "default"));
+  return usersIn(scopeOf(imported), alias, undefined).filter(({ uses }) => uses.some(reads));
+}
+
+function readsMember(piece: Piece, name: string): boolean {
+  const chains = piece.uses.filter((chain) => chain.includes(name, 1));
+  // `router.delete(…)` declares a route, and calls no method of the project.
+  return chains.some(
+    (chain) => !(methodsAmong([name]).length > 0 && declaredRoutesOf(piece) && isCalled(piece, chain)),
+  );
+}
+
+function isCalled({ calls }: Piece, chain: Chain): boolean {
+  return calls.some((one) => one.join() === chain.join());
+}

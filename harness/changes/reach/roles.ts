@@ -1,0 +1,48 @@
+/** Signs that a framework uses a piece, although no code of the project does. */
+import { isPython } from "../syntax/languages.ts";
+import { isClass, type Piece, piecesRunWith, scopeOf } from "../syntax/piece.ts";
+import { tablesOfModel } from "./tables.ts";
+
+const ERROR_WORD = /error|exception|catch|fail|teardown|rollback/i;
+/** These decorators leave it to the project to call what they decorate. */
+const PLAIN_DECORATOR =
+  /^((static|class|abstract)method|(cached_|hybrid_)?property|setter|(async)?contextmanager|(lru_)?cache|wraps|over(load|ride)|atomic|Transactional)$/;
+const LOGGER = /^(console|print|log|logger|logging)$/;
+
+export function mayHandleErrors({ names, decorators, calls, children }: Piece): boolean {
+  // Express knows an error handler by its four parameters.
+  if (children.some((one) => one.kind === "function" && one.names.length === 4 && /^_?e/.test(one.names[0] ?? "")))
+    return true;
+  return [...names, ...decorators, ...calls.map((chain) => chain.at(-1) ?? "")].some((word) => ERROR_WORD.test(word));
+}
+
+/** Whether a decorator may give this function to a framework, as a task, a listener, or an error handler. */
+export function isRegistered({ defines, decorators }: Piece): boolean {
+  return defines === "function" && decorators.some((one) => !PLAIN_DECORATOR.test(one));
+}
+
+/** Django, Celery, and Gunicorn read the values of such files by their names. */
+export function isSetting(piece: Piece): boolean {
+  const isInSettings = /(^|\/)(\w*settings\w*(\/\w+)?|[\w.]*conf|celeryconfig)\.py$/.test(piece.file);
+  const isHandler = isPython(piece.file) && /^handler\d{3}$/.test(piece.names[0] ?? "");
+  return (isInSettings || isHandler) && !isClass(piece) && scopeOf(piece).kind === "file";
+}
+
+export function onlyLogs(piece: Piece): boolean {
+  const calls = piecesRunWith(piece).flatMap((one) => one.calls);
+  const isPlainCall = /^ExpressionStatement\(( expression:)?CallExpression/.test(piece.code);
+  return isPlainCall && calls.every((chain) => LOGGER.test(chain.at(-2) ?? chain[0] ?? ""));
+}
+
+/** The tables that a definition describes, if it is a model of an ORM. */
+export function tablesDefinedBy(piece: Piece, tables: readonly string[]): readonly string[] {
+  if (piece.kind !== "definition" || piece.defines === "function") return [];
+  const parts = piecesRunWith(piece);
+  const isColumn = (chain: readonly string[]): boolean =>
+    /column$|table$|^define$/i.test(chain.at(-1) ?? "") || chain[0] === "models";
+  if (!parts.some(({ calls }) => calls.some(isColumn)) && !/ table = True/.test(piece.code)) return [];
+  const given = parts
+    .filter((one) => one === piece || /^(__tablename__|db_table|tableName)$/.test(one.names[0] ?? ""))
+    .flatMap(({ strings }) => strings.slice(0, 1));
+  return [...given, ...piece.names].flatMap((name) => tablesOfModel(name.replace(/(Entity|Model)$/, ""), tables));
+}

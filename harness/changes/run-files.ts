@@ -1,0 +1,85 @@
+/** Finds the files of a repository that a target file refers to: its tests, its scripts, and its answers. */
+import { posix } from "node:path";
+import { orElse } from "../core/or-else.ts";
+import type { ProjectCode } from "./project-code.ts";
+import { isCode } from "./syntax/languages.ts";
+
+/** All paths start at the root of the repository. */
+export interface RunSetup {
+  /** The folder in which the commands run. */
+  readonly directory: string;
+  /** All texts of `start` and `work`. */
+  readonly start: readonly string[];
+  /** The commands and the files of the journeys. */
+  readonly tests: readonly string[];
+  /** The target file, its snapshots, and its known failures. */
+  readonly answers: readonly string[];
+  /** The folders of reports. */
+  readonly outputs: readonly string[];
+}
+
+export interface RunFiles extends Pick<RunSetup, "answers" | "outputs"> {
+  /** The commands, with the npm scripts and the shell scripts that they call. */
+  readonly startText: string;
+  readonly testText: string;
+  readonly startFiles: readonly string[];
+  readonly testFiles: readonly string[];
+}
+
+const TEST_FILE =
+  /(^|\/)(tests?|__tests__|e2e|spec)\/|[.-](test|spec)\.\w+$|(^|\/)(test_\w+|\w+_test|conftest|tests)\.py$/;
+const TEST_SETUP = /(^|\/)(conftest|[\w.-]*setup[\w.-]*)\.\w+$/i;
+
+export function looksLikeTest(file: string): boolean {
+  return TEST_FILE.test(file);
+}
+
+export function runFilesOf({ directory, start, tests, answers, outputs }: RunSetup, code: ProjectCode): RunFiles {
+  const named = (text: string): readonly string[] => filesNamedIn(text, code.changes.files);
+  const scripts: Record<string, string> = orElse(
+    () => JSON.parse(code.textOf(posix.join(directory, "package.json"))).scripts ?? {},
+    {},
+  );
+  const expanded = (commands: readonly string[]): string => {
+    const texts = new Set(commands);
+    for (const text of texts) {
+      const words = /\b(npm|pnpm|yarn|bun)\b/.test(text) ? text.replace(/\bci\b/, "install").split(/[\s;&|"']+/) : [];
+      for (const [name, script] of Object.entries(scripts))
+        if (words.includes(name) || words.includes(name.replace(/^(pre|post)/, ""))) texts.add(script);
+      for (const file of named(text.replace(/\bmake\b/, "Makefile")))
+        if (/(\.sh|Makefile)$/.test(file)) texts.add(code.textOf(file));
+    }
+    return [...texts].join("\n");
+  };
+  const testFiles = tests.flatMap((test) => {
+    const text = expanded([test]);
+    const [own, all] = [named(text), code.files.filter(looksLikeTest)];
+    const hasRunner = /\b(pytest|unittest|jest|vitest|mocha|playwright|ava|tap)\b|--test\b|manage\.py test/.test(text);
+    // A test runner finds files itself, unless its command names them.
+    return [
+      ...own,
+      ...all.filter((file) =>
+        own.some((one) => isCode(one) && looksLikeTest(one))
+          ? hasRunner && TEST_SETUP.test(file)
+          : hasRunner || own.length === 0,
+      ),
+    ];
+  });
+  const startText = expanded(start);
+  return { answers, outputs, startText, testText: expanded(tests), startFiles: named(startText), testFiles };
+}
+
+/** `python -m shop.seed`, `node dist/seed.js`, and `manage.py seed` each name a source file. */
+function filesNamedIn(text: string, files: readonly string[]): readonly string[] {
+  const withoutEnding = (path: string): string => path.replace(/\.([cm]?[jt]s|py)$/, "");
+  const words = text
+    .split(/[^\p{L}\d_./@-]+/u)
+    .map((word) => word.replace(/^(\.*\/|(dist|build|out)\/)+/, ""))
+    .filter(Boolean);
+  const modules = [...text.matchAll(/(?:-m|node|tsx|import|from) +([\w./]+)/g)].map(([, name = ""]) =>
+    name.replaceAll(".", "/"),
+  );
+  const commands = text.includes("manage.py") ? words.map((word) => `commands/${word}`) : [];
+  const ends = [...words.filter((word) => /[./]|^Makefile$/.test(word)).map(withoutEnding), ...modules, ...commands];
+  return files.filter((file) => ends.some((end) => `/${withoutEnding(file)}`.endsWith(`/${end}`)));
+}

@@ -1,0 +1,17 @@
+/** The piece of one imported name. */
+import { addPiece, type Piece, type Span } from "./piece.ts";
+
+interface Imported {
+  readonly module: string;
+  readonly imported: string;
+  /** The name in the importing file. `*` takes over all names. Absent if the module is only loaded. */
+  readonly name?: string;
+}
+
+export function addImport(parent: Piece, span: Span, { module, imported, name }: Imported): void {
+  const piece = addPiece(parent, "import", span);
+  piece.code = JSON.stringify([module, imported, name]);
+  piece.imported = imported;
+  piece.modules.push(module);
+  if (name !== undefined) piece.names.push(name);
+}

@@ -1,0 +1,16 @@
+/** The languages whose functions a recording can see. */
+import { javascriptPieces } from "./javascript.ts";
+import type { Piece } from "./piece.ts";
+import { pythonPieces } from "./python.ts";
+
+export function isCode(file: string): boolean {
+  return /\.([cm]?[jt]s|[jt]sx|py)$/.test(file);
+}
+
+export function isPython(file: string): boolean {
+  return file.endsWith(".py");
+}
+
+export function piecesOf(file: string, text: string): Piece {
+  return isPython(file) ? pythonPieces(file, text) : javascriptPieces(file, text);
+}

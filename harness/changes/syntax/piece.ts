@@ -1,0 +1,107 @@
+/** A source file as a tree of pieces. Comments, layout, and types that a compiler erases are no part of it. */
+
+/**
+ * A `list` is a block, an array, an object, or the body of a class. A `member` is a named entry of one, and an `item`
+ * has no name. A `definition` gives a name to a value, a function, or a class.
+ */
+export type PieceKind =
+  | "file"
+  | "function"
+  | "list"
+  | "import"
+  | "definition"
+  | "member"
+  | "item"
+  | "return"
+  | "statement";
+
+/** A name and the members that are read from it: `a.b.c` is `["a", "b", "c"]`, and `f().b` is `["", "b"]`. */
+export type Chain = readonly string[];
+
+export interface Span {
+  /** Offsets in the text of the file. */
+  readonly from: number;
+  readonly to: number;
+  readonly line: number;
+}
+
+/** Only the parser of a language changes a piece. Its lists leave out what its children have. */
+export interface Piece extends Span {
+  readonly kind: PieceKind;
+  readonly file: string;
+  readonly parent: Piece | undefined;
+  readonly children: Piece[];
+  /** Equal for two pieces that differ only in their children. */
+  code: string;
+  /** The names that it defines. For a function, its parameters. */
+  readonly names: string[];
+  readonly uses: Chain[];
+  readonly calls: Chain[];
+  readonly strings: string[];
+  /** The last name of each decorator. */
+  readonly decorators: string[];
+  /** The modules that it loads. */
+  readonly modules: string[];
+  /** For an import: the name in its module, or `*` for the whole module. */
+  imported?: string;
+  defines?: "function" | "class" | "subclass";
+  /** It is a `catch`, an `except`, or a `finally`. */
+  handlesErrors?: boolean;
+  awaits?: boolean;
+  /** For a file: the parser did not understand all of it. */
+  hasErrors?: boolean;
+}
+
+export function filePiece(file: string, text: string): Piece {
+  return emptyPiece("file", file, { from: 0, to: text.length, line: 1 }, undefined);
+}
+
+export function addPiece(parent: Piece, kind: PieceKind, span: Span): Piece {
+  const piece = emptyPiece(kind, parent.file, span, parent);
+  if (kind === "function" || kind === "list") parent.code += `<${kind}>`;
+  parent.children.push(piece);
+  return piece;
+}
+
+function emptyPiece(kind: PieceKind, file: string, span: Span, parent: Piece | undefined): Piece {
+  const lists = { children: [], names: [], uses: [], calls: [], strings: [], decorators: [], modules: [] };
+  return { kind, file, parent, code: "", ...span, ...lists };
+}
+
+/** The piece and all pieces in it, in the order of the file. */
+export function piecesIn(piece: Piece): readonly Piece[] {
+  return [piece, ...piece.children.flatMap(piecesIn)];
+}
+
+/** The piece and what runs with it: its lists, but not its functions. */
+export function piecesRunWith(piece: Piece): readonly Piece[] {
+  return [piece, ...piece.children.filter(({ kind }) => kind !== "function").flatMap(piecesRunWith)];
+}
+
+export function functionsIn(piece: Piece): readonly Piece[] {
+  return piecesIn(piece).filter(({ kind }) => kind === "function");
+}
+
+/** The piece and all pieces around it, from the inside. */
+export function piecesAround(piece: Piece | undefined): readonly Piece[] {
+  return piece ? [piece, ...piecesAround(piece.parent)] : [];
+}
+
+/** The function or the file in which a piece runs. */
+export function scopeOf(piece: Piece): Piece {
+  return piece.kind === "function" || piece.parent === undefined ? piece : scopeOf(piece.parent);
+}
+
+/** For a member or an item: the piece that has its list. */
+export function ownerOf({ parent }: Piece): Piece | undefined {
+  return parent?.parent;
+}
+
+export function isClass(piece: Piece | undefined): boolean {
+  return piece?.defines === "class" || piece?.defines === "subclass";
+}
+
+/** Whether the piece is only in the old version of its file. */
+export function isRemoved(piece: Piece): boolean {
+  return piece.parent?.children.includes(piece) === false;
+}

@@ -1,0 +1,58 @@
+/** Turns the logs of the hooks into positions in the project's source files. */
+import type { Coverage, CoverageWindow, RanFunction } from "../../model/target/selection.ts";
+import { type MappedScript, mappedScript } from "./mapped-script.ts";
+
+interface Ran {
+  readonly sender: string;
+  readonly path: string;
+  /** The first and the last window. A negative one stands for the end of the recording. */
+  readonly windows: readonly [number, number];
+}
+
+interface OfNode extends Ran {
+  readonly script: string;
+  /** The code that the engine runs. Only the first entry of a script has it. */
+  readonly source?: string;
+  readonly spans: readonly (readonly [number, number])[];
+}
+
+interface OfPython extends Ran {
+  readonly line: number;
+  readonly name: string;
+}
+
+export type CoverageEntry = OfNode | OfPython | { readonly package: string };
+
+interface Recorded {
+  readonly windows: readonly CoverageWindow[];
+  readonly roots: readonly string[];
+  readonly senders: ReadonlySet<string>;
+}
+
+export function coverageOf(entries: readonly CoverageEntry[], { windows, roots, senders }: Recorded): Coverage {
+  const inProject = (path: string): string => path.slice(roots.find((root) => path.startsWith(root))?.length);
+  const [loadedFiles, unmappedFiles] = [new Set<string>(), new Set<string>()];
+  const scripts = new Map<string, MappedScript | undefined>();
+  const positionsOf = (entry: OfNode | OfPython): readonly Omit<RanFunction, "window">[] => {
+    if ("line" in entry) {
+      loadedFiles.add(inProject(entry.path));
+      return [{ file: entry.path, line: entry.line, name: entry.name }];
+    }
+    if (entry.source !== undefined) {
+      scripts.set(entry.script, mappedScript(entry.path, entry.source));
+      for (const file of scripts.get(entry.script)?.files ?? []) loadedFiles.add(inProject(file));
+    }
+    const script = scripts.get(entry.script);
+    if (script === undefined) unmappedFiles.add(inProject(entry.path));
+    return entry.spans.flatMap(([from, to]) => script?.startOf(from, to) ?? []);
+  };
+  const ran = entries.filter((one) => "path" in one);
+  const functions = ran.flatMap((entry) => {
+    const [first, last] = entry.windows;
+    const own = windows.slice(first, last < 0 ? undefined : last + 1);
+    return positionsOf(entry).flatMap((one) => own.map((window) => ({ ...one, file: inProject(one.file), window })));
+  });
+  const packages = new Set(entries.flatMap((one) => ("package" in one ? one.package : [])));
+  const silentProcesses = [...senders].filter((name) => ran.every(({ sender }) => sender !== name));
+  return { functions, loadedFiles, unmappedFiles, packages, silentProcesses };
+}

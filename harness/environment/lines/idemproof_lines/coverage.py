@@ -1,0 +1,86 @@
+"""Reports which functions ran in each window of a recording. `coverage-log.ts` has the protocol."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import mmap
+import os
+import re
+import sys
+import threading
+from types import CodeType, FrameType
+from typing import Any
+
+from .frames import path_in_project
+from .settings import SETTINGS
+
+# Debuggers, coverage tools, and profilers have the ids below this one.
+TOOL_ID = 4
+PACKAGE = re.compile(r"-packages/(\w+)")
+
+
+class Coverage:
+    """Writes a function to the log at its first call in each window. It needs no thread, so it survives a fork."""
+
+    def __init__(self, folder: str) -> None:
+        self.folder = folder
+        with open(os.path.join(folder, "window"), "rb") as file:
+            self.shared = mmap.mmap(file.fileno(), 4, access=mmap.ACCESS_READ)
+        self.is_own: dict[str, bool] = {}
+        self.packages: set[str] = set()
+        self.last_windows: dict[tuple[str, int, str], int] = {}
+
+    def start(self) -> None:
+        """Prefer the events of Python 3.12, which can be switched off for the code of libraries."""
+        if self.window() < 0:
+            return
+        monitoring: Any = getattr(sys, "monitoring", None)
+        if monitoring is None:
+            threading.settrace(self.trace)
+            sys.settrace(self.trace)
+            return
+        monitoring.use_tool_id(TOOL_ID, "idemproof")
+        for event in (monitoring.events.PY_START, monitoring.events.PY_RESUME):
+            monitoring.register_callback(
+                TOOL_ID, event, lambda code, _: None if self.note(code) else monitoring.DISABLE
+            )
+        monitoring.set_events(TOOL_ID, monitoring.events.PY_START | monitoring.events.PY_RESUME)
+
+    def window(self) -> int:
+        """Return the number of the current window. It is negative after the recording."""
+        return int.from_bytes(self.shared[:4], "little", signed=True)
+
+    def trace(self, frame: FrameType, _event: str, _argument: object) -> None:
+        """Note a call. The result None asks for no events of its lines."""
+        code = frame.f_code
+        if self.is_own.get(code.co_filename, True) and not self.note(code) and self.window() < 0:
+            sys.settrace(None)
+
+    def note(self, code: CodeType) -> bool:
+        """Note a call, and tell whether later calls of this code matter. No error may reach the service."""
+        with contextlib.suppress(Exception):
+            path, window = code.co_filename, self.window()
+            if path not in self.is_own:
+                self.learn(path)
+            if window < 0 or not self.is_own[path]:
+                return False
+            key = (path, code.co_firstlineno, code.co_name)
+            if self.last_windows.get(key) != window:
+                self.last_windows[key] = window
+                place = {"path": os.path.abspath(path), "line": code.co_firstlineno, "name": code.co_name}
+                self.write(sender=SETTINGS["sender"], windows=[window, window], **place)
+        return True
+
+    def learn(self, path: str) -> None:
+        """Find out whether a file belongs to the project, or to an installed package."""
+        self.is_own[path] = path_in_project(path) is not None
+        found = PACKAGE.search(path)
+        if found and found.group(1) not in self.packages:
+            self.packages.add(found.group(1))
+            self.write(package=found.group(1))
+
+    def write(self, **entry: object) -> None:
+        """Append one line in one write, because threads share the file."""
+        with open(os.path.join(self.folder, f"{os.getpid()}.jsonl"), "ab", buffering=0) as file:
+            file.write((json.dumps(entry) + "\n").encode())

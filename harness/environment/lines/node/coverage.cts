@@ -1,0 +1,90 @@
+/** Reports which functions ran in each window of a recording, from V8's coverage. `../coverage-log.ts` has the protocol. */
+const fs: typeof import("node:fs") = require("node:fs");
+const { threadId }: typeof import("node:worker_threads") = require("node:worker_threads");
+const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
+const { settings, pathOf }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
+
+type Script = import("node:inspector").Profiler.ScriptCoverage;
+type Ask = <Result>(method: string, parameters?: object) => Result | undefined;
+
+const LOOK_EVERY_MS = 4;
+const PACKAGE = /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/;
+
+const thread = `${process.pid}-${threadId}`;
+/** The ids of the scripts, and the names of the packages, that are in the log. */
+const described = new Set<string>();
+
+function reportCoverage(folder: string): void {
+  const windowNow = (): number => safely(() => fs.readFileSync(`${folder}/window`).readInt32LE()) ?? -1;
+  let window = windowNow();
+  if (window < 0) return;
+  const ask = openInspector();
+  ask("Profiler.enable");
+  ask("Profiler.startPreciseCoverage", { callCount: true, detailed: false });
+  const confirm = (): void => fs.writeFileSync(`${folder}/${thread}.seen`, String(window));
+  const reportUntil = (last: number): void => {
+    const scripts = ask<{ result: Script[] }>("Profiler.takePreciseCoverage")?.result ?? [];
+    const lines = entriesOf(scripts, [window, last], ask).map((one) => `${JSON.stringify(one)}\n`);
+    fs.appendFileSync(`${folder}/${thread}.jsonl`, lines.join(""));
+  };
+  const atExit = () =>
+    safely(() => {
+      fs.rmSync(`${folder}/${thread}.seen`);
+      reportUntil(windowNow());
+    });
+  const timer = setInterval(() => {
+    const next = windowNow();
+    if (next === window) return;
+    safely(() => reportUntil(next - 1));
+    window = next;
+    safely(confirm);
+    if (next >= 0) return;
+    clearInterval(timer);
+    process.off("exit", atExit);
+    ask("Profiler.stopPreciseCoverage");
+  }, LOOK_EVERY_MS).unref();
+  process.on("exit", atExit);
+  confirm();
+}
+
+/** A session in the same thread responds at once. */
+function openInspector(): Ask {
+  const { Session }: typeof import("node:inspector") = require("node:inspector");
+  const session = new Session();
+  session.connect();
+  return <Result,>(method: string, parameters = {}) => {
+    let result: Result | undefined;
+    session.post(method, parameters, (_, given) => {
+      result = given as Result | undefined;
+    });
+    return result;
+  };
+}
+
+function entriesOf(scripts: readonly Script[], windows: readonly number[], ask: Ask): readonly object[] {
+  const isNew = (key: string): boolean => !described.has(key) && Boolean(described.add(key));
+  const entries = scripts.flatMap(({ url, scriptId, functions }): object[] => {
+    const [, name] = PACKAGE.exec(url) ?? [];
+    if (name !== undefined) return isNew(name) ? [{ package: name }] : [];
+    const path = safely(() => pathOf(url)) ?? "";
+    if (!settings.roots.some((root) => path.startsWith(root))) return [];
+    // The engine's own functions, such as the initialiser of a class, have names in angle brackets.
+    const ran = functions.filter(({ functionName, ranges }) => ranges[0]?.count && !functionName.startsWith("<"));
+    const spans = ran.map(({ ranges }) => [ranges[0]?.startOffset, ranges[0]?.endOffset]);
+    const source = isNew(scriptId) ? sourceOf(scriptId, ask) : undefined;
+    return [{ sender: settings.sender, path, script: `${thread}-${scriptId}`, source, spans, windows }];
+  });
+  // A `debugger` statement must not stop the service.
+  ask("Debugger.disable");
+  return entries;
+}
+
+/** Only the engine has the code that a loader has compiled. */
+function sourceOf(scriptId: string, ask: Ask): string | undefined {
+  ask("Debugger.enable");
+  return ask<{ scriptSource: string }>("Debugger.getScriptSource", { scriptId })?.scriptSource;
+}
+
+const exported = { reportCoverage };
+export type Exports = typeof exported;
+module.exports = exported;

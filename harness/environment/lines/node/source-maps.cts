@@ -1,0 +1,24 @@
+/** Reads the source map of a script. The hook and Idemproof both use this file. */
+const fs: typeof import("node:fs") = require("node:fs");
+const modules: typeof import("node:module") = require("node:module");
+const { pathToFileURL }: typeof import("node:url") = require("node:url");
+
+type SourceMap = InstanceType<typeof modules.SourceMap>;
+
+const MAP_URL = /\/[/*]# sourceMappingURL=(\S+)\s*(\*\/\s*)?$/;
+
+/** Its sources are URLs. Throws if the map is missing or damaged. */
+function readMap(path: string, code: string): SourceMap | undefined {
+  const [, given] = MAP_URL.exec(code.slice(code.lastIndexOf("# sourceMappingURL=") - 2)) ?? [];
+  if (given === undefined) return undefined;
+  const isInline = given.startsWith("data:");
+  const url = isInline ? pathToFileURL(path) : new URL(given, pathToFileURL(path));
+  const text = isInline ? Buffer.from(given.slice(given.indexOf(",") + 1), "base64") : fs.readFileSync(url);
+  const map = JSON.parse(text.toString());
+  const sources = map.sources.map((source: string) => new URL(`${map.sourceRoot ?? ""}${source}`, url).href);
+  return new modules.SourceMap({ ...map, sources });
+}
+
+const exported = { readMap };
+export type Exports = typeof exported;
+module.exports = exported;

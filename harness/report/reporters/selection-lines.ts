@@ -1,0 +1,45 @@
+/** Says which routes `--since` has selected, and why. */
+import { grouped } from "../../core/grouped.ts";
+import type { Report } from "../report.ts";
+import { counted } from "./counted.ts";
+
+type Selection = NonNullable<Report["since"]>;
+
+const NAMED_MAX = 3;
+
+/** Routes with the same reasons share a line. Unless `isWhole`, long lists end with a count. */
+export function selectionLines({ since }: Pick<Report, "since">, isWhole = false): readonly string[] {
+  if (since === undefined) return [];
+  const { changed, unchanged, unreached } = since;
+  const list = (all: readonly string[], separator = ", "): string =>
+    isWhole || all.length <= NAMED_MAX
+      ? all.join(separator)
+      : `${all.slice(0, NAMED_MAX).join(separator)} and ${all.length - NAMED_MAX} more`;
+  const groups = [...grouped(changed, ({ reasons }) => list(reasons, "; "))];
+  return [
+    ...(unchanged.length > 0
+      ? [
+          `unchanged since ${comparedWith(since)}, so not tested: ${isWhole ? list(unchanged) : counted(unchanged.length, "route")}`,
+        ]
+      : []),
+    ...(unreached.length > 0 ? [`changed, but in no writing route of the test: ${list(unreached)}`] : []),
+    ...groups.map(([reasons, all]) => `selected ${list(all.map(({ route }) => route))}: ${reasons}`),
+  ];
+}
+
+/** Whether `--since` left no route to test. Such a run passes the gate, but its verdict is `skip`. */
+export function isUnchanged<One extends Pick<Report, "since" | "verdict">>(
+  report: One,
+): report is One & { readonly since: Selection } {
+  return report.since !== undefined && report.verdict === "skip";
+}
+
+export function unchangedText(since: Selection): string {
+  if (since.changed.length > 0) return `this run has none of the routes that changed since ${comparedWith(since)}`;
+  const service = since.unchanged.length === 0 ? ", and no service was started" : "";
+  return `all routes are unchanged since ${comparedWith(since)}, so none was tested${service}`;
+}
+
+function comparedWith({ ref, base }: Selection): string {
+  return base.startsWith(ref) ? base.slice(0, 8) : `${ref} (${base.slice(0, 8)})`;
+}
