@@ -2,7 +2,7 @@
 import { grouped } from "../core/grouped.ts";
 import { SITUATIONS } from "../model/run/scorecard.ts";
 import type { KnownFile } from "./known-file.ts";
-import { unknownIn } from "./known-trials.ts";
+import { entriesOf, unknownIn } from "./known-trials.ts";
 import type { Report } from "./report.ts";
 import type { ReportedRoute } from "./reported-route.ts";
 
@@ -51,7 +51,7 @@ function testedCellsOf({ cells = [] }: ReportedRoute): string[] {
 
 /** Returns the route's inconclusive trials that are listed as known failures and showed no new harm. */
 function knownDoubtsOf({ route, doubts = [] }: ReportedRoute, files: readonly KnownFile[]) {
-  const entries = files.flatMap(({ failures }) => failures).filter(({ operation }) => operation === route);
+  const entries = entriesOf(route, files);
   return doubts.filter(({ trial }) =>
     trial?.wrong
       ? unknownIn({ ...trial, route }, files).length === 0

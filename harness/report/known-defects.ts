@@ -12,6 +12,8 @@ export interface Seen extends Defect {
   readonly harm?: string | undefined;
   /** The name of the defect's route in an earlier release. */
   readonly formerName?: string | undefined;
+  /** The other route of a race, under which an earlier run may have saved it. */
+  readonly partner?: string | undefined;
   /** A known failure with `trials` can identify this defect. */
   readonly hasTrial?: true;
   /** The indexes in `Report.causes` of the causes that may explain this defect. */
@@ -61,6 +63,7 @@ export function defectsOnRoute({ invariant, scenario, route, harm }: RouteViolat
     scenario,
     operation: route?.name,
     ...(route?.formerName !== undefined && { formerName: route.formerName }),
+    partner: route?.identity?.partner,
     place,
     harm,
     cause: route?.disturbance,
@@ -104,7 +107,8 @@ export function isSameDeed(one: Seen, other: Seen): boolean {
   return (
     one.invariant === other.invariant &&
     one.scenario === other.scenario &&
-    isAlike(one.operation, other.operation, one.formerName ?? other.formerName) &&
+    (isAlike(one.operation, other.operation, one.formerName ?? other.formerName) ||
+      isAlike(one.partner ?? one.operation, other.partner ?? other.operation)) &&
     isAlike(one.place, other.place) &&
     isAlike(one.differs, other.differs) &&
     ((one.place ?? other.place) === undefined || isAlike(one.cause, other.cause))

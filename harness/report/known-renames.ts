@@ -10,7 +10,7 @@ import { placeOfWrong, RESPONSE } from "../model/run/wrong-place.ts";
 import { withJoinedCommits } from "./known-commits.ts";
 import type { KnownFile } from "./known-file.ts";
 import { routeViolationsIn } from "./known-routes.ts";
-import { unknownIn } from "./known-trials.ts";
+import { entriesOf, sidesOf, unknownIn } from "./known-trials.ts";
 import type { Report } from "./report.ts";
 import type { ReportedTrial } from "./reported-route.ts";
 
@@ -95,10 +95,6 @@ function unexplainedCount(files: readonly KnownFile[], { route, failed }: RouteT
   );
 }
 
-function entriesOf(route: string, files: readonly KnownFile[]) {
-  return files.flatMap(({ failures }) => failures).filter(({ operation }) => operation === route);
-}
-
 function applied(files: readonly KnownFile[], { route, from, to }: Rename): readonly KnownFile[] {
   const ofPlace = (place: string): string => (place === from ? to : place);
   const ofWrong = (wrong: string): string => (placeOfWrong(wrong) === from ? to + wrong.slice(from.length) : wrong);
@@ -108,7 +104,7 @@ function applied(files: readonly KnownFile[], { route, from, to }: Rename): read
     return {
       ...file,
       failures: file.failures.map((one) =>
-        one.operation === route && one.trials
+        one.trials && sidesOf(one).some(({ operation }) => operation === route)
           ? {
               ...one,
               ...(one.place && { place: ofPlace(one.place) }),

@@ -229,3 +229,35 @@ test("a known failure follows its commit into a transaction, unless that commit 
   const runs = [[played(joined)], [played(joined, TABLES)], [right(KILL), played(joined)]];
   expect(runs.map((now) => compared([played(KILL), right(joined)], now).result)).toEqual(["pass", "fail", "fail"]);
 });
+
+const PAY_RACE = played(raceWith(SHIP));
+const shipRace = (doubled = ["orders"]) => played(raceWith(PAY), doubled, SHIP);
+
+test.each([
+  ["this release", PAY_RACE],
+  ["a release without names of trials", older(PAY_RACE)],
+])("a race in a file of %s is known from its other route, and is not fixed there", (_, race) => {
+  for (const now of [[shipRace()], [shipRace(), right(raceWith(SHIP))]])
+    expect(compared([race], now)).toMatchObject({ result: "pass", new: [], fixed: [] });
+  for (const now of [shipRace(TABLES), played(raceWith("POST /refund"), ["orders"], SHIP)])
+    expect(compared([race], [now]).result).toBe("fail");
+  expect(savedOver([race], [shipRace(), right(raceWith(SHIP))]).file.failures).toMatchObject([
+    { operation: SHIP, note: `ticket of ${PAY}` },
+  ]);
+});
+
+test("a race that passes from its other route is fixed only if the run has tested both", () => {
+  const runs = [[shipRace([])], [shipRace([]), right(REPEAT)]];
+  expect(runs.map((now) => compared([PAY_RACE], now).fixed.length)).toEqual([0, 1]);
+  expect(runs.map((now) => savedOver([PAY_RACE], now).file.failures.length)).toEqual([1, 0]);
+});
+
+test("saving keeps the harm that a failing race shows only from its other route", () => {
+  const { file } = savedOver([shipRace(["mails"])], [PAY_RACE, right(REPEAT, SHIP)]);
+  expect(file.failures.map(({ wrong }) => wrong)).toEqual([["orders: extra"], ["mails: extra"]]);
+});
+
+test("a known race follows a renamed table from its other route", () => {
+  const now = { ...writing(["sales", "mails"], ["sales"], raceWith(PAY)), route: SHIP };
+  expect(compared([PAY_RACE, right(REPEAT, SHIP)], [now]).result).toBe("pass");
+});

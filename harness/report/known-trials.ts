@@ -3,7 +3,7 @@
  * has more trials than a quick one, so the entry also covers a trial that never ran before if it does the same harm.
  */
 
-import { raceWith } from "../model/run/trial-identity.ts";
+import { partnerIn, raceWith } from "../model/run/trial-identity.ts";
 import { placeOfWrong } from "../model/run/wrong-place.ts";
 import type { KnownFailure, KnownFile } from "./known-file.ts";
 import type { Report } from "./report.ts";
@@ -20,7 +20,7 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
   const { route, name, family, wrong = [] } = trial;
   const entries = files.flatMap(({ failures }) => failures).filter(({ trials }) => trials);
   const ofRoute = entries.filter(({ operation }) => operation === route);
-  const own = ofRoute.filter(({ trials }) => trials?.includes(name));
+  const own = entriesOf(route, files).filter(({ trials }) => trials?.includes(name));
   const followsFrom = ({ operation = "", family: ofEntry, wrong: known }: KnownFailure): boolean =>
     ofEntry !== undefined &&
     isSameRace(trial, { route: operation, family: ofEntry, wrong: known }) &&
@@ -30,6 +30,21 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
   // A trial that used a breakpoint both then and now is deterministic, so `mayVary` does not apply.
   const isHeld = trial.mayVary === undefined && own.some(({ mayVary }) => mayVary === undefined);
   return wrong.filter((one) => !covering.some((entry) => (isHeld ? entry.wrong?.includes(one) : covers(entry, one))));
+}
+
+/** The known failures of a route, including its races that were saved under the other route. */
+export function entriesOf(route: string, files: readonly KnownFile[]): readonly KnownFailure[] {
+  return files.flatMap(({ failures }) => failures.flatMap(sidesOf)).filter(({ operation }) => operation === route);
+}
+
+/** The entry, and each of its races as the other route reports it. The routes of a run decide which one plays a race. */
+export function sidesOf(entry: KnownFailure): readonly KnownFailure[] {
+  const { operation, family, trials = [] } = entry;
+  if (family !== "pair-race" || operation === undefined) return [entry];
+  return [
+    entry,
+    ...trials.map((name) => ({ ...entry, operation: partnerIn(name), trials: [raceWith(operation).name] })),
+  ];
 }
 
 /** Builds a known-failure entry for each failed trial, and for each unconfirmed wrong trial of the same family. */
@@ -76,7 +91,21 @@ export function triedIn(report: Report, failures: readonly KnownFailure[]): NonN
   return tried;
 }
 
-export function playedIn({ routes = [] }: Report): readonly PlayedTrial[] {
+/**
+ * The names of the route's trials whose results replace those of an earlier run. A race that the other route has played
+ * counts only if it passed, because each route builds its own rival, and may see another part of the harm.
+ */
+export function retestedIn(report: Report, route: string | undefined): readonly string[] {
+  const played = playedIn(report);
+  const failures = trialFailuresIn(report);
+  const hasPassed = (race: PlayedTrial): boolean =>
+    !failures.some(({ operation, trials }) => operation === race.route && trials?.includes(race.name)) &&
+    !report.routes?.some((row) => row.route === race.route && row.obstacles);
+  const ofPartners = played.filter((one) => one.partner && one.partner === route && hasPassed(one)).map(mirrored);
+  return [...played.filter((one) => one.route === route), ...ofPartners].map(({ name }) => name);
+}
+
+function playedIn({ routes = [] }: Report): readonly PlayedTrial[] {
   return routes.flatMap(({ route, trials = [] }) => trials.map((one) => ({ ...one, route })));
 }
 
@@ -87,8 +116,8 @@ export function isFixedIn(report: Report, entry: KnownFailure): boolean {
     now.operation === operation &&
     (now.trials ?? []).some((name) => trials.includes(name)) &&
     (now.wrong ?? []).some((one) => covers(entry, one));
-  const isPlayed = playedIn(report).some(({ route, name }) => route === operation && trials.includes(name));
-  return isPlayed && !trialFailuresIn(report).some(isStillWrong);
+  const isPlayed = retestedIn(report, operation).some((name) => trials.includes(name));
+  return isPlayed && !trialFailuresIn(report).flatMap(sidesOf).some(isStillWrong);
 }
 
 function covers({ wrong, mayVary }: KnownFailure, found: string): boolean {

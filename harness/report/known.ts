@@ -202,6 +202,8 @@ function resultOf(report: Report, earlier: readonly KnownFile[], fresh: readonly
 }
 
 function withoutRepetitions(seen: readonly Seen[]): Defect[] {
-  const defects = seen.map(({ harm: _harm, causes: _causes, formerName: _name, hasTrial: _has, ...defect }) => defect);
+  const defects = seen.map(
+    ({ harm: _harm, causes: _causes, formerName: _name, partner: _partner, hasTrial: _has, ...defect }) => defect,
+  );
   return [...new Map(defects.map((one) => [JSON.stringify(one), one])).values()];
 }

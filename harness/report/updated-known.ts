@@ -5,7 +5,7 @@ import { fixedPartsOf, knownFileOf } from "./known.ts";
 import { isTestedIn } from "./known-defects.ts";
 import type { KnownFailure, KnownFile } from "./known-file.ts";
 import { routesToday, withRenames } from "./known-renames.ts";
-import { playedIn } from "./known-trials.ts";
+import { retestedIn, sidesOf } from "./known-trials.ts";
 import type { Report } from "./report.ts";
 
 export interface UpdatedKnown {
@@ -39,7 +39,7 @@ export function updatedKnown(
   const kept = entries
     .filter((entry) => !fixed.includes(entry))
     .flatMap((entry) => (notRun.includes(entry) ? entry : restOf(entry, now.failures, reports)));
-  const elsewhere = others.flatMap(({ failures }) => failures);
+  const elsewhere = others.flatMap(({ failures }) => failures.flatMap(sidesOf));
   const found = now.failures
     .filter((one) => !elsewhere.some((other) => includes(other, one)))
     .flatMap((one) => [
@@ -83,12 +83,16 @@ function unplayedOf(
   { operation, trials = [] }: Pick<KnownFailure, "operation" | "trials">,
   reports: readonly Report[],
 ) {
-  const played = reports.flatMap(playedIn).filter(({ route }) => route === operation);
-  return trials.filter((trial) => !played.some(({ name }) => name === trial));
+  const played = reports.flatMap((report) => retestedIn(report, operation));
+  return trials.filter((trial) => !played.includes(trial));
 }
 
 /** Whether the new entry describes the same failure as the old one, and so inherits its note. */
 function succeeds(now: KnownFailure, then: KnownFailure): boolean {
+  return sidesOf(now).some((side) => succeedsOnRoute(side, then));
+}
+
+function succeedsOnRoute(now: KnownFailure, then: KnownFailure): boolean {
   if (now.invariant !== then.invariant || now.operation !== then.operation) return false;
   if (then.trials) return then.trials.some((name) => now.trials?.includes(name));
   const places = [now.place, ...(now.wrong ?? []).map(placeOfWrong)];

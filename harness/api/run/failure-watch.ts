@@ -26,7 +26,7 @@ import type { RouteViolation } from "../../report/known-defects.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import { withRenames } from "../../report/known-renames.ts";
 import { isNewOnRoute } from "../../report/known-routes.ts";
-import { unknownIn } from "../../report/known-trials.ts";
+import { entriesOf, unknownIn } from "../../report/known-trials.ts";
 import { failedTrialText } from "../../report/reported-route.ts";
 import { followsFromRace } from "../../report/same-race.ts";
 import { readInterim } from "../../runner/interim-reading.ts";
@@ -124,7 +124,7 @@ export class FailureWatch implements ScenarioWatch {
       },
       isUnknown: (route, trial, wrong) => {
         const { known = [] } = this.#choices;
-        const hasEntry = known.some(({ failures }) => failures.some((one) => one.operation === route && one.trials));
+        const hasEntry = entriesOf(route, known).some(({ trials }) => trials);
         return (
           hasEntry && !this.#failed.has(route) && unknownIn({ ...trial, route, wrong: [...wrong] }, known).length > 0
         );

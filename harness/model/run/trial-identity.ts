@@ -48,6 +48,11 @@ export function raceWith(partner: string): TrialIdentity {
   return { family: "pair-race", name: `a race with ${partner}`, partner };
 }
 
+/** The other route in the name of a `pair-race`. */
+export function partnerIn(name: string): string {
+  return name.slice(raceWith("").name.length);
+}
+
 /** The next two trials are judged by stricter rules than the others of their families. */
 export const RETRY_AT_LIMIT: TrialIdentity = { family: "limit", name: "a retry of the last allowed request" };
 export const JOB_AFTER_ITS_END: TrialIdentity = { family: "late-repeat", name: "a poll after its job has ended" };
