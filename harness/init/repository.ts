@@ -36,7 +36,7 @@ export async function repositoryNotes(
   } else if (missing.length > 0) notes.push(`for .gitignore: ${missing.join(" ")}`);
   const path = workflowPath(project);
   if (existsSync(path) || !/^start:/m.test(target)) return notes;
-  if (!isWanted && !(await dialog.confirm(`Write ${path}, which runs the test for each pull request?`)))
+  if (!isWanted && !(await dialog.confirm(`Write ${path}, which runs the test for each pull request and each night?`)))
     return [...notes, "init --ci adds a workflow for GitHub Actions"];
   return [...notes, ...(await writeWorkflow(project))];
 }

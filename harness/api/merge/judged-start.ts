@@ -50,8 +50,11 @@ export async function judgedStart(
   if (
     run?.groupKinds?.includes("journey") &&
     judgement.scenarios.some(({ history }) => history.scenario.skipped !== null && !isKeyCheck(history))
-  )
-    return { ...start, isComplete: false, reasons: ["it did not finish its routes"] };
+  ) {
+    const lacksTime = saved?.scenarios.some(({ skipKind }) => skipKind === "no-time");
+    const advice = lacksTime ? ". Add shards, or raise --budget" : "";
+    return { ...start, isComplete: false, reasons: [`it did not finish its routes${advice}`] };
+  }
   return { ...start, isComplete: ending === "done" && damage.length === 0, reasons: reasonsOfShard(judgement) };
 }
 

@@ -1,6 +1,6 @@
 /**
- * Runs the job of `init --ci` as GitHub would: in a fresh clone, with an empty cache. It executes the `run` steps, and
- * copies the folders of the cache steps. It skips the other actions, and uses the locally installed runtimes instead.
+ * Runs a job of `init --ci` as GitHub would: in a fresh clone, with an empty cache. It executes the `run` steps, and
+ * copies the folders of caches and artifacts. It skips the other actions, and uses the local runtimes instead.
  */
 import { execFile } from "node:child_process";
 import { createHash, randomUUID } from "node:crypto";
@@ -20,14 +20,14 @@ export interface Runners {
 
 const execute = promisify(execFile);
 
-/** Resolves to the output of the steps. Throws if one fails. */
-export async function runWorkflowJob(repository: string, runners: Runners): Promise<string> {
+/** Resolves to the output of the steps. Throws if one fails. The base branch is `main`, and a matrix has one shard. */
+export async function runWorkflowJob(repository: string, job: string, runners: Runners): Promise<string> {
   const machine = await mkdtemp(join(runners.folder, "job-"));
   const [workspace, home, cache] = [join(machine, "work"), join(machine, "home"), join(runners.folder, "cache.tar")];
   await mkdir(home);
   await execute("git", ["clone", "--quiet", repository, workspace]);
   const text = await readFile(join(workspace, WORKFLOW), "utf8");
-  const { steps, defaults } = parse(text).jobs.idemproof;
+  const { steps, defaults } = parse(text).jobs[job];
   const variables = {
     ...process.env,
     // Give Idemproof an empty cache. HOME stays unchanged, so the package managers keep their settings and downloads.
@@ -40,11 +40,14 @@ export async function runWorkflowJob(repository: string, runners: Runners): Prom
   const hash = createHash("sha256").update(text).digest("hex");
   let output = "";
   for (const step of steps as readonly Step[]) {
-    const command = step.run ?? cacheCommand(step, cache);
+    const command = step.run ?? cacheCommand(step, cache) ?? artifactCommand(step, runners.folder);
     if (command === undefined) continue;
     const own = Object.entries(step.env ?? {}).map(([name, value]) => [
       name,
-      value.replace(/\$\{\{ hashFiles.*/, hash),
+      value
+        .replace(/\$\{\{ hashFiles.*/, hash)
+        .replace(/\$\{\{ github.base_ref.*/, "main")
+        .replace(/\$\{\{ matrix.*/, "1/1"),
     ]);
     const folder = step["working-directory"] ?? defaults?.run["working-directory"] ?? "";
     const cwd = step.run === undefined ? home : join(workspace, folder);
@@ -60,4 +63,14 @@ function cacheCommand({ uses = "", with: settings = {} }: Step, archive: string)
   const paths = String(settings["path"]).replaceAll("~/", "").replaceAll("\n", " ");
   if (uses.startsWith("actions/cache/restore@")) return `test ! -f '${archive}' || tar -xf '${archive}'`;
   return uses.startsWith("actions/cache/save@") ? `tar -cf '${archive}' $(ls -d ${paths} 2>/dev/null)` : undefined;
+}
+
+/** Returns the shell command that replaces the upload or download of an artifact, which `folder` keeps. */
+function artifactCommand({ uses = "", with: settings = {} }: Step, folder: string): string | undefined {
+  const { name, pattern } = settings;
+  const path = `"$GITHUB_WORKSPACE/${settings["path"]}"`;
+  if (uses.startsWith("actions/upload-artifact@")) return `cp -r ${path} '${folder}/${name}'`;
+  return uses.startsWith("actions/download-artifact@")
+    ? `mkdir -p ${path} && cp -r '${folder}'/${pattern} ${path}`
+    : undefined;
 }

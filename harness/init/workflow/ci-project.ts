@@ -41,6 +41,11 @@ export class CiProject {
     return valueIn(this.target, ["start", "compose"]) !== undefined;
   }
 
+  /** The names of the journeys in the target file. */
+  get journeys(): readonly string[] {
+    return Object.keys(valueIn(this.target, ["journeys"]) ?? {});
+  }
+
   /** A string setting of `start`, or an empty string if it is not set. */
   start(key: string): string {
     const value = valueIn(this.target, ["start", key]);

@@ -56,7 +56,7 @@ tables: { on: "sqlite://\${scratch}/orders.db" }
 `;
 
 test(
-  "the workflow passes in fresh clones of a Python project, and the second one reuses the migration",
+  "the workflow passes in fresh clones of a Python project, and a pull request reuses the migration of the night",
   async () => {
     const directory = await temporaryFiles({
       "target.yaml": TARGET,
@@ -71,7 +71,7 @@ test(
         cwd: directory,
       }).toString();
     const commit = (): string => git("add", "--all") + git("commit", "--message", "Change");
-    git("init", "--quiet");
+    git("init", "--quiet", "--initial-branch=main");
     commit();
 
     const { code, stderr } = await idemproof(["init", "--ci"], { directory });
@@ -82,13 +82,15 @@ test(
 
     const folder = await temporaryFiles({});
     await chmod(folder, 0o755);
-    const jobAfter = async (name: string, text: string): Promise<string> => {
-      await writeFile(join(directory, name), text);
-      commit();
-      return runWorkflowJob(directory, { folder, temporary: join(folder, "temporary") });
-    };
-    expect(await jobAfter("README.md", "Orders")).toMatch(/^PASS/m);
-    expect(await jobAfter("server.py", `${SERVER}# other code\n`)).toContain("the migration is reused");
+    const run = (job: string) => runWorkflowJob(directory, job, { folder, temporary: join(folder, "temporary") });
+    commit();
+    await run("shard");
+    expect(await run("nightly")).toMatch(/^PASS +1 route/m);
+
+    git("switch", "--quiet", "--create", "change");
+    await writeFile(join(directory, "server.py"), SERVER.replace("timeout=10", "timeout=20"));
+    commit();
+    expect(await run("idemproof")).toMatch(/the migration is reused.*^PASS +1 route/ms);
   },
   BUSY_MACHINE_MS,
 );

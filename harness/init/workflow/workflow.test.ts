@@ -13,13 +13,45 @@ async function projectOf(files: Files, target = "start: {}", file = "target.yaml
   return new CiProject(await temporaryFiles({ ".git/HEAD": "", ...files }), file, target);
 }
 
-async function stepsOf(...given: Parameters<typeof projectOf>): Promise<readonly Step[]> {
+async function jobsOf(...given: Parameters<typeof projectOf>) {
   const project = await projectOf(...given);
-  return parse(workflowText(project, packageSourceOf(project))).jobs.idemproof.steps;
+  return parse(workflowText(project, packageSourceOf(project))).jobs;
+}
+
+async function stepsOf(...given: Parameters<typeof projectOf>): Promise<readonly Step[]> {
+  return (await jobsOf(...given)).idemproof.steps;
 }
 
 const commandsIn = (steps: readonly Step[]): readonly string[] => steps.flatMap(({ run }) => run ?? []);
 const listing = (spec: string): Files => ({ "package.json": JSON.stringify({ devDependencies: { idemproof: spec } }) });
+
+const JOURNEYS = "start: {}\njourneys: { a: { command: ./a }, b: { command: ./b, snapshot: other.yaml } }";
+
+test("a pull request gets its history, and the shell gets its base branch only in a variable", async () => {
+  const steps = await stepsOf({}, JOURNEYS);
+  expect(steps[0]?.with).toEqual({ "fetch-depth": 0 });
+  expect(commandsIn(steps).at(-1)).toContain('--quick --since "$IDEMPROOF_BASE"');
+  expect(commandsIn(steps).join()).not.toContain("${{");
+});
+
+test("the nightly run is full, and each run ends before the time limit of its job", async () => {
+  const { idemproof, shard } = await jobsOf({}, JOURNEYS);
+  expect(commandsIn(shard.steps).join()).not.toMatch(/--quick|--since/);
+  for (const job of [idemproof, shard])
+    expect(Number(/--budget (\d+)m/.exec(commandsIn(job.steps).join())?.[1])).toBeLessThan(job["timeout-minutes"]);
+});
+
+test.each([
+  [0, "refused", [1]],
+  [5, "once", [1]],
+  [6, "once", [1, 2]],
+  [11, "refused", [1, 2, 3]],
+  [11, "untested", [1]],
+])("two journeys with %i routes each that say `%s` get the shards %j", async (length, word, expected) => {
+  const text = Array.from({ length }, (_, index) => `POST /r${index}: ${word}`).join("\n");
+  const { shard } = await jobsOf({ "api/a.routes.yaml": text, "api/other.yaml": text }, JOURNEYS, "api/target.yaml");
+  expect(shard.strategy.matrix.shard).toEqual(expected);
+});
 
 test("the workflow installs what the service needs and a runner lacks, and nothing that only a comment names", async () => {
   const target = 'start:\n  install: uv sync # or poetry install, ${redis}, ${env:NAME}\n  env: { BROKER: "${amqp}" }';
@@ -30,7 +62,10 @@ test("the workflow installs what the service needs and a runner lacks, and nothi
 
 test("a Node.js project that lists Idemproof runs it from its own packages", async () => {
   const steps = await stepsOf({ ...listing("github:acme/idemproof"), "package-lock.json": "{}" });
-  expect(commandsIn(steps)).toEqual(["npm ci --allow-git=all", "npx --no-install idemproof run target.yaml --quick"]);
+  expect(commandsIn(steps)).toEqual([
+    "npm ci --allow-git=all",
+    "npx --no-install idemproof run target.yaml --quick --budget 60m",
+  ]);
 });
 
 test.each<[Files, object]>([

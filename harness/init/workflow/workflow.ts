@@ -1,7 +1,4 @@
-/**
- * Generates the GitHub Actions workflow. It does not install pipx, Yarn, Docker, or database clients, because GitHub's
- * runners already have them.
- */
+/** Generates the GitHub Actions workflow: a quick run of what a pull request has changed, and a full run each night. */
 
 import { join } from "node:path";
 import { stringify } from "yaml";
@@ -9,51 +6,124 @@ import { shellWord } from "../../core/shell-word.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { unsetVariables } from "../summary.ts";
 import type { CiProject } from "./ci-project.ts";
-import { goSteps, javaSteps, nodeSteps } from "./language-steps.ts";
-import { managerSteps, nodePackageSteps, packageRunner } from "./node-packages.ts";
-import { listedSpecOf, npmPermissionFor, type PackageSource, TARBALL } from "./own-package.ts";
-import { pythonPackageSteps, pythonSteps } from "./python-steps.ts";
+import type { PackageSource } from "./own-package.ts";
+import { installedCommand, mergeSetup, runSetup } from "./setup-steps.ts";
+import { shardCountOf } from "./shard-count.ts";
 import { type Step, verbatim } from "./step.ts";
 
 /** Relative to the root of the repository. */
 export const WORKFLOW = ".github/workflows/idemproof.yml";
 
-const TOOLS = { uv: "pipx install", poetry: "pipx install", pipenv: "pipx install" };
-const SERVERS = { redis: "redis-server", mysql: "mariadb-server", amqp: "rabbitmq-server" };
-const TESTCONTAINERS = "testcontainers@11.14";
-const OWN_FOLDER = "$RUNNER_TEMP/idemproof";
 const CACHE = "~/.cache/idemproof";
+const CHECKOUT = "actions/checkout@v5";
+/** Not at a full hour, when GitHub may delay or drop scheduled runs. */
+const NIGHTLY = "17 2 * * *";
+/** GitHub ends any job after six hours. */
+const BUDGET_MINUTES = { pullRequest: 60, shard: 300 };
+/** What a job gets beside its budget, to install packages and to write and upload its report. */
+const OVERHEAD_MINUTES = 30;
 
 export function workflowText(project: CiProject, source: PackageSource): string {
-  const { folder } = project;
-  const cache = cacheOf(project);
-  // Skip the Go and Java setup for a compose file, because its images include their runtimes and packages.
-  const ofLanguages = project.isCompose ? [] : [goSteps, javaSteps];
-  const steps: readonly Step[] = [
-    { uses: "actions/checkout@v5" },
-    ...[nodeSteps, managerSteps, pythonSteps, ...ofLanguages, toolSteps, serverSteps, nodePackageSteps].flatMap(
-      (stepsOf) => stepsOf(project),
-    ),
-    ...pythonPackageSteps(project),
-    ...installSteps(project, source),
-    { uses: "actions/cache/restore@v5", with: { ...cache, "restore-keys": "idemproof-${{ runner.os }}-" } },
-    runStep(project, source),
-    { if: "${{ !cancelled() }}", uses: "actions/cache/save@v5", with: cache },
-    {
-      if: "always()",
-      uses: "actions/upload-artifact@v7",
-      with: { name: "idemproof", path: verbatim(join(folder, "reports")) },
+  const workflow = {
+    name: "Idemproof",
+    on: { pull_request: null, schedule: [{ cron: NIGHTLY }], workflow_dispatch: null },
+    permissions: { contents: "read" },
+    jobs: {
+      idemproof: pullRequestJob(project, source),
+      shard: shardJob(project, source),
+      nightly: mergeJob(project, source),
     },
-  ];
-  const job = {
-    "runs-on": "ubuntu-latest",
-    ...(folder !== "" && { defaults: { run: { "working-directory": verbatim(folder) } } }),
-    steps,
   };
-  // Also runs on the main branch, because a pull request can read only its own cache and its base branch's cache.
-  const on = { pull_request: null, push: { branches: mainBranches(project) } };
-  const workflow = { name: "Idemproof", on, permissions: { contents: "read" }, jobs: { idemproof: job } };
   return stringify(workflow, { lineWidth: 0, nullStr: "", aliasDuplicateObjects: false });
+}
+
+function pullRequestJob(project: CiProject, source: PackageSource) {
+  const minutes = BUDGET_MINUTES.pullRequest;
+  // Only the routes of journeys can be selected.
+  const selects = project.journeys.length > 0;
+  // The name of a branch may contain shell code, so it goes through a variable.
+  const base = { IDEMPROOF_BASE: "origin/${{ github.base_ref || github.event.repository.default_branch }}" };
+  const flags = `--quick${selects ? ' --since "$IDEMPROOF_BASE"' : ""} --budget ${minutes}m`;
+  return {
+    // A manual run must not skip this job, because GitHub counts a skipped required check as passed.
+    if: "github.event_name != 'schedule'",
+    ...runnerOf(project, minutes),
+    steps: [
+      { uses: CHECKOUT, ...(selects && { with: { "fetch-depth": 0 } }) },
+      ...runSetup(project, source),
+      ...withCache(project, runStep(project, source, flags, selects ? base : {})),
+      uploadStep(project, "idemproof", "reports"),
+    ],
+  };
+}
+
+/** It runs on the default branch, so each pull request can read the cache that it saves. */
+function shardJob(project: CiProject, source: PackageSource) {
+  const minutes = BUDGET_MINUTES.shard;
+  const flags = `--shard "$IDEMPROOF_SHARD" --run-name "$GITHUB_RUN_ID" --budget ${minutes}m`;
+  const run = runStep(project, source, flags, { IDEMPROOF_SHARD: "${{ matrix.shard }}/${{ strategy.job-total }}" });
+  const shard = Array.from({ length: shardCountOf(project) }, (_, index) => index + 1);
+  return {
+    if: "github.event_name != 'pull_request'",
+    ...runnerOf(project, minutes),
+    strategy: { "fail-fast": false, matrix: { shard } },
+    steps: [
+      { uses: CHECKOUT },
+      ...runSetup(project, source),
+      ...withCache(project, run, "matrix.shard == 1"),
+      // "Re-run failed jobs" adds an artifact, so the merge still sees the earlier result.
+      uploadStep(project, "idemproof-shard-${{ matrix.shard }}-${{ github.run_attempt }}", "reports/latest"),
+    ],
+  };
+}
+
+function mergeJob(project: CiProject, source: PackageSource) {
+  return {
+    needs: "shard",
+    if: "always() && needs.shard.result != 'skipped'",
+    ...runnerOf(project, 0),
+    steps: [
+      { uses: CHECKOUT },
+      ...mergeSetup(project, source),
+      {
+        uses: "actions/download-artifact@v8",
+        with: { pattern: "idemproof-shard-*", path: verbatim(join(project.folder, "reports/shards")) },
+      },
+      { name: "Merge the shards", run: `${installedCommand(project, source)} merge reports/shards` },
+      uploadStep(project, "idemproof-nightly-${{ github.run_attempt }}", "reports/merged"),
+    ],
+  };
+}
+
+function runnerOf({ folder }: CiProject, budgetMinutes: number) {
+  return {
+    "runs-on": "ubuntu-latest",
+    "timeout-minutes": budgetMinutes + OVERHEAD_MINUTES,
+    ...(folder !== "" && { defaults: { run: { "working-directory": verbatim(folder) } } }),
+  };
+}
+
+function runStep(project: CiProject, source: PackageSource, flags: string, env: Step["env"]): Step {
+  const { file, text } = project;
+  const secrets = unsetVariables(text, {}).map((name) => [name, `\${{ secrets.${name} }}`]);
+  return {
+    name: "Run Idemproof",
+    run: `${installedCommand(project, source)} run ${verbatim(shellWord(file.replace(/^-/, "./-")))} ${flags}`,
+    env: { ...env, IDEMPROOF_CACHE_SCOPE: `\${{ hashFiles('${WORKFLOW}') }}`, ...Object.fromEntries(secrets) },
+  };
+}
+
+function uploadStep({ folder }: CiProject, name: string, path: string): Step {
+  return { if: "always()", uses: "actions/upload-artifact@v7", with: { name, path: verbatim(join(folder, path)) } };
+}
+
+function withCache(project: CiProject, step: Step, savesIf?: string): readonly Step[] {
+  const cache = cacheOf(project);
+  return [
+    { uses: "actions/cache/restore@v5", with: { ...cache, "restore-keys": "idemproof-${{ runner.os }}-" } },
+    step,
+    { if: `\${{ !cancelled()${savesIf ? ` && ${savesIf}` : ""} }}`, uses: "actions/cache/save@v5", with: cache },
+  ];
 }
 
 /**
@@ -72,49 +142,6 @@ function cacheOf(project: CiProject) {
   const folders = ["toxiproxy-*", "postgres", ...(startsWithSecrets(project) ? [] : ["migrations"])];
   return {
     path: folders.map((name) => `${CACHE}/${name}`).join("\n"),
-    key: "idemproof-${{ runner.os }}-${{ github.run_id }}-${{ github.run_attempt }}",
+    key: "idemproof-${{ runner.os }}-${{ github.job }}-${{ github.run_id }}-${{ github.run_attempt }}",
   };
-}
-
-function toolSteps({ values }: CiProject): readonly Step[] {
-  return Object.entries(TOOLS)
-    .filter(([name]) => new RegExp(`\\b${name} (install|run|sync|venv|pip|exec)\\b`).test(values))
-    .map(([name, installer]) => ({ run: `${installer} ${name}` }));
-}
-
-function serverSteps({ values }: CiProject): readonly Step[] {
-  const programs = Object.entries(SERVERS).flatMap(([name, program]) => (values.includes(`\${${name}`) ? program : []));
-  return programs.length === 0 ? [] : [{ run: `sudo apt-get update && sudo apt-get install -y ${programs.join(" ")}` }];
-}
-
-function installSteps(project: CiProject, source: PackageSource): readonly Step[] {
-  if (source.kind === "dependency")
-    return project.isCompose
-      ? [{ run: `npm install --no-save${npmPermissionFor(listedSpecOf(project) ?? "")} ${TESTCONTAINERS}` }]
-      : [];
-  const from = source.kind === "url" ? verbatim(shellWord(source.url)) : `"$GITHUB_WORKSPACE/${TARBALL}"`;
-  const packages = [from, ...(project.isCompose ? [TESTCONTAINERS] : [])].join(" ");
-  return [
-    {
-      name: "Install Idemproof outside the project",
-      run: `npm install --prefix "${OWN_FOLDER}" --no-audit --no-fund${source.kind === "url" ? npmPermissionFor(source.url) : ""} ${packages}`,
-    },
-  ];
-}
-
-function runStep(project: CiProject, { kind }: PackageSource): Step {
-  const { file, text } = project;
-  const program =
-    kind === "dependency" ? `${packageRunner(project)} idemproof` : `"${OWN_FOLDER}/node_modules/.bin/idemproof"`;
-  const secrets = unsetVariables(text, {}).map((name) => [name, `\${{ secrets.${name} }}`]);
-  return {
-    name: "Run Idemproof",
-    run: `${program} run ${verbatim(shellWord(file.replace(/^-/, "./-")))} --quick`,
-    env: { IDEMPROOF_CACHE_SCOPE: `\${{ hashFiles('${WORKFLOW}') }}`, ...Object.fromEntries(secrets) },
-  };
-}
-
-function mainBranches(project: CiProject): readonly string[] {
-  const own = project.firstMatch([[".git/refs/remotes/origin/HEAD", /^ref: refs\/remotes\/origin\/([\w./-]+)$/m]]);
-  return own === undefined ? ["main", "master"] : [own];
 }
