@@ -10,7 +10,7 @@ import { placeOfWrong, RESPONSE } from "../model/run/wrong-place.ts";
 import { withJoinedCommits } from "./known-commits.ts";
 import type { KnownFile } from "./known-file.ts";
 import { routeViolationsIn } from "./known-routes.ts";
-import { entriesOf, sidesOf, unknownIn } from "./known-trials.ts";
+import { entriesOf, isStored, sidesOf, unknownIn } from "./known-trials.ts";
 import type { Report } from "./report.ts";
 import type { ReportedTrial } from "./reported-route.ts";
 
@@ -83,7 +83,7 @@ function tablesOf(route: string, files: readonly KnownFile[]): readonly string[]
     ...wrong.map(placeOfWrong),
     ...mayVary,
   ]);
-  const tables = harmed.filter((place) => place !== RESPONSE && !routeAt(place).dependency);
+  const tables = harmed.filter(isStored);
   return [...new Set([...tables, ...files.flatMap(({ routes }) => routes?.[route]?.writes ?? [])])];
 }
 

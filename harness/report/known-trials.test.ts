@@ -246,6 +246,13 @@ test.each([
   ]);
 });
 
+test("the other route may blame another write for a known race, but no new table", () => {
+  const inNewTable = { ...writing([...TABLES, "fees"], ["fees"], raceWith(PAY)), route: SHIP };
+  const runs = [shipRace(["mails"]), inNewTable, played(raceWith(SHIP), ["mails"])];
+  expect(runs.map((now) => compared([PAY_RACE], [now]).result)).toEqual(["pass", "fail", "fail"]);
+  expect(compared([PAY_RACE, shipRace()], [shipRace(["mails"])]).result).toBe("fail");
+});
+
 test("a race that passes from its other route is fixed only if the run has tested both", () => {
   const runs = [[shipRace([])], [shipRace([]), right(REPEAT)]];
   expect(runs.map((now) => compared([PAY_RACE], now).fixed.length)).toEqual([0, 1]);

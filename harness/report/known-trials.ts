@@ -4,7 +4,8 @@
  */
 
 import { partnerIn, raceWith } from "../model/run/trial-identity.ts";
-import { placeOfWrong } from "../model/run/wrong-place.ts";
+import { routeAt } from "../model/run/outbound.ts";
+import { placeOfWrong, RESPONSE } from "../model/run/wrong-place.ts";
 import type { KnownFailure, KnownFile } from "./known-file.ts";
 import type { Report } from "./report.ts";
 import type { ReportedTrial } from "./reported-route.ts";
@@ -29,7 +30,22 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
   const covering = wasTried(trial, files) ? own : [...own, ...ofRoute.filter((one) => one.family === family)];
   // A trial that used a breakpoint both then and now is deterministic, so `mayVary` does not apply.
   const isHeld = trial.mayVary === undefined && own.some(({ mayVary }) => mayVary === undefined);
-  return wrong.filter((one) => !covering.some((entry) => (isHeld ? entry.wrong?.includes(one) : covers(entry, one))));
+  const unknown = wrong.filter((one) => !covering.some((entry) => (isHeld ? entry.wrong?.includes(one) : covers(entry, one))));
+  // Harm is measured against the nearest clean sequence, which can depend on the route that plays the race. An order
+  // that is paid in two ways has an extra debit for one route, and an extra charge for the other.
+  const isOfPartner = own.length > 0 && !own.some((entry) => ofRoute.includes(entry));
+  const hasAllKnownHarm = own.every((entry) => entry.wrong?.every((one) => wrong.includes(one)));
+  return isOfPartner && !hasAllKnownHarm ? unknown.filter((one) => isNewTable(placeOfWrong(one), trial, files)) : unknown;
+}
+
+/** Whether neither route of the race wrote this place in the saved run. Calls and responses are not saved. */
+function isNewTable(place: string, { route, partner = route }: PlayedTrial, files: readonly KnownFile[]): boolean {
+  const saved = files.flatMap(({ routes }) => [route, partner].flatMap((one) => routes?.[one] ?? []));
+  return isStored(place) && saved.length > 0 && !saved.some(({ writes }) => writes.includes(place));
+}
+
+export function isStored(place: string): boolean {
+  return place !== RESPONSE && !routeAt(place).dependency;
 }
 
 /** The known failures of a route, including its races that were saved under the other route. */
