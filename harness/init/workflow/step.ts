@@ -1,6 +1,7 @@
 /** A step of a workflow for GitHub Actions. */
 
 export interface Step {
+  readonly id?: string;
   readonly name?: string;
   readonly if?: string;
   readonly uses?: string;

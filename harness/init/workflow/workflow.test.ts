@@ -1,3 +1,5 @@
+import { execFileSync } from "node:child_process";
+import { planStep } from "./plan-step.ts";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
@@ -25,7 +27,7 @@ async function stepsOf(...given: Parameters<typeof projectOf>): Promise<readonly
 const commandsIn = (steps: readonly Step[]): readonly string[] => steps.flatMap(({ run }) => run ?? []);
 const listing = (spec: string): Files => ({ "package.json": JSON.stringify({ devDependencies: { idemproof: spec } }) });
 
-const JOURNEYS = "start: {}\njourneys: { a: { command: ./a }, b: { command: ./b, snapshot: other.yaml } }";
+const JOURNEYS = "start: {}\njourneys: { a: { command: ./a }, b: { command: ./b, snapshot: $(exit) b.yaml }, c: {} }";
 
 test("a pull request gets its history, and the shell gets its base branch only in a variable", async () => {
   const steps = await stepsOf({}, JOURNEYS);
@@ -47,10 +49,12 @@ test.each([
   [6, "once", [1, 2]],
   [11, "refused", [1, 2, 3]],
   [11, "untested", [1]],
-])("two journeys with %i routes each that say `%s` get the shards %j", async (length, word, expected) => {
+])("two snapshots with %i routes each that say `%s` get the shards %j", async (length, word, expected) => {
   const text = Array.from({ length }, (_, index) => `POST /r${index}: ${word}`).join("\n");
-  const { shard } = await jobsOf({ "api/a.routes.yaml": text, "api/other.yaml": text }, JOURNEYS, "api/target.yaml");
-  expect(shard.strategy.matrix.shard).toEqual(expected);
+  const project = await projectOf({ "api/a.routes.yaml": text, "api/$(exit) b.yaml": text }, JOURNEYS, "api/target.yaml");
+  const { run = "", env } = planStep(project);
+  execFileSync("sh", ["-ec", run], { cwd: project.root, env: { ...process.env, ...env, GITHUB_OUTPUT: "output" } });
+  expect(project.read("output")).toBe(`shards=[${expected}]\n`);
 });
 
 test("the workflow installs what the service needs and a runner lacks, and nothing that only a comment names", async () => {

@@ -8,7 +8,7 @@ import { unsetVariables } from "../summary.ts";
 import type { CiProject } from "./ci-project.ts";
 import type { PackageSource } from "./own-package.ts";
 import { installedCommand, mergeSetup, runSetup } from "./setup-steps.ts";
-import { shardCountOf } from "./shard-count.ts";
+import { planStep } from "./plan-step.ts";
 import { type Step, verbatim } from "./step.ts";
 
 /** Relative to the root of the repository. */
@@ -30,6 +30,7 @@ export function workflowText(project: CiProject, source: PackageSource): string 
     permissions: { contents: "read" },
     jobs: {
       idemproof: pullRequestJob(project, source),
+      plan: planJob(project),
       shard: shardJob(project, source),
       nightly: mergeJob(project, source),
     },
@@ -57,16 +58,24 @@ function pullRequestJob(project: CiProject, source: PackageSource) {
   };
 }
 
+function planJob(project: CiProject) {
+  return {
+    if: "github.event_name != 'pull_request'",
+    ...runnerOf(project, 0),
+    outputs: { shards: "${{ steps.plan.outputs.shards }}" },
+    steps: [{ uses: CHECKOUT }, planStep(project)],
+  };
+}
+
 /** It runs on the default branch, so each pull request can read the cache that it saves. */
 function shardJob(project: CiProject, source: PackageSource) {
   const minutes = BUDGET_MINUTES.shard;
   const flags = `--shard "$IDEMPROOF_SHARD" --run-name "$GITHUB_RUN_ID" --budget ${minutes}m`;
   const run = runStep(project, source, flags, { IDEMPROOF_SHARD: "${{ matrix.shard }}/${{ strategy.job-total }}" });
-  const shard = Array.from({ length: shardCountOf(project) }, (_, index) => index + 1);
   return {
-    if: "github.event_name != 'pull_request'",
+    needs: "plan",
     ...runnerOf(project, minutes),
-    strategy: { "fail-fast": false, matrix: { shard } },
+    strategy: { "fail-fast": false, matrix: { shard: "${{ fromJSON(needs.plan.outputs.shards) }}" } },
     steps: [
       { uses: CHECKOUT },
       ...runSetup(project, source),
