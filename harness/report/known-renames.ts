@@ -4,9 +4,8 @@
  * new failure.
  */
 
-import { routeAt } from "../model/run/outbound.ts";
 import { baseNameOf } from "../model/run/writes.ts";
-import { placeOfWrong, RESPONSE } from "../model/run/wrong-place.ts";
+import { placeOfWrong } from "../model/run/wrong-place.ts";
 import { withJoinedCommits } from "./known-commits.ts";
 import type { KnownFile } from "./known-file.ts";
 import { routeViolationsIn } from "./known-routes.ts";

@@ -3,8 +3,8 @@
  * has more trials than a quick one, so the entry also covers a trial that never ran before if it does the same harm.
  */
 
-import { partnerIn, raceWith } from "../model/run/trial-identity.ts";
 import { routeAt } from "../model/run/outbound.ts";
+import { partnerIn, raceWith } from "../model/run/trial-identity.ts";
 import { placeOfWrong, RESPONSE } from "../model/run/wrong-place.ts";
 import type { KnownFailure, KnownFile } from "./known-file.ts";
 import type { Report } from "./report.ts";
@@ -30,12 +30,16 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
   const covering = wasTried(trial, files) ? own : [...own, ...ofRoute.filter((one) => one.family === family)];
   // A trial that used a breakpoint both then and now is deterministic, so `mayVary` does not apply.
   const isHeld = trial.mayVary === undefined && own.some(({ mayVary }) => mayVary === undefined);
-  const unknown = wrong.filter((one) => !covering.some((entry) => (isHeld ? entry.wrong?.includes(one) : covers(entry, one))));
+  const unknown = wrong.filter(
+    (one) => !covering.some((entry) => (isHeld ? entry.wrong?.includes(one) : covers(entry, one))),
+  );
   // Harm is measured against the nearest clean sequence, which can depend on the route that plays the race. An order
   // that is paid in two ways has an extra debit for one route, and an extra charge for the other.
   const isOfPartner = own.length > 0 && !own.some((entry) => ofRoute.includes(entry));
   const hasAllKnownHarm = own.every((entry) => entry.wrong?.every((one) => wrong.includes(one)));
-  return isOfPartner && !hasAllKnownHarm ? unknown.filter((one) => isNewTable(placeOfWrong(one), trial, files)) : unknown;
+  return isOfPartner && !hasAllKnownHarm
+    ? unknown.filter((one) => isNewTable(placeOfWrong(one), trial, files))
+    : unknown;
 }
 
 /** Whether neither route of the race wrote this place in the saved run. Calls and responses are not saved. */

@@ -1,11 +1,11 @@
 import { execFileSync } from "node:child_process";
-import { planStep } from "./plan-step.ts";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { CiProject } from "./ci-project.ts";
 import { packageSourceOf } from "./own-package.ts";
+import { planStep } from "./plan-step.ts";
 import type { Step } from "./step.ts";
 import { workflowText } from "./workflow.ts";
 
@@ -51,7 +51,11 @@ test.each([
   [11, "untested", [1]],
 ])("two snapshots with %i routes each that say `%s` get the shards %j", async (length, word, expected) => {
   const text = Array.from({ length }, (_, index) => `POST /r${index}: ${word}`).join("\n");
-  const project = await projectOf({ "api/a.routes.yaml": text, "api/$(exit) b.yaml": text }, JOURNEYS, "api/target.yaml");
+  const project = await projectOf(
+    { "api/a.routes.yaml": text, "api/$(exit) b.yaml": text },
+    JOURNEYS,
+    "api/target.yaml",
+  );
   const { run = "", env } = planStep(project);
   execFileSync("sh", ["-ec", run], { cwd: project.root, env: { ...process.env, ...env, GITHUB_OUTPUT: "output" } });
   expect(project.read("output")).toBe(`shards=[${expected}]\n`);

@@ -7,8 +7,8 @@ import { valueIn } from "../../target-file/file-value.ts";
 import { unsetVariables } from "../summary.ts";
 import type { CiProject } from "./ci-project.ts";
 import type { PackageSource } from "./own-package.ts";
-import { installedCommand, mergeSetup, runSetup } from "./setup-steps.ts";
 import { planStep } from "./plan-step.ts";
+import { installedCommand, mergeSetup, runSetup } from "./setup-steps.ts";
 import { type Step, verbatim } from "./step.ts";
 
 /** Relative to the root of the repository. */
