@@ -4,6 +4,7 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { Command, InvalidArgumentError } from "commander";
+import { grouped } from "../../core/grouped.ts";
 import { randomOf } from "../../core/random.ts";
 import { recordResult } from "../ci/results.ts";
 import { MAIN } from "../testing/command.ts";
@@ -12,7 +13,8 @@ import { type Mutant, mutantOf, namesOf, shuffled } from "./mutant.ts";
 import { plainHarmOf } from "./plain/plain-check.ts";
 import { folderOf } from "./project-folder.ts";
 import { isNewMistake, type Result, resultOf, totalsOf } from "./score.ts";
-import { readService, SERVICE_NAMES } from "./service.ts";
+import { readService, SERVICE_NAMES, type Service } from "./service.ts";
+import { SINCE_SERVICES, scoreSince, sinceNames } from "./since/score-since.ts";
 import { CHECKED } from "./styles/checked.ts";
 import { falseTicks } from "./styles/false-ticks.ts";
 import { rewritten, rewrittenNames } from "./styles/rewrite.ts";
@@ -22,7 +24,7 @@ interface Options {
   readonly seed: number;
   readonly count: number;
   readonly skip: number;
-  readonly services: string;
+  readonly services?: string;
   readonly jobs: number;
   readonly main: string;
   readonly folder?: string;
@@ -30,6 +32,7 @@ interface Options {
   readonly checked?: true;
   readonly list?: true;
   readonly plain?: true;
+  readonly since?: true;
 }
 
 const program: Command = new Command("npm run test:mutants --")
@@ -47,11 +50,7 @@ const program: Command = new Command("npm run test:mutants --")
     wholeNumber,
     0,
   )
-  .option(
-    "--services <names>",
-    "names or folders of services, separated by commas",
-    [...SERVICE_NAMES, GENERATED].join(),
-  )
+  .option("--services <names>", "names or folders of services, separated by commas (default: all that fit)")
   .option("--jobs <number>", "how many mutants run at once", wholeNumber, 3)
   .option("--main <file>", "the main.js of another build", MAIN)
   .option("--folder <path>", "where to keep the projects and their output (default: a new temporary folder)")
@@ -59,27 +58,29 @@ const program: Command = new Command("npm run test:mutants --")
   .option("--checked", "draw from the rewritten mutants whose verdicts CI guards")
   .option("--list", "print the mutants with their labels, and run none")
   .option("--plain", "look for harm in the named mutants with a plain script, and not with Idemproof")
+  .option("--since", "look for mutants that fail a whole run, but not `run --since`")
   .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : 2));
 const options = program.parse().opts<Options>();
+const given = options.services?.split(",") ?? (options.since ? SINCE_SERVICES : [...SERVICE_NAMES, GENERATED]);
 
 try {
-  const mutants = chosenMutants();
+  const services = given.filter((one) => one !== GENERATED).map(readService);
+  const mutants = chosenMutants(services);
   if (mutants.length === 0) throw new Error("found no mutant, expected a larger --count or a smaller --skip");
   if (options.list) for (const mutant of mutants) print(mutant.name, mutant.does, ...labelsOf(mutant));
-  else
-    await (options.plain ? checkAll : scoreAll)(
-      mutants,
-      resolve(options.folder ?? mkdtempSync(join(tmpdir(), "mutants-"))),
-    );
+  else {
+    const root = resolve(options.folder ?? mkdtempSync(join(tmpdir(), "mutants-")));
+    if (options.since) await findEscapes(mutants, services, root);
+    else await (options.plain ? checkAll : scoreAll)(mutants, root);
+  }
 } catch (error) {
   program.error((error as Error).message);
 }
 
-function chosenMutants(): readonly Mutant[] {
+function chosenMutants(services: readonly Service[]): readonly Mutant[] {
   const { seed, skip, count } = options;
-  const given = options.services.split(",");
-  const services = given.filter((one) => one !== GENERATED).map(readService);
   const drawn = (): readonly string[] => {
+    if (options.since) return sinceNames(services, randomOf(seed));
     if (options.checked) return shuffled(CHECKED, randomOf(seed));
     if (options.styles) return rewrittenNames(services, seed);
     const generated = given.includes(GENERATED) ? generatedNames(seed) : [];
@@ -89,11 +90,29 @@ function chosenMutants(): readonly Mutant[] {
   return names.map((name) => {
     const [owner = "", choice = "none"] = name.split("/");
     if (owner === GENERATED) return generatedMutant(choice);
-    const service = services.find((one) => one.name === owner) ?? readService(owner);
+    const service = serviceOf(name, services);
     const [plain = "", style] = choice.split("@");
     const mutant = mutantOf(service, plain);
     return style === undefined ? mutant : rewritten(mutant, service, style);
   });
+}
+
+function serviceOf(mutantName: string, services: readonly Service[]): Service {
+  const [owner = ""] = mutantName.split("/");
+  return services.find((one) => one.name === owner) ?? readService(owner);
+}
+
+async function findEscapes(mutants: readonly Mutant[], services: readonly Service[], root: string): Promise<void> {
+  const run = { root, main: resolve(options.main), seed: options.seed };
+  const results: string[] = [];
+  for (const mutant of mutants) {
+    const { result, lines } = await scoreSince(mutant, serviceOf(mutant.name, services), run);
+    print(`${result}: ${mutant.name}`, mutant.does, ...lines);
+    if (result === "escaped" || result === "no verdict") process.exitCode = 1;
+    results.push(result);
+  }
+  const totals = [...grouped(results, (one) => one)].map(([result, same]) => `${result}: ${same.length}`);
+  print(`\n${results.length} mutants, in ${root}`, ...totals);
 }
 
 async function checkAll(mutants: readonly Mutant[], root: string): Promise<void> {

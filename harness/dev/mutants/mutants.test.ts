@@ -6,6 +6,7 @@ import { mutationsOf, OPERATORS } from "./mutations.ts";
 import { sourceOf } from "./operators/source.ts";
 import { isNewMistake, resultOf, totalsOf } from "./score.ts";
 import { readService, SERVICE_NAMES } from "./service.ts";
+import { SINCE_SERVICES } from "./since/score-since.ts";
 import { variationsOf, varied } from "./variations.ts";
 
 const services = SERVICE_NAMES.map(readService);
@@ -67,6 +68,11 @@ test.each(services)("each label of $name names one mutation, and each operator l
     expect(text, id).not.toBe(service.files[path]);
     expect(errorsIn(path, text), id).toBe(errorsIn(path, service.files[path]));
   }
+});
+
+test("the mutants of --since change the schema, and constants and code in both languages", () => {
+  const paths = SINCE_SERVICES.map(readService).flatMap(({ mutations }) => mutations.map(({ path }) => path));
+  expect(new Set(paths)).toEqual(new Set(["schema.sql", "settings.mjs", "server.mjs", "settings.py", "main.py"]));
 });
 
 test("a label outlives an edit of another line", () => {

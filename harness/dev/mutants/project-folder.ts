@@ -49,7 +49,7 @@ async function failureOf(command: string, directory: string): Promise<string | u
   return code === 0 ? undefined : (stdout + stderr).trim();
 }
 
-function writeFiles(folder: string, files: Files): void {
+export function writeFiles(folder: string, files: Files): void {
   for (const [path, text] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text);

@@ -29,7 +29,9 @@ const MANIFEST = z.strictObject({
   answers: z.record(z.string(), z.unknown()).default({}),
   effects: z.array(z.string()).default([]),
   variations: z.record(z.string(), z.record(z.string(), TEXTS)).default({}),
-  defects: z.record(z.string(), z.strictObject({ does: z.string(), edits: TEXTS })).optional(),
+  defects: z
+    .record(z.string(), z.strictObject({ does: z.string(), file: z.string().optional(), edits: TEXTS }))
+    .optional(),
   styles: z
     .strictObject({
       states: WORDS,
@@ -76,7 +78,9 @@ export function readService(given: string): Service {
   const { defects, mutate } = manifest;
   const [main = ""] = mutate;
   const mutations = defects
-    ? Object.entries(defects).map(([id, defect]) => writtenMutation(id, defect, main, files[main] ?? ""))
+    ? Object.entries(defects).map(([id, { file = main, ...defect }]) =>
+        writtenMutation(id, defect, file, files[file] ?? ""),
+      )
     : mutate.flatMap((one) => mutationsOf(one, files[one] ?? ""));
   return { ...manifest, name: basename(folder), files, mutations };
 }

@@ -32,32 +32,18 @@ const VERDICTS: Readonly<Record<string, Verdict>> = { PASS: "pass", FAIL: "fail"
 /** Limits the time of a run, because a mutant may hang in each trial. */
 const BUDGETS = { plain: "5m", rewritten: "15m" };
 
-export async function runAsUser(mutant: Mutant, { root, main, seed }: RunOptions): Promise<Judgement> {
-  const { start, migrate, env, answers } = mutant.service;
+export async function runAsUser(mutant: Mutant, options: RunOptions): Promise<Judgement> {
+  const { root, seed } = options;
   const directory = folderOf(mutant, root);
   const failure = await writeProject(mutant, root);
   if (failure !== undefined) return { verdict: "invalid", line: lineOf(failure, /^.*:\d+.*/m) };
-  const idemproof = async (...args: readonly string[]) => {
-    const { code, stdout, stderr } = await runProcess(process.execPath, [main, ...args], { directory });
-    // Write the log outside the project folder, because a run watches the files in that folder.
-    writeFileSync(`${directory}.${args[0]}.txt`, stderr + stdout);
-    return { code, output: stderr + stdout };
-  };
-
-  const variables = Object.entries(env).flatMap((pair) => ["--env", pair.join("=")]);
-  const mocks = Object.values(env)
-    .flatMap((value) => /(?<=\$\{dependency\.)\w+/.exec(value) ?? [])
-    .flatMap((name) => ["--dependency", name]);
-  const flags = ["--start", start, ...(migrate ? ["--migrate", migrate] : []), ...variables, ...mocks];
-  const init = ["init", "--yes", "--record-command", "node smoke.mjs", ...flags];
-  const limits = ["--bail", "--budget", BUDGETS[mutant.original ? "rewritten" : "plain"], "--seed", String(seed)];
-  if (Object.keys(answers).length === 0 && !mutant.isRouteAlone)
-    return judgementOf((await idemproof(...init, "--run", ...limits)).output);
-  const { code, output } = await idemproof(...init);
-  if (code !== 0) return judgementOf(output);
-  addAnswers(join(directory, "target.yaml"), answers);
-  const run = async (...choice: readonly string[]) =>
-    judgementOf((await idemproof("run", "target.yaml", "--quick", ...limits, ...choice)).output);
+  const judged = async (...args: readonly string[]) =>
+    judgementOf((await idemproofIn(directory, options, [...args, ...limitsOf(mutant, options)])).output);
+  if (Object.keys(mutant.service.answers).length === 0 && !mutant.isRouteAlone)
+    return judged(...initArguments(mutant), "--run");
+  const ofInit = await initTarget(mutant, options);
+  if (ofInit) return ofInit;
+  const run = (...choice: readonly string[]) => judged("run", "target.yaml", "--quick", ...choice);
   if (!mutant.isRouteAlone) return run();
   const routes = Object.keys(parse(readFileSync(join(directory, "smoke.routes.yaml"), "utf8"))).filter((one) =>
     one.includes(" /"),
@@ -69,13 +55,47 @@ export async function runAsUser(mutant: Mutant, { root, main, seed }: RunOptions
   return blamed === undefined ? ofAll : run("--route", blamed);
 }
 
+/** Writes the target file with the answers of the service. Returns a judgement only if `init` fails. */
+export async function initTarget(mutant: Mutant, options: RunOptions): Promise<Judgement | undefined> {
+  const directory = folderOf(mutant, options.root);
+  const { code, output } = await idemproofIn(directory, options, initArguments(mutant));
+  if (code !== 0) return judgementOf(output);
+  addAnswers(join(directory, "target.yaml"), mutant.service.answers);
+  return undefined;
+}
+
+function initArguments({ service: { start, migrate, env } }: Mutant): readonly string[] {
+  const variables = Object.entries(env).flatMap((pair) => ["--env", pair.join("=")]);
+  const mocks = Object.values(env)
+    .flatMap((value) => /(?<=\$\{dependency\.)\w+/.exec(value) ?? [])
+    .flatMap((name) => ["--dependency", name]);
+  const flags = ["--start", start, ...(migrate ? ["--migrate", migrate] : []), ...variables, ...mocks];
+  return ["init", "--yes", "--record-command", "node smoke.mjs", ...flags];
+}
+
+export function limitsOf({ original }: Mutant, { seed }: RunOptions): readonly string[] {
+  return ["--bail", "--budget", BUDGETS[original ? "rewritten" : "plain"], "--seed", String(seed)];
+}
+
+/** The log must lie outside the project folder, because a run watches the files in that folder. */
+export async function idemproofIn(
+  directory: string,
+  { main }: RunOptions,
+  args: readonly string[],
+  log = `${directory}.${args[0]}.txt`,
+) {
+  const { code, stdout, stderr } = await runProcess(process.execPath, [main, ...args], { directory });
+  writeFileSync(log, stderr + stdout);
+  return { code, output: stderr + stdout };
+}
+
 /** The cells of the mutant's last run. Empty if it has left no report. */
 export function cellsOfRun(mutant: Mutant, root: string): Cells {
   const path = join(folderOf(mutant, root), "reports", "latest", "report.json");
   return cellsIn(existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : {});
 }
 
-function judgementOf(output: string): Judgement {
+export function judgementOf(output: string): Judgement {
   const verdict = VERDICTS[/^(PASS|FAIL|INCONCLUSIVE) /m.exec(output)?.[1] ?? ""];
   if (verdict)
     return { verdict, line: lineOf(output, verdict === "fail" ? /^✗.*/m : /^(question:|inconclusive|PASS).*/m) };

@@ -1,0 +1,3 @@
+LOCK = "for update"
+CANCELLABLE = ["open"]
+KEY_HEADER = "idempotency-key"

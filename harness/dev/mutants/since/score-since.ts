@@ -1,0 +1,76 @@
+/**
+ * Scores the selection of `run --since`. The correct service is a commit, and each mutant is an uncommitted change.
+ * A mutant escapes if only the whole run fails.
+ */
+import { execFileSync } from "node:child_process";
+import { existsSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import type { Random } from "../../../core/random.ts";
+import { PROJECT } from "../../testing/command.ts";
+import { type Mutant, mutantOf, shuffled } from "../mutant.ts";
+import { folderOf, writeFiles, writeProject } from "../project-folder.ts";
+import type { Service } from "../service.ts";
+import { idemproofIn, initTarget, judgementOf, limitsOf, type RunOptions } from "../user-run.ts";
+
+export interface SinceScore {
+  readonly result: "caught" | "escaped" | "fails neither run" | "no verdict";
+  readonly lines: readonly string[];
+}
+
+/** The services with several routes. With a single route, there is nothing to select. */
+export const SINCE_SERVICES = [
+  ...["depot-node", "depot-python"].map((name) => join(PROJECT, "harness", "dev", "mutants", "since", name)),
+  "gym",
+  "market",
+  "wallet",
+  "outbox",
+];
+
+const IGNORED = ["node_modules", ".venv", "__pycache__", "reports"];
+
+/** The harmful mutants, without harmless changes, which would select further routes. */
+export function sinceNames(services: readonly Service[], random: Random): readonly string[] {
+  const names = services.flatMap(({ name, mutations, harmless, unrelated, missed }) =>
+    mutations.flatMap(({ id }) => (harmless[id] || unrelated[id] || missed[id] ? [] : `${name}/${id}`)),
+  );
+  return shuffled(names, random);
+}
+
+/** All mutants of a service share one folder, so score one at a time. */
+export async function scoreSince(mutant: Mutant, service: Service, options: RunOptions): Promise<SinceScore> {
+  if (service.build !== undefined || /[+@]/.test(mutant.name))
+    throw new Error(`--since: found ${mutant.name}, expected a mutation alone, in a service without \`build\``);
+  const directory = await committed(mutantOf(service, "none"), options);
+  writeFiles(directory, mutant.files);
+  const run = async (log: string, ...choice: readonly string[]): Promise<string> => {
+    for (const name of ["reports", "__pycache__"]) rmSync(join(directory, name), { recursive: true, force: true });
+    const args = ["run", "target.yaml", "--quick", "--no-minimise", ...limitsOf(mutant, options), ...choice];
+    return (await idemproofIn(directory, options, args, `${folderOf(mutant, options.root)}.${log}.txt`)).output;
+  };
+  const output = await run("since", "--since", "HEAD");
+  const selected = judgementOf(output);
+  const lines = [...(output.match(/^.* \d+ of \d+ routes.*/m) ?? []), selected.line];
+  if (selected.verdict === "fail") return { result: "caught", lines };
+  const whole = judgementOf(await run("whole"));
+  const otherwise = [selected.verdict, whole.verdict].includes("error") ? "no verdict" : "fails neither run";
+  return { result: whole.verdict === "fail" ? "escaped" : otherwise, lines: [...lines, `whole run: ${whole.line}`] };
+}
+
+/** Resolves to the folder of the correct service, after one `init` and one commit. */
+async function committed(correct: Mutant, options: RunOptions): Promise<string> {
+  const directory = folderOf(correct, options.root);
+  const git = (...words: readonly string[]) =>
+    execFileSync("git", ["-c", "user.name=a", "-c", "user.email=a@example.com", ...words], { cwd: directory });
+  if (existsSync(join(directory, ".git"))) {
+    writeFiles(directory, correct.files);
+    if (git("status", "--porcelain").length === 0) return directory;
+  }
+  await writeProject(correct, options.root);
+  const failure = await initTarget(correct, options);
+  if (failure) throw new Error(`init failed for ${correct.name}: ${failure.line}`);
+  writeFiles(directory, { ".gitignore": IGNORED.join("\n") });
+  git("init", "--quiet");
+  git("add", "--all");
+  git("commit", "--no-gpg-sign", "--message", "Add the correct service");
+  return directory;
+}
