@@ -60,6 +60,14 @@ test.each([
   },
 );
 
+test("a slow opening of duplicates ends before the errors of any route begin", async () => {
+  const trials = { "held duplicates": Array(5).fill("wrong"), errors: Array(20).fill("right") };
+  const [world] = fc.sample(worlds(alone), 1) as [World];
+  const { log } = await simulate({ ...world, routes: Array(6).fill({ isMinor: false, trials }) });
+  const titles = log.map(({ trial }) => trial?.phase.title);
+  expect(titles.lastIndexOf("held duplicates")).toBeLessThan(titles.indexOf("errors"));
+});
+
 test("the trials that an expired token has spoiled run again", () => assertNone(OF_ANY_RUN, worlds({ tokensMs }), 50));
 
 test("kills that end the sessions come last, and cost only their own cell its tick", () =>

@@ -30,8 +30,8 @@ export interface World {
   readonly seed: number;
 }
 
-const OPENING_TRIALS = 2;
-const WITH_OPENING = ["held duplicates", "errors", "races with other requests"];
+/** How many of the first trials of a phase belong to its opening. */
+const OPENINGS: Readonly<Record<string, number>> = { "held duplicates": 5, errors: 2, "races with other requests": 2 };
 
 const seldom = <Usual, Rare>(usual: Usual, rare: fc.Arbitrary<Rare>, weight = 3) =>
   fc.oneof({ withCrossShrink: true }, { arbitrary: fc.constant(usual), weight }, { arbitrary: rare, weight: 1 });
@@ -72,7 +72,7 @@ export function trialsOf({ routes }: World): readonly WorldTrial[] {
         route,
         phase,
         outcome,
-        isOfOpening: at < OPENING_TRIALS && WITH_OPENING.includes(phase.title),
+        isOfOpening: at < (OPENINGS[phase.title] ?? 0),
       })),
     );
   });

@@ -20,7 +20,9 @@ export async function playSlice(
     for (const conclude of begun.postponed) await conclude();
     return true;
   }
-  const yields = mayYield(agenda, task);
+  const opening = list.openings.has(phase) ? agenda.opening : undefined;
+  // An opening of duplicates takes long only if it is about to fail.
+  const yields = mayYield(agenda, task) && !(opening && phase.situation === "at-once");
   // Each turn is longer than the one before, because it repeats the probes of its phase.
   const endsAt = performance.now() + TURN_MS * (1 + begun.turns);
   const mayPostpone = yields && phase.mayPostpone && agenda.costs.restartMs > SLOW_RESTART_MS;
@@ -30,7 +32,6 @@ export async function playSlice(
     onTrial: () => (begun.trials += 1),
     postponed: mayPostpone ? begun.postponed : undefined,
   };
-  const opening = list.openings.has(phase) ? agenda.opening : undefined;
   const share = async (parts: readonly Part[]) => void ((await begun.parts.play(parts)) || turn.yield());
   const hasEnded = await turn.take(slice, async () => {
     await phase.play(route, { ...extent, opening, share }, [...routes.values()]);

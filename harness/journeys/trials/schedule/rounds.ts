@@ -44,8 +44,7 @@ export class Rounds {
       if (list.sizes.get(phase) === 0) return true;
       if (isPage(request) || (run.plays.restoring.restarts && run.plays.hasSlowRestarts)) return false;
       if (phase.title === REPEATS) return true;
-      const isUntouched = list.openings.has(phase) && list.workOn(phase).turns === 0;
-      return phase.situation === "at-once" && hasStake(request) && isUntouched;
+      return phase.situation === "at-once" && hasStake(request) && list.openings.has(phase);
     };
     await (await this.#runnerFor(fresh)).runFree(isFirstWork);
   }

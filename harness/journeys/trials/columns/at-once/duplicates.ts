@@ -13,9 +13,6 @@ const BURSTS_WITH_RESTARTS = 2;
 /** An opening plays this many trials in their order. With more, it looks at the likeliest one first. */
 const IN_ORDER_MAX = 2;
 
-/** The routes whose likeliest pause has looked wrong. Their opening may take several turns. */
-const suspects = new WeakSet<RouteRun>();
-
 export async function tryDuplicates(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   // Test the job against itself first. Otherwise a race between two workers would be blamed on the duplicate request.
@@ -35,10 +32,7 @@ function upToLikeliest(run: RouteRun, plans: readonly PlannedTrial[], handler: H
 /** If the last trial looks wrong, all run in their order, because the first one that fails points at the wrong check. */
 async function passesLast(run: RouteRun, plans: readonly PlannedTrial[]): Promise<boolean> {
   const last = plans.at(-1);
-  if (last === undefined || plans.length <= IN_ORDER_MAX || suspects.has(run)) return false;
-  if (await run.tryUnlessWrong(last)) return true;
-  suspects.add(run);
-  return false;
+  return last !== undefined && plans.length > IN_ORDER_MAX && run.tryUnlessWrong(last);
 }
 
 export async function tryBursts(run: RouteRun, { isQuick }: Pick<Extent, "isQuick">): Promise<void> {
