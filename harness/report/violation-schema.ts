@@ -119,6 +119,8 @@ export const violationSchema = z.strictObject({
   /** For the main violation of a cause: its trigger, and descriptions of the injected faults. */
   trigger: z.enum(TRIGGERS).optional(),
   faults: z.array(z.string()).optional(),
+  /** For a failure that passed when it ran alone: how many requests with other keys had been in flight. */
+  otherRequests: z.int().optional(),
   /** The suggested repair, with the recorded facts that support it. Absent if the history supports no repair. */
   advice: z
     .strictObject({

@@ -13,7 +13,7 @@ import { excerpt } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { hasTimedOut } from "../../report/advice/attempts.ts";
 import type { Finding } from "../../report/advice/finding.ts";
-import { nextToMinimise } from "../../report/failures/causes.ts";
+import { leadsInTraffic, nextToMinimise } from "../../report/failures/causes.ts";
 import type { Progress } from "../../runner/progress.ts";
 import { recordSpending } from "../../runner/remote/created.ts";
 import type { Stages } from "../../runner/running-order.ts";
@@ -53,17 +53,16 @@ export function minimisesByDefault(): boolean {
 
 export async function minimise(judgement: Judgement, minimising: Minimising): Promise<Judgement> {
   const [first] = minimising.stages;
-  // Skips minimising under `--max-objects`, which the scenarios have used up, and if effects come from a list that is
-  // too slow to read after each trial.
-  if (first.target.remote?.objectsMax !== undefined || first.groundTruth.list) return judgement;
-  const minimised = await withRecipes(judgement, minimising);
+  // The scenarios have used up `--max-objects`.
+  if (first.target.remote?.objectsMax !== undefined) return judgement;
+  const minimised = await (first.groundTruth.list ? repeatedAlone : withRecipes)(judgement, minimising);
   const spending = recordSpending(first);
   return spending ? { ...minimised, history: { ...minimised.history, spending } } : minimised;
 }
 
 async function withRecipes(judgement: Judgement, minimising: Minimising): Promise<Judgement> {
   const { stages, progress } = minimising;
-  const [{ journal, now, signal, secrets }] = stages;
+  const [{ journal, signal, secrets }] = stages;
   await using trials = new Trials(judgement.history, journal);
   const results: Minimised<Recipe>[] = [];
   let current = judgement;
@@ -74,21 +73,10 @@ async function withRecipes(judgement: Judgement, minimising: Minimising): Promis
     const failure = `scenario ${lead.scenario} violated ${lead.invariant}: ${excerpt(redacted(lead.violation.message, secrets))}`;
     progress.failure?.(`${failure}. Minimising it; ${minimising.skippedBy ?? "--no-minimise"} skips this`);
     progress.step(`minimising failure ${count}`, causeMsOf(lead, minimising));
-    const found = await experiment(candidates, judgement, trials, minimising).catch((error: unknown): Result[] => {
-      const why = signal.aborted ? "It was interrupted" : `A trial could not run: ${messageOf(error)}`;
-      return [[lead, { reason: `${redacted(why, secrets)}.` }]];
-    });
-    for (const [{ invariant, violation }, one] of found) {
-      const result = {
-        invariant,
-        key: violation.key,
-        attempt: violation.attempts[0],
-        rule: violation.rule?.name,
-        ...one,
-      };
-      journal.record({ type: "minimised", at: now(), result });
-      results.push(result);
-    }
+    const found = await experiment(candidates, judgement, trials, minimising).catch((error: unknown): Result[] => [
+      [lead, unfinished(error, stages)],
+    ]);
+    results.push(...found.map((one) => recorded(one, stages)));
     const experiments = { trials: trials.history(), results: [...results] };
     current = { ...judgement, history: { ...judgement.history, experiments } };
   }
@@ -98,6 +86,41 @@ async function withRecipes(judgement: Judgement, minimising: Minimising): Promis
   if (recipes.length === 0 || !hasTime || isShipped(stages[0].target)) return current;
   await addRecipeLines(recipes, trials, stages);
   return { ...judgement, history: { ...judgement.history, experiments: { trials: trials.history(), results } } };
+}
+
+/** A list of effects is too slow to read for a search. So this only asks whether a failure needs other traffic. */
+async function repeatedAlone(judgement: Judgement, minimising: Minimising): Promise<Judgement> {
+  const { stages, progress } = minimising;
+  const leads = leadsInTraffic(judgement).slice(0, CAUSES_MAX);
+  const ms = causeMsOf(undefined, minimising);
+  if (leads.length === 0 || ms < CAUSE_MS_MIN) return judgement;
+  progress.step("repeating failures alone", ms);
+  const end = performance.now() + ms;
+  await using trials = new Trials(judgement.history, stages[0].journal);
+  const results: Minimised<Recipe>[] = [];
+  for (const lead of leads) {
+    const search = searchFor(lead, judgement, { trials, stages, end });
+    const found = search instanceof Search && (await search.passesAlone().catch((error) => unfinished(error, stages)));
+    if (found) results.push(recorded([lead, found], stages));
+  }
+  return { ...judgement, history: { ...judgement.history, experiments: { trials: trials.history(), results } } };
+}
+
+function unfinished(error: unknown, [{ signal, secrets }]: Stages): Found {
+  const why = signal.aborted ? "It was interrupted" : `A trial could not run: ${messageOf(error)}`;
+  return { reason: `${redacted(why, secrets)}.` };
+}
+
+function recorded([{ invariant, violation }, found]: Result, [{ journal, now }]: Stages): Minimised<Recipe> {
+  const result = {
+    invariant,
+    key: violation.key,
+    attempt: violation.attempts[0],
+    rule: violation.rule?.name,
+    ...found,
+  };
+  journal.record({ type: "minimised", at: now(), result });
+  return result;
 }
 
 /** Minimises the first candidate that fails in every trial, or else the one that fails most often. */

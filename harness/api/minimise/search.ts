@@ -67,6 +67,18 @@ export class Search {
     return this.#rate(this.#failing() ?? []);
   }
 
+  /** Repeats only the failure's own requests. Returns undefined unless each trial passes. */
+  async passesAlone(): Promise<Found | undefined> {
+    const [own] = this.#first.slices;
+    if (own === undefined) return undefined;
+    // One trial is enough for most failures, and each trial creates objects.
+    for (const tries of [1, TRIES.burst]) {
+      await this.#run([own], tries, RARE_MS_MAX);
+      if (this.#tried(own).tries === 0 || this.#tried(own).failed > 0) return undefined;
+    }
+    return this.whyNot();
+  }
+
   /** Call this after `repeat`. */
   async result(): Promise<Found> {
     const { slices, retry } = this.#first;

@@ -14,6 +14,7 @@ import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "../r
 import { orderOf } from "../reported-interleaving.ts";
 import { reportedViolation } from "../reported-violation.ts";
 import { recipeFor } from "./make-recipe.ts";
+import { otherRequestsOf } from "./other-traffic.ts";
 
 type ReportedLimit = NonNullable<Report["limits"]>[number];
 type ReportedCause = NonNullable<Report["causes"]>[number];
@@ -60,9 +61,11 @@ function operationFailuresOf(judgement: Judgement, listedMax = VIOLATIONS_LISTED
         .map((one, index) => [one, `${one.invariant}.${index + 1}`] as const),
     ),
   );
-  const violations = [...ids].map(([one, id]) =>
-    reportedViolation(id, one, histories.get(one.scenario), leads.has(one)),
-  );
+  const violations = [...ids].map(([one, id]): ReportedViolation => {
+    const otherRequests = one.isUnrepeated ? otherRequestsOf(one, judgement.history) : undefined;
+    const reported = reportedViolation(id, one, histories.get(one.scenario), leads.has(one));
+    return { ...reported, ...(otherRequests && { otherRequests }) };
+  });
   return {
     violations,
     causes: causes.map(({ lead, members }) => ({
@@ -84,6 +87,13 @@ function operationFailuresOf(judgement: Judgement, listedMax = VIOLATIONS_LISTED
 export function nextToMinimise(judgement: Judgement): readonly Finding[] {
   const histories = new Map(judgement.history.scenarios.map((one) => [one.scenario.id, one]));
   return candidatesOf(causesOf(findingsOf(judgement, histories)));
+}
+
+/** The main violations of the failing causes that came beside much other traffic. */
+export function leadsInTraffic(judgement: Judgement): readonly Finding[] {
+  const histories = new Map(judgement.history.scenarios.map((one) => [one.scenario.id, one]));
+  const leads = causesOf(findingsOf(judgement, histories)).map(({ lead }) => lead);
+  return leads.filter((one) => one.isMust && otherRequestsOf(one, judgement.history) !== undefined);
 }
 
 function operationsOf({ members }: Cause): Pick<ReportedCause, "operations"> {

@@ -19,7 +19,8 @@ export type Trigger = (typeof TRIGGERS)[number];
  * Describes a trigger. `action` is set for an action without a key. The text never claims that no fault is needed,
  * which only a control experiment can show.
  */
-export function triggerText(trigger: Trigger, action: KeylessKind | undefined): string {
+export function triggerText(trigger: Trigger, action: KeylessKind | undefined, otherRequests?: number): string {
+  if (otherRequests) return `probably other traffic: ${otherRequests} requests with other keys were in flight`;
   const noun = action === "scheduled" ? "run" : "request";
   if (action !== undefined && trigger === "plain") return `one ${noun} at a time`;
   return trigger === "concurrent" ? `concurrent ${noun}s` : TRIGGER_WORDS[trigger];

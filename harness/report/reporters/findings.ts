@@ -46,7 +46,10 @@ export function findingOf(cause: ToldCause): ReportedFinding {
     headline: route ? title : plainHeadline(cause),
     routes: distinct([...routes, ...operations]),
     harm: lead.harm,
-    trial: route?.trigger ?? recipe?.words.join("; ") ?? (trigger ? triggerText(trigger, action?.kind) : lead.scenario),
+    trial:
+      route?.trigger ??
+      recipe?.words.join("; ") ??
+      (trigger ? triggerText(trigger, action?.kind, lead.otherRequests) : lead.scenario),
     actual: route?.got ?? shown.actual,
     expected: route?.expected ?? shown.expected,
     details: [...(route?.details ?? [shown.message]), permitText(shown)].filter(Boolean),

@@ -39,6 +39,7 @@ export function* operationDrafts(
   violations: readonly ReportedViolation[],
   histories: ReadonlyMap<string, History>,
 ): Generator<ScriptDraft | NoScript> {
+  if (violations[0]?.otherRequests) return yield { whyNot: "this failure needs more traffic than a script sends" };
   for (const violation of violations.filter(({ harm }) => harm === violations[0]?.harm)) {
     const history = histories.get(violation.scenario);
     if (history) yield draftFor(violation, history);

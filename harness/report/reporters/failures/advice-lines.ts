@@ -35,7 +35,9 @@ function occasionLines(cause: ToldCause): readonly Line[] {
   return [
     ...recipeLines(cause),
     ...sequenceLines(sequence),
-    ...(trigger === undefined ? [] : [["trigger", triggerText(trigger, action?.kind)] as const]),
+    ...(trigger === undefined
+      ? []
+      : [["trigger", triggerText(trigger, action?.kind, cause.lead.otherRequests)] as const]),
     ...(order === undefined ? [] : [["order", interleavingTitle(order, action !== undefined)] as const]),
     ...(trace === undefined ? faults : []).map((fault): Line => ["fault", fault]),
   ];
