@@ -89,6 +89,8 @@ export interface ExploreOptions extends CheckOptions {
 export interface RunOptions extends ExploreOptions {
   /** A shorter run, as with `--quick`. */
   readonly quick?: boolean | undefined;
+  /** Continues the last run in `reportDir` with its open trials, unless the code has changed. */
+  readonly resume?: boolean | undefined;
   /** Ends the run at the first failure. */
   readonly bail?: boolean | undefined;
   /** After a failure, finds the fewest steps that reproduce it, for up to five causes, and tries its script. Default: true. */

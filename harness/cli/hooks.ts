@@ -12,8 +12,8 @@ const WITH_DEFAULT_TARGET = ["run", "explore", "fuzz", "load", "bench"] as const
 
 export function beforeCommand(command: Command): void {
   const name = WITH_DEFAULT_TARGET.find((one) => one === command.name());
-  if (name !== undefined && command.args.length === 0 && !isDirect(command.opts())) noticeOwnTarget(name);
-  const { reportDir } = command.opts<{ reportDir?: string }>();
+  const { reportDir, resume } = command.opts<{ reportDir?: string; resume?: boolean }>();
+  if (name !== undefined && command.args.length === 0 && !isDirect(command.opts()) && !resume) noticeOwnTarget(name);
   if (reportDir !== undefined) adviseAtDeadline(() => unjudgedLines(reportDir));
 }
 

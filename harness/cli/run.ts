@@ -2,9 +2,10 @@
 
 import { resolve } from "node:path";
 import { Command, Option } from "commander";
+import { lastTargetIn, REPORT_DIR, withKeptOptions } from "../api/resume/kept-options.ts";
 import { TIMEOUT_MS_MAX } from "../api/run/run-size.ts";
 import { outlinesOf, type RunChoices, runTarget } from "../api/run/run-target.ts";
-import type { DirectOptions } from "../api/target/direct-options.ts";
+import { type DirectOptions, isDirect } from "../api/target/direct-options.ts";
 import { partsAt, type TargetParts } from "../api/target/target-parts.ts";
 import { interruption } from "../terminal/interruption.ts";
 import { progressOn } from "../terminal/progress.ts";
@@ -48,13 +49,14 @@ export function runCommand(): Command {
     .option("--only <scenario>", "run only these scenarios (repeatable, or comma-separated)", several)
     .option("--except <scenario>", "skip these scenarios (repeatable, or comma-separated)", several)
     .option("--budget <time>", "limit the run to this time, such as 5m", budgetOf)
+    .option("--resume", "continue the last run with its open trials, unless the code has changed")
     .option("--bail", "stop at the first failure")
     .option("--no-minimise", "do not shrink a failure to its fewest steps, or try a script for it")
     .addOption(new Option("--no-minimize").hideHelp())
     .option("--known <file>", "also accept the failures in this known.json or report.json (repeatable)", collect)
     .option("--dry-run", "print the planned requests and faults, and send nothing")
     .option("--keep", "after a failure, keep the service and databases running until Ctrl-C")
-    .option("--report-dir <path>", "the report folder", folderPath, "reports/latest")
+    .option("--report-dir <path>", "the report folder", folderPath, REPORT_DIR)
     .option(
       "--timeout <time>",
       "how long to wait for a response (default: 10s, more for a slow service)",
@@ -64,9 +66,10 @@ export function runCommand(): Command {
     .option("--fail-on-limits", "also fail on the target file's documented limits")
     .option("--open", "open the report in the browser")
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several);
-  return addUrlOptions(command).action(async (path: string | undefined, options: Options) =>
-    runAndPrint(await partsAt(path, options), path, options),
-  );
+  return addUrlOptions(command).action(async (given: string | undefined, options: Options) => {
+    const path = given ?? (options.resume && !isDirect(options) ? lastTargetIn(options.reportDir) : undefined);
+    await runAndPrint(await partsAt(path, options), path, options);
+  });
 }
 
 export async function runAndPrint(
@@ -77,7 +80,12 @@ export async function runAndPrint(
 ): Promise<void> {
   const { json = false } = options;
   const minimise = options.minimise && options.minimize ? undefined : false;
-  const choices = { ...options, minimise, budgetMs: options.budget, timeoutMs: options.timeout };
+  const choices = withKeptOptions(parts, {
+    ...options,
+    minimise,
+    budgetMs: options.budget,
+    timeoutMs: options.timeout,
+  });
   if (options.dryRun) {
     for (const outline of await outlinesOf(parts, choices)) process.stdout.write(outlineText(outline, json));
     return;
@@ -90,7 +98,7 @@ export async function runAndPrint(
     onJudged: async (whole) => {
       progress.end();
       if (options.updateRoutes) await updateRoutes(marked, whole, choices);
-      const isNarrowed = Boolean(options.only ?? options.except);
+      const isNarrowed = Boolean(choices.only ?? choices.except);
       const notice = whole.parts[0]?.judgement.result === "fail" ? keylessNotice(parts[0].target, path) : null;
       const isRateLimited = whole.report.routes?.some(({ doubts }) => doubts?.some((one) => one.isRateLimited));
       const ofLimit = isRateLimited && (await import("../init/rate-limit-notice.ts")).rateLimitNotice(parts[0].target);

@@ -9,7 +9,7 @@ import { RUN_MARKS } from "../core/run-marks.ts";
 
 const CLAIM_LINE = /^\d+ \S+ \d{4}-\S+Z [\da-f-]{36}$/m;
 const OF_RUNS = /\/\.idemproof\/(runs|failures|keep|again)$/;
-const IN_A_REPORT = /^(history\.ndjson|report\.\w+|junit\.xml|logs|writing)$/;
+const IN_A_REPORT = /^((history|progress)\.ndjson|report\.\w+|junit\.xml|logs|writing)$/;
 const OUTPUT_NAME = /\.(txt|out|err)$|\/(std)?(out|err)[^/]*$/;
 const OUTPUT_LINE = /^(idemproof: |idemproof \S+ +\(seed \d|wrote \S+\.ya?ml with )/m;
 const STREAMS = ["/dev/stdout", "/dev/stderr"].map((path) => orElse(() => realpathSync.native(path), path));

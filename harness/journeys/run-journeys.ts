@@ -18,6 +18,8 @@ import { replaySequence } from "./trials/fuzz/replay-sequence.ts";
 import { KeyChecks } from "./trials/keys/key-checks.ts";
 import { playRecipe } from "./trials/replay/chosen-trials.ts";
 import { scriptMemoryOf } from "./trials/replay/script-service.ts";
+import { prepareScripts } from "./trials/resume/earlier-scripts.ts";
+import { ResumedRun } from "./trials/resume/resumed-run.ts";
 import { Agenda } from "./trials/schedule/agenda.ts";
 import { orBareRecord } from "./trials/schedule/bare-record.ts";
 import { cellCountOf } from "./trials/schedule/cell-count.ts";
@@ -46,6 +48,8 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   const { stage, scenario } = tools;
   const { since } = stage.target;
   const capacity = new SpareCapacity();
+  using keyChecks = new KeyChecks(stage, chosen?.scenarios);
+  using resumed = new ResumedRun(tools, keyChecks);
   await using target = first?.target.movedTo(stage) ?? (await RestorableTarget.open(stage));
   using traces = new TrialTraces(stage, only?.trials ?? again?.failures.flat().map(({ plan }) => plan));
   if (first) traces.endIdleTime(first.statements);
@@ -54,7 +58,6 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   const { start, restless } = first ?? (await observeIdleService(target, traces));
   scriptMemoryOf(stage.journal).seed = start;
   const choice = new ChosenRoutes(chosen);
-  using keyChecks = new KeyChecks(stage, chosen?.scenarios);
   const groups: RouteGroup[] = [];
   const journeys = Object.entries(stage.target.file.journeys ?? {}).filter(
     ([name]) => again?.journeys.includes(name) ?? true,
@@ -88,20 +91,21 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
           ),
         ),
       );
+    const withEarlier = resumed.begin(journey, traces);
+    let isDone = false;
     let isSaved = false;
     const save = (own: readonly RouteGroup[]): void => {
       if (isSaved) return;
       isSaved = true;
       const others = further.groups;
-      for (const one of own) {
-        const group = others.filter((other) => other.name === one.name).reduce(joinedRecords, one);
+      const joined = own.map((one) => others.filter((other) => other.name === one.name).reduce(joinedRecords, one));
+      for (const group of withEarlier(joined, isDone)) {
         groups.push(group);
         stage.journal.record(routeEvent(group, scenario, stage.now()));
       }
     };
     // On an interrupt, save the results at once, without waiting for a slow trial or shutdown.
     using _ = addAbortListener(stage.signal, () => save(records()));
-    let isDone = false;
     try {
       if (chosen?.isSurvey) await survey(journey);
       else if (only && sequence) await replaySequence(journey, only.group, sequence, stage);
@@ -123,6 +127,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
         if (chosen?.routes) journey.lostRoutes = [];
         await rounds.playAll();
         changed.end();
+        await prepareScripts(journey.routes.values());
       }
       isDone = !chosen?.isSurvey;
     } finally {

@@ -140,6 +140,7 @@ function withoutSummary(
     ...objectsIn(routeGroupsIn(history.scenarios)),
     ...searchIn(judgement),
     ...(since && { since }),
+    ...(run?.resume && isUnfinished(history) && { resume: run.resume }),
     ...(run?.shard && { shard: run.shard }),
     ...(causes.length > 0 && { causes }),
     ...(orders.length > 0 && { orders }),
@@ -180,4 +181,10 @@ function abandonedNote({ scenarios }: Judgement): readonly string[] {
   const likewise =
     others.length === 0 ? "" : ` (likewise ${fewNames(others.map(({ history }) => history.scenario.id))})`;
   return (first?.abandoned ?? []).map((text) => text + likewise);
+}
+
+function isUnfinished({ ending, scenarios }: Judgement["history"]): boolean {
+  return (
+    ending === "interrupted" || ending === "cut" || scenarios.some(({ scenario }) => scenario.skipKind === "no-time")
+  );
 }

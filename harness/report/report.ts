@@ -237,6 +237,8 @@ export const reportSchema = z.strictObject({
   fuzz: reportedSearch.optional(),
   /** Only with `--since`. If it selects no route, the verdict is `skip`, and the exit code is 0. */
   since: selectionSchema.optional(),
+  /** Only for an unfinished run of journeys: the command that continues it. */
+  resume: z.string().optional(),
   /** Only with `--shard`: the report covers this part of a run. */
   shard: shardStartSchema.optional(),
   /** The shards that this report combines. Set only by `merge`. */

@@ -63,6 +63,7 @@ export const runSummarySchema = z.object({
   since: selectionSchema
     .optional()
     .describe("Only with `--since`: the selected routes with their reasons, and the unchanged ones"),
+  resume: z.string().optional().describe("The command that continues an unfinished run"),
   error: z.object({ exitCode: z.int(), message: z.string() }).optional().describe("What ended the command"),
 });
 

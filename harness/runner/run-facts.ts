@@ -2,6 +2,7 @@
 
 import type { EndpointFacts, RunFacts } from "../model/run/event.ts";
 import type { ReplaySettings } from "../model/run/replay-settings.ts";
+import type { Resumption } from "../model/run/saved-progress.ts";
 import type { ShardStart } from "../model/run/shard.ts";
 import { SIGNATURE_VALID_MS } from "../model/run/tolerances.ts";
 import type { Contract } from "../model/target/contract.ts";
@@ -23,6 +24,7 @@ export interface FactsOptions {
   readonly recipe?: ReplaySettings;
   readonly shard?: ShardStart | undefined;
   readonly explores?: true;
+  readonly resumption?: Resumption | undefined;
   /** The results of the calibration, the sample requests sent before the scenarios. */
   readonly found?: Pick<Calibration, "notes" | "foreignColumns" | "totals" | "statements">;
 }
@@ -41,6 +43,7 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
     command: options.command,
     ...(options.recipe && { recipe: options.recipe }),
     ...(options.shard && { shard: options.shard }),
+    ...(options.resumption?.command && { resume: options.resumption.command }),
     ...(options.explores && { explores: true }),
     urls: running.urls.map((url) => redacted(withoutPassword(url), secrets)),
     ...(file.start === undefined && { outlivesRun: true }),

@@ -8,6 +8,7 @@ import { probeDirectory } from "../environment/running-target.ts";
 import type { RelatedGroup } from "../model/run/related.ts";
 import type { Repeat } from "../model/run/repeat.ts";
 import type { RouteJudge } from "../model/run/route-judge.ts";
+import type { ProgressLog } from "../model/run/saved-progress.ts";
 import type { Step } from "../model/run/scenario.ts";
 import type { SuiteLinker } from "../model/run/suite-requests.ts";
 import type { TrialIdentity } from "../model/run/trial-identity.ts";
@@ -59,10 +60,12 @@ export interface Stage extends StageParts {
    */
   readonly withAnother?: (signal: AbortSignal, work: (stage: Stage) => Promise<void>) => Promise<void>;
   /**
-   * Set in an environment from `withAnother`. It keeps ids distinct from those of the first one, which runs the same
-   * scenario.
+   * Set in an environment from `withAnother`, and in a resumed run. It keeps ids distinct from those of the others that
+   * run the same scenario.
    */
   readonly idPrefix?: string;
+  /** Where journeys save their progress, and find that of earlier runs. Only `run` has it. */
+  readonly progressLog?: ProgressLog | undefined;
 }
 
 /** Reports progress and early failures while a scenario runs trials on groups of related requests. */

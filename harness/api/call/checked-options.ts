@@ -42,6 +42,7 @@ const run: Record<keyof RunOptions, Rule> = {
   ...explore,
   quick: BOOLEAN,
   bail: BOOLEAN,
+  resume: BOOLEAN,
   minimise: BOOLEAN,
   seed: wholeNumber(0, SEED_MAX),
   rounds: wholeNumber(1, ROUNDS_MAX),
@@ -92,6 +93,8 @@ export function checkedBy(named: Readonly<Record<string, Rule>>, job: string, op
     if (rule === undefined) throw unknownOption(job, name, [...rules.keys()]);
     if (value !== undefined && !rule.accepts(value)) throw wrongValue(name, value, rule.expected);
   }
+  if (options.resume && options.reportDir === undefined)
+    throw new IdemproofError("usage", "found resume without reportDir, expected the reportDir of the run to continue");
   const { signal: _, onProgress: __, cwd: ___, database, toxiproxy, except, known, ...others } = options;
   const choices = {
     ...others,

@@ -48,7 +48,11 @@ export async function mergePart(
   const scenarios = countedScenarios(starts, plan.failOnLimits);
   const judgement = judgementOf(starts, scenarios, shard.count);
   const labelled = withViolationsOfShards(reportOf(judgement, plan.known), scenarios, directory);
-  const plain = withScenarios(withoutLabels(labelled, starts), await unrunScenarios(part, shards, scenarios));
+  // The command of one shard does not continue the others.
+  const { resume: _, ...plain } = withScenarios(
+    withoutLabels(labelled, starts),
+    await unrunScenarios(part, shards, scenarios),
+  );
   const notes = [...new Set([...shardsNotes(shards), ...notesOf(bestStarts(starts)), ...plain.notes])];
   const facts = judgement.history.run === null && { target: settings["target"] ?? "unknown", startedAt };
   const report = withKnownOfShards({ ...plain, ...facts, notes, shards }, starts, plan);

@@ -19,6 +19,7 @@ import { runJourneys } from "../../journeys/run-journeys.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import type { Event, StageName } from "../../model/run/event.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
+import type { Resumption } from "../../model/run/saved-progress.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import { redacted, secretsOf } from "../../model/target/secrets.ts";
@@ -56,6 +57,7 @@ export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailur
   readonly command: string;
   readonly shard?: ShardStart | undefined;
   readonly explores?: true;
+  readonly resumption?: Resumption | undefined;
   /** A service that `init` has started. If it is still running, the run reuses it and its recording. */
   readonly started?: StartedService | undefined;
   /** Notes to store in the history and show in the report. */
@@ -87,7 +89,7 @@ export function run(
   given: RunOptions,
 ): Promise<Judgement> {
   const { target, notes } = withoutQueries(described);
-  const options = { ...given, notes: [...notes, ...(given.notes ?? [])] };
+  const options = { ...given, notes: [...notes, ...(given.notes ?? []), ...(given.resumption?.notes ?? [])] };
   // A plain run adds nothing, because `init` has announced a maximum number of requests.
   const used = options.isPlain ? {} : { ...proxiesOf(target, scenarios), showsChanges: true };
   return withSecondTry(target, { ...options, used }, (check) => runOnce(target, scenarios, invariants, options, check));
@@ -160,7 +162,8 @@ async function record(
     (async (signal, work) => {
       const opened = await openAnother(target, signal);
       await using _ = opened[1];
-      await work({ ...stageOf(opened), signal: manyListeners(signal), idPrefix: `${opened[0]}-` });
+      const stage = stageOf(opened);
+      await work({ ...stage, signal: manyListeners(signal), idPrefix: `${stage.idPrefix ?? ""}${opened[0]}-` });
     });
   const leading = { ...stageOf(environments.first), ...(withAnother && { withAnother }) };
   await using found = await calibrate([leading], { ...given, scenarios, later, upAt: given.started?.upAt }).catch(
@@ -271,15 +274,19 @@ function stageMaker(
   target: Target,
   journal: Journal,
   secrets: readonly string[],
-  { signal, timeoutMs, started }: RunOptions,
+  { signal, timeoutMs, started, resumption }: RunOptions,
 ) {
   const runId = newRunId();
-  const began = performance.now();
+  const progressLog = resumption?.open();
+  const { count = 0, lastAt = 0 } = progressLog?.earlier ?? {};
+  const began = performance.now() - lastAt / 1000;
   const now = (): number => Math.round((performance.now() - began) * 1000);
   return ([name, { target: running }]: Environments["first"]): Stage => ({
     ...openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs }),
     runJourneys: (step, tools: TrialTools) => runJourneys(step, tools, started?.takeRecording()),
     routeJudge,
+    progressLog,
+    ...(count > 0 && { idPrefix: `run-${count + 1}-` }),
     loadSuiteLinker: async () => (await import("../../recordings/suite/suite-linker.ts")).suiteLinker,
   });
 }

@@ -18,7 +18,9 @@ import { knownFiles, withKnown } from "../failures/known-reports.ts";
 import { runCall, withRepeatCalls } from "../failures/repeat-calls.ts";
 import { minimisesByDefault } from "../minimise/minimise.ts";
 import { reportOf } from "../reports/run-report.ts";
-import { beginShard, type ShardChoices, withSharedSeed } from "../shards/begin-shard.ts";
+import { type ResumeChoices, withKeptOptions } from "../resume/kept-options.ts";
+import { resumptionOf } from "../resume/resumption.ts";
+import { beginShard, withSharedSeed } from "../shards/begin-shard.ts";
 import { asShard, finishIdle } from "../shards/idle-shard.ts";
 import { filesOf, hashOf, listSetting, type ShardPlan } from "../shards/shard-plan.ts";
 import { announceBound } from "../target/announce-bound.ts";
@@ -27,8 +29,8 @@ import { chosenScenarios } from "../target/journey-scenario.ts";
 import { partsWithScenarios, scenariosOfPart } from "../target/part-scenarios.ts";
 import { partsWithRoutes, routeTexts, textsForJourneys } from "../target/route-selection.ts";
 import type { TargetPart, TargetParts } from "../target/target-parts.ts";
-import { type RunningEnvironments, run } from "./engine.ts";
-import { type EngineChoices, engineOptionsOf } from "./engine-options.ts";
+import { type RunningEnvironments, type RunOptions, run } from "./engine.ts";
+import { engineOptionsOf } from "./engine-options.ts";
 import { FailureWatch } from "./failure-watch.ts";
 import { concluded, type FinishedRun, finish, type PartObserver } from "./finished-run.ts";
 import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
@@ -42,12 +44,7 @@ import type { WholeRun } from "./whole-run.ts";
 
 const CERTAIN_AT_THE_END = "--bail did not shorten this run, because no failure was certain before the final check";
 
-export interface RunChoices extends EngineChoices, ShardChoices {
-  readonly only?: readonly string[];
-  readonly except?: readonly string[];
-  readonly route?: string | readonly string[] | undefined;
-  /** A Git ref. Only the routes that have changed since the merge base are tested. */
-  readonly since?: string | undefined;
+export interface RunChoices extends ResumeChoices {
   /** Measured from the start of the process. Each command and each API call has its own process. */
   readonly budgetMs?: number | undefined;
   readonly bail?: boolean;
@@ -55,9 +52,6 @@ export interface RunChoices extends EngineChoices, ShardChoices {
    * Whether to find the fewest steps that reproduce each failure. Default: true, unless `IDEMPROOF_NO_MINIMISE` is set.
    */
   readonly minimise?: boolean | undefined;
-  readonly known?: readonly string[];
-  readonly failOnLimits?: boolean;
-  readonly reportDir: string;
   /** The service that `init --run` has already started. */
   readonly started?: StartedService | undefined;
 }
@@ -79,20 +73,23 @@ interface Work {
 interface BegunWork extends Work {
   readonly known: KnownFile[] | undefined;
   readonly shard: ShardStart | undefined;
+  /** The target as the user typed it. */
+  readonly path: string | undefined;
 }
 
 export async function runTarget(whole: TargetParts, given: RunChoices, observer: RunObserver): Promise<WholeRun> {
-  const choices = withSharedSeed(given);
-  const all = await partsSince(partsWithRoutes(whole, routeTexts(given.route)), choices);
+  const choices = withSharedSeed(withKeptOptions(whole, given));
+  const all = await partsSince(partsWithRoutes(whole, routeTexts(choices.route)), choices);
   const work = { ...(await workOf(all, choices)), known: await knownFiles(choices.known, whole[0].target) };
   const parts = partsWithScenarios(all, work.scenarios);
   await using _ = await ReportDirectory.claim(resolve(choices.reportDir));
   const shard = await beginRunShard(parts, work, choices);
   const { inspect } = observer;
+  const path = (whole[0].source?.kind === "file" && whole[0].source.path) || undefined;
   const runOne = (part: TargetPart, ofPart: PartObserver): Promise<FinishedRun> => {
     const size = { ...work.size, scenariosUntil: endOfPart(choices, parts.length - parts.indexOf(part)) };
     const scenarios = scenariosOfPart(part.target, work.scenarios);
-    return runPart(part, { ...work, scenarios, size, shard }, choices, { ...ofPart, inspect });
+    return runPart(part, { ...work, scenarios, size, shard, path }, choices, { ...ofPart, inspect });
   };
   const endsAfter = ({ result }: FinishedRun, { target }: TargetPart): string | null => {
     const flag = choices.bail ? "--bail" : inspect && target.file.start && "--keep";
@@ -194,8 +191,10 @@ async function runPart(
     warn("--since selects among the routes of `journeys`, so all `operations` run");
   if (part.target.remote?.isDirect)
     announceBound(part.target, outlineOf(part.target, scenarios, size, ownIn(part, work, choices)));
+  const compared = { "the known failures": work.known && hashOf(work.known), "the merge base": since?.base };
+  const resumption = resumptionOf(part, { ...choices, seed: size.seed }, { directory, path: work.path, compared });
   for (let bail = choices.bail ?? false; ; bail = false) {
-    const finished = await runOnce({ ...part, directory }, work, { ...choices, bail }, observer);
+    const finished = await runOnce({ ...part, directory, resumption }, work, { ...choices, bail }, observer);
     if (finished !== null) return finished;
     warn("the final check did not confirm the failure that ended the run, so the run starts again without --bail");
   }
@@ -203,7 +202,7 @@ async function runPart(
 
 /** Returns null if `bail` skipped scenarios, but the final judgement found no failure. */
 async function runOnce(
-  part: TargetPart & { readonly directory: string },
+  part: TargetPart & Pick<RunOptions, "directory" | "resumption">,
   work: BegunWork,
   choices: RunChoices,
   observer: Inspecting,
@@ -237,6 +236,7 @@ async function runOnce(
       minimises && (known === undefined || withKnown(reportOf(judged), known).known?.result !== "pass"),
     ...(minimises && { scriptsFor: (judged) => withKnown(reportOf(judged, known), known) }),
     shard,
+    resumption: part.resumption,
     onEvent: watch.onEvent,
     // Filters a shard's scenarios only here. The shard starts and calibrates as an unsharded run does, so its scenarios
     // get the same plans.

@@ -7,6 +7,8 @@ import { type Dirent, existsSync, lstatSync, readdirSync, readlinkSync, type Sta
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
+import { RUN_MARKS } from "../../core/run-marks.ts";
+import { isRunFolder } from "../own-files.ts";
 import type { Extent } from "./copy-extent.ts";
 import { isCommonFolder, isWithin, TEMPORARY_FOLDERS, withoutLinks, withParents } from "./paths.ts";
 
@@ -102,6 +104,7 @@ function entriesIn(folder: string, ways: ReadonlySet<string>) {
 /** Skips compiled Python, which contains its source's path, and histories, which can be larger than the project. */
 function isLeftOut(path: string, name: string, around: Contents): boolean {
   if (around === "way") return OF_A_RUN.test(name);
+  if (name === RUN_MARKS.progress) return isRunFolder(dirname(path));
   return name === "__pycache__" || name === "history.ndjson" || PACKAGE_CACHE.test(path);
 }
 

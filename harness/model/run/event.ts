@@ -48,6 +48,8 @@ export interface RunFacts {
   readonly shard?: ShardStart;
   /** The run comes from `explore`, which passes only if it ran interleavings. Absent in older histories. */
   readonly explores?: true;
+  /** The command that continues the run. Absent if it saves no progress. */
+  readonly resume?: string;
   readonly urls: readonly string[];
   /**
    * The service keeps running at `urls` after the run, because Idemproof did not start it. Absent in older histories.

@@ -61,6 +61,7 @@ export function joinedReport(planned: readonly PlannedPart[], whyUntested: strin
   const { unresolved, ...counts } = together(parts.map(reconciliationOf));
   const routes = joinedRoutes(withSharedTicks(reports.flatMap((one) => one.routes ?? [])));
   const since = joinedSelection(finished.flatMap(({ report }) => report.since ?? []));
+  const { resume } = reports.find((one) => one.resume) ?? {};
   const watched = joinedWatched(reports);
   return {
     ...base,
@@ -72,6 +73,7 @@ export function joinedReport(planned: readonly PlannedPart[], whyUntested: strin
     ...(reports.some((one) => one.testedRoutes !== undefined) && { testedRoutes: testedAmong(routes) }),
     ...(reports.some(({ objects }) => objects) && { objects: reports.flatMap(({ objects = [] }) => objects) }),
     ending: reports.find(({ ending }) => ending !== "done")?.ending ?? "done",
+    ...(resume && { resume }),
     durationMs: sum(({ durationMs }) => durationMs),
     attempts: sum(({ attempts }) => attempts),
     watched,

@@ -21,12 +21,15 @@ export function runSummaryOf(report: Report): RunSummary {
     reasons: [...new Set(reasons)].filter((reason) => questions.every(({ text }) => text !== reason)),
     ...(report.since && { since: report.since }),
     ...(open.length > 0 && { notCovered: [...open] }),
+    ...(report.resume && { resume: report.resume }),
   });
 }
 
 export function summaryWith(
   given: Report["verdict"] | "error",
-  content: Partial<Pick<RunSummary, "findings" | "questions" | "reasons" | "notCovered" | "since" | "error">>,
+  content: Partial<
+    Pick<RunSummary, "findings" | "questions" | "reasons" | "notCovered" | "since" | "resume" | "error">
+  >,
 ): RunSummary {
   const result = given === "skip" ? "inconclusive" : given;
   return { format: 1, passed: result === "pass", result, findings: [], questions: [], reasons: [], ...content };

@@ -56,7 +56,7 @@ export function signedNow(built: BuiltAttempt): BuiltAttempt {
 }
 
 /** The fields of `Stage` that `AttemptBuilder` needs. */
-export type BuilderStage = Pick<Stage, "runId" | "target" | "secrets"> & {
+export type BuilderStage = Pick<Stage, "runId" | "target" | "secrets" | "progressLog"> & {
   readonly running: Pick<Stage["running"], "urls">;
   readonly keys: Pick<Stage["keys"], "add">;
   readonly sessions: Pick<Stage["sessions"], "version" | "headersOf" | "valuesOf" | "tokenFor"> & {
@@ -84,7 +84,7 @@ export class AttemptBuilder {
   #sent = new SentNames();
   /** The phases of each operation at which a fault may fire. */
   readonly #phases = new Map<string, readonly string[]>();
-  #attempts = 0;
+  #attempts: number;
   /** The round-robin counter for attempts that do not name a replica. */
   #turn = 0;
 
@@ -92,6 +92,7 @@ export class AttemptBuilder {
 
   constructor(stage: BuilderStage, scenario: string, given?: GivenNames) {
     this.#given = given;
+    this.#attempts = stage.progressLog?.earlier.lastAttempt ?? 0;
     this.#stage = stage;
     this.#scenario = scenario;
     this.#headers = new AttemptHeaders(stage.target, stage.secrets, stage.sessions);

@@ -38,7 +38,7 @@ export function listed(run: RouteRun, plans: readonly PlannedTrial[]): readonly 
 }
 
 export async function tryAll(run: RouteRun, plans: readonly PlannedTrial[]): Promise<void> {
-  for (const plan of listed(run, plans)) await run.try(plan);
+  for (const plan of listed(run, plans)) await run.once(plan, async () => void (await run.try(plan)));
 }
 
 /** Runs trials that pause a request at a breakpoint. `--quick` spares those at which the other request is known to block. */
@@ -52,10 +52,11 @@ export async function tryHolds(
   for (const plan of listed(run, plans)) {
     const [step] = plan.steps;
     const index = step?.do === "overtake" && !step.isAfter ? points.findIndex(({ at }) => at === step.at) : -1;
-    const played = await run.try(settled(plan, blocked.has(index) && STILL_BLOCKED));
-    if (played === null) continue;
-    await tryThirdCopy(run, played, points, isQuick);
-    const { wasBlocked, rivalCommits } = played.play;
+    const { wasBlocked, rivalCommits = [] } = await run.once(plan, async () => {
+      const played = await run.try(settled(plan, blocked.has(index) && STILL_BLOCKED));
+      if (played) await tryThirdCopy(run, played, points, isQuick);
+      return { wasBlocked: played?.play.wasBlocked, rivalCommits: played?.play.rivalCommits };
+    });
     if (!isQuick || !wasBlocked || index < 0) continue;
     // A later pause differs once the request has read what its rival commits before it blocks.
     const end = points.findIndex(

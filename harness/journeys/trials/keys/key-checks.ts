@@ -5,6 +5,7 @@
  */
 import type { KeyCheck, KeySituation, RouteKey, Seen } from "../../../model/run/key-checks.ts";
 import { isChosen, type ScenarioChoice } from "../../../model/run/route-choice.ts";
+import type { SavedKeyChecks } from "../../../model/run/saved-progress.ts";
 import type { Stage } from "../../../runner/stage.ts";
 import { keyAt } from "../../record/once-evidence.ts";
 import type { JourneyRoute } from "../journey-route.ts";
@@ -36,6 +37,8 @@ export class KeyChecks implements Disposable {
   readonly #choice: ScenarioChoice | undefined;
   /** The results by route. If the test calls a route several times, only the first usable request with a key is checked. */
   readonly #ofRoutes = new Map<string, { readonly name: string; readonly checks: KeyCheck[]; notChecked?: string }>();
+  /** When each request had the scenarios that are judged. */
+  readonly #judged = new Map<string, SavedKeyChecks["judged"]>();
   readonly #started = new Set<KeySituation>();
   /** The reason why a scenario that the contract covers was skipped, by scenario id. */
   readonly #skipped = new Map<KeySituation, string>();
@@ -55,6 +58,20 @@ export class KeyChecks implements Disposable {
     return name === request.name ? key : undefined;
   }
 
+  savedOf(route: JourneyRoute): SavedKeyChecks | undefined {
+    const [key, { name, route: own }] = [this.of(route), route.request];
+    const skipped = [...this.#skipped].filter(([, reason]) => reason.startsWith(`${own}: `));
+    return key && { route: own, key, judged: this.#judged.get(name) ?? [], skipped };
+  }
+
+  /** Takes over the checks that a request has had in earlier runs. */
+  adopt(name: string, { route, key, judged, skipped }: SavedKeyChecks): void {
+    this.#ofRoutes.set(route, { ...key, name, checks: [...key.checks] });
+    this.#judged.set(name, judged);
+    for (const scenario of SCENARIOS) if (judged.some(({ id }) => id === scenario.id)) this.#start(scenario);
+    for (const [id, reason] of skipped) this.#skipped.set(id, reason);
+  }
+
   /** Runs the scenarios that the route has not had yet, so a call after a new recording resumes where the last one stopped. */
   async play(route: JourneyRoute, { withFaults }: { readonly withFaults: boolean }): Promise<void> {
     const keyed = this.#choice && keyedRoute(route);
@@ -70,9 +87,12 @@ export class KeyChecks implements Disposable {
       const hasFailed =
         (lacksReplays && !scenario.hasNoRepeat) || (scenario.families ?? []).some((one) => run.hasFailed(one));
       const judgedIn = () => (isPromised && !hasFailed ? this.#start(scenario) : undefined);
+      const from = this.#stage.now();
       const seen = await scenario.play({ ...keyed, judgedIn }, this.#stage.target.contract);
       // A 401 may come from an expired token, so check that the recorded request still works.
       if ("got" in seen && seen.got.includes("401")) await run.control();
+      if (this.#started.has(id))
+        this.#judged.set(run.name, [...(this.#judged.get(run.name) ?? []), { id, from, until: this.#stage.now() }]);
       checks.push({ scenario: id, ...(("notChecked" in seen && seenInTrials(route, scenario)) || seen) });
       const reason = "notChecked" in seen ? seen.notChecked : hasFailed && "a trial of this kind has failed";
       if (isPromised && reason) this.#skipped.set(id, `${route.request.route}: ${reason}`);
@@ -129,9 +149,9 @@ export class KeyChecks implements Disposable {
  */
 function seenInTrials({ run, contract }: JourneyRoute, scenario: KeyScenario): Seen | undefined {
   if (contract !== undefined && scenario.isPromised(contract)) return undefined;
-  const trials = run.trials.filter(
-    ({ kind, end }) => kind === "variation" && end.identity?.family === scenario.families?.[0],
-  );
+  const trials = [...run.earlier, run]
+    .flatMap((one) => one.trials)
+    .filter(({ kind, end }) => kind === "variation" && end.identity?.family === scenario.families?.[0]);
   return trials.length === 0
     ? undefined
     : gotAll(trials.map(({ end }) => String(end.responses.at(-1)?.status || "no response")));

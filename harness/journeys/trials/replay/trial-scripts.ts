@@ -37,7 +37,7 @@ export function withScripts(route: JourneyRoute, trials: readonly RouteTrial[]):
   });
 }
 
-function scriptOf(route: JourneyRoute, plan: TrialPlan, reference: string): TrialScript | NoScript {
+export function scriptOf(route: JourneyRoute, plan: TrialPlan, reference: string): TrialScript | NoScript {
   const { requests: known, tools } = route.run.plays;
   const { secrets, target, refusals } = tools.stage;
   const all = sequenceOf(route.request, route.all);

@@ -14,6 +14,7 @@ import type { ListedPhase } from "../columns/listed-phase.ts";
 import { REPEATS } from "../columns/retry/phases.ts";
 import type { JourneyRoute, Opening } from "../journey-route.ts";
 import type { KeyChecks } from "../keys/key-checks.ts";
+import type { ProgressNotes } from "../resume/progress-notes.ts";
 import { Costs } from "./costs.ts";
 import { RouteList } from "./route-list.ts";
 
@@ -68,6 +69,8 @@ export class Agenda {
   first: object | undefined;
   /** How many further environments take work. */
   helpers = 0;
+  /** Absent in the commands that cannot be resumed. */
+  progress: ProgressNotes | undefined;
 
   /** The routes whose recorded request still does not work after a service restart and a new recording. */
   readonly unrecoverable = new Set<string>();
@@ -81,6 +84,10 @@ export class Agenda {
     const list = this.#lists.get(route) ?? new RouteList();
     this.#lists.set(route, list);
     return list;
+  }
+
+  nameOf(list: RouteList): string | undefined {
+    return [...this.#lists].find(([, one]) => one === list)?.[0];
   }
 
   get doneCount(): number {
@@ -113,6 +120,7 @@ export class Agenda {
       ({ findings, busy, helpers }) => busy.size + helpers === 0 && findings.dropExplained(),
     );
     for (const list of lists) list.reopen();
+    for (const name of lists.flatMap((list) => this.nameOf(list) ?? [])) this.progress?.reopen(name);
     return lists.length > 0;
   }
 

@@ -47,7 +47,9 @@ export async function deriveList({ agenda, routes }: Listing, route: JourneyRout
     return phase.needsAllRoutes && !agenda.isSurveyed ? UNKNOWN_SIZE : phase.size(clean);
   };
   if (list.sizes.size === 0 && !isPage(request))
-    for (const phase of PHASES) if (phase.hasOpening?.(clean) && sizeOf(phase) > 0) list.openings.add(phase);
+    for (const phase of PHASES)
+      if (phase.hasOpening?.(clean) && sizeOf(phase) > 0 && !list.openedEarlier.includes(phase.title))
+        list.openings.add(phase);
   for (const phase of PHASES) list.sizes.set(phase, sizeOf(phase));
 }
 

@@ -16,7 +16,7 @@ import { orBareRecord } from "./bare-record.ts";
 import { leftMsOf } from "./cell-count.ts";
 import { JourneyRun } from "./journey-run.ts";
 import { paysOff } from "./pay-off.ts";
-import { furtherRecordOf } from "./route-record.ts";
+import { furtherRecordOf, recordOf } from "./route-record.ts";
 import type { SpareCapacity } from "./spare-capacity.ts";
 import { takeWork } from "./take-work.ts";
 
@@ -151,6 +151,7 @@ export class FurtherEnvironments {
     await target.observeIdle();
     traces.endIdleTime();
     const journey = new JourneyRun(tools, target, first.name, first.file, first.agenda);
+    first.agenda.progress?.addEnvironment(target, (one, only) => traces.addedTo(recordOf(journey, one, true, only)));
     const take = await journey.follow(first);
     const routes: JourneyRoute[] = [];
     onReady();

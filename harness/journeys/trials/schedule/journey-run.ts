@@ -293,6 +293,7 @@ export class JourneyRun {
     this.routes.set(request.name, route);
     if (problem === undefined) await learnRepeat(run).then(() => noteUniqueRow(route));
     if (problem === undefined) askAboutTask(route);
+    if (problem === undefined) this.agenda.progress?.addRoute(route);
     if (problem === undefined && plays.replicas < this.tools.stage.running.urls.length)
       run.omitted.add(
         "some routes work only on the replica that was recorded, so their duplicates went to one process",

@@ -41,12 +41,16 @@ export class PhasePlayer {
     if (this.#isQuick && !phase.isBasic && run.plays.isCostly) run.omitted.add(fewTrials(run.name));
     const [{ choice }, list] = [this.#agenda, this.#agenda.listOf(run.name)];
     const [{ generation }, before] = [list, markOf(route)];
+    const milestones = this.#agenda.progress?.of(route);
+    milestones?.beginTurn(phase);
     let isDone = true;
     // A listed candidate gives the cell its reason only if no other is open. The user knows of the option.
     if (!isPhaseChosen(phase, choice)) run.candidates.list(candidateOf(phase), whyUnchosen(phase, choice));
     else if (!gets(route, phase, this.#isQuick)) run.candidates.leaveOpen(candidateOf(phase), LEFT_BY_QUICK);
     else isDone = await this.#playTurn(task);
     if (isDone && !run.facts.notTested && list.generation === generation) list.done.add(phase.title);
+    milestones?.endTurn(list.done.has(phase.title));
+    this.#agenda.progress?.afterTurn(run.plays.target);
     const { titles = [], before: first = before } = this.#unchecked.get(route) ?? {};
     if (run.needsControl && !run.facts.notTested)
       this.#unchecked.set(route, { titles: [...titles, phase.title], before: first });
@@ -70,6 +74,7 @@ export class PhasePlayer {
     run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
     const slice = { title: `a part of ${phase.title}`, isOver: () => false, onTrial: () => (begun.trials += 1) };
     this.#shareFacts(route);
+    this.#agenda.progress?.of(route).beginTurn(phase);
     await begun.parts.lend(async (part) => {
       let isDone = false;
       const work = async () => void (await run.turn.take(slice, async () => (isDone = await part.help(route))));
@@ -77,13 +82,16 @@ export class PhasePlayer {
       this.#shareFacts(route);
       return isDone && !run.facts.notTested;
     });
+    this.#agenda.progress?.of(route).endTurn(false);
     stopClock();
     await this.traceLateWrites(route);
   }
 
-  traceLateWrites(route: JourneyRoute): Promise<void> {
+  async traceLateWrites(route: JourneyRoute): Promise<void> {
     const runs = this.#routes.flatMap(({ run }) => (run.facts.notTested ? [] : run));
-    return this.#unlessControlIsLost(route, "search for a late write", () => traceLateWrites(route.run, runs));
+    this.#agenda.progress?.of(route).mark();
+    await this.#unlessControlIsLost(route, "search for a late write", () => traceLateWrites(route.run, runs));
+    this.#agenda.progress?.afterTurn(route.run.plays.target);
   }
 
   /** Returns whether the route has finished the phase. */
@@ -200,6 +208,7 @@ export class PhasePlayer {
       run.facts.pairs = pairs;
       run.facts.notTested = `during the ${title}, ${error.message}`;
       const list = this.#agenda.listOf(run.name);
+      this.#agenda.progress?.of(route).discard();
       list.undo(titles);
       this.#unchecked.delete(route);
       run.needsControl = false;

@@ -32,7 +32,8 @@ export async function playSlice(
     onTrial: () => (begun.trials += 1),
     postponed: mayPostpone ? begun.postponed : undefined,
   };
-  const share = async (parts: readonly Part[]) => void ((await begun.parts.play(parts)) || turn.yield());
+  const share = async (parts: readonly Part[]) =>
+    void ((await begun.parts.play(agenda.progress?.openParts(route, parts) ?? parts)) || turn.yield());
   const hasEnded = await turn.take(slice, async () => {
     await phase.play(route, { ...extent, opening, share }, [...routes.values()]);
     if (opening === undefined) return;

@@ -34,6 +34,12 @@ export interface Begun {
 export class RouteList {
   /** The titles of the finished phases. */
   readonly done = new Set<string>();
+  /** The results of the candidates, parts, and phases that earlier runs have finished. */
+  readonly finishedEarlier = new Map<string, unknown>();
+  /** The titles of the phases whose likeliest trials they have played. */
+  openedEarlier: readonly string[] = [];
+  /** The cell of each trial of those runs. */
+  playedEarlier: readonly SituationId[] = [];
   readonly findings = new Findings();
   /** About how many trials each phase has. Absent until the route has had its clean plays. */
   readonly sizes = new Map<ListedPhase, number>();
@@ -99,6 +105,7 @@ export class RouteList {
   reopen(): void {
     this.generation += 1;
     this.done.clear();
+    this.finishedEarlier.clear();
     this.#begun.clear();
   }
 
@@ -143,6 +150,7 @@ export class RouteList {
       (sum, one) => sum + Math.max(0, (this.sizes.get(one) ?? 0) - trialsOf(one)),
       0,
     );
-    return { played, left: Math.max(1, Math.round(left)) };
+    const earlier = this.playedEarlier.filter((one) => one === situation).length;
+    return { played: earlier + played, left: Math.max(1, Math.round(left)) };
   }
 }

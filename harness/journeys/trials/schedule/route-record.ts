@@ -2,7 +2,7 @@
 
 import { joinedLives } from "../../../model/run/key-life.ts";
 import { routeLine, siteOf } from "../../../model/run/outbound.ts";
-import type { RouteGroup } from "../../../model/run/route-group.ts";
+import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
 import type { CellGap } from "../../../model/run/scorecard.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { unreachedRoutes } from "../../../model/target/untested.ts";
@@ -22,8 +22,16 @@ import { failedJobCells, gapInWords, unfinishedCells } from "./open-cells.ts";
 const CACHED =
   "the service seems to cache sessions or objects in memory, so some routes got new tokens or ids for each play";
 
-/** Builds a route's record with its trials and coverage gaps. `isWhole` is false if the command runs only selected trials. */
-export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = true): RouteGroup {
+/**
+ * Builds a route's record with its coverage gaps, and with its trials or `only` some.
+ * `isWhole` is false if the command runs only selected trials.
+ */
+export function recordOf(
+  journey: JourneyRun,
+  route: JourneyRoute,
+  isWhole = true,
+  only?: readonly RouteTrial[],
+): RouteGroup {
   const { run, all } = route;
   const key = journey.agenda.keyChecks.of(route);
   const { secrets, target } = journey.tools.stage;
@@ -83,7 +91,7 @@ export function recordOf(journey: JourneyRun, route: JourneyRoute, isWhole = tru
       ...(notTested !== undefined && { notTested: redacted(notTested, secrets) }),
     },
     ...(run.name === first && envelope.length > 0 && { envelope }),
-    trials: withScripts(route, group.trials),
+    trials: withScripts(route, only ?? group.trials),
     tables: tables.flatMap(([name, { dependency }]) => (dependency ? [] : name)),
     omitted: [
       ...group.omitted,

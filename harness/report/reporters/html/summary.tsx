@@ -6,6 +6,7 @@ import type { Report } from "../../report.ts";
 import { sentence } from "../failures/told-causes.ts";
 import { questionsOf } from "../questions.ts";
 import { countsLabel, countsText } from "../reconciled-keys.ts";
+import { resumeText } from "../resume-text.ts";
 import { summaryRows } from "../summary-rows.ts";
 import { MARKS } from "../terminal/terminal-style.ts";
 
@@ -53,13 +54,19 @@ export function Questions({ report }: { report: Report }): VNode | null {
 }
 
 /** Why the run as a whole is not decided, or did not reach its end. */
-export function Reasons({ report: { reasons } }: { report: Report }): VNode | null {
-  if (reasons.length === 0) return null;
+export function Reasons({ report }: { report: Report }): VNode | null {
+  const { reasons, resume } = report;
+  if (reasons.length === 0 && !resume) return null;
   return (
     <ul class="reasons">
       {reasons.map((reason) => (
         <li key={reason}>{reason}</li>
       ))}
+      {resume && (
+        <li>
+          {resumeText(report)} <code>{resume}</code>
+        </li>
+      )}
     </ul>
   );
 }

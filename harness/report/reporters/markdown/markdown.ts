@@ -18,6 +18,7 @@ import { proofOfRun } from "../proof-table.ts";
 import { questionsOf } from "../questions.ts";
 import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
+import { resumeText } from "../resume-text.ts";
 import { allNotes } from "../route-rows.ts";
 import { isSaidIn, scorecardOf } from "../scorecard.ts";
 import { isUnchanged, selectionLines, unchangedText } from "../selection-lines.ts";
@@ -73,7 +74,15 @@ function listed(lines: readonly string[]): readonly string[] {
 
 function head(report: Report, changesMax?: number): readonly string[] {
   const counts = report.known ? [`**${sentence(failureCounts(report))}.**`, ""] : [];
-  return [titleOf(report), "", ...counts, ...listed(knownLines(report, changesMax)), ...listed(selectionLines(report))];
+  const resume = report.resume ? [resumeText(report), "", report.resume.replace(/^/gm, "    "), ""] : [];
+  return [
+    titleOf(report),
+    "",
+    ...resume,
+    ...counts,
+    ...listed(knownLines(report, changesMax)),
+    ...listed(selectionLines(report)),
+  ];
 }
 
 function passSummary(report: Report): readonly string[] {

@@ -41,11 +41,11 @@ export function briefReport(given: Report, options: TerminalOptions, usedLines =
     watched: [watchedLine(report, hidden, colors)],
     notes,
     page: options.page === undefined ? [] : [`report: ${options.page}`],
-    verdict: summary.slice(-1),
+    verdict: summary.slice(report.resume ? -2 : -1),
   };
   const room = (isGate ? SUMMARY_LINES_MAX : OUTPUT_LINES_MAX) - usedLines - Object.values(fixed).flat().length;
   const shown = sharedRoom(room, {
-    reasons: section(3, summary.slice(0, -1)),
+    reasons: section(3, summary.slice(0, -fixed.verdict.length)),
     obstacles: section(2, (isGate && report.known?.untested ? [] : obstacleLines(report, options)).map(colors.yellow)),
     changes: section(4, changes.length > 0 ? [...changes, ""] : []),
     questions: { share: 8, linesIn: (lines) => wholeBlocks(questions, lines, "question") },

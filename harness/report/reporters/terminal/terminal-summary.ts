@@ -12,6 +12,7 @@ import { obstaclesBesideScorecard, openBesideScorecard } from "../gaps/open-scen
 import { partsLines } from "../parts-text.ts";
 import { questionLines, questionsOf } from "../questions.ts";
 import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
+import { resumeText } from "../resume-text.ts";
 import { routeCounts } from "../route-rows.ts";
 import { summaryRows } from "../summary-rows.ts";
 import { hasRunOutOfTime, isResponsesOnly } from "../watched-text.ts";
@@ -65,7 +66,7 @@ export function obstacleLines(report: Report, waited: Ending): readonly string[]
   const { ending, scenarios } = report;
   if (scenarios.some(({ id, skipKind }) => id.endsWith("journey") && skipKind === "no-time"))
     return [
-      `--budget ended the run before each route had all its trials. ${budgetAdvice(report, waited)}, or use --route or --shard`,
+      `--budget ended the run before each route had all its trials${report.resume ? "" : `. ${budgetAdvice(report, waited)}, or use --route or --shard`}`,
     ];
   if (ending !== "done" || scenarios.some(({ skipKind }) => skipKind === "bail")) return [];
   return obstaclesBesideScorecard(report).map((one) => `inconclusive: ${one}`);
@@ -114,6 +115,7 @@ export function summaryLines(report: Report, result: Verdict, ending: Ending, co
     ...[...report.reasons, ...byLimit, ...inconclusiveReason(report, result)].map((reason) =>
       colors.yellow(reasonLine(withoutRepeat(reason, report), byLimit.includes(reason) ? null : result)),
     ),
+    ...(report.resume ? [`${resumeText(report)} ${report.resume}`] : []),
     lastLine(report, ending.exitCode ?? exitCodeOf(result), figures, colors),
   ];
 }

@@ -50,5 +50,5 @@ export const tryRetryRaces: Phase = async ({ request, run }) => {
   // The breakpoint may never be hit, because a background job may take over the idempotency key before the retry does.
   const isGuess = aged !== undefined && plays.target.polls.size > 0;
   const plans = [...atTakeover, ...atEffect].map((step) => trialOf("fault", [failing, step]));
-  for (const plan of listed(run, plans)) await run.try(plan, { isGuess });
+  for (const plan of listed(run, plans)) await run.once(plan, async () => void (await run.try(plan, { isGuess })));
 };

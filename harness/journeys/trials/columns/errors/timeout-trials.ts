@@ -27,7 +27,7 @@ export const tryTimeouts: Phase = async (route, extent) => {
   const points = (await handlerOf(run, run.name)).points.filter(({ at }) => calls.includes(at));
   const plans = timeoutTrials({ member: run.name, points }, extent, outwaited);
   for (const plan of listed(run, plans)) {
-    const rule = ruleOfLongerTimeout((await run.try(plan))?.play.end);
+    const rule = await run.once(plan, async () => ruleOfLongerTimeout((await run.try(plan))?.play.end));
     const [point, name] = [points[plans.indexOf(plan)], run.candidateOf(plan)];
     if (!rule || !point) continue;
     if (!outwaited.has(endpointOf(point))) outwaited.set(endpointOf(point), run.name);

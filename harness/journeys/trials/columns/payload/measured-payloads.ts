@@ -14,19 +14,20 @@ import { listed } from "../try-plans.ts";
 export async function tryOtherRequests(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {
   const { request, run } = route;
   const isOpen = request.measuredKey && !request.scope && !valueFor(request.route, settingsOf(route).differentRequest);
-  for (const plan of listed(run, plans)) {
-    const { review, play } = (await run.try(plan)) ?? {};
-    if (!isOpen || review?.level !== "note" || !review.sites.includes("not-refused")) continue;
-    const { otherField } = run.plays.requestOf(play?.end.responses.at(-1)?.member ?? run.name);
-    const other = otherField === undefined ? "a different request" : `another \`${otherField}\``;
-    ask(route, "payload", {
-      name: `a different request to ${request.route}`,
-      harms: ["lost"],
-      message: `${request.route} ignores ${other} under a used \`${request.measuredKey}\`, and reports a success`,
-      choices: [
-        { when: "if it must run or be refused", line: answerLine(run.facts, "routes", "once") },
-        { when: "if the first request with that id wins", line: answerLine(run.facts, "routes", "once per key") },
-      ],
+  for (const plan of listed(run, plans))
+    await run.once(plan, async () => {
+      const { review, play } = (await run.try(plan)) ?? {};
+      if (!isOpen || review?.level !== "note" || !review.sites.includes("not-refused")) return;
+      const { otherField } = run.plays.requestOf(play?.end.responses.at(-1)?.member ?? run.name);
+      const other = otherField === undefined ? "a different request" : `another \`${otherField}\``;
+      ask(route, "payload", {
+        name: `a different request to ${request.route}`,
+        harms: ["lost"],
+        message: `${request.route} ignores ${other} under a used \`${request.measuredKey}\`, and reports a success`,
+        choices: [
+          { when: "if it must run or be refused", line: answerLine(run.facts, "routes", "once") },
+          { when: "if the first request with that id wins", line: answerLine(run.facts, "routes", "once per key") },
+        ],
+      });
     });
-  }
 }

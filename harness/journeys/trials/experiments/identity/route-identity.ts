@@ -111,9 +111,11 @@ async function changesOf(route: JourneyRoute, parts: readonly RequestPart[]): Pr
 
 /** Whether a trial has shown that the same key runs again for another user or object. Such a trial can create them first. */
 function hasRunIn({ run }: JourneyRoute, family: TrialFamily): boolean {
-  return run.trials.some((trial) => {
-    const { identity, responses } = trial.end;
-    const isAccepted = identity?.family === family && responses.every(({ reading }) => reading === "success");
-    return isAccepted && run.judge.review(run.record(), trial).level === "right";
-  });
+  return [run.record(), ...run.earlier].some((group) =>
+    group.trials.some((trial) => {
+      const { identity, responses } = trial.end;
+      const isAccepted = identity?.family === family && responses.every(({ reading }) => reading === "success");
+      return isAccepted && run.judge.review(group, trial).level === "right";
+    }),
+  );
 }

@@ -1,0 +1,120 @@
+/** Decides which saved trials an answer can change. Any other change of the target file can change all of them. */
+
+import { PHASES } from "../../journeys/trials/columns/list.ts";
+import { routeAt } from "../../model/run/outbound.ts";
+import type { RouteTrial } from "../../model/run/route-group.ts";
+import type { Milestone } from "../../model/run/saved-progress.ts";
+import type { StateChange } from "../../model/run/state-changes.ts";
+import { baseNameOf, isListed } from "../../model/run/writes.ts";
+import { plainRoute } from "../../model/target/journeys.ts";
+import type { SettingChange } from "./run-inputs.ts";
+import type { SavedRecord, SavedRoute } from "./saved-routes.ts";
+
+// biome-ignore format: lists
+const ANSWERS = {
+  ofRoute: ["routes", "saved", "deliveryFields", "differentRequest", "secondUse", "equalEffects", "afterUndo", "whileQueued", "otherSender", "lostWebhook"],
+  ofKeys: ["retentionMs", "afterDecline", "afterFailedJob", "repeatedHeader", "volatile"],
+  ofMock: ["key", "ignoresKeys", "atMostOnce", "required", "optional"],
+  ofTables: ["count", "ignore", "sometimes"],
+};
+
+/** The phases that choose their trials from the other routes. */
+const WITH_OTHERS = new Set<unknown>(PHASES.flatMap(({ title, needsAllRoutes }) => (needsAllRoutes ? title : [])));
+
+/** Says whether an answer is about the route of a record. */
+type Reach = (record: SavedRecord) => boolean;
+
+export function isAnswer(change: SettingChange): boolean {
+  return reachOf(change) !== undefined;
+}
+
+/** Removes the routes that the answers are about, and what other routes have played with those. Returns their names. */
+export function applyAnswers(routes: Map<string, SavedRoute>, changes: readonly SettingChange[]): readonly string[] {
+  if (changes.length === 0) return [];
+  // An obstacle does not say which setting removes it.
+  const reaches = [
+    ...changes.flatMap((one) => reachOf(one) ?? []),
+    (one: SavedRecord) => one.group.obstacles.length > 0,
+  ];
+  const answered = [...routes.values()].filter((route) => reaches.some((reach) => recordsOf(route).some(reach)));
+  // A route may have been a rival before its own first trial.
+  const named = changes.flatMap(({ path: [, , setting = "", route = ""] }) =>
+    ANSWERS.ofRoute.includes(setting) ? route : [],
+  );
+  const partners = new Set([...named, ...answered.map(({ route }) => route)].map(plainRoute));
+  const isAnswered = (route: string | undefined): boolean => route !== undefined && partners.has(plainRoute(route));
+  const objects = answered.flatMap(objectsOf);
+  const hasOtherStates = changes.some(({ path }) => path[0] === "updatesSnapshots" || path[2] === "states");
+  const removed = [...routes].filter(([, route]) => {
+    if (isAnswered(route.route) || isAnswered(route.lessons.jobOwner?.route)) return true;
+    const sharesObject = hasOtherStates || objectsOf(route).some((one) => objects.includes(one));
+    return !reopenShared(recordsOf(route), isAnswered, sharesObject);
+  });
+  for (const [name] of removed) routes.delete(name);
+  return [...new Set(removed.map(([, { route }]) => route))];
+}
+
+function reachOf({ path, was, now }: SettingChange): Reach | undefined {
+  const [section, owner = "", setting = "", name = ""] = path;
+  if (section === "updatesSnapshots") return () => false;
+  // The history may lack the writes to a table that was ignored.
+  if (section === "tables") return ANSWERS.ofTables.includes(owner) && now ? writing(setting) : undefined;
+  if (section === "dependencies" && ANSWERS.ofMock.includes(setting))
+    return withChange(({ kind, place }) => kind === "call" && routeAt(place).dependency === owner);
+  // No trial has sent a route that was left out, so nothing shows which routes need it as a rival.
+  if (section !== "journeys" || was === "untested") return undefined;
+  if (setting === "logs") return writing(name);
+  if (setting === "states" || setting === "notReplayed") return () => false;
+  if (ANSWERS.ofKeys.includes(setting)) return ({ group }) => group.name in group.facts.onceBy;
+  if (!ANSWERS.ofRoute.includes(setting)) return undefined;
+  return ({ group: { facts } }) => [facts.route, facts.formerRoute ?? ""].map(plainRoute).includes(plainRoute(name));
+}
+
+/** `name` is a table, a column, or a pattern. */
+function writing(name: string): Reach {
+  const names = [name, name.replace(/\.[^.]+$/, "")];
+  return withChange(({ place }) => [place, baseNameOf(place)].some((table) => isListed(names, { table })));
+}
+
+function withChange(isMeant: (change: StateChange) => boolean): Reach {
+  return ({ group, milestones }) =>
+    [group, ...milestones].some(({ trials }) => trials.some(({ end }) => end.changes.some(isMeant)));
+}
+
+/**
+ * Removes the parts and the phases of a route in which an answered route took part.
+ * Returns false if the whole route must begin again, because one of them has a failure that may have spared other trials.
+ */
+function reopenShared(
+  records: readonly SavedRecord[],
+  isAnswered: (route?: string) => boolean,
+  sharesObject: boolean,
+): boolean {
+  const shared = records.flatMap(({ group: { facts }, milestones }) => {
+    const sendsIt = ({ sent, end }: RouteTrial): boolean =>
+      [...sent, end.healedBy ?? ""].some((member) => isAnswered(facts.requests?.[member]?.route ?? member));
+    const hasMet = sharesObject || Object.values(facts.requests ?? {}).some(({ route }) => isAnswered(route));
+    return milestones.filter(
+      ({ phase, part, trials, pairs }) =>
+        trials.some(sendsIt) ||
+        pairs.some(({ route }) => isAnswered(route)) ||
+        (hasMet && !part && WITH_OTHERS.has(phase)),
+    );
+  });
+  const stale = new Set(shared.flatMap(({ phase, part }) => [phase ?? [], part ?? []].flat()));
+  const isStale = (one: Milestone): boolean => shared.includes(one) || stale.has(one.part ?? one.phase ?? "");
+  const all = records.flatMap(({ milestones }) => milestones);
+  for (const record of records) record.milestones = record.milestones.filter((one) => !isStale(one));
+  // A failure that was saved before the end of its candidate names no phase.
+  const hasOpenFailure =
+    sharesObject && all.some(({ isFailure, trials }) => isFailure && trials.some(({ end }) => end.bound));
+  return !hasOpenFailure && !all.some((one) => isStale(one) && one.trials.some(({ end }) => end.isSecondPlay));
+}
+
+function recordsOf({ records }: SavedRoute): readonly SavedRecord[] {
+  return [...records.values()];
+}
+
+function objectsOf(route: SavedRoute): readonly string[] {
+  return recordsOf(route).flatMap(({ group }) => group.facts.objects?.map(({ object }) => object) ?? []);
+}

@@ -1,0 +1,100 @@
+/** The options that decide which trials a run has. `--resume` takes those that the user omits from the last run. */
+
+import { resolve } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { shellWord } from "../../core/shell-word.ts";
+import { shardText } from "../../model/run/shard.ts";
+import { ownCommand } from "../own-command.ts";
+import { environmentArguments } from "../run/backends.ts";
+import type { EngineChoices } from "../run/engine-options.ts";
+import type { ShardChoices } from "../shards/begin-shard.ts";
+import type { TargetParts } from "../target/target-parts.ts";
+import { firstEntryIn } from "./last-run.ts";
+
+export const REPORT_DIR = "reports/latest";
+
+export interface ResumeChoices extends EngineChoices, ShardChoices {
+  readonly resume?: boolean | undefined;
+  readonly only?: readonly string[];
+  readonly except?: readonly string[];
+  readonly route?: string | readonly string[] | undefined;
+  /** A Git ref. Only the routes that have changed since the merge base are tested. */
+  readonly since?: string | undefined;
+  readonly known?: readonly string[];
+  readonly failOnLimits?: boolean;
+  readonly reportDir: string;
+}
+
+const KEPT = {
+  quick: "--quick",
+  seed: "--seed",
+  route: "--route",
+  since: "--since",
+  only: "--only",
+  except: "--except",
+  rounds: "--rounds",
+  concurrency: "--concurrency",
+  timeoutMs: "--timeout",
+} as const;
+const NAMES = Object.keys(KEPT) as readonly (keyof typeof KEPT)[];
+
+export function withKeptOptions<Choices extends ResumeChoices>(parts: TargetParts, choices: Choices): Choices {
+  const part = parts.find(({ target }) => target.file.journeys);
+  const last = choices.resume && part ? firstEntryIn(resolve(choices.reportDir, part.folder ?? "")) : undefined;
+  if (last === undefined || last.target.name !== part?.target.file.name) return choices;
+  // The name of a run in shards gives the seed.
+  const kept = keptOf({ ...last.kept, ...(choices.runName !== undefined && { seed: undefined }) });
+  return { ...choices, ...kept, ...keptOf(choices) };
+}
+
+/** The target of the last run, as the user typed it. Throws a `usage` failure if there is none. */
+export function lastTargetIn(reportDir: string): string {
+  const path = (firstEntryIn(resolve(reportDir)) ?? firstEntryIn(resolve(reportDir, "journeys")))?.target.path;
+  if (path !== undefined) return path;
+  throw new Failure(
+    "usage",
+    `--resume: found no run of journeys in ${reportDir}. Name the target file, or give the --report-dir of that run`,
+  );
+}
+
+export function keptOf(choices: { readonly [Name in keyof typeof KEPT]?: unknown }): object {
+  return Object.fromEntries(NAMES.flatMap((name) => (choices[name] === undefined ? [] : [[name, choices[name]]])));
+}
+
+/** Such as `--quick --seed 7`. */
+export function keptInWords(choices: ResumeChoices): string {
+  return NAMES.flatMap((name) => wordsOf(KEPT[name], choices[name])).join(" ");
+}
+
+/** The options that must not differ, by their flags. */
+export function comparedOptions(choices: ResumeChoices): Readonly<Record<string, unknown>> {
+  const kept = NAMES.map((name) => [KEPT[name], choices[name] && [choices[name]].flat().sort().join()]);
+  return {
+    ...Object.fromEntries(kept),
+    "--shard": choices.shard && shardText(choices.shard),
+    "--database": choices.database?.kind ?? "embedded",
+  };
+}
+
+/** The command that continues a run. It has the options that a resumed run does not keep. */
+export function resumeCommand(path: string, choices: ResumeChoices, updatesSnapshots: boolean | undefined): string {
+  const { reportDir, shard } = choices;
+  return [
+    ownCommand(),
+    shellWord(path),
+    "--resume",
+    ...wordsOf("--report-dir", resolve(reportDir) !== resolve(REPORT_DIR) && reportDir),
+    ...wordsOf("--shard", shard && shardText(shard)),
+    ...wordsOf("--run-name", choices.runName),
+    ...wordsOf("--known", choices.known),
+    ...wordsOf("--fail-on-limits", choices.failOnLimits),
+    ...wordsOf("--allow-host", choices.allowHost),
+    ...wordsOf("--update-routes", updatesSnapshots),
+    ...environmentArguments(choices).map(shellWord),
+  ].join(" ");
+}
+
+function wordsOf(flag: string, value: boolean | number | string | readonly string[] = false): readonly string[] {
+  if (typeof value === "boolean") return value ? [flag] : [];
+  return [value].flat().flatMap((one) => [flag, shellWord(String(one))]);
+}

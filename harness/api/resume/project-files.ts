@@ -1,0 +1,90 @@
+/** Fingerprints the files that the service and its test can read. It needs no Git, and counts ignored files too. */
+
+import { createHash } from "node:crypto";
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { basename, dirname, relative, resolve } from "node:path";
+import { orElse } from "../../core/or-else.ts";
+import { RUN_MARKS } from "../../core/run-marks.ts";
+import { filesIn, isByproduct } from "../../environment/migration/outside-code.ts";
+import { isRunFolder } from "../../environment/own-files.ts";
+import { extentOf } from "../../environment/sandbox/copy-extent.ts";
+import { planOf } from "../../environment/sandbox/copy-plan.ts";
+import { isWithin, withoutLinks } from "../../environment/sandbox/paths.ts";
+import { RUN_FILES } from "../../history/report-directory.ts";
+import { snapshotNameOf } from "../../model/target/journeys.ts";
+import type { Target } from "../../model/target/target.ts";
+
+/** A larger file is known by its size and its time. */
+const READ_BYTES_MAX = 4 * 2 ** 20;
+const OF_TOOLS = /\/(\.DS_Store|\.idea|\.vscode|\.\w+_cache|\.coverage)(\/|$)|(\.sw[op]|~)$/;
+const OF_PACKAGES = /\/(node_modules|site-packages)\//;
+const OF_RUNS: readonly string[] = [...RUN_FILES, ...Object.values(RUN_MARKS), "shard.json"];
+
+export interface ProjectFiles {
+  /** A hash for each path. Paths start at the target file. */
+  readonly files: Readonly<Record<string, string>>;
+  /** The same for installed packages, which `start.install` may add after the fingerprint. */
+  readonly packages: Readonly<Record<string, string>>;
+}
+
+interface Reading {
+  readonly salt: string;
+  /** The target file and the report folder. */
+  readonly ownPaths: readonly string[];
+  onText(text: string): void;
+}
+
+/** Throws if the project has too many files. */
+export function projectFilesOf(target: Target, { salt, ownPaths, onText }: Reading): ProjectFiles {
+  const base = withoutLinks(resolve(target.directory));
+  const found = { files: new Map<string, string>(), packages: new Map<string, string>() };
+  for (const [path, isPackage] of pathsOf(target, ownPaths)) {
+    const facts = orElse(() => statSync(path), undefined);
+    if (!facts?.isFile() && !(isPackage && facts)) continue;
+    const isRead = facts.isFile() && facts.size <= READ_BYTES_MAX;
+    const bytes = isRead ? orElse(() => readFileSync(path), undefined) : undefined;
+    if (bytes && !isPackage && !bytes.includes(0)) onText(bytes.toString("latin1"));
+    // The folder of a Python package has its version in its name. npm lists the versions in a file.
+    const content = bytes ?? (facts.isFile() ? `${facts.size} ${facts.mtimeMs}` : "");
+    const digest = createHash("sha256").update(salt).update(content).digest("base64url").slice(0, 12);
+    found[isPackage ? "packages" : "files"].set(relative(base, path), digest);
+  }
+  return { files: Object.fromEntries(found.files), packages: Object.fromEntries(found.packages) };
+}
+
+/** What the sandbox would copy or link, and whether each path belongs to an installed package. */
+function pathsOf(target: Target, ownPaths: readonly string[]): ReadonlyMap<string, boolean> {
+  const extent = extentOf(target);
+  const { entries, exits } = planOf(extent);
+  const inside = entries.filter(({ path }) => isWithin(path, extent.copied));
+  const journeys = Object.entries(target.file.journeys ?? {});
+  const snapshots = journeys.map(([name, one]) => resolve(target.directory, snapshotNameOf(name, one)));
+  const reports = inside.flatMap(({ kind, path }) => (kind === "folder" && isRunFolder(path) ? path : []));
+  const own = [...ownPaths, ...snapshots, ...reports].map(withoutLinks);
+  // The user may have chosen the project's own folder for the reports.
+  const leftOut = own.flatMap((path) =>
+    isWithin(extent.directory, [path]) ? OF_RUNS.map((name) => resolve(path, name)) : path,
+  );
+  const { sandbox } = target.file.start ?? {};
+  const linked = extent.linked.slice(0, typeof sandbox === "object" ? (sandbox.link?.length ?? 0) : 0);
+  const trees = [...linked, ...exits.flatMap(({ link, to }) => (basename(link) === "node_modules" ? [] : to))];
+  const all = [
+    ...inside.flatMap(({ kind, path }) => (kind === "folder" ? [] : { path, isPackage: kind === "script" })),
+    ...[...trees, ...namedIn(target, extent.directory)].flatMap((root) => [...filesIn(root)]),
+  ];
+  const inputs = all.filter(({ path }) => !isByproduct(path) && !OF_TOOLS.test(path) && !isWithin(path, leftOut));
+  return new Map(inputs.map((one) => [one.path, ("isPackage" in one && one.isPackage) || OF_PACKAGES.test(one.path)]));
+}
+
+/** The files that a command names. They may lie outside the project. */
+function namedIn({ file: { start, journeys = {} }, directory: base }: Target, directory: string): readonly string[] {
+  const tests = Object.values(journeys);
+  const commands = [start?.command, ...tests.map(({ command, suite }) => suite ?? command)].join(" ");
+  const paths = (commands.match(/(?<![\w./$-])(\.\.)?\/[\w./@+-]+/g) ?? []).map((one) => resolve(directory, one));
+  const isScript = (path: string): boolean => existsSync(path) && statSync(path).isFile();
+  const isBeside = (path: string): boolean => dirname(path) === dirname(directory);
+  return [
+    ...paths.filter((path) => isScript(path) || isBeside(path)),
+    ...tests.flatMap(({ file = [] }) => [file].flat().map((path) => resolve(base, path))),
+  ];
+}

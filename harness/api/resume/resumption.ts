@@ -1,0 +1,102 @@
+/** Decides whether a run continues the last one, tells the user, and lets the run save its own progress. */
+
+import { randomUUID } from "node:crypto";
+import { join, resolve } from "node:path";
+import { counted } from "../../core/counted.ts";
+import { messageOf } from "../../core/fail.ts";
+import { RUN_MARKS } from "../../core/run-marks.ts";
+import { warn } from "../../core/warning.ts";
+import { progressWriter } from "../../history/progress-file.ts";
+import { PHASES } from "../../journeys/trials/columns/list.ts";
+import type { EarlierRuns, Resumption } from "../../model/run/saved-progress.ts";
+import { fewNames } from "../../report/reporters/few-names.ts";
+import type { TargetPart } from "../target/target-parts.ts";
+import { applyAnswers, isAnswer } from "./answers.ts";
+import { comparedOptions, keptInWords, keptOf, type ResumeChoices, resumeCommand } from "./kept-options.ts";
+import { type LastRun, lastRunIn, type RunEntry } from "./last-run.ts";
+import { differencesOf, inputsOf, type RunInputs, settingChangesOf } from "./run-inputs.ts";
+import { SavedRoutes } from "./saved-routes.ts";
+
+interface Setting {
+  /** The report folder of the part, which the run has claimed. */
+  readonly directory: string;
+  /** The target as the user typed it. */
+  readonly path: string | undefined;
+  /** What else must not differ, by its name. */
+  readonly compared: Readonly<Record<string, unknown>>;
+}
+
+/** Undefined if the run can save no progress. */
+export function resumptionOf(
+  { target, folder }: TargetPart,
+  choices: ResumeChoices,
+  setting: Setting,
+): Resumption | undefined {
+  const { directory, path, compared } = setting;
+  const tell = (text: string): undefined => void (choices.resume && warn(text));
+  if (!target.file.journeys)
+    return tell(
+      `--resume continues only journeys, so the ${folder === "related" ? "related requests" : (folder ?? "operations")} run in full`,
+    );
+  const found = choices.resume ? lastRunIn(directory) : { whyNot: "" };
+  const salt = "entry" in found ? found.entry.salt : randomUUID();
+  const ownPaths = [choices.reportDir, ...(choices.known ?? []), path?.replace(/#\w+$/, "") ?? []].flat();
+  let inputs: RunInputs;
+  try {
+    const options = { ...comparedOptions(choices), ...compared };
+    inputs = inputsOf(target, { options, salt, ownPaths: ownPaths.map((one) => resolve(one)) });
+  } catch (error) {
+    return tell(`starting anew, because --resume cannot compare the code: ${messageOf(error)}`);
+  }
+  const last = "entry" in found ? unlessChanged(found, inputs) : found;
+  const { routes, bytes } = "entry" in last ? last : { routes: new SavedRoutes(), bytes: 0 };
+  const answered = "entry" in last ? applyAnswers(routes.byName, settingChangesOf(last.entry.inputs, inputs)) : [];
+  const { earlier } = routes;
+  if ("whyNot" in last) tell(`starting anew (${keptInWords(choices)}), because ${last.whyNot}`);
+  else tell(`resuming the last run (${keptInWords(choices)}): ${progressInWords(earlier, answered)}`);
+  const entry: RunEntry = {
+    type: "run",
+    format: 1,
+    target: { name: target.file.name, path },
+    kept: keptOf(choices),
+    salt,
+    inputs,
+  };
+  return {
+    command: path && resumeCommand(path, choices, target.updatesSnapshots),
+    notes:
+      earlier.routes.length > 0
+        ? [`--resume took ${trialsIn(earlier)} from ${counted(earlier.count, "earlier run")}`]
+        : [],
+    open() {
+      const append = progressWriter(join(directory, RUN_MARKS.progress), bytes);
+      append([entry]);
+      return { earlier, append };
+    },
+  };
+}
+
+function unlessChanged(last: LastRun, inputs: RunInputs): LastRun | { readonly whyNot: string } {
+  const settings = settingChangesOf(last.entry.inputs, inputs).filter((one) => !isAnswer(one));
+  const names = [
+    ...differencesOf(last.entry.inputs, inputs),
+    ...settings.map(({ path }) => `\`${path.join(".")}\` of the target file`),
+  ];
+  return names.length === 0 ? last : { whyNot: `${fewNames(names)} changed since the last run` };
+}
+
+function progressInWords(earlier: EarlierRuns, answered: readonly string[]): string {
+  const kept = `it keeps ${trialsIn(earlier)}`;
+  if (answered.length > 0) return `${kept}, and tests ${fewNames(answered)} again after your answer`;
+  const isFinished = earlier.routes.every(({ records }) =>
+    PHASES.every(({ title }) => records.some(({ finished }) => finished.has(title))),
+  );
+  return isFinished && earlier.routes.length > 0
+    ? `${kept}, and their routes are finished. To play those again, run without --resume`
+    : kept;
+}
+
+function trialsIn({ routes }: EarlierRuns): string {
+  const trials = routes.flatMap(({ records }) => records.flatMap(({ group }) => group.trials));
+  return counted(trials.filter(({ kind, end }) => kind !== "clean" && !end.isSecondPlay).length, "trial");
+}

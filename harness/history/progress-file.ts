@@ -1,0 +1,35 @@
+/** The file from which `--resume` continues: lines of JSON. A resumed run only appends, so a kill loses no earlier line. */
+
+import { appendFileSync, existsSync, statSync, truncateSync } from "node:fs";
+import { messageOf } from "../core/fail.ts";
+import { warn } from "../core/warning.ts";
+import { linesOf, textOf } from "./lines.ts";
+
+/** Yields each whole line with the offset behind it. A kill may have torn the last line. Throws for other damage. */
+export function* progressIn(path: string): Generator<{ readonly entry: unknown; readonly endsAt: number }> {
+  const size = existsSync(path) ? statSync(path).size : 0;
+  let endsAt = 0;
+  for (const line of size > 0 ? linesOf(path) : []) {
+    endsAt += line.until - line.from + 1;
+    if (endsAt <= size) yield { entry: JSON.parse(textOf(line)), endsAt };
+  }
+}
+
+/**
+ * Returns the function that writes entries behind the first `keptBytes` of the file. The file stays as it is until the
+ * first call. After an error it writes no more, because later entries build on earlier ones.
+ */
+export function progressWriter(path: string, keptBytes: number): (entries: readonly object[]) => void {
+  let state: "unused" | "open" | "failed" = "unused";
+  return (entries) => {
+    if (state === "failed") return;
+    try {
+      if (state === "unused" && existsSync(path)) truncateSync(path, keptBytes);
+      state = "open";
+      appendFileSync(path, entries.map((one) => `${JSON.stringify(one)}\n`).join(""));
+    } catch (error) {
+      state = "failed";
+      warn(`--resume will repeat the trials from here on, because ${path} cannot be written: ${messageOf(error)}`);
+    }
+  };
+}

@@ -1,0 +1,125 @@
+/** Takes over what earlier runs have finished on the routes of one journey. */
+
+import { joinedLives } from "../../../model/run/key-life.ts";
+import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
+import type { RouteGroup } from "../../../model/run/route-group.ts";
+import type { EarlierRecord, EarlierRoute } from "../../../model/run/saved-progress.ts";
+import type { Stage } from "../../../runner/stage.ts";
+import type { RouteRun } from "../../play/route-run.ts";
+import { PHASES } from "../columns/list.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+import type { Agenda } from "../schedule/agenda.ts";
+import { failedJobCells, gapInWords, unfinishedCells } from "../schedule/open-cells.ts";
+import { joinedRuns } from "./joined-runs.ts";
+
+export class EarlierRoutes {
+  readonly #routes: ReadonlyMap<string, EarlierRoute>;
+  readonly #agenda: Agenda;
+  readonly #stage: Stage;
+  /** The records that count for each route that has had its clean plays. */
+  readonly #adopted = new Map<string, ReadonlySet<EarlierRecord>>();
+  readonly #reopened = new Set<string>();
+
+  constructor(routes: readonly EarlierRoute[], agenda: Agenda, stage: Stage) {
+    this.#routes = new Map(routes.map((one) => [one.name, one]));
+    this.#agenda = agenda;
+    this.#stage = stage;
+  }
+
+  /** Call this after the clean plays of a route. If they differ from the earlier ones, only failures stay. */
+  adopt({ run, request }: JourneyRoute, behaviour: string): void {
+    const earlier = this.#routes.get(run.name);
+    if (earlier === undefined) return;
+    const known = this.#adopted.get(run.name) ?? new Set();
+    const alike = earlier.records.filter((one) => one.behaviour === behaviour);
+    const kept = earlier.records.filter((one) => known.has(one) || alike.includes(one) || one.hasFailure);
+    this.#adopted.set(run.name, new Set(kept));
+    run.earlier = kept.map(({ group }) => group);
+    for (const { group } of alike.toReversed()) addFacts(run, group);
+    if (alike.length === 0 || this.#reopened.has(run.name)) return;
+    this.#markFinished(earlier, alike);
+    const { brokenRules } = earlier.lessons;
+    if (brokenRules) run.plays.target.noise.brokenRules.set(request.route, brokenRules);
+    for (const { group, hasFailure } of alike.filter((one) => !known.has(one))) {
+      this.#addFindings(group, run);
+      if (hasFailure) this.#stage.trialWatch?.fail(group);
+    }
+  }
+
+  reopen(name: string): void {
+    this.#reopened.add(name);
+  }
+
+  /** Adds the earlier trials to the routes of this run. An unfinished run also gets the routes that it has not reached. */
+  addedTo(own: readonly RouteGroup[], isDone: boolean): readonly RouteGroup[] {
+    const unreached = [...this.#routes.values()].filter(({ name }) => !isDone && !this.#adopted.has(name));
+    for (const one of unreached) {
+      this.#markFinished(one, one.records);
+      for (const { group } of one.records) this.#addFindings(group);
+    }
+    const all = new Map(own.map((one) => [one.name, joinedRuns(one, this.#groupsFor(one.name))]));
+    for (const one of unreached.flatMap((route) => this.#recordOf(route) ?? [])) all.set(one.name, one);
+    return [...all.values()];
+  }
+
+  #groupsFor(name: string): readonly RouteGroup[] {
+    const records = this.#adopted.get(name) ?? this.#routes.get(name)?.records.filter((one) => one.hasFailure) ?? [];
+    return [...records].map(({ group }) => group);
+  }
+
+  #recordOf({ name, records, lessons }: EarlierRoute): RouteGroup | undefined {
+    const [first, ...later] = records.map(({ group }) => group);
+    if (first === undefined) return undefined;
+    const [group, list] = [joinedRuns(first, later), this.#agenda.listOf(name)];
+    const lack = gapInWords(list);
+    const facts = {
+      ...group.facts,
+      gaps: [...(group.facts.gaps ?? []), ...unfinishedCells(list), ...failedJobCells(list)],
+      ...(lessons.keyChecks && { key: lessons.keyChecks.key }),
+      ...(lack !== undefined && { notTested: lack, isUnfinished: true as const }),
+    };
+    return { ...group, facts };
+  }
+
+  #markFinished({ name, lessons }: EarlierRoute, records: readonly EarlierRecord[]): void {
+    const list = this.#agenda.listOf(name);
+    for (const [id, result] of records.flatMap(({ finished }) => [...finished])) list.finishedEarlier.set(id, result);
+    for (const { title } of PHASES) if (list.finishedEarlier.has(title)) list.done.add(title);
+    list.openedEarlier = lessons.opened;
+    list.playedEarlier = records.flatMap(({ group }) =>
+      group.trials.flatMap(({ end }) => (end.isSecondPlay ? [] : (end.situation ?? []))),
+    );
+    for (const one of lessons.stops) list.findings.stops.add(one);
+    for (const one of lessons.wrongStops) list.findings.wrongStops.add(one);
+    for (const one of lessons.keptTimes) list.keptTimes.add(one);
+    const owner = lessons.jobOwner;
+    if (owner) list.jobOwner = { name: owner.route, list: this.#agenda.listOf(owner.name) };
+  }
+
+  /** A confirmed result explains later ones, as it would in one run. */
+  #addFindings(group: RouteGroup, run?: RouteRun): void {
+    const [{ routeJudge }, { findings }] = [this.#stage, this.#agenda.listOf(group.name)];
+    for (const trial of group.trials as readonly ConfirmedTrial[]) {
+      const { plan, end } = trial;
+      const { identity, situation } = end;
+      // Each run must confirm a rule that a clean play breaks, because its trials then leave that rule out.
+      if (!routeJudge || !plan || !identity || !situation || end.isOfRules) continue;
+      const review = routeJudge.review(group, trial);
+      findings.add({ plan, identity }, review);
+      if (review.level !== "failure" || end.storedIn) continue;
+      const stillFails = (): boolean => {
+        const { facts } = run ? joinedRuns(run.record(), run.earlier) : group;
+        return routeJudge.review({ ...group, facts }, trial).level === "failure";
+      };
+      findings.addFailure({ plan, identity, situation, wrong: review.wrong, isSlow: false, stillFails });
+    }
+  }
+}
+
+/** Later phases read these facts, and add to them. */
+function addFacts({ facts }: RouteRun, { facts: { keyLife, identity, objects, source } }: RouteGroup): void {
+  if (keyLife) facts.keyLife = joinedLives(keyLife, facts.keyLife);
+  if (identity) facts.identity ??= identity;
+  if (objects) facts.objects ??= objects;
+  if (source) facts.source ??= source;
+}

@@ -1,0 +1,35 @@
+/** A run tries each script before it offers it. No secret is saved, so a script that needs one is made again. */
+
+import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
+import type { RouteGroup } from "../../../model/run/route-group.ts";
+import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+import { prepare } from "../replay/chosen-trials.ts";
+import { scriptOf } from "../replay/trial-scripts.ts";
+
+/** Builds the rivals and the other requests of those scripts. Call this after the last trial. */
+export async function prepareScripts(routes: Iterable<JourneyRoute>): Promise<void> {
+  // The report says that such a script could not be tried, and the verdict does not depend on it.
+  for (const route of routes)
+    for (const plan of plansWithSecrets(route).values()) await prepare(route, [plan]).catch(() => undefined);
+}
+
+export function withCurrentScripts(group: RouteGroup, route: JourneyRoute | undefined): RouteGroup {
+  const plans = route && plansWithSecrets(route);
+  if (!route || !plans?.size) return group;
+  const trials = group.trials.map((trial): ConfirmedTrial => {
+    const plan = plans.get(trial.reference);
+    const script = plan && scriptOf(route, plan, trial.reference);
+    return script && "secrets" in script ? { ...trial, script } : trial;
+  });
+  return { ...group, trials };
+}
+
+function plansWithSecrets({ run }: JourneyRoute): ReadonlyMap<string, TrialPlan> {
+  const trials: readonly ConfirmedTrial[] = run.earlier.flatMap((one) => one.trials);
+  const entries = trials.flatMap(({ reference, plan, script }) => {
+    const hasSecret = script && "secrets" in script && script.secrets.length > 0;
+    return plan && hasSecret ? [[reference, plan] as const] : [];
+  });
+  return new Map(entries);
+}

@@ -1,0 +1,50 @@
+/** Joins the records that several runs have of one route. */
+
+import type { RouteGroup } from "../../../model/run/route-group.ts";
+import type { CellGap } from "../../../model/run/scorecard.ts";
+import type { Varying } from "../../../model/run/state-changes.ts";
+import { trialsApart } from "../../play/recorded-group.ts";
+import { joinedRecords } from "../schedule/route-record.ts";
+import { withoutNumbers } from "./milestones.ts";
+
+export function joinedRuns(own: RouteGroup, earlier: readonly RouteGroup[]): RouteGroup {
+  if (earlier.length === 0) return own;
+  const all = [...earlier, own];
+  const joined = earlier.reduce(joinedRecords, own);
+  // The self-check plants its defects into duplicates of the recording that has no label.
+  const main = all.reduce((best, one) => (rankOf(one) >= rankOf(best) ? one : best));
+  const others = all.filter((one) => one !== main && one.trials.some(({ kind }) => kind !== "clean"));
+  const remarks = [...new Set(all.flatMap(({ facts }) => facts.remarks ?? []))];
+  // A repeat that runs again only sometimes has still done so.
+  const { repeat, wasSafe } = all.findLast(({ facts }) => facts.repeat?.effect === "runs-again")?.facts ?? {};
+  const partners = Object.keys(joined.facts.varyingWith ?? {});
+  const varyingIn = (pick: (group: RouteGroup) => Varying | undefined): Varying => Object.assign({}, ...all.map(pick));
+  return {
+    ...joined,
+    facts: {
+      ...joined.facts,
+      gaps: withoutPlayed(joined),
+      varying: varyingIn(({ facts }) => facts.varying),
+      varyingWith: Object.fromEntries(partners.map((one) => [one, varyingIn(({ facts }) => facts.varyingWith?.[one])])),
+      ...(remarks.length > 0 && { remarks }),
+      ...(repeat && { repeat }),
+      ...(wasSafe && { wasSafe }),
+    },
+    trials: [...main.trials, ...others.flatMap(trialsApart)],
+  };
+}
+
+/** Counts the kinds of duplicates in a record. */
+function rankOf({ trials }: RouteGroup): number {
+  const duplicates = trials.filter(({ story, fault, sent }) => !story && !fault && sent[0] === sent[1]);
+  return new Set(duplicates.map(({ kind }) => kind)).size;
+}
+
+/** A run also lists the candidates that an earlier one has played, perhaps with other numbers for their rivals. */
+function withoutPlayed({ facts: { gaps = [] }, trials }: RouteGroup): readonly CellGap[] {
+  const idOf = ({ situation, candidate = "" }: Partial<Pick<CellGap, "situation" | "candidate">>): string =>
+    `${situation} ${withoutNumbers(candidate)}`;
+  const played = new Set([...trials.map(({ end }) => end), ...gaps.filter(({ kind }) => kind !== "listed")].map(idOf));
+  const distinct = new Map(gaps.map((one) => [JSON.stringify(one), one]));
+  return [...distinct.values()].filter((one) => one.kind !== "listed" || !played.has(idOf(one)));
+}

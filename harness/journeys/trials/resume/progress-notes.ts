@@ -1,0 +1,21 @@
+/** What the scheduler tells the code that saves its progress. */
+
+import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
+import type { JourneyRoute, Part } from "../journey-route.ts";
+import type { Milestones } from "./milestones.ts";
+
+/** Builds the record of a route with only these of its trials, each with its trace and its script. */
+export type Describe = (route: JourneyRoute, trials: readonly RouteTrial[]) => RouteGroup;
+
+export interface ProgressNotes {
+  addEnvironment(environment: object, describe: Describe): void;
+  /** Call this after the clean plays of a route. It gets what earlier runs have finished. */
+  addRoute(route: JourneyRoute): void;
+  of(route: JourneyRoute): Milestones;
+  /** Returns the parts of the current phase that no earlier run has finished. */
+  openParts(route: JourneyRoute, parts: readonly Part[]): readonly Part[];
+  /** Call this when an environment has traced the late writes of a turn. */
+  afterTurn(environment: object): void;
+  /** Call this when all phases of a route must run again. */
+  reopen(name: string): void;
+}

@@ -1,0 +1,72 @@
+/** Connects the journeys of a run with its progress file. Without one, it changes nothing. */
+
+import { addAbortListener } from "node:events";
+import type { RouteGroup } from "../../../model/run/route-group.ts";
+import type { ProgressLog } from "../../../model/run/saved-progress.ts";
+import { routeEvent } from "../../../model/run/stored-route.ts";
+import type { TrialTraces } from "../../../runner/trace/trial-traces.ts";
+import type { TrialTools } from "../../../runner/trials/trial.ts";
+import { withQuestionedLines } from "../columns/retry/journey-lines.ts";
+import type { KeyChecks } from "../keys/key-checks.ts";
+import { Agenda } from "../schedule/agenda.ts";
+import type { JourneyRun } from "../schedule/journey-run.ts";
+import { recordOf } from "../schedule/route-record.ts";
+import { EarlierRoutes } from "./earlier-routes.ts";
+import { withCurrentScripts } from "./earlier-scripts.ts";
+import { JourneyProgress } from "./journey-progress.ts";
+
+/** Saves the last progress of a journey, and returns its routes with the trials of earlier runs. */
+type EndJourney = (own: readonly RouteGroup[], isDone: boolean) => readonly RouteGroup[];
+
+/** A scenario that is repeated plays all of its trials again. */
+const usedLogs = new WeakSet<ProgressLog>();
+
+export class ResumedRun implements Disposable {
+  readonly #tools: TrialTools;
+  readonly #log: ProgressLog | undefined;
+  /** The journeys with earlier results that this run has not begun. */
+  readonly #waiting: Set<string>;
+  readonly #listener: Disposable;
+
+  constructor(tools: TrialTools, keyChecks: KeyChecks) {
+    const { journal, signal, progressLog, now } = tools.stage;
+    this.#tools = tools;
+    this.#log = progressLog && !usedLogs.has(progressLog) ? progressLog : undefined;
+    if (progressLog) usedLogs.add(progressLog);
+    const { routes = [], events = [] } = this.#log?.earlier ?? {};
+    for (const { name, lessons } of routes) if (lessons.keyChecks) keyChecks.adopt(name, lessons.keyChecks);
+    for (const event of events) journal.record(event);
+    this.#waiting = new Set(routes.map(({ journey }) => journey));
+    this.#listener = addAbortListener(signal, () => {
+      for (const name of this.#waiting)
+        for (const group of this.#routesOf(name, new Agenda(keyChecks, undefined)).addedTo([], false))
+          journal.record(routeEvent(group, tools.scenario, now()));
+    });
+  }
+
+  begin(journey: JourneyRun, traces: TrialTraces): EndJourney {
+    if (this.#log === undefined) return (own) => own;
+    this.#waiting.delete(journey.name);
+    const earlier = this.#routesOf(journey.name, journey.agenda);
+    const progress = new JourneyProgress(journey, this.#log, earlier);
+    progress.addEnvironment(journey.target, (route, only) => {
+      const group = traces.addedTo(recordOf(journey, route, true, only));
+      const { source } = withQuestionedLines(route.run.record(), route.run).facts;
+      return source ? { ...group, facts: { ...group.facts, source } } : group;
+    });
+    journey.agenda.progress = progress;
+    return (own, isDone) => {
+      progress.end(isDone);
+      return earlier.addedTo(own, isDone).map((one) => withCurrentScripts(one, journey.routes.get(one.name)));
+    };
+  }
+
+  [Symbol.dispose](): void {
+    this.#listener[Symbol.dispose]();
+  }
+
+  #routesOf(journey: string, agenda: Agenda): EarlierRoutes {
+    const routes = this.#log?.earlier.routes.filter((one) => one.journey === journey) ?? [];
+    return new EarlierRoutes(routes, agenda, this.#tools.stage);
+  }
+}

@@ -1,0 +1,92 @@
+/** Turns what one environment records about a route into entries of the progress file. */
+
+import { shortHash } from "../../../core/short-hash.ts";
+import type { RouteTrial } from "../../../model/run/route-group.ts";
+import type { Milestone, RouteEntry } from "../../../model/run/saved-progress.ts";
+import type { JourneyRoute } from "../journey-route.ts";
+import type { Milestones } from "./milestones.ts";
+import type { Describe } from "./progress-notes.ts";
+
+/** Milestones and lessons have these facts, or they say only how far the run has got. */
+const UNSAVED_FACTS = [
+  "gaps",
+  "pairs",
+  "missedTrials",
+  "key",
+  "notTested",
+  "isUnfinished",
+  "leftMs",
+  "unfinishedObjects",
+];
+
+/** Equal for two recordings of a request if it writes the same places, and its repeat does the same. */
+export function behaviourOf({ request, run: { plays, facts } }: JourneyRoute): string {
+  const places = plays.differences(plays.trials[0]?.end.changes ?? [], []).map(({ change }) => change.place);
+  return shortHash(JSON.stringify([request.shape, facts.repeat?.effect, [...new Set(places)].sort()]));
+}
+
+export class RouteSaver {
+  readonly milestones: Milestones;
+  readonly #route: JourneyRoute;
+  readonly #describe: Describe;
+  readonly #behaviour: string;
+  readonly #baselines = new Set<RouteTrial>();
+  /** The JSON that was last saved for each field. */
+  readonly #fields = new Map<string, string>();
+  readonly #reviewed: Set<string>;
+
+  constructor(route: JourneyRoute, milestones: Milestones, describe: Describe, behaviour: string) {
+    this.milestones = milestones;
+    this.#route = route;
+    this.#describe = describe;
+    this.#behaviour = behaviour;
+    this.#reviewed = new Set(route.run.trials.map(({ reference }) => reference));
+  }
+
+  /** Undefined if there is no new milestone. The last entry needs none, because facts change without one. */
+  nextEntry(isLast: boolean): Omit<RouteEntry, "record" | "lessons"> | undefined {
+    const { run } = this.#route;
+    const milestones = [...this.milestones.ready.splice(0), ...this.#newFailures()];
+    if (milestones.length === 0 && !(isLast && this.#fields.size > 0)) return undefined;
+    // The run may have explained a trial since its milestone.
+    const current = new Map(run.trials.map((one) => [one.reference, one]));
+    const wanted = milestones.flatMap((one) => one.trials.map((trial) => current.get(trial.reference) ?? trial));
+    const { facts, trials, ...group } = this.#describe(this.#route, wanted);
+    const omitted = group.omitted.filter((note) => !this.milestones.postponedNotes.has(note));
+    const described = [...trials];
+    const baselines = new Set(run.plays.trials);
+    const newBaselines = [...baselines].filter((one) => !this.#baselines.has(one));
+    for (const one of newBaselines) this.#baselines.add(one);
+    return {
+      type: "route",
+      name: run.name,
+      behaviour: this.#behaviour,
+      group: this.#changesIn("group", { ...group, omitted }),
+      facts: this.#changesIn("facts", facts, UNSAVED_FACTS),
+      newBaselines,
+      discarded: [...this.#baselines].flatMap((one, at) => (baselines.has(one) ? [] : at)),
+      milestones: milestones.map((one) => ({ ...one, trials: described.splice(0, one.trials.length) })),
+    };
+  }
+
+  /** A control run goes before each confirmation, so a failure counts at once. */
+  #newFailures(): readonly Milestone[] {
+    const { run } = this.#route;
+    const fresh = run.trials.filter(({ end, reference }) => end.isSecondPlay && !this.#reviewed.has(reference));
+    for (const { reference } of fresh) this.#reviewed.add(reference);
+    return fresh
+      .filter((second) => run.judge.review(run.record(), second).level === "failure")
+      .map((second) => {
+        const trials = run.trials.filter(({ words, story }) => words === second.words && story === second.story);
+        return { isFailure: true, trials, gaps: [], pairs: [] };
+      });
+  }
+
+  #changesIn<Fields extends object>(owner: string, fields: Fields, unsaved: readonly string[] = []): Partial<Fields> {
+    const changed = Object.entries(fields).filter(([name, value]) => {
+      const [id, text] = [`${owner}.${name}`, JSON.stringify(value)];
+      return !unsaved.includes(name) && this.#fields.get(id) !== text && this.#fields.set(id, text);
+    });
+    return Object.fromEntries(changed) as Partial<Fields>;
+  }
+}

@@ -1,0 +1,8 @@
+/** Tells how to continue an unfinished run. Each format puts the command behind these words. */
+import { counted } from "../../core/counted.ts";
+import type { Report } from "../report.ts";
+
+export function resumeText({ routes = [] }: Report): string {
+  const leftMs = routes.reduce((sum, one) => sum + (one.leftMs ?? 0), 0);
+  return `To play the open trials${leftMs > 0 ? `, in about ${counted(Math.ceil(leftMs / 60_000), "minute")}` : ""}:`;
+}
