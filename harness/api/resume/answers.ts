@@ -104,7 +104,12 @@ function reopenShared(
   const stale = new Set(shared.flatMap(({ phase, part }) => [phase ?? [], part ?? []].flat()));
   const isStale = (one: Milestone): boolean => shared.includes(one) || stale.has(one.part ?? one.phase ?? "");
   const all = records.flatMap(({ milestones }) => milestones);
-  for (const record of records) record.milestones = record.milestones.filter((one) => !isStale(one));
+  for (const record of records) {
+    const { facts } = record.group;
+    const onceBy = Object.entries(facts.onceBy).filter(([member]) => !isAnswered(facts.requests?.[member]?.route));
+    record.group = { ...record.group, facts: { ...facts, onceBy: Object.fromEntries(onceBy) } };
+    record.milestones = record.milestones.filter((one) => !isStale(one));
+  }
   // A failure that was saved before the end of its candidate names no phase.
   const hasOpenFailure =
     sharesObject && all.some(({ isFailure, trials }) => isFailure && trials.some(({ end }) => end.bound));

@@ -14,8 +14,8 @@ import { RUN_FILES } from "../../history/report-directory.ts";
 import { snapshotNameOf } from "../../model/target/journeys.ts";
 import type { Target } from "../../model/target/target.ts";
 
-/** A larger file is known by its size and its time. */
-const READ_BYTES_MAX = 4 * 2 ** 20;
+/** Beyond these limits, a file is known by its size and its time. More would delay each run by seconds. */
+const READ_BYTES_MAX = { file: 4 * 2 ** 20, all: 256 * 2 ** 20 };
 const OF_TOOLS = /\/(\.DS_Store|\.idea|\.vscode|\.\w+_cache|\.coverage)(\/|$)|(\.sw[op]|~)$/;
 const OF_PACKAGES = /\/(node_modules|site-packages)\//;
 const OF_RUNS: readonly string[] = [...RUN_FILES, ...Object.values(RUN_MARKS), "shard.json"];
@@ -38,10 +38,12 @@ interface Reading {
 export function projectFilesOf(target: Target, { salt, ownPaths, onText }: Reading): ProjectFiles {
   const base = withoutLinks(resolve(target.directory));
   const found = { files: new Map<string, string>(), packages: new Map<string, string>() };
+  let bytesLeft = READ_BYTES_MAX.all;
   for (const [path, isPackage] of pathsOf(target, ownPaths)) {
     const facts = orElse(() => statSync(path), undefined);
     if (!facts?.isFile() && !(isPackage && facts)) continue;
-    const isRead = facts.isFile() && facts.size <= READ_BYTES_MAX;
+    const isRead = facts.isFile() && facts.size <= Math.min(READ_BYTES_MAX.file, bytesLeft);
+    if (isRead) bytesLeft -= facts.size;
     const bytes = isRead ? orElse(() => readFileSync(path), undefined) : undefined;
     if (bytes && !isPackage && !bytes.includes(0)) onText(bytes.toString("latin1"));
     // The folder of a Python package has its version in its name. npm lists the versions in a file.

@@ -16,7 +16,7 @@ import { eventsOf, lastAttemptIn } from "./earlier-events.ts";
 export interface SavedRecord {
   readonly behaviour: string;
   /** Its `trials` are all baselines that were saved. */
-  readonly group: RouteGroup;
+  group: RouteGroup;
   readonly discarded: readonly number[];
   milestones: readonly Milestone[];
 }

@@ -55,13 +55,6 @@ export class RouteRun {
   readonly candidates = new CandidateLog(this.gaps, (text) => redacted(text, this.plays.tools.stage.secrets));
   /** The later requests of the recorded test that may repair the state after a fault. */
   later: readonly Healer[] = [];
-  /** With `--resume`: what earlier runs have recorded about the route. */
-  earlier: readonly RouteGroup[] = [];
-  /**
-   * Does the work on one candidate, unless an earlier run has done it. The result is saved, so it must be plain data
-   * without secrets. A resumed run repeats all other work of an unfinished phase.
-   */
-  once = <Result>(_: TrialPlan, work: () => Promise<Result>): Promise<Result> => work();
   readonly findings: Findings;
   readonly turn = new Turn<Played | null>();
   /** Whether nothing has shown that the request still worked at the end of the latest trials. */

@@ -8,6 +8,7 @@ import { mayUse } from "../../plans/route-plans.ts";
 import type { Start } from "../../play/clean/clean-plays.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import type { Extent } from "../journey-route.ts";
+import { unlessPlayed } from "../resume/earlier-work.ts";
 import { tryThirdCopy } from "./at-once/third-copy.ts";
 
 /** Bounds the time for a request with very many steps. */
@@ -38,7 +39,7 @@ export function listed(run: RouteRun, plans: readonly PlannedTrial[]): readonly 
 }
 
 export async function tryAll(run: RouteRun, plans: readonly PlannedTrial[]): Promise<void> {
-  for (const plan of listed(run, plans)) await run.once(plan, async () => void (await run.try(plan)));
+  for (const plan of listed(run, plans)) await unlessPlayed(run, plan, async () => void (await run.try(plan)));
 }
 
 /** Runs trials that pause a request at a breakpoint. `--quick` spares those at which the other request is known to block. */
@@ -52,7 +53,7 @@ export async function tryHolds(
   for (const plan of listed(run, plans)) {
     const [step] = plan.steps;
     const index = step?.do === "overtake" && !step.isAfter ? points.findIndex(({ at }) => at === step.at) : -1;
-    const { wasBlocked, rivalCommits = [] } = await run.once(plan, async () => {
+    const { wasBlocked, rivalCommits = [] } = await unlessPlayed(run, plan, async () => {
       const played = await run.try(settled(plan, blocked.has(index) && STILL_BLOCKED));
       if (played) await tryThirdCopy(run, played, points, isQuick);
       return { wasBlocked: played?.play.wasBlocked, rivalCommits: played?.play.rivalCommits };

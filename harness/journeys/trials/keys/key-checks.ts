@@ -9,6 +9,7 @@ import type { SavedKeyChecks } from "../../../model/run/saved-progress.ts";
 import type { Stage } from "../../../runner/stage.ts";
 import { keyAt } from "../../record/once-evidence.ts";
 import type { JourneyRoute } from "../journey-route.ts";
+import { earlierWorkOn } from "../resume/earlier-work.ts";
 import { malformedKey, missingKey, similarKeys, suffixedKeys } from "./form-scenarios.ts";
 import { acceptsFreshKey, replays } from "./key-experiments.ts";
 import { placeInWords } from "./key-place.ts";
@@ -149,7 +150,7 @@ export class KeyChecks implements Disposable {
  */
 function seenInTrials({ run, contract }: JourneyRoute, scenario: KeyScenario): Seen | undefined {
   if (contract !== undefined && scenario.isPromised(contract)) return undefined;
-  const trials = [...run.earlier, run]
+  const trials = [...earlierWorkOn(run).groups, run]
     .flatMap((one) => one.trials)
     .filter(({ kind, end }) => kind === "variation" && end.identity?.family === scenario.families?.[0]);
   return trials.length === 0

@@ -10,6 +10,7 @@ import { PHASES } from "../columns/list.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import type { Agenda } from "../schedule/agenda.ts";
 import { failedJobCells, gapInWords, unfinishedCells } from "../schedule/open-cells.ts";
+import { earlierWorkOn } from "./earlier-work.ts";
 import { joinedRuns } from "./joined-runs.ts";
 
 export class EarlierRoutes {
@@ -34,7 +35,7 @@ export class EarlierRoutes {
     const alike = earlier.records.filter((one) => one.behaviour === behaviour);
     const kept = earlier.records.filter((one) => known.has(one) || alike.includes(one) || one.hasFailure);
     this.#adopted.set(run.name, new Set(kept));
-    run.earlier = kept.map(({ group }) => group);
+    earlierWorkOn(run).groups = kept.map(({ group }) => group);
     for (const { group } of alike.toReversed()) addFacts(run, group);
     if (alike.length === 0 || this.#reopened.has(run.name)) return;
     this.#markFinished(earlier, alike);
@@ -52,7 +53,12 @@ export class EarlierRoutes {
 
   /** Adds the earlier trials to the routes of this run. An unfinished run also gets the routes that it has not reached. */
   addedTo(own: readonly RouteGroup[], isDone: boolean): readonly RouteGroup[] {
-    const unreached = [...this.#routes.values()].filter(({ name }) => !isDone && !this.#adopted.has(name));
+    // A test that sends a route only sometimes must not lose its failure.
+    const hasLostFailure = ({ name, records }: EarlierRoute): boolean =>
+      records.some(({ hasFailure }) => hasFailure) && own.every((one) => one.name !== name);
+    const unreached = [...this.#routes.values()].filter((one) =>
+      isDone ? hasLostFailure(one) : !this.#adopted.has(one.name),
+    );
     for (const one of unreached) {
       this.#markFinished(one, one.records);
       for (const { group } of one.records) this.#addFindings(group);
@@ -108,7 +114,7 @@ export class EarlierRoutes {
       findings.add({ plan, identity }, review);
       if (review.level !== "failure" || end.storedIn) continue;
       const stillFails = (): boolean => {
-        const { facts } = run ? joinedRuns(run.record(), run.earlier) : group;
+        const { facts } = run ? joinedRuns(run.record(), earlierWorkOn(run).groups) : group;
         return routeJudge.review({ ...group, facts }, trial).level === "failure";
       };
       findings.addFailure({ plan, identity, situation, wrong: review.wrong, isSlow: false, stillFails });

@@ -6,6 +6,7 @@ import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { prepare } from "../replay/chosen-trials.ts";
 import { scriptOf } from "../replay/trial-scripts.ts";
+import { earlierWorkOn } from "./earlier-work.ts";
 
 /** Builds the rivals and the other requests of those scripts. Call this after the last trial. */
 export async function prepareScripts(routes: Iterable<JourneyRoute>): Promise<void> {
@@ -26,7 +27,7 @@ export function withCurrentScripts(group: RouteGroup, route: JourneyRoute | unde
 }
 
 function plansWithSecrets({ run }: JourneyRoute): ReadonlyMap<string, TrialPlan> {
-  const trials: readonly ConfirmedTrial[] = run.earlier.flatMap((one) => one.trials);
+  const trials: readonly ConfirmedTrial[] = earlierWorkOn(run).groups.flatMap((one) => one.trials);
   const entries = trials.flatMap(({ reference, plan, script }) => {
     const hasSecret = script && "secrets" in script && script.secrets.length > 0;
     return plan && hasSecret ? [[reference, plan] as const] : [];

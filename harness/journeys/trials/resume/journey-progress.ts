@@ -17,6 +17,7 @@ import { PHASES } from "../columns/list.ts";
 import type { JourneyRoute, Part } from "../journey-route.ts";
 import type { JourneyRun } from "../schedule/journey-run.ts";
 import type { EarlierRoutes } from "./earlier-routes.ts";
+import { earlierWorkOn } from "./earlier-work.ts";
 import { Milestones } from "./milestones.ts";
 import type { Describe, ProgressNotes } from "./progress-notes.ts";
 import { behaviourOf, RouteSaver } from "./route-saver.ts";
@@ -67,7 +68,7 @@ export class JourneyProgress implements ProgressNotes {
     const describe = this.#environments.get(run.plays.target);
     if (describe === undefined) throw new Error("an environment must be added before its first trial");
     const milestones = new Milestones(run, this.#first.agenda.listOf(run.name).finishedEarlier);
-    run.once = (plan, work) => milestones.playCandidate(plan, work);
+    earlierWorkOn(run).milestones = milestones;
     this.#savers.set(route, new RouteSaver(route, milestones, describe, this.#behaviours.get(run.name) ?? ""));
     return milestones;
   }

@@ -12,6 +12,7 @@ import { isSamePoint } from "../../../play/gate/point-names.ts";
 import { failAt } from "../../../play/steps/fail-at.ts";
 import type { Phase } from "../../journey-route.ts";
 import { effectPoint } from "../../keys/key-experiments.ts";
+import { unlessPlayed } from "../../resume/earlier-work.ts";
 import { AFTER_FAILURE } from "../common-gaps.ts";
 import { handlerOf, listed } from "../try-plans.ts";
 
@@ -50,5 +51,6 @@ export const tryRetryRaces: Phase = async ({ request, run }) => {
   // The breakpoint may never be hit, because a background job may take over the idempotency key before the retry does.
   const isGuess = aged !== undefined && plays.target.polls.size > 0;
   const plans = [...atTakeover, ...atEffect].map((step) => trialOf("fault", [failing, step]));
-  for (const plan of listed(run, plans)) await run.once(plan, async () => void (await run.try(plan, { isGuess })));
+  for (const plan of listed(run, plans))
+    await unlessPlayed(run, plan, async () => void (await run.try(plan, { isGuess })));
 };

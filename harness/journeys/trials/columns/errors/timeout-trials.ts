@@ -4,6 +4,7 @@ import { implied } from "../../../../model/run/candidates.ts";
 import { type PlannedTrial, settled } from "../../../plans/planned-trial.ts";
 import { faultTrial, type Handler, type ObservedStep } from "../../../plans/route-plans.ts";
 import type { Extent, Phase } from "../../journey-route.ts";
+import { unlessPlayed } from "../../resume/earlier-work.ts";
 import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
 import { handlerOf, listed } from "../try-plans.ts";
 import { callsOf } from "./failure-trials.ts";
@@ -27,7 +28,7 @@ export const tryTimeouts: Phase = async (route, extent) => {
   const points = (await handlerOf(run, run.name)).points.filter(({ at }) => calls.includes(at));
   const plans = timeoutTrials({ member: run.name, points }, extent, outwaited);
   for (const plan of listed(run, plans)) {
-    const rule = await run.once(plan, async () => ruleOfLongerTimeout((await run.try(plan))?.play.end));
+    const rule = await unlessPlayed(run, plan, async () => ruleOfLongerTimeout((await run.try(plan))?.play.end));
     const [point, name] = [points[plans.indexOf(plan)], run.candidateOf(plan)];
     if (!rule || !point) continue;
     if (!outwaited.has(endpointOf(point))) outwaited.set(endpointOf(point), run.name);

@@ -9,13 +9,14 @@ import { valueFor } from "../../../../model/target/journeys.ts";
 import { settingsOf } from "../../experiments/life/key-life.ts";
 import { ask } from "../../experiments/unpromised.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
+import { unlessPlayed } from "../../resume/earlier-work.ts";
 import { listed } from "../try-plans.ts";
 
 export async function tryOtherRequests(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {
   const { request, run } = route;
   const isOpen = request.measuredKey && !request.scope && !valueFor(request.route, settingsOf(route).differentRequest);
   for (const plan of listed(run, plans))
-    await run.once(plan, async () => {
+    await unlessPlayed(run, plan, async () => {
       const { review, play } = (await run.try(plan)) ?? {};
       if (!isOpen || review?.level !== "note" || !review.sites.includes("not-refused")) return;
       const { otherField } = run.plays.requestOf(play?.end.responses.at(-1)?.member ?? run.name);

@@ -10,6 +10,7 @@ import { type Probe, probeOf } from "../../../record/identity/probe.ts";
 import { partInWords, partsOf, type RequestPart, withId } from "../../../record/identity/request-parts.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
 import { hasOwnKey, type JourneyRoute, type Phase } from "../../journey-route.ts";
+import { earlierWorkOn } from "../../resume/earlier-work.ts";
 import { otherFieldsOf } from "../requests/other-fields.ts";
 import { nextValue } from "../requests/other-values.ts";
 import { asOtherUsers, credentialsOf } from "../requests/variants.ts";
@@ -111,7 +112,7 @@ async function changesOf(route: JourneyRoute, parts: readonly RequestPart[]): Pr
 
 /** Whether a trial has shown that the same key runs again for another user or object. Such a trial can create them first. */
 function hasRunIn({ run }: JourneyRoute, family: TrialFamily): boolean {
-  return [run.record(), ...run.earlier].some((group) =>
+  return [run.record(), ...earlierWorkOn(run).groups].some((group) =>
     group.trials.some((trial) => {
       const { identity, responses } = trial.end;
       const isAccepted = identity?.family === family && responses.every(({ reading }) => reading === "success");

@@ -1,0 +1,176 @@
+import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { afterEach, expect, test, vi } from "vitest";
+import { redirectWarnings } from "../../core/warning.ts";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import type { RouteTrial } from "../../model/run/route-group.ts";
+import type { Milestone, RouteEntry } from "../../model/run/saved-progress.ts";
+import { partsAt } from "../target/target-parts.ts";
+import { type ResumeChoices, withKeptOptions } from "./kept-options.ts";
+import { resumptionOf } from "./resumption.ts";
+
+const TARGET = `name: till
+start: { command: node server.mjs, ready: GET /health, env: { PORT: "\${port}", TOKEN: "\${env:TILL_TOKEN}" } }
+tables: { ignore: [visits] }
+journeys: { smoke: { command: node smoke.mjs } }
+`;
+const RACES = "races with other requests";
+const PROGRESS = "out/progress.ndjson";
+
+afterEach(() => void vi.unstubAllEnvs());
+
+function trial(place: string, ...sent: string[]): RouteTrial {
+  const end = { responses: [], changes: [{ kind: "insert", place, cells: {} }] } as const;
+  return {
+    reference: `${place} ${sent}`,
+    kind: "repeat",
+    words: "",
+    sent,
+    refused: {},
+    isUnfinished: false,
+    values: {},
+    end,
+  };
+}
+
+function entry(name: string, ...milestones: Partial<Milestone>[]): RouteEntry {
+  return {
+    type: "route",
+    name,
+    record: 0,
+    behaviour: "",
+    group: { name, obstacles: [] },
+    facts: { journey: "smoke", route: name, onceBy: {} },
+    newBaselines: [],
+    discarded: [],
+    milestones: milestones.map((one) => ({ trials: [], gaps: [], pairs: [], ...one })),
+    lessons: { stops: [], wrongStops: [], keptTimes: [], opened: [] },
+  };
+}
+
+const SAVED = [
+  entry("POST /pay", { phase: "repeats", finishes: "repeats", trials: [trial("payments", "POST /pay")] }),
+  entry(
+    "POST /ship",
+    { phase: RACES, part: "pay", finishes: "pay", trials: [trial("parcels", "POST /ship", "POST /pay")] },
+    { phase: RACES, part: "ship", finishes: "ship", trials: [trial("parcels", "POST /ship", "POST /ship")] },
+    { phase: RACES, finishes: RACES, needs: ["pay", "ship"] },
+  ),
+];
+const ALL = ["repeats", "pay", "ship", RACES];
+
+/** A project whose last run has saved these entries. */
+async function project(saved = SAVED) {
+  vi.stubEnv("TILL_TOKEN", "a-long-password");
+  const root = await temporaryFiles({ "target.yaml": TARGET, "server.mjs": "process.env.TILL_MODE", "smoke.mjs": "" });
+  const [path, directory] = [join(root, "target.yaml"), join(root, "out")];
+  const add = (name: string, text: string): void => {
+    mkdirSync(dirname(join(root, name)), { recursive: true });
+    appendFileSync(join(root, name), text);
+  };
+  const run = async (given: Partial<ResumeChoices> = {}, compared = {}) => {
+    const [parts, said] = [await partsAt(path), [] as string[]];
+    using _ = redirectWarnings((text) => said.push(text));
+    const choices = withKeptOptions(parts, { resume: true, reportDir: directory, ...given });
+    const resumption = resumptionOf(parts[0], choices, { directory, path, compared });
+    const log = resumption?.open();
+    const records = log?.earlier.routes.flatMap((one) => one.records) ?? [];
+    const finished = records.flatMap((one) => [...one.finished.keys()]);
+    return { log, records, finished, said: said.join(), command: resumption?.command };
+  };
+  add("out/history.ndjson", "");
+  add("node_modules/.package-lock.json", "{}");
+  (await run({ resume: false, quick: true, seed: 7 })).log?.append(saved);
+  return { root, run, add };
+}
+
+const anew = (why: string) => ({ finished: [], said: expect.stringMatching(`^starting anew .*, because .*${why}`) });
+
+test("a resumed run keeps the options, and ignores what no service reads", async () => {
+  const { run, add, root } = await project();
+  for (const name of ["README.md", "run.log", ".git/index", "out/report.md", "target.yaml"]) add(name, "# new\n");
+  vi.stubEnv("OF_ANOTHER_TOOL", "1");
+  expect(await run()).toMatchObject({
+    finished: ALL,
+    said: "resuming the last run (--quick --seed 7): it keeps 3 trials",
+    command: expect.stringMatching(/target.yaml --resume --report-dir \S+out$/),
+  });
+  expect(readFileSync(join(root, PROGRESS), "utf8")).not.toContain("a-long-password");
+});
+
+test.each(["server.mjs", "smoke.mjs", ".env", "reports/sales.mjs", "node_modules/.package-lock.json"])(
+  "a change of %s starts anew",
+  async (name) => {
+    const { run, add } = await project();
+    add(name, " ");
+    expect(await run()).toMatchObject(anew(`${name} changed`));
+    expect((await run()).finished).toEqual([]);
+  },
+);
+
+test.each(["TILL_TOKEN", "TILL_MODE", "RAILS_ENV"])("another value of %s starts anew", async (name) => {
+  const { run } = await project();
+  vi.stubEnv(name, "another-long-value");
+  expect(await run()).toMatchObject(anew(`the variable ${name}`));
+});
+
+test.each([
+  [{ seed: 0 }, {}, "--seed"],
+  [{ quick: false }, {}, "--quick"],
+  [{ route: "/pay" }, {}, "--route"],
+  [{ shard: { index: 1, count: 2 } }, {}, "--shard"],
+  [{}, { "the merge base": "a1" }, "the merge base"],
+])("the options %j %j start anew", async (choices, compared, name) => {
+  expect(await (await project()).run(choices, compared)).toMatchObject(anew(`${name} changed`));
+});
+
+test.each([
+  ["target.yaml", "node smoke.mjs", "node smoke.mjs all", "`journeys.smoke.command` of the target file"],
+  ["target.yaml", "[visits]", "[hits]", "`tables.ignore.visits`"],
+  [PROGRESS, '"version":"', '"version":"0', "the version of Idemproof"],
+  [PROGRESS, '"format":1', '"format":2', "another version"],
+  [PROGRESS, '{"type":"route"', "", "is damaged"],
+])("an edit of %s at %s starts anew", async (name, from, to, why) => {
+  const { run, root } = await project();
+  writeFileSync(join(root, name), readFileSync(join(root, name), "utf8").replace(from, to));
+  expect(await run()).toMatchObject(anew(why));
+});
+
+test("a folder without progress says why", async () => {
+  const { run, root } = await project();
+  rmSync(join(root, PROGRESS));
+  expect(await run()).toMatchObject(anew("an older release"));
+  for (const name of [PROGRESS, "out/history.ndjson"]) rmSync(join(root, name));
+  expect(await run()).toMatchObject(anew("has no earlier run"));
+});
+
+test("a torn last line costs no earlier line, and no later one", async () => {
+  const { run, add } = await project();
+  add(PROGRESS, '{"type":"rou');
+  (await run()).log?.append([entry("POST /void", { phase: "kills", finishes: "kills" })]);
+  expect((await run()).finished).toEqual([...ALL, "kills"]);
+});
+
+test.each([
+  ["smoke.routes.yaml", "POST /pay: once\n"],
+  ["target.yaml", 'journeys.smoke.routes: { "POST /pay": allowed }\n'],
+  ["target.yaml", "tables.count: [payments.amount]\n"],
+])("an answer in %s, %j, reopens its route and the races with it for good", async (name, line) => {
+  const { run, add } = await project();
+  add(name, line);
+  expect(await run()).toMatchObject({ finished: ["ship"], said: expect.stringContaining("tests POST /pay again") });
+  expect((await run()).finished).toEqual(["ship"]);
+});
+
+test("a phase counts only with the parts of its helpers, and of unfinished work only a failure stays", async () => {
+  const [passed, failed] = [trial("a"), trial("b")];
+  const { run } = await project([
+    entry(
+      "POST /pay",
+      { phase: RACES, trials: [passed] },
+      { isFailure: true, trials: [failed] },
+      { phase: RACES, finishes: RACES, needs: ["ship"] },
+    ),
+  ]);
+  expect(await run()).toMatchObject({ finished: [], records: [{ group: { trials: [failed] } }] });
+});
