@@ -28,7 +28,7 @@ export interface RunOptions {
   readonly seed: number;
 }
 
-const VERDICTS: Readonly<Record<string, Verdict>> = { PASS: "pass", FAIL: "fail", INCONCLUSIVE: "ask" };
+const VERDICTS: Readonly<Record<string, Verdict>> = { PASS: "pass", SKIP: "pass", FAIL: "fail", INCONCLUSIVE: "ask" };
 /** Limits the time of a run, because a mutant may hang in each trial. */
 const BUDGETS = { plain: "5m", rewritten: "15m" };
 
@@ -96,7 +96,7 @@ export function cellsOfRun(mutant: Mutant, root: string): Cells {
 }
 
 export function judgementOf(output: string): Judgement {
-  const verdict = VERDICTS[/^(PASS|FAIL|INCONCLUSIVE) /m.exec(output)?.[1] ?? ""];
+  const verdict = VERDICTS[/^(PASS|SKIP|FAIL|INCONCLUSIVE) /m.exec(output)?.[1] ?? ""];
   if (verdict)
     return { verdict, line: lineOf(output, verdict === "fail" ? /^✗.*/m : /^(question:|inconclusive|PASS).*/m) };
   const [assertion] = /(?:Assertion|Timeout)Error.*/.exec(output) ?? [];

@@ -6,6 +6,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Random } from "../../../core/random.ts";
+import { readReport } from "../../../api/reports/report-file.ts";
 import { PROJECT } from "../../testing/command.ts";
 import { type Mutant, mutantOf, shuffled } from "../mutant.ts";
 import { folderOf, writeFiles, writeProject } from "../project-folder.ts";
@@ -42,18 +43,27 @@ export async function scoreSince(mutant: Mutant, service: Service, options: RunO
     throw new Error(`--since: found ${mutant.name}, expected a mutation alone, in a service without \`build\``);
   const directory = await committed(mutantOf(service, "none"), options);
   writeFiles(directory, mutant.files);
-  const run = async (log: string, ...choice: readonly string[]): Promise<string> => {
+  const run = async (log: string, ...choice: readonly string[]) => {
     for (const name of ["reports", "__pycache__"]) rmSync(join(directory, name), { recursive: true, force: true });
     const args = ["run", "target.yaml", "--quick", "--no-minimise", ...limitsOf(mutant, options), ...choice];
-    return (await idemproofIn(directory, options, args, `${folderOf(mutant, options.root)}.${log}.txt`)).output;
+    const { output } = await idemproofIn(directory, options, args, `${folderOf(mutant, options.root)}.${log}.txt`);
+    return judgementOf(output);
   };
-  const output = await run("since", "--since", "HEAD");
-  const selected = judgementOf(output);
-  const lines = [...(output.match(/^.* \d+ of \d+ routes.*/m) ?? []), selected.line];
+  const selected = await run("since", "--since", "HEAD");
+  const lines = [...(await selectionIn(directory)), selected.line];
   if (selected.verdict === "fail") return { result: "caught", lines };
-  const whole = judgementOf(await run("whole"));
+  const whole = await run("whole");
   const otherwise = [selected.verdict, whole.verdict].includes("error") ? "no verdict" : "fails neither run";
   return { result: whole.verdict === "fail" ? "escaped" : otherwise, lines: [...lines, `whole run: ${whole.line}`] };
+}
+
+async function selectionIn(directory: string): Promise<readonly string[]> {
+  const path = join(directory, "reports", "latest", "report.json");
+  const { since } = existsSync(path) ? await readReport(path) : {};
+  if (since === undefined) return [];
+  const { changed, unchanged } = since;
+  const reasons = new Set(changed.flatMap((one) => one.reasons));
+  return [`selected ${changed.length} of ${changed.length + unchanged.length} routes`, ...reasons];
 }
 
 /** Resolves to the folder of the correct service, after one `init` and one commit. */
