@@ -74,7 +74,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
     isUsed = true;
     journey.onRequests = (all) => {
       changed.selectAmong(all);
-      const deal = spare === undefined && choice.deal(name, all);
+      const deal = spare === undefined && choice.deal(name, all, (one) => changed.wants(one));
       if (deal) stage.journal.record({ type: "dealt", at: stage.now(), deal });
     };
     for (const text of unchosenInWords(phases)) journey.omitted.add(text);

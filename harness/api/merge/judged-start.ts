@@ -5,6 +5,7 @@ import { Failure } from "../../core/fail.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { reasonsOfShard } from "../../judge/joined.ts";
 import type { Judgement } from "../../judge/judge.ts";
+import { selectsNoRoute } from "../../judge/run-reasons.ts";
 import { isKeyCheck } from "../../model/run/contract-checks.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import type { Report } from "../../report/report.ts";
@@ -61,7 +62,7 @@ export async function judgedStart(
 async function judgementOf(path: string, progress: Pick<Progress, "computing">): Promise<Judgement | null> {
   try {
     const judgement = await judgedFile(path, invariants, progress);
-    return judgement.history.run === null ? null : judgement;
+    return judgement.history.run === null && !selectsNoRoute(judgement.history) ? null : judgement;
   } catch (error) {
     // A missing or empty history is expected if the shard was killed while its target was starting.
     if (error instanceof Failure && error.code === "usage") return null;

@@ -80,9 +80,10 @@ function judgementOf(starts: readonly JudgedStart[], scenarios: readonly Counted
   const best = bestStarts(starts);
   const indexes = best.map(({ shard }) => shard.index);
   const lost = starts.filter(({ hasLostFailure }) => hasLostFailure);
+  const hasSince = best.some(({ judgement }) => judgement?.history.selections);
   const reasons = [
     ...missingReasons(count, missingIndexes(count, indexes)),
-    ...droppedReasons(droppedBy(starts)),
+    ...droppedReasons(droppedBy(starts), hasSince),
     ...best.flatMap(({ shard, reasons }) => reasons.map((reason) => `shard ${shardText(shard)}: ${reason}`)),
     ...lost.map(({ shard, directory }) => {
       const report = shownPath(join(directory, "report.json"));

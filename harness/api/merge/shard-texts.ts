@@ -16,10 +16,12 @@ export function missingReasons(count: number, missing: readonly number[]): reado
     : [`shards ${names} are missing. Run them, and give their folders to merge too`];
 }
 
-export function droppedReasons(routes: readonly string[]): readonly string[] {
+export function droppedReasons(routes: readonly string[], hasSince: boolean): readonly string[] {
   if (routes.length === 0) return [];
-  const cause = "because the test sent other requests in some shards, so that they divided the routes differently";
-  return [`no shard tested ${routes.join(", ")}, ${cause}. Let the test always send the same routes, or omit --shard`];
+  const cause = hasSince
+    ? "the shards recorded or selected different routes. Give all of them the same files"
+    : "the test sent other requests in some shards, so that they divided the routes differently. Let the test always send the same routes";
+  return [`no shard tested ${routes.join(", ")}, because ${cause}, or omit --shard`];
 }
 
 export function shardsNotes({ count, starts }: MergedShards): readonly string[] {

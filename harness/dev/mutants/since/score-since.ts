@@ -5,8 +5,8 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import type { Random } from "../../../core/random.ts";
 import { readReport } from "../../../api/reports/report-file.ts";
+import type { Random } from "../../../core/random.ts";
 import { PROJECT } from "../../testing/command.ts";
 import { type Mutant, mutantOf, shuffled } from "../mutant.ts";
 import { folderOf, writeFiles, writeProject } from "../project-folder.ts";
@@ -69,18 +69,24 @@ async function selectionIn(directory: string): Promise<readonly string[]> {
 /** Resolves to the folder of the correct service, after one `init` and one commit. */
 async function committed(correct: Mutant, options: RunOptions): Promise<string> {
   const directory = folderOf(correct, options.root);
-  const git = (...words: readonly string[]) =>
-    execFileSync("git", ["-c", "user.name=a", "-c", "user.email=a@example.com", ...words], { cwd: directory });
   if (existsSync(join(directory, ".git"))) {
     writeFiles(directory, correct.files);
-    if (git("status", "--porcelain").length === 0) return directory;
+    if (git(directory, "status", "--porcelain").length === 0) return directory;
   }
   await writeProject(correct, options.root);
   const failure = await initTarget(correct, options);
   if (failure) throw new Error(`init failed for ${correct.name}: ${failure.line}`);
-  writeFiles(directory, { ".gitignore": IGNORED.join("\n") });
-  git("init", "--quiet");
-  git("add", "--all");
-  git("commit", "--no-gpg-sign", "--message", "Add the correct service");
+  commitAll(directory);
   return directory;
+}
+
+export function commitAll(directory: string): void {
+  writeFiles(directory, { ".gitignore": IGNORED.join("\n") });
+  git(directory, "init", "--quiet");
+  git(directory, "add", "--all");
+  git(directory, "commit", "--no-gpg-sign", "--message", "Add the correct service");
+}
+
+function git(directory: string, ...words: readonly string[]): Buffer {
+  return execFileSync("git", ["-c", "user.name=a", "-c", "user.email=a@example.com", ...words], { cwd: directory });
 }

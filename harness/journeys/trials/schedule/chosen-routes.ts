@@ -20,8 +20,15 @@ export class ChosenRoutes {
     this.#dealer = choice.shard && new RouteDealer(choice.shard);
   }
 
-  /** Divides the routes of a journey's first recording among the shards. Undefined without `--shard`. */
-  deal(journey: string, all: readonly JourneyRequest[]): RouteDeal | undefined {
+  /**
+   * Divides the routes of a journey's first recording among the shards. Undefined without `--shard`. The deal does not
+   * depend on `--since`, but lists only selected routes, so that `merge` notices if the shards disagree about one.
+   */
+  deal(
+    journey: string,
+    all: readonly JourneyRequest[],
+    isSelected: (one: JourneyRequest) => boolean,
+  ): RouteDeal | undefined {
     const dealer = this.#dealer;
     if (dealer === undefined) return undefined;
     for (const one of all) this.#noteName(one);
@@ -37,7 +44,7 @@ export class ChosenRoutes {
     const spare = writing.findLast(({ request }) => !READING.includes(request.method)) ?? writing[0] ?? tested.at(-1);
     if (spare) this.spares.set(journey, spare.route);
     const routesOf = (some: readonly JourneyRequest[], isOwn: boolean): readonly string[] =>
-      [...new Set(some.map(({ route }) => route))].filter((route) => dealer.isOwn(route) === isOwn);
+      [...new Set(some.filter(isSelected).map(({ route }) => route))].filter((route) => dealer.isOwn(route) === isOwn);
     return { journey, own: routesOf(chosen, true), left: routesOf(writing, false) };
   }
 
