@@ -42,6 +42,13 @@ export class Store {
     return {};
   }
 
+  /** Without `cells`, it deletes the row. */
+  replace(place: string, id: number, cells?: Row) {
+    const old = this.#table(place).rows.get(String(id)) ?? {};
+    this.#write(place, [old], ...(cells ? [{ ...old, ...cells }] : []));
+    return {};
+  }
+
   insert(place: string, cells: Cells = {}) {
     const id = this.#table(place).rows.size + 1;
     this.#write(
@@ -56,8 +63,8 @@ export class Store {
     return tablesIn(this.now).get(place) ?? EMPTY;
   }
 
-  #write(place: string, removed: readonly Row[], row: Row): void {
-    this.now = checkpointOf(new Map(tablesIn(this.now)).set(place, withRows(this.#table(place), removed, [row])));
+  #write(place: string, removed: readonly Row[], ...added: Row[]): void {
+    this.now = checkpointOf(new Map(tablesIn(this.now)).set(place, withRows(this.#table(place), removed, added)));
   }
 }
 

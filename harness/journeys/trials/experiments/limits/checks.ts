@@ -31,6 +31,16 @@ export function mayCheck(steps: Steps, move: Move, changes: Changes): boolean {
   return isOpaque(steps) || (own[0] !== undefined && looks(own[0])) || lists.some((one) => steps.indexOf(one) < end);
 }
 
+/** Whether the second request may notice that the first one has ended or deleted this row. */
+export function mayMiss(steps: Steps, row: ChangedRow): boolean {
+  const isList = (one: ObservedStep): boolean => isQuery(one) && !filtersBy(one, [row.table.key.join()]);
+  return isOpaque(steps) || isCounted(steps, row) || on(steps, row.place).some(isList);
+}
+
+export function isCounted(steps: Steps, row: ChangedRow): boolean {
+  return isTotalled(steps, { kind: "count", row, column: "" });
+}
+
 /** A query that only counts rows, or sums up other columns, does not show this one. */
 function mayShow(query: ObservedStep, { kind, column }: Move): boolean {
   const results =
@@ -61,7 +71,7 @@ function isChangedIn({ before = {}, after = {} }: ChangedRow): (word: string) =>
 }
 
 /** Whether a statement computes the count of these rows, or a sum with this column. */
-export function isTotalled(steps: Steps, { kind, row, column }: Move): boolean {
+export function isTotalled(steps: Steps, { kind, row, column }: Pick<Move, "kind" | "row" | "column">): boolean {
   const name = sqlNameOf(column);
   return on(steps, row.place)
     .map(textOf)

@@ -2,7 +2,7 @@
 
 import { impossible } from "../../../../model/run/candidates.ts";
 import type { CandidateLog, CandidateName } from "../../../play/candidate-log.ts";
-import type { Found } from "./search.ts";
+import type { Found } from "./limit-probe.ts";
 
 const NEVER_REFUSED = impossible(
   "never-refused",
@@ -29,5 +29,8 @@ export function accountFor(
   for (const id of free) if (gauges.includes(id)) log.settle(nameOf(id), NEVER_REFUSED);
   for (const id of unchecked) log.settle(nameOf(id), NEVER_CHECKED);
   for (const id of open)
-    log.leaveOpen(nameOf(id), `the ${id} could not be raised to find its limit. Let the test come close to that limit`);
+    log.leaveOpen(
+      nameOf(id),
+      `the ${id} could not be changed to find its limit. Let the test come close to that limit`,
+    );
 }

@@ -46,6 +46,8 @@ export interface Limit extends Setting {
 export interface LimitProbe {
   readonly gauges: readonly Gauge[];
   readonly ceilings: readonly Ceiling[];
+  /** The rows that the requests end or delete. Each position takes away one more. `hasMore`: some remain at its reach. */
+  readonly remainders?: readonly (Gauge & { readonly hasMore: boolean })[] | undefined;
   /** The numbers that the client sends. Each position adds one step of the gauges. */
   readonly amounts: readonly Dial[];
   /** Whether both requests work in turn in the recorded state. */
@@ -55,6 +57,16 @@ export interface LimitProbe {
   room(setting: Setting): Promise<Room>;
   /** Sends a short series, and counts the requests before the first refusal. Infinity if none is refused. */
   repeat?(setting: Setting): Promise<number>;
+}
+
+export interface Found {
+  readonly limits: readonly Limit[];
+  /** The dials that were turned to their end without a refusal. */
+  readonly free: readonly string[];
+  /** The gauges behind which a limit may still hide. */
+  readonly open: readonly string[];
+  /** The position at which each gauge has met its limit. */
+  readonly stops: Positions;
 }
 
 export function turnedTo(dials: readonly Dial[], position: number): Positions {

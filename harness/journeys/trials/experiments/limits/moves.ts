@@ -8,6 +8,7 @@ import type { Row, TableState } from "../../../../model/run/store-state.ts";
 import { isInRedis } from "../../../../model/run/writes.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";
+import { grownLists, isLength, listsOf } from "./stored-lists.ts";
 
 /** The rows that each request changes alone, and that both change in turn. `both` is absent if one is refused then. */
 export interface Changes {
@@ -46,7 +47,7 @@ export function movesOf(changes: Changes): readonly Move[] {
 
 function cellMovesOf(row: ChangedRow, { theirs, both, atMs }: Changes): readonly Move[] {
   const same = (rows: readonly ChangedRow[]) => rows.find(({ place, id }) => place === row.place && id === row.id);
-  return [...numbersOf(row.table, row.before, atMs).keys()].flatMap((column) => {
+  return [...numbersOf(row.table, row.before, atMs).keys(), ...grownLists(row).keys()].flatMap((column) => {
     const [step, theirStep] = [stepIn(row, column), stepIn(same(theirs), column)];
     // A state or an overwritten value does not add up.
     const addsUp = both ? rounded(step + theirStep) === stepIn(same(both), column) : theirStep !== 0;
@@ -111,6 +112,7 @@ export function numbersOf(table: TableState, row: Row | undefined, atMs = Infini
 }
 
 export function numberIn(row: Row | undefined, column: string): number {
+  if (row && isLength(column)) return listsOf(row).get(column)?.length ?? 0;
   return Number(cellsOf(row ?? {})[column] ?? Number.NaN);
 }
 

@@ -25,7 +25,7 @@ export async function atLimits(
   const { plays, facts } = route.run;
   const members = [rivals.anchor, rivals.rival] as const;
   const stored = await storedOf(route, { members, from: rivals.start });
-  if (stored.checked.length === 0) return [];
+  if (stored.checked.length === 0 && !stored.numbers.remainders?.length) return [];
   const amounts = amountsOf(route, built, stored);
   const raised = async ({ id, position }: NonNullable<Setting["amount"]>) => {
     const { field = "", from = 0, step = 0 } = amounts.find((one) => one.id === id) ?? {};

@@ -6,9 +6,9 @@ import type { RouteRun } from "../../../play/route-run.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { countedInRedis } from "./checks.ts";
 import { accountFor } from "./limit-candidates.ts";
-import type { Limit, LimitProbe } from "./limit-probe.ts";
+import type { Found, Limit, LimitProbe } from "./limit-probe.ts";
 import type { Move } from "./moves.ts";
-import { type Found, searchLimits } from "./search.ts";
+import { searchLimits } from "./search.ts";
 import { levelOf } from "./stored-dials.ts";
 import { dialsOf, type Stored } from "./stored-probe.ts";
 
@@ -37,7 +37,7 @@ export async function limitsOf(
   const id = JSON.stringify([name, members, from.story, plays.restoring]);
   const known = searches.get(id);
   if (known) return known.limits;
-  const { gauges, ceilings } = dialsOf(route, stored, moves, levels);
+  const { gauges, ceilings, remainders } = dialsOf(route, stored, moves, levels);
   const factsOf = (dial: string): readonly string[] => {
     const own = moves.filter((move) => move.id === dial);
     // Copies of rows depend on the rival, so they prove nothing for another one.
@@ -47,7 +47,7 @@ export async function limitsOf(
   const isIgnored = (dial: { readonly id: string }): boolean => factsOf(dial.id).some((fact) => ignored.has(fact));
   const [ids, areIgnored] = [gauges.map((one) => one.id), gauges.every(isIgnored)];
   const dials = { gauges: areIgnored ? [] : gauges, ceilings: ceilings.filter((one) => !isIgnored(one)) };
-  const found = await searchLimits({ ...probe, ...dials, hasRoom });
+  const found = await searchLimits({ ...probe, ...dials, remainders, hasRoom });
   searches.set(id, found);
   for (const fact of found.free.flatMap(factsOf)) ignored.add(fact);
   for (const move of moves.filter((one) => one.id in found.stops)) {

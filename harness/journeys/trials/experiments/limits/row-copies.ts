@@ -8,7 +8,8 @@ import { type Changes, isSharedRow } from "./moves.ts";
 
 /** Added to the id of a customer or an object, so that a copy belongs to neither request. */
 const UNUSED_IDS = 1_000_000;
-const DATE = /^\d{4}-\d\d-\d\d/;
+export const DATE = /^\d{4}-\d\d-\d\d/;
+const ITEM_PART = /\d{4}-\d\d-\d\d[\d:.+TZ -]*|(?<!\\)[\w.-]+/g;
 const FRESH_CHARACTERS = 10;
 
 /**
@@ -54,6 +55,16 @@ export function ownersOf({ place, table, after = {} }: ChangedRow, { ours, their
     return isReference && !isUnique && !isNew && others.every((one) => one.after?.[column] !== text);
   };
   return others.length === 0 ? {} : Object.fromEntries(Object.entries(after).filter(isOwner));
+}
+
+/** Copies the item that a request has added to a list. It renews each word and number that `other` does not have. */
+export function itemCopy(item: string, other: string, nth: number): string {
+  const common: readonly string[] = other.match(ITEM_PART) ?? [];
+  return item.replace(ITEM_PART, (part, at: number) => {
+    if (common.includes(part) || DATE.test(part) || item.startsWith('":', at + part.length)) return part;
+    if (/^\d+$/.test(part)) return String(BigInt(part) + BigInt(UNUSED_IDS + nth));
+    return /^(true|false|null|-?[\d.]+)$/.test(part) ? part : freshText(part, nth);
+  });
 }
 
 /** Keeps the form of a UUID. Equal texts stay equal, so that copies in two tables still refer to each other. */

@@ -13,6 +13,7 @@
 import { edgeOf, type Room } from "./edge.ts";
 import {
   type Dial,
+  type Found,
   type Gauge,
   type Limit,
   type LimitProbe,
@@ -21,16 +22,6 @@ import {
   turnedTo,
 } from "./limit-probe.ts";
 import { stoppersOf } from "./stoppers.ts";
-
-export interface Found {
-  readonly limits: readonly Limit[];
-  /** The dials that were turned to their end without a refusal. */
-  readonly free: readonly string[];
-  /** The gauges behind which a limit may still hide. */
-  readonly open: readonly string[];
-  /** The position at which each gauge has met its limit. */
-  readonly stops: Positions;
-}
 
 export async function searchLimits(probe: LimitProbe): Promise<Found> {
   const search = new Search(probe);
@@ -67,6 +58,15 @@ class Search {
     await this.#lowerCeilings();
     if (this.limits.length === 0 && this.#accepted > 1) await this.#raiseAmounts();
     for (const limit of this.limits.slice(length)) if (await this.#isOfOpenGauge(limit)) this.open = [];
+    if (this.#accepted > 1 || !this.#isFirst) await this.#lowerRemainders();
+  }
+
+  async #lowerRemainders(): Promise<void> {
+    for (const { id, reach, isTotalled, hasMore } of this.#probe.remainders ?? []) {
+      const { position, room } = await edgeOf({ reach }, (to) => this.#roomAt({ [id]: to }));
+      if (room === "one") this.limits.push({ stored: { ...this.#funds, [id]: position } });
+      if (isTotalled && (room === "unknown" || (room === "both" && hasMore))) this.open.push(id);
+    }
   }
 
   /** A gauge that cannot be turned has met this limit only if no other gauge can have. */

@@ -7,11 +7,12 @@ import { rowsOf } from "../../../../model/run/table-state.ts";
 import type { Ceiling, Gauge } from "./limit-probe.ts";
 import { type Changes, type Move, numberIn, numbersOf } from "./moves.ts";
 import type { ReadColumn, StoredNumbers } from "./stored-edits.ts";
+import { isLength } from "./stored-lists.ts";
 
 type Tables = ReadonlyMap<string, TableState>;
 
 /** The numbers fit a 32-bit column and `numeric(10, 2)`. A larger stored number extends them. */
-const REACH = { whole: 1_100_000_000, decimal: 90_000_000, rows: 1_024, countedRows: 10_240 };
+export const REACH = { whole: 1_100_000_000, decimal: 90_000_000, rows: 1_024, countedRows: 10_240 };
 const ROUND = Array.from({ length: 10 }, (_, digits) => [1, 2, 2.5, 3, 5].map((one) => one * 10 ** digits)).flat();
 /** Where the common types of columns end. */
 const OVERFLOWS = [127, 255, 9_999.99, 32_767, 65_535, 999_999.99, 99_999_999.99, 2 ** 31 - 1];
@@ -28,7 +29,7 @@ export function gaugeOf(
   { read, grain }: StoredNumbers,
   facts: { readonly tables: Tables; readonly isTotalled: boolean; readonly learned: readonly number[] },
 ): Gauge {
-  const [{ id, kind, row, column }] = moves;
+  const [{ id, kind, row, column, step }] = moves;
   const stored = [...new Set(read.flatMap(({ values }) => [...values.values()].map(Math.abs)))];
   const starts = moves.map((move) => ({ move, level: levelOf(move, facts.tables) }));
   const marksAt = (ends: readonly number[]) =>
@@ -41,12 +42,12 @@ export function gaugeOf(
   const overflows = signed(OVERFLOWS).flatMap((one) => [one - 1, one]);
   const marks = [marksAt([0, ...facts.learned]), signed(stored), signed(ROUND), overflows];
   const { isTotalled } = facts;
-  if (kind === "count")
+  if (kind === "count" || isLength(column))
     return {
       id,
       marks,
       isTotalled,
-      reach: Math.ceil(REACH[isTotalled ? "countedRows" : "rows"] / moves.length / grain),
+      reach: Math.ceil(REACH[isTotalled ? "countedRows" : "rows"] / moves.length / step / grain),
     };
   const usual = REACH[row.table.types?.[column] === "decimal" ? "decimal" : "whole"];
   const end = stored.reduce((most, one) => Math.max(most, 1.1 * one), usual);

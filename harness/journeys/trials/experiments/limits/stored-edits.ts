@@ -12,7 +12,9 @@ import { type ChangedRow, type Checkpoint, tablesIn, withCells } from "../../../
 import { cellsOf } from "../../../play/state/row-cells.ts";
 import { OWN_ROWS, type Positions } from "./limit-probe.ts";
 import { type Changes, type Move, numberIn } from "./moves.ts";
-import { copierOf, ownersOf } from "./row-copies.ts";
+import { type Remainder, withFewer } from "./remainders.ts";
+import { copierOf, itemCopy, ownersOf } from "./row-copies.ts";
+import { isLength, listsOf, withItems } from "./stored-lists.ts";
 
 /** A column that the requests only read, with the rows that they may mean. */
 export interface ReadColumn {
@@ -26,6 +28,7 @@ export interface StoredNumbers {
   readonly changes: Changes;
   readonly moves: readonly Move[];
   readonly read: readonly ReadColumn[];
+  readonly remainders?: readonly Remainder[];
   /** The share of the first request that one position stands for. A larger step could skip the room for one. */
   readonly grain: number;
   readonly isOneRoute: boolean;
@@ -37,16 +40,18 @@ interface NamedEdit {
 }
 
 export function editOf(numbers: StoredNumbers, positions: Positions): NamedEdit {
-  const { moves, read, grain } = numbers;
+  const { moves, read, grain, remainders = [] } = numbers;
   const cells = moves.filter(({ kind, id }) => kind === "cell" && positions[id]);
   const ofRows = moves.filter(({ kind, id }) => kind !== "cell" && id in positions);
   const edits = [
     ...cells.map((move) => {
       const { id, row, column } = move;
+      if (isLength(column)) return listEdit(move, timesOf(move, grain * (positions[id] ?? 0)), numbers.changes);
       const before = numberIn(row.before, column);
       return cellEdit(row, column, rounded(before + timesOf(move, grain * (positions[id] ?? 0)), before));
     }),
     ...[...grouped(ofRows, ({ row }) => row).values()].flatMap((some) => rowsEdit(numbers, some, positions) ?? []),
+    ...remainders.flatMap((one) => remainderEdit(one, positions[one.id] ?? 0)),
     ...read.flatMap(({ id, place, column, values }) => {
       const most = rounded(Math.max(...values.values()) - (positions[id] ?? 0), positions[id]);
       return [...values].flatMap(([row, value]) =>
@@ -61,11 +66,35 @@ export function editOf(numbers: StoredNumbers, positions: Positions): NamedEdit 
 }
 
 export function cellEdit(at: Pick<ChangedRow, "place" | "id">, column: string, value: number): NamedEdit {
-  const rowIn = (now: Checkpoint): Row => tablesIn(now).get(at.place)?.rows.get(at.id) ?? {};
   return {
     words: `${at.place}.${column} set to ${value}`,
-    apply: (now) => withCells(now, at, withNumber(rowIn(now), column, value)),
+    apply: (now) => withCells(now, at, withNumber(rowIn(now, at), column, value)),
   };
+}
+
+function listEdit({ row, column }: Move, length: number, { theirs }: Changes): NamedEdit {
+  const old = listsOf(row.before).get(column) ?? [];
+  const addedIn = (cells: Row | undefined): string => {
+    const items = listsOf(cells).get(column) ?? [];
+    return items.find((one) => !old.includes(one)) ?? items.at(-1) ?? "";
+  };
+  const other = theirs.find(({ place, id }) => place === row.place && id === row.id);
+  const [item, otherItem] = [addedIn(row.after), addedIn(other?.after)];
+  const items = [...old, ...Array.from({ length }, (_, nth) => itemCopy(item, otherItem, nth))];
+  return {
+    words: `${row.place}.${column} set to ${items.length}`,
+    apply: (now) => withCells(now, row, withItems(rowIn(now, row), row.after ?? {}, column, items)),
+  };
+}
+
+function remainderEdit(remainder: Remainder, count: number): NamedEdit | [] {
+  const { place, after } = remainder.row;
+  const words = `${counted(count, "other row")} of ${place} ${after ? "changed alike" : "deleted"}`;
+  return count > 0 ? { words, apply: (now) => withFewer(now, remainder, count) } : [];
+}
+
+function rowIn(now: Checkpoint, { place, id }: Pick<ChangedRow, "place" | "id">): Row {
+  return tablesIn(now).get(place)?.rows.get(id) ?? {};
 }
 
 /** Adds plain copies for the count. If a sum has another position, one more row makes up the difference. */

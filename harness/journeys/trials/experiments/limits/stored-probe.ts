@@ -10,12 +10,14 @@ import type { RestorableTarget } from "../../../play/service/restorable-target.t
 import { type ChangedRow, type Checkpoint, changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
 import { conflictFactsOf } from "../../columns/races/pairs.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
-import { isTotalled, mayCheck, mayReadNumbers } from "./checks.ts";
+import { isCounted, isTotalled, mayCheck, mayMiss, mayReadNumbers } from "./checks.ts";
 import { OWN_ROWS, type Positions } from "./limit-probe.ts";
 import { type Changes, type Move, movesOf } from "./moves.ts";
+import { remaindersOf } from "./remainders.ts";
 import { ownersOf } from "./row-copies.ts";
-import { ceilingsOf, gaugeOf, grainOf, readColumnsOf } from "./stored-dials.ts";
+import { ceilingsOf, gaugeOf, grainOf, REACH, readColumnsOf } from "./stored-dials.ts";
 import { editOf, type StoredNumbers } from "./stored-edits.ts";
+import { isLength } from "./stored-lists.ts";
 
 /** Two requests that each work at a checkpoint. */
 export interface Two {
@@ -64,6 +66,11 @@ export async function storedOf(route: JourneyRoute, { members, from }: Two) {
     changes,
     moves: all.filter((move) => checked.includes(move) || checked.every(({ id }) => id !== move.id)),
     read: readColumnsOf(new Map(read), changes, sent),
+    remainders: remaindersOf(
+      changes.ours.filter((row) => mayMiss(steps, row)),
+      changes,
+      tables,
+    ),
     grain: grainOf(checked, checkedByUs),
     isOneRoute: requests[0]?.route === requests[1]?.route,
   };
@@ -96,7 +103,14 @@ export function dialsOf(
     ),
     isRefilled: isRefilled(route, some[0], stored),
   }));
-  return { gauges, ceilings: checked.some(({ kind }) => kind === "count") ? ceilingsOf(numbers, tables) : [] };
+  const hasCount = checked.some(({ kind, column }) => kind === "count" || isLength(column));
+  const remainders = numbers.remainders?.map(({ id, row, others }) => ({
+    id,
+    reach: Math.min(others.length, REACH.countedRows),
+    hasMore: others.length > REACH.countedRows,
+    isTotalled: isCounted(steps, row),
+  }));
+  return { gauges, remainders, ceilings: hasCount ? ceilingsOf(numbers, tables) : [] };
 }
 
 /** Whether a recorded request moves this number back, and changes no other number that the requests read. */
@@ -145,7 +159,7 @@ export async function editedState(
   positions: Positions,
 ): Promise<Checkpoint> {
   const { target } = run.plays;
-  const known = [OWN_ROWS, ...[...numbers.moves, ...numbers.read].map(({ id }) => id)];
+  const known = [OWN_ROWS, ...[...numbers.moves, ...numbers.read, ...(numbers.remainders ?? [])].map(({ id }) => id)];
   await run.plays.begin(sequenceTrial("clean", [], from));
   const isKnown = Object.keys(positions).every((id) => positions[id] === 0 || known.includes(id));
   if (isKnown && (await writeEdit(target, numbers, positions))) return target.checkpoint();

@@ -5,13 +5,15 @@
 
 import { fieldsOf, withReplaced } from "../../../../actions/request/exact-request.ts";
 import type { FixedRequest } from "../../../play/play.ts";
-import { holds } from "../../../play/state/checkpoint.ts";
+import { type ChangedRow, holds } from "../../../play/state/checkpoint.ts";
 import { RANDOM_ID } from "../../../play/state/row-cells.ts";
 import { clientIdsOf } from "../../../record/identity/client-ids.ts";
 import { withId } from "../../../record/identity/request-parts.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
+import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { type JourneyRoute, join } from "../../journey-route.ts";
+import { grownLists } from "../limits/stored-lists.ts";
 import { nudged } from "./other-values.ts";
 import { asOtherUsers, copyOf, withNewKey } from "./variants.ts";
 
@@ -42,7 +44,8 @@ export async function siblingsOf(route: JourneyRoute): Promise<Siblings | null> 
     return (number) => withNewKey(request, number);
   const { points } = await run.plays.of([run.name]);
   const checks = points.length === 0 || points.some(({ at }) => at.kind === "read");
-  if (!checks || !request.changes.some(({ kind }) => kind === "insert")) return null;
+  const adds = request.changes.some(({ kind }) => kind === "insert") || itemsIn(writtenRows(request)).length > 0;
+  if (!checks || !adds) return null;
   for (const siblings of withNewValues(request))
     if ((await run.plays.of([join(route, siblings(1))])).play.open.length === 0) return siblings;
   return null;
@@ -56,7 +59,10 @@ export async function distinctSiblingsOf(route: JourneyRoute, request: JourneyRe
   const ways = request.key === undefined || isSealed(request) ? [] : waysOf(route.request);
   for (const [at, nth] of ways.entries()) {
     const { play, trial } = await run.plays.of([run.name, join(route, nth(1))]);
-    if (play.open.length === 0 && run.judge.runsAgain(run.record(), trial)) return waysOf(request)[at] ?? null;
+    const { length } = itemsIn(writtenRows(route.request));
+    const addsItem = length > 0 && itemsIn(play.rows).length > length;
+    if (play.open.length === 0 && (addsItem || run.judge.runsAgain(run.record(), trial)))
+      return waysOf(request)[at] ?? null;
   }
   return siblingsOf({ ...route, request });
 }
@@ -66,8 +72,10 @@ export async function distinctSiblingsOf(route: JourneyRoute, request: JourneyRe
  * The first changes all those fields, and the others one each.
  */
 export function withNewValues(request: JourneyRequest): readonly Siblings[] {
+  const listed = itemsIn(writtenRows(request));
   const isNew = (value: string): boolean =>
-    holds(request.settled, JSON.stringify(value)) && !holds(request.before, JSON.stringify(value));
+    (holds(request.settled, JSON.stringify(value)) && !holds(request.before, JSON.stringify(value))) ||
+    (listed.some((item) => item.includes(value)) && !holds(request.before, value));
   const isFreeText = (value: string) => (/^\D/.test(value) || value.match(RANDOM_ID)) && FREE_PART.test(value);
   const free = [...fieldsOf(request.request)].filter(([, value]) => isFreeText(value) && isNew(value));
   const choices = free.length > 1 ? [free, ...free.slice(0, FIELDS_MAX).map((one) => [one])] : free.map((one) => [one]);
@@ -79,6 +87,11 @@ export function withNewValues(request: JourneyRequest): readonly Siblings[] {
     const names = fields.map(([pointer]) => pointer.slice(1)).join(" and ");
     return copyOf(request, `with a new ${names}${number > 1 ? ` (${number})` : ""}`, other);
   });
+}
+
+/** The items of each stored list that has grown. */
+function itemsIn(rows: readonly ChangedRow[]): readonly string[] {
+  return rows.flatMap((row) => [...grownLists(row).values()].flat());
 }
 
 /** Returns the second operations of the route that need no setup: one with a new key, and maybe one with new ids. */

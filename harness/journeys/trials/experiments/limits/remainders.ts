@@ -1,0 +1,61 @@
+/**
+ * A request may end or delete one of many rows, and be refused if too few would remain: the last admin cannot leave.
+ * Copies of rows never reach such a minimum. So the search does to the other rows what the request does to its own.
+ */
+
+import { grouped } from "../../../../core/grouped.ts";
+import { onceFor } from "../../../../core/once-for.ts";
+import type { Row, TableState } from "../../../../model/run/store-state.ts";
+import { withRows } from "../../../../model/run/table-state.ts";
+import type { ChangedRow, Checkpoint } from "../../../play/state/checkpoint.ts";
+import { type Changes, isSharedRow } from "./moves.ts";
+import { DATE } from "./row-copies.ts";
+
+export interface Remainder {
+  readonly id: string;
+  readonly row: ChangedRow;
+  /** The rows that neither request changes, the most similar first. */
+  readonly others: readonly Row[];
+}
+
+/** `rows` are those of the first request that the second one may list. */
+export function remaindersOf(
+  rows: readonly ChangedRow[],
+  changes: Changes,
+  tables: ReadonlyMap<string, TableState>,
+): readonly Remainder[] {
+  const leaving = rows.filter((row) => row.before && row.table.types && !isSharedRow(row, changes));
+  return [...grouped(leaving, ({ place }) => place)].flatMap(([place, [row]]) => {
+    const idsIn = (some: readonly ChangedRow[]) =>
+      some.flatMap((one) => (one.place === place && one.before ? one.id : []));
+    const [{ before = {}, after }, columns] = [row, Object.keys(newCellsOf(row))];
+    if (idsIn(changes.theirs).length === 0 || (after && columns.length === 0)) return [];
+    const own = new Set(idsIn([...changes.ours, ...changes.theirs]));
+    const likenessOf = onceFor(
+      (one: Row): number => Object.keys(one).filter((column) => one[column] === before[column]).length,
+    );
+    const others = [...(tables.get(place)?.rows ?? [])]
+      .flatMap(([id, one]) => (own.has(id) ? [] : one))
+      .filter((one) => columns.every((column) => one[column] === before[column]))
+      .sort((one, other) => likenessOf(other) - likenessOf(one));
+    return others.length > 0 ? { id: `remaining rows of ${place}`, row, others } : [];
+  });
+}
+
+export function withFewer(now: Checkpoint, { row, others }: Remainder, count: number): Checkpoint {
+  const gone = others.slice(0, count);
+  const changed = row.after ? gone.map((one) => ({ ...one, ...newCellsOf(row) })) : [];
+  const states = now.states.map((state) => {
+    const table = state.tables.get(row.place);
+    return table ? { ...state, tables: new Map(state.tables).set(row.place, withRows(table, gone, changed)) } : state;
+  });
+  return { ...now, states };
+}
+
+/** Omits the time of the last update and each unique value, because other rows have their own. */
+function newCellsOf({ before = {}, after = {}, table }: ChangedRow): Row {
+  const isOwn = (column: string) => DATE.test(before[column] ?? "") || table.unique?.includes(column);
+  return Object.fromEntries(
+    Object.entries(after).filter(([column, cell]) => cell !== before[column] && !isOwn(column)),
+  );
+}
