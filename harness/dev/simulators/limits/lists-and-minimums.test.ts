@@ -53,7 +53,7 @@ test.for<[string, (names: string[]) => string, (text: string) => string[]]>([
   const call = {
     path: "/tags",
     key: KEY,
-    body: { name: "winter" },
+    body: { name: "winter01" },
     sql: "select posts, update posts, commit posts",
     handle,
   };

@@ -35,7 +35,7 @@ export function remaindersOf(
       (one: Row): number => Object.keys(one).filter((column) => one[column] === before[column]).length,
     );
     const others = [...(tables.get(place)?.rows ?? [])]
-      .flatMap(([id, one]) => (own.has(id) ? [] : one))
+      .flatMap(([id, one]) => (own.has(id) ? [] : [one]))
       .filter((one) => columns.every((column) => one[column] === before[column]))
       .sort((one, other) => likenessOf(other) - likenessOf(one));
     return others.length > 0 ? { id: `remaining rows of ${place}`, row, others } : [];

@@ -80,8 +80,11 @@ export function withNewValues(request: JourneyRequest): readonly Siblings[] {
   const free = [...fieldsOf(request.request)].filter(([, value]) => isFreeText(value) && isNew(value));
   const choices = free.length > 1 ? [free, ...free.slice(0, FIELDS_MAX).map((one) => [one])] : free.map((one) => [one]);
   return choices.map((fields) => (number) => {
+    const digits = String(number).padStart(2, "0");
+    // A recorded value such as `host01` already has the digits of one copy.
+    const renewed = (part: string): string => (part === digits ? "00" : digits);
     const other = fields.reduce(
-      (changed, [, value]) => withReplaced(changed, value, value.replace(FREE_PART, String(number).padStart(2, "0"))),
+      (changed, [, value]) => withReplaced(changed, value, value.replace(FREE_PART, renewed)),
       request.request,
     );
     const names = fields.map(([pointer]) => pointer.slice(1)).join(" and ");
