@@ -85,6 +85,17 @@ test("a sign-up goes last, and a failed cell keeps its place without keeping ano
   expect(next()).toEqual(["held duplicates: A", "errors: A", "held duplicates: sign-up"]);
 });
 
+test("a sign-up gets its duplicate after the first turn of a long race", () => {
+  const { agenda, next } = agendaOf(["sign-up", "A"], { "held duplicates": 4, "races with other requests": 100 });
+  const [signUp, list, races] = [agenda.listOf("sign-up"), agenda.listOf("A"), phase("races with other requests")];
+  signUp.isLast = true;
+  signUp.openings.add(phase("held duplicates"));
+  list.openings.add(races);
+  expect(next()[0]).toBe("races with other requests: A");
+  list.workOn(races).turns = 1;
+  expect(next()[0]).toBe("held duplicates: sign-up");
+});
+
 test("finished phases correct the estimate for the other routes, and one slow route only a little", () => {
   const names = ["A", "B", "C", "D", "E", "F", "last"];
   const { agenda } = agendaOf(names);

@@ -33,15 +33,13 @@ const STAGES = {
   repeats: 1,
   /** A held duplicate and an error after each commit for each route, and a race for each contested column. */
   openings: 2,
-  /** The same for sign-ups, and for routes that write only logs. */
-  minorOpenings: 3,
-  rest: 4,
-  /** The search of states, restarts, page views, and the rest of those minor routes. */
-  last: 5,
+  rest: 3,
+  /** The search of states, restarts, page views, and the rest of sign-ups and of routes that write only logs. */
+  last: 4,
   /** One part of a phase that another environment has begun. */
-  help: 6,
+  help: 5,
 };
-/** The cheapest go first. One that needs a further turn waits for the first turns of all. */
+/** The cheapest go first. A further turn waits for the first turns of all, and so does the opening of a sign-up. */
 const OPENINGS: readonly SituationId[] = ["at-once", "errors", "races"];
 const SEARCHES = PHASES.filter(({ searches }) => searches);
 
@@ -180,8 +178,7 @@ export class Agenda {
     if (list.sizes.get(phase) === 0) return STAGES.reasons;
     if (phase.title === REPEATS && !isPage(request)) return STAGES.repeats;
     // Bursts that stand in for a held duplicate are not the first phase of their cell.
-    if (list.openIn(phase.situation).some((one) => list.openings.has(one)))
-      return list.isLast ? STAGES.minorOpenings : STAGES.openings;
+    if (list.openIn(phase.situation).some((one) => list.openings.has(one))) return STAGES.openings;
     if (list.isLast || phase.restarts || list.workOn(phase).isParked) return STAGES.last;
     return phase.searches ? searchStage : STAGES.rest;
   }
@@ -196,7 +193,7 @@ export class Agenda {
   #roundOf({ phase, route: { run } }: Task): number {
     const list = this.listOf(run.name);
     return list.openings.has(phase)
-      ? OPENINGS.length * list.workOn(phase).turns + OPENINGS.indexOf(phase.situation)
+      ? OPENINGS.length * (list.workOn(phase).turns + Number(list.isLast)) + OPENINGS.indexOf(phase.situation)
       : 0;
   }
 
