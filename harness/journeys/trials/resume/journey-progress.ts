@@ -24,8 +24,7 @@ import { behaviourOf, RouteSaver } from "./route-saver.ts";
 
 /** A kill loses the trials of this time. */
 const SAVE_EVERY_MS = 500;
-const NO_ADVANCE =
-  "this run finished no further trial. Each run first records the test and prepares its routes, so raise --budget";
+const RAISE_BUDGET = "Each run first records the test and prepares its routes, so raise --budget";
 const OF_TRIALS: readonly Event["type"][] = ["invoked", "completed", "fault", "blocked"];
 
 export class JourneyProgress implements ProgressNotes {
@@ -102,8 +101,10 @@ export class JourneyProgress implements ProgressNotes {
   end(isDone: boolean): void {
     if (isDone) for (const { milestones } of this.#savers.values()) milestones.release({ hasWaited: true });
     this.#save(true);
-    const hasBudget = this.#first.tools.stage.trialWatch?.endsAt !== undefined;
-    if (hasBudget && !isDone && !this.#hasAdvanced && this.#log.earlier.count > 0) warn(NO_ADVANCE);
+    const { endsAt, bails } = this.#first.tools.stage.trialWatch ?? {};
+    const isOutOfTime = !isDone && endsAt !== undefined && !bails;
+    if (isOutOfTime && !this.#hasAdvanced && this.#log.earlier.count > 0)
+      warn(`this run finished no further trial of ${this.#first.name}. ${RAISE_BUDGET}`);
     this.#stop();
   }
 
