@@ -37,8 +37,8 @@ export class ChangedRoutes {
 
   /** A journey without a route has no row for its obstacles, so they go into the selection. */
   end(): void {
-    const { routes, obstacles, lostRoutes } = this.#journey;
-    if (routes.size === 0)
+    const { listed, obstacles, lostRoutes } = this.#journey;
+    if (listed.length === 0)
       this.#record([...obstacles, ...lostRoutes.map(({ route, reason }) => `${route}: ${reason}`)]);
   }
 

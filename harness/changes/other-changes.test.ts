@@ -1,0 +1,54 @@
+import { expect, test } from "vitest";
+import { type Edits, selectedAfter } from "../dev/testing/marked-project.ts";
+
+const routes = { join: ["users"], pay: ["payments"], ship: ["parcels"], refund: ["refunds", "payments"] };
+const files = {
+  "app.js": 'read("./mail.md"); serve(() => { /*@join,pay,ship,refund*/ });',
+  "smoke.js": `const send = (method, path, body) => fetch(path, { method, body });
+const user = await send("POST", "/join", { name: "ann" });
+await send("POST", "/pay", { amount: 5 });
+await send("POST", \`\${base}/ship\`, { user });
+assert.equal(user.id, 1);
+`,
+  "schema.sql": "create table users (id int);\ncreate table parcels (id int unique, owner int references users);\ncreate unique index one on refunds (id);",
+  "schema.prisma": "model User {\n  id Int @id\n}\nmodel Parcel {\n  key Int @unique\n}\n",
+  "smoke.routes.yaml": "POST /join: allowed\nPOST /pay: refused\nlogs: [audit]\nstates:\n  parcels:\n    at first: { books: [ship] }\n",
+  "target.yaml": "start: { replicas: 2 }\njourneys: { smoke: { routes: { POST /ship: allowed } } }\n",
+  "worker.go": "package main\n// Sends mails.\nvar tries = 1\n",
+  "web/package.json": '{ "name": "web" }',
+};
+const project = { files, routes, unloaded: /smoke|web|migrations/ };
+
+test.each<[string, Edits, string]>([
+  ["documents", { "README.md": "new", "docs/a.png": "new", ".github/workflows/ci.yml": "on: push" }, "no start"],
+  ["a document that the code reads", { "mail.md": "new" }, "all"],
+  ["an earlier report", { "reports/report.json": "{}" }, "no start"],
+  ["a lock file", { "package-lock.json": "{}" }, "all"],
+  ["a list of requirements", { "requirements.txt": "flask" }, "all"],
+  ["another language", { "worker.go": ["= 1", "= 2"] }, "all"],
+  ["a comment in another language", { "worker.go": ["Sends", "Delivers"] }, "no start"],
+  ["another project of the repository", { "web/index.html": "new", "web/package-lock.json": "{}" }, ""],
+  ["a table", { "schema.sql": ["int unique", "int"] }, "ship"],
+  ["a removed index", { "schema.sql": ["create unique index one on refunds (id);", ""] }, "refund"],
+  ["a comment in SQL", { "schema.sql": ["(id int)", "(id -- counts up\n int)"] }, "no start"],
+  ["a table that a route only reads", { "2.sql": 'begin; alter table public."payments" add x int; commit;' }, "pay refund"],
+  ["a new table", { "2.sql": "create table unused (id int references users)" }, ""],
+  ["an index whose table is unknown", { "2.sql": "alter table users add x int; drop index one;" }, "all"],
+  ["a function of the database", { "2.sql": "create function f() as $$ begin; update users set x = 1; end $$;" }, "all"],
+  ["a migration in code", { "migrations/2.js": 'exports.up = (db) => db.alterTable("parcels"); exports.down = (db) => db.raw("drop index x");' }, "ship"],
+  ["a model of Prisma", { "schema.prisma": [" @unique", ""] }, "ship"],
+  ["a request whose rows a later one reads", { "smoke.js": ["5", "6"] }, "pay refund"],
+  ["a request whose response a later one sends", { "smoke.js": ["ann", "bob"] }, "join ship"],
+  ["a new request", { "smoke.js": ["assert", 'await send("POST", "/refund");\nassert'] }, "refund"],
+  ["an assertion", { "smoke.js": ["id, 1", "id, 2"] }, ""],
+  ["the test's function for requests", { "smoke.js": ["{ method,", "{ headers, method,"] }, "all"],
+  ["the test's own SQL", { "smoke.js": ["assert", 'await db.query("delete from x");\nassert'] }, "all"],
+  ["an answer in the snapshot", { "smoke.routes.yaml": ["allowed", "once"] }, "join"],
+  ["a saved state", { "smoke.routes.yaml": ["books", "refused"] }, "ship"],
+  ["the list of logs", { "smoke.routes.yaml": ["audit", ""] }, "all"],
+  ["an answer in the target file", { "target.yaml": ["allowed", "once"] }, "ship"],
+  ["the start in the target file", { "target.yaml": ["2", "3"] }, "all"],
+  ["a comment in the target file", { "target.yaml": ["start", "# Ours.\nstart"] }, "no start"],
+])("a change of %s selects the routes that depend on it", (_, edits, selected) => {
+  expect(selectedAfter(project, edits)).toBe(selected);
+});

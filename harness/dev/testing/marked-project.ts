@@ -1,0 +1,60 @@
+/**
+ * Runs the selection of `--since` on files in memory. Comments give the coverage: `@pay,start` in a function says that
+ * it ran for `POST /pay`, and at the start. In Python, the comment ends the first line of the function.
+ */
+import { routeSelector } from "../../changes/select-routes.ts";
+import type { Coverage, CoverageWindow, CoveredRequest, RanFunction } from "../../model/target/selection.ts";
+
+type Files = Readonly<Record<string, string>>;
+/** A pair replaces a text of the file, a text replaces the file, and null deletes it. */
+export type Edits = Readonly<Record<string, string | readonly [string, string] | null>>;
+
+export interface MarkedProject {
+  readonly files: Files;
+  /** For each route of the test, the table that it writes and then those that it reads. */
+  readonly routes: Readonly<Record<string, readonly string[]>>;
+  /** The service loads all other code. */
+  readonly unloaded: RegExp;
+  readonly coverage?: Partial<Coverage>;
+}
+
+/** Such as `pay ship`. `all` means all routes, and `no start` that no service has to start. */
+export function selectedAfter(project: MarkedProject, edits: Edits): string {
+  const { files: old, routes, unloaded } = project;
+  const files = edited(old, edits);
+  const changes = { files: Object.keys(files), changed: Object.keys(edits), textOf: (file: string) => files[file], oldTextOf: (file: string) => old[file] };
+  const setup = { directory: "", start: ["npm run seed"], tests: ["node smoke.js"], answers: ["smoke.routes.yaml", "target.yaml"], outputs: ["reports"] };
+  const select = routeSelector({ ref: "main", base: "0" }, changes, setup);
+  if (select === undefined) return "no start";
+  const windows = new Map<string, CoverageWindow>([["start", { kind: "start" }], ["idle", { kind: "idle" }]]);
+  const requests = Object.entries(routes).map(([name, tables]): CoveredRequest => {
+    const own = [{ kind: "request" }, { kind: "job" }] as const;
+    windows.set(name, own[0]).set(`${name}-job`, own[1]);
+    const path = `/${name.replace(/\d/, "")}`;
+    return { route: `POST ${path}`, method: "POST", path, windows: own, tables, writes: tables.slice(0, 1), reads: tables.slice(1), hasJob: tables.includes("outbox") };
+  });
+  const loadedFiles = new Set(Object.keys(files).filter((file) => /\.(js|ts|py)$/.test(file) && !unloaded.test(file)));
+  const functions = [...loadedFiles].flatMap((file) => markedFunctions(file, files[file] ?? "", windows));
+  const coverage = { functions, loadedFiles, packages: new Set<string>(), unmappedFiles: new Set<string>(), silentProcesses: [], ...project.coverage };
+  const { changed, unchanged } = select({ requests, tables: [...new Set(Object.values(routes).flat()), "unused"], coverage }).selection;
+  return unchanged.length === 0 ? "all" : changed.map(({ route }) => route.replace("POST /", "")).join(" ");
+}
+
+function edited(old: Files, edits: Edits): Files {
+  const files = new Map(Object.entries(old));
+  for (const [file, edit] of Object.entries(edits)) {
+    if (edit === null) files.delete(file);
+    else files.set(file, typeof edit === "string" ? edit : (old[file] ?? "").replace(edit[0], edit[1]));
+    if (files.get(file) === old[file]) throw new Error(`the edit does not change ${file}`);
+  }
+  return Object.fromEntries(files);
+}
+
+function markedFunctions(file: string, text: string, windows: ReadonlyMap<string, CoverageWindow>): readonly RanFunction[] {
+  return [...text.matchAll(/(?:\/\*|#)@([\w,-]+)/g)].flatMap(({ index, 1: names = "" }) => {
+    const lineStart = text.lastIndexOf("\n", index) + 1;
+    const line = text.slice(0, index).split("\n").length;
+    const place = file.endsWith(".py") ? { name: /def (\w+)/.exec(text.slice(lineStart))?.[1] ?? "" } : { column: index - lineStart };
+    return names.split(",").flatMap((name) => windows.get(name) ?? []).map((window) => ({ file, line, ...place, window }));
+  });
+}
