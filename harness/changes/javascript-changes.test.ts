@@ -1,7 +1,12 @@
 import { expect, test } from "vitest";
 import { type Edits, selectedAfter } from "../dev/testing/marked-project.ts";
 
-const routes = { join: ["users"], pay: ["payments", "users"], ship: ["shipments", "outbox"], refund: ["refunds", "payments"] };
+const routes = {
+  join: ["users"],
+  pay: ["payments", "users"],
+  ship: ["shipments", "outbox"],
+  refund: ["refunds", "payments"],
+};
 const files = {
   "src/app.ts": `import express from "express";
 import "./patches.js";
@@ -35,7 +40,7 @@ export const charge = async () => { /*@pay*/ lock("charge"); };
 export function refund() { /*@refund*/ const LEASE_MS = 1; return "refund" + LEASE_MS; }`,
   "src/locks.ts": `export function lock() { /*@pay*/ }\nexport function noLock() {}`,
   "src/settings.ts": `export const settings = { port: 80, carrier: "post" };`,
-  "src/patches.ts": "globalThis.retries = 0;",
+  "src/patches.ts": "globalThis.load = (name) => import(`../lazy/kinds/${name}.js`);",
   "src/jobs.ts": `export function sendMails() { /*@idle,join-job,pay*/ query("select 1 from outbox for update"); }
 export function recover() { return "recovered"; }
 export function sweep() { /*@join*/ orm.sweep(1); }`,
@@ -63,19 +68,41 @@ test.each<[string, Edits, string]>([
   ["a new import", added('import { z } from "zod";'), ""],
   ["a new function and a new constant", added("const LIMIT = Number(5); function helper() { return LIMIT; }"), ""],
   ["a new route", added('app.post("/gift", once, () => money.charge());'), ""],
-  ["a new router", { ...added('import gifts from "./gifts.js"; app.use("/gifts", gifts);'), "src/gifts.ts": GIFTS }, ""],
-  ["a new router behind middleware", { ...added('import gifts from "./gifts.js"; app.use("/gifts", once, gifts);'), "src/gifts.ts": GIFTS }, ""],
-  ["a new router that puts middleware before an old route", { ...added('import gifts from "./gifts.js"; app.use("/pay", cache, gifts);'), "src/gifts.ts": GIFTS }, "all"],
+  ["a route with a wrapped method", added('app.postInTransaction("/gift", {}, () => 1);'), ""],
+  ["the version of the package", { "package.json": ["{", '{ "version": "2",'] }, "no start"],
+  [
+    "a new router",
+    { ...added('import gifts from "./gifts.js"; app.use("/gifts", gifts);'), "src/gifts.ts": GIFTS },
+    "",
+  ],
+  [
+    "a new router behind middleware",
+    { ...added('import gifts from "./gifts.js"; app.use("/gifts", once, gifts);'), "src/gifts.ts": GIFTS },
+    "",
+  ],
+  [
+    "a new router that puts middleware before an old route",
+    { ...added('import gifts from "./gifts.js"; app.use("/pay", cache, gifts);'), "src/gifts.ts": GIFTS },
+    "all",
+  ],
   ["a route that the test does not send", app('return "untested"', "return 1"), ""],
   ["a log line at the start", app('"ready"', '"up"'), ""],
   ["a constant", { "src/keys.ts": ["5000", "5"] }, "pay refund"],
   ["a setting that one route reads", { "src/settings.ts": ['"post"', "1"] }, "ship"],
   ["a setting that the start reads", { "src/settings.ts": ["80", "81"] }, "all"],
   ["an import that now means another function", { "src/money.ts": ["{ lock }", "{ noLock as lock }"] }, "pay"],
-  ["a new function that hides a global one", { "src/keys.ts": ["let pool;", "let pool; const isUsed = () => false;"] }, "pay refund"],
+  [
+    "a new function that hides a global one",
+    { "src/keys.ts": ["let pool;", "let pool; const isUsed = () => false;"] },
+    "pay refund",
+  ],
   ["the middleware of a route", app('"/refund", once,', '"/refund",'), "refund"],
   ["a removed middleware", app("app.use(limiter);", ""), "all"],
-  ["the order of middleware", app("app.use(express.json());\napp.use(limiter);", "app.use(limiter); app.use(express.json());"), "all"],
+  [
+    "the order of middleware",
+    app("app.use(express.json());\napp.use(limiter);", "app.use(limiter); app.use(express.json());"),
+    "all",
+  ],
   ["a middleware in a new constant", added("const used = app.use(cache);"), "all"],
   ["a removed import for its effect", app('import "./patches.js";', ""), "all"],
   ["a replay that no request ran", { "src/keys.ts": ['"stored"', "1"] }, "pay refund"],
@@ -91,6 +118,7 @@ test.each<[string, Edits, string]>([
   ["a job that ran beside a request by chance", { "src/jobs.ts": ["sweep(1)", "sweep(2)"] }, "all"],
   ["a new timer", added("const timer = setInterval(() => clean(), 1000);"), "all"],
   ["a file that may be loaded by a computed name", { "src/plugin.ts": ["1", "2"] }, "all"],
+  ["a file in a folder of computed imports", { "lazy/kinds/card.ts": "export default () => 1;" }, "all"],
   ["a deleted file", { "src/plugin.ts": null }, "all"],
   ["a script that the service does not use", { "tools/report.ts": ["write(1)", "write(2)"] }, ""],
   ["the script of the seed", { "tools/seed.ts": ["1", "2"] }, "all"],
@@ -156,11 +184,28 @@ test.each<[string, Edits, string]>([
   ["a constructor", { "payments.ts": ["store: Store", "store: Cache"] }, "pay ship"],
   ["a method for errors", { "payments.ts": ['"undone"', "1"] }, "pay"],
   ["a new method", { "payments.ts": ["undo() {", "list() {} undo() {"] }, ""],
-  ["a new controller", { "shop.ts": ["@Module({ controllers: [", "@Controller() class Gifts { @Post() give() {} }\n@Module({ controllers: [Gifts, "] }, ""],
+  [
+    "a new controller",
+    {
+      "shop.ts": [
+        "@Module({ controllers: [",
+        "@Controller() class Gifts { @Post() give() {} }\n@Module({ controllers: [Gifts, ",
+      ],
+    },
+    "",
+  ],
   ["a timed method", { "payments.ts": ['"expired"', "1"] }, "all"],
   ["an exception filter", { "payments.ts": ["500", "200"] }, "all"],
   ["an exception filter that one refusal ran", { "payments.ts": ["return 500", "/*@join*/ return 200"] }, "all"],
   ["the providers", { "shop.ts": ["[Payments, Filter]", "[Payments]"] }, "all"],
 ])("with decorated classes, a change of %s selects its routes", (_, edits, selected) => {
   expect(selectedAfter({ ...project, files: NEST }, edits)).toBe(selected);
+});
+
+test.each([
+  ["dist/report.js", "all"],
+  ["src/revision.ts", ""],
+])("a loaded %s that Git ignores stands only for a source file of its name", (generated, selected) => {
+  const coverage = { loadedFiles: new Set(["src/app.ts", "src/money.ts", generated]) };
+  expect(selectedAfter({ ...project, coverage }, { "tools/report.ts": ["write(1)", "write(2)"] })).toBe(selected);
 });

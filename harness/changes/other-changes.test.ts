@@ -10,9 +10,11 @@ await send("POST", "/pay", { amount: 5 });
 await send("POST", \`\${base}/ship\`, { user });
 assert.equal(user.id, 1);
 `,
-  "schema.sql": "create table users (id int);\ncreate table parcels (id int unique, owner int references users);\ncreate unique index one on refunds (id);",
+  "schema.sql":
+    "create table users (id int);\ncreate table parcels (id int unique, owner int references users);\ncreate unique index one on refunds (id);",
   "schema.prisma": "model User {\n  id Int @id\n}\nmodel Parcel {\n  key Int @unique\n}\n",
-  "smoke.routes.yaml": "POST /join: allowed\nPOST /pay: refused\nlogs: [audit]\nstates:\n  parcels:\n    at first: { books: [ship] }\n",
+  "smoke.routes.yaml":
+    "POST /join: allowed\nPOST /pay: refused\nlogs: [audit]\nstates:\n  parcels:\n    at first: { books: [ship] }\n",
   "target.yaml": "start: { replicas: 2 }\njourneys: { smoke: { routes: { POST /ship: allowed } } }\n",
   "worker.go": "package main\n// Sends mails.\nvar tries = 1\n",
   "web/package.json": '{ "name": "web" }',
@@ -31,11 +33,26 @@ test.each<[string, Edits, string]>([
   ["a table", { "schema.sql": ["int unique", "int"] }, "ship"],
   ["a removed index", { "schema.sql": ["create unique index one on refunds (id);", ""] }, "refund"],
   ["a comment in SQL", { "schema.sql": ["(id int)", "(id -- counts up\n int)"] }, "no start"],
-  ["a table that a route only reads", { "2.sql": 'begin; alter table public."payments" add x int; commit;' }, "pay refund"],
+  [
+    "a table that a route only reads",
+    { "2.sql": 'begin; alter table public."payments" add x int; commit;' },
+    "pay refund",
+  ],
   ["a new table", { "2.sql": "create table unused (id int references users)" }, ""],
   ["an index whose table is unknown", { "2.sql": "alter table users add x int; drop index one;" }, "all"],
-  ["a function of the database", { "2.sql": "create function f() as $$ begin; update users set x = 1; end $$;" }, "all"],
-  ["a migration in code", { "migrations/2.js": 'exports.up = (db) => db.alterTable("parcels"); exports.down = (db) => db.raw("drop index x");' }, "ship"],
+  [
+    "a function of the database",
+    { "2.sql": "create function f() as $$ begin; update users set x = 1; end $$;" },
+    "all",
+  ],
+  [
+    "a migration in code",
+    {
+      "migrations/2.js":
+        'exports.up = (db) => db.alterTable("parcels"); exports.down = (db) => db.raw("drop index x");',
+    },
+    "ship",
+  ],
   ["a model of Prisma", { "schema.prisma": [" @unique", ""] }, "ship"],
   ["a request whose rows a later one reads", { "smoke.js": ["5", "6"] }, "pay refund"],
   ["a request whose response a later one sends", { "smoke.js": ["ann", "bob"] }, "join ship"],
@@ -51,4 +68,23 @@ test.each<[string, Edits, string]>([
   ["a comment in the target file", { "target.yaml": ["start", "# Ours.\nstart"] }, "no start"],
 ])("a change of %s selects the routes that depend on it", (_, edits, selected) => {
   expect(selectedAfter(project, edits)).toBe(selected);
+});
+
+test("a script that Git ignores does not make the unit tests the journey", () => {
+  expect(
+    selectedAfter(
+      { ...project, files: { "app.js": files["app.js"] }, unloaded: /test/ },
+      { "app.test.js": "check();" },
+    ),
+  ).toBe("");
+});
+
+test("a command that names a loaded file does not also name its namesake in another project", () => {
+  const own = {
+    "app.js": files["app.js"],
+    "package.json": '{ "scripts": { "seed": "node app.js" } }',
+    "web/app.js": "",
+    "web/Dockerfile": "",
+  };
+  expect(selectedAfter({ ...project, files: own }, { "web/app.js": "show();", "web/page.html": "new" })).toBe("");
 });

@@ -8,7 +8,6 @@ import { isCode, isPython, piecesOf } from "./syntax/languages.ts";
 import { type Piece, piecesAround, piecesIn } from "./syntax/piece.ts";
 
 const ENDING = /(\/(index|__init__))?\.([cm]?[jt]s|[jt]sx|py)$/;
-const listed = onceFor(piecesIn);
 
 export class ProjectCode {
   readonly changes: Changes;
@@ -30,7 +29,7 @@ export class ProjectCode {
   }
 
   piecesOf(file: string): readonly Piece[] {
-    return listed(this.treeOf(file));
+    return piecesIn(this.treeOf(file));
   }
 
   isUnderstood(file: string): boolean {
@@ -54,7 +53,7 @@ export class ProjectCode {
     const path = isRelative
       ? posix.join(posix.dirname(from), given).replace(/\/$/, "")
       : given.replace(/^[@~#$][\w-]*\/|^[@#]/, "");
-    return (this.#byName.get(posix.basename(path)) ?? []).filter((file) => {
+    const files = (this.#byName.get(posix.basename(path)) ?? []).filter((file) => {
       const own = file.replace(ENDING, "");
       return (
         file !== from &&
@@ -62,6 +61,11 @@ export class ProjectCode {
         (own === path || (!isRelative && own.endsWith(`/${path}`)))
       );
     });
+    // Two Python projects of a repository may each have a package `app`.
+    const own = files.filter(
+      (file) => isPython(file) && from.startsWith(file.replace(ENDING, "").slice(0, -path.length)),
+    );
+    return own.length > 0 ? own : files;
   }
 
   /** The files that a piece imports. In Python, `from a import b` may import the file `a/b.py`. */
@@ -96,7 +100,7 @@ function pythonPathOf(module: string): string {
   return (dots === 0 ? "" : `./${"../".repeat(dots - 1)}`) + names.replaceAll(".", "/");
 }
 
-function onceForFile<Value>(compute: (file: string) => Value): (file: string) => Value {
+export function onceForFile<Value>(compute: (file: string) => Value): (file: string) => Value {
   const known = new Map<string, Value>();
   return (file) => {
     if (!known.has(file)) known.set(file, compute(file));

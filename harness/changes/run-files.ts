@@ -22,7 +22,8 @@ export interface RunFiles extends Pick<RunSetup, "answers" | "outputs"> {
   /** The commands, with the npm scripts and the shell scripts that they call. */
   readonly startText: string;
   readonly testText: string;
-  readonly startFiles: readonly string[];
+  /** For each word of those commands, the files that it may name. */
+  readonly startFiles: readonly (readonly string[])[];
   readonly testFiles: readonly string[];
 }
 
@@ -35,7 +36,7 @@ export function looksLikeTest(file: string): boolean {
 }
 
 export function runFilesOf({ directory, start, tests, answers, outputs }: RunSetup, code: ProjectCode): RunFiles {
-  const named = (text: string): readonly string[] => filesNamedIn(text, code.changes.files);
+  const named = (text: string): readonly string[] => filesNamedIn(text, code.changes.files).flat();
   const scripts: Record<string, string> = orElse(
     () => JSON.parse(code.textOf(posix.join(directory, "package.json"))).scripts ?? {},
     {},
@@ -61,16 +62,23 @@ export function runFilesOf({ directory, start, tests, answers, outputs }: RunSet
       ...all.filter((file) =>
         own.some((one) => isCode(one) && looksLikeTest(one))
           ? hasRunner && TEST_SETUP.test(file)
-          : hasRunner || own.length === 0,
+          : hasRunner || (own.length === 0 && !text.split(/\s+/).some(isCode)),
       ),
     ];
   });
   const startText = expanded(start);
-  return { answers, outputs, startText, testText: expanded(tests), startFiles: named(startText), testFiles };
+  return {
+    answers,
+    outputs,
+    startText,
+    testText: expanded(tests),
+    startFiles: filesNamedIn(startText, code.changes.files),
+    testFiles,
+  };
 }
 
 /** `python -m shop.seed`, `node dist/seed.js`, and `manage.py seed` each name a source file. */
-function filesNamedIn(text: string, files: readonly string[]): readonly string[] {
+function filesNamedIn(text: string, files: readonly string[]): readonly (readonly string[])[] {
   const withoutEnding = (path: string): string => path.replace(/\.([cm]?[jt]s|py)$/, "");
   const words = text
     .split(/[^\p{L}\d_./@-]+/u)
@@ -81,5 +89,5 @@ function filesNamedIn(text: string, files: readonly string[]): readonly string[]
   );
   const commands = text.includes("manage.py") ? words.map((word) => `commands/${word}`) : [];
   const ends = [...words.filter((word) => /[./]|^Makefile$/.test(word)).map(withoutEnding), ...modules, ...commands];
-  return files.filter((file) => ends.some((end) => `/${withoutEnding(file)}`.endsWith(`/${end}`)));
+  return ends.map((end) => files.filter((file) => `/${withoutEnding(file)}`.endsWith(`/${end}`)));
 }

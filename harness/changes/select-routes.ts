@@ -6,6 +6,7 @@
  * 3. This file gives each changed file to the rule for its kind, in files/.
  * 4. For code, syntax/ finds the smallest pieces that differ, and reach/ follows each to the requests that depend on it.
  */
+
 import type { Coverage, CoveredRecording, Selection, SelectRoutes } from "../model/target/selection.ts";
 import { concernOfAnswers } from "./files/answers.ts";
 import { isInert } from "./files/inert-files.ts";
@@ -17,6 +18,7 @@ import type { Changes } from "./git-changes.ts";
 import { ProjectCode } from "./project-code.ts";
 import { type Concern, type Evidence, inDoubt } from "./reach/evidence.ts";
 import { FunctionRuns } from "./reach/function-runs.ts";
+import { Importers } from "./reach/importers.ts";
 import { References } from "./reach/references.ts";
 import { looksLikeTest, type RunFiles, type RunSetup, runFilesOf } from "./run-files.ts";
 import { isCode } from "./syntax/languages.ts";
@@ -59,12 +61,13 @@ function evidenceOf(recording: CoveredRecording, code: ProjectCode, run: RunFile
   const { coverage = NO_COVERAGE, requests } = recording;
   const runs = new FunctionRuns(code, coverage, requests);
   const isUnloaded = (file: string): boolean => !runs.loadedFiles.has(file);
-  const startScripts = code.withImports(run.startFiles.filter(isUnloaded), isUnloaded);
+  const startScripts = code.withImports(run.startFiles.filter((files) => files.every(isUnloaded)).flat(), isUnloaded);
   const isTest = (file: string): boolean =>
     isUnloaded(file) && !startScripts.has(file) && (looksLikeTest(file) || run.testFiles.includes(file));
+  const searched = code.files.filter((file) => !isTest(file));
   const references = new References(
     code,
-    code.files.filter((file) => !isTest(file)),
+    new Importers(code, searched, (file) => !isUnloaded(file) || startScripts.has(file)),
   );
   return { ...recording, coverage, code, runs, references, startScripts };
 }

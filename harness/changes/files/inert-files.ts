@@ -45,7 +45,10 @@ function hasSameMeaning(file: string, code: ProjectCode): boolean {
   const [, comments] = COMMENT_LINES.find(([ending]) => ending.test(file)) ?? [];
   const meaningOf = (text: string): string => {
     if (comments) return text.replace(comments, "");
+    // Parsing a lock file is slow, and would find a difference.
     if (/lock/.test(file)) return text;
+    if (posix.basename(file) === "package.json")
+      return orElse(() => JSON.stringify({ ...JSON.parse(text), version: undefined, description: undefined }), text);
     if (file.endsWith(".json")) return orElse(() => JSON.stringify(JSON.parse(text)), text);
     return /\.ya?ml$/.test(file) && !text.includes("!")
       ? orElse(() => JSON.stringify(parse(text, { logLevel: "error" })), text)

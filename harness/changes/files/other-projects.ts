@@ -2,13 +2,13 @@
 import { posix } from "node:path";
 import type { Evidence } from "../reach/evidence.ts";
 
-const MANIFESTS = ["package.json", "pyproject.toml", "setup.py", "requirements.txt", "Pipfile"];
+const MANIFESTS = ["package.json", "pyproject.toml", "setup.py", "requirements.txt", "Pipfile", "Dockerfile"];
 
 /** Whether a file belongs to a package of which the service loads nothing, and which its commands do not name. */
 export function isOfOtherProject(file: string, startText: string, evidence: Evidence): boolean {
   const { runs, coverage, startScripts, code } = evidence;
   const folder = packageFolderOf(file, evidence);
-  if (folder === undefined || coverage?.silentProcesses.length !== 0 || runs.unknownFiles.length > 0) return false;
+  if (folder === undefined || coverage?.silentProcesses.length !== 0 || runs.outputOf(file)) return false;
   const isNamed = startText.split(/[^\w.-]+/).includes(posix.basename(folder));
   const isUsed = [...runs.loadedFiles, ...startScripts].some((one) => one.startsWith(`${folder}/`));
   const words = [

@@ -12,6 +12,8 @@ export function concernsOfCode(file: string, evidence: Evidence): readonly Conce
   const { code, runs } = evidence;
   const doubt = doubtAbout(file, evidence);
   if (doubt !== undefined) return [inDoubt(file, doubt)];
+  if (!runs.loadedFiles.has(file) && evidence.references.usersOfFile(file).length === 0)
+    return [{ change: file, requests: [] }];
   const concerns = code.editsOf(file).map((edit) => concernOf(edit, evidence));
   if (!runs.loadedFiles.has(file))
     return concerns.map((one) => (one.doubt || one.requests.length > 0 ? one : { ...one, change: file }));
@@ -26,14 +28,21 @@ function doubtAbout(file: string, evidence: Evidence): string | undefined {
   if (silent !== undefined) return `the ${silent} reports no coverage`;
   if (runs.loadedFiles.has(file)) return code.isUnderstood(file) ? undefined : "its syntax was not understood";
   if (startScripts.has(file)) return "it runs before the start";
-  if (runs.unknownFiles.length > 0) return `the service runs ${runs.unknownFiles[0]} without a source map`;
+  if (runs.outputOf(file)) return `the service runs ${runs.outputOf(file)} without a source map`;
   if (isInstalledCopy(file, evidence)) return "the service runs an installed copy of it";
   if (references.usersOfFile(file).length > 0)
     return code.isUnderstood(file) ? undefined : "its syntax was not understood";
-  const isBesideLoaded = [...runs.loadedFiles].some((one) => posix.dirname(one) === posix.dirname(file));
-  return isBesideLoaded && code.changes.oldTextOf(file) !== undefined
-    ? "the service may load it by a computed name"
-    : undefined;
+  return mayLoadByName(file, evidence) ? "the service may load it by a computed name" : undefined;
+}
+
+/** The service loads other files of its folder, or completes a path that ends with that folder. */
+function mayLoadByName(file: string, { code, runs }: Evidence): boolean {
+  const folder = posix.dirname(file);
+  const starts = ["/${", '/"', "/'", ".{", '."', ".'"].map((end) => posix.basename(folder) + end);
+  const isOld = code.changes.oldTextOf(file) !== undefined;
+  return [...runs.loadedFiles].some((one) =>
+    posix.dirname(one) === folder ? isOld : folder !== "." && starts.some((start) => code.textOf(one).includes(start)),
+  );
 }
 
 function concernOf({ kind, piece, was }: Edit, evidence: Evidence): Concern {

@@ -1,8 +1,10 @@
 /** A changed test concerns the routes whose requests may differ, and later ones that use what those write. */
+
 import type { CoveredRecording, CoveredRequest } from "../../model/target/selection.ts";
 import type { ProjectCode } from "../project-code.ts";
 import { matchingRequests } from "../reach/declared-requests.ts";
 import { type Concern, inDoubt } from "../reach/evidence.ts";
+import { Importers } from "../reach/importers.ts";
 import { References } from "../reach/references.ts";
 import { onlyLogs } from "../reach/roles.ts";
 import { stringsIn } from "../reach/tables.ts";
@@ -19,7 +21,7 @@ export function concernsOfTest(
   recording: CoveredRecording,
 ): readonly Concern[] {
   if (!isCode(file) || !code.isUnderstood(file)) return [inDoubt(file, ANY_REQUEST)];
-  const references = new References(code, [...tests].filter(isCode));
+  const references = new References(code, new Importers(code, [...tests].filter(isCode), () => true));
   return code.editsOf(file).map(({ piece, was }) => {
     const change = `${file}:${piece.line}`;
     const [open, sent] = [new Set([piece]), [...(was ? (sentBy(was, recording) ?? []) : [])]];

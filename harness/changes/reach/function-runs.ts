@@ -1,15 +1,17 @@
 /** Says when each function of the project ran during a recording. */
 import { grouped } from "../../core/grouped.ts";
 import { LineStarts } from "../../core/line-starts.ts";
-import { onceFor } from "../../core/once-for.ts";
+import { onceFor, onceForText } from "../../core/once-for.ts";
 import type { Coverage, CoverageWindow, CoveredRequest, RanFunction } from "../../model/target/selection.ts";
-import type { ProjectCode } from "../project-code.ts";
+import { moduleNameOf, type ProjectCode } from "../project-code.ts";
 import { functionsIn, type Piece } from "../syntax/piece.ts";
 
 export class FunctionRuns {
   readonly loadedFiles: ReadonlySet<string>;
   /** Loaded code that is no file of the repository, such as the output of a compiler without source maps. */
-  readonly unknownFiles: readonly string[];
+  readonly #unknownFiles: readonly string[];
+  /** One of those that has run functions. It may be a bundle of any files. */
+  readonly #bundle: string | undefined;
   readonly #code: ProjectCode;
   readonly #requests: readonly CoveredRequest[];
   readonly #byFile: ReadonlyMap<string | undefined, readonly RanFunction[]>;
@@ -25,10 +27,18 @@ export class FunctionRuns {
     const unknown = [...sources.keys()].filter(
       (file) => !sources.get(file) && !/(^|\/)(node_modules|webpack)\//.test(file),
     );
-    this.unknownFiles = [...coverage.unmappedFiles, ...unknown];
+    this.#unknownFiles = unknown;
+    this.#bundle =
+      [...coverage.unmappedFiles][0] ??
+      coverage.functions.find(({ file, name }) => name !== "<module>" && unknown.includes(file))?.file;
     this.#code = code;
     this.#requests = requests;
     this.#byFile = grouped(coverage.functions, ({ file }) => sources.get(file));
+  }
+
+  /** A loaded file that may be compiled from this one, and that has no source map. */
+  outputOf(file: string): string | undefined {
+    return this.#bundle ?? this.#unknownFiles.find((one) => moduleNameOf(one) === moduleNameOf(file));
   }
 
   windowsOf(ran: Piece): ReadonlySet<CoverageWindow> {
@@ -46,14 +56,14 @@ export class FunctionRuns {
   }
 
   /** The functions with this name that ran. */
-  named(name: string): readonly Piece[] {
+  readonly named = onceForText((name): readonly Piece[] => {
     const files = [...this.loadedFiles].filter(
       (file) => this.#byFile.has(file) && this.#code.textOf(file).includes(name),
     );
     return files
       .flatMap((file) => [...this.#windowsIn(this.#code.treeOf(file)).keys()])
       .filter(({ parent }) => parent?.names.includes(name));
-  }
+  });
 
   /** The requests during which no function of the repository ran, so that coverage says nothing about them. */
   get unseenRequests(): readonly CoveredRequest[] {

@@ -20,7 +20,7 @@ const UNKNOWN_USE = "may be used by a framework";
 
 export function followImport(piece: Piece, { step }: Trail, search: Search): void {
   const { code, references } = search.evidence;
-  const users = references.usersOf(piece);
+  const users = piece.names.includes("*") ? [] : references.usersOf(piece);
   for (const one of users) search.follow(one, { step: afterUse(step) });
   if (step === "further") return;
   const [name] = piece.names;
@@ -82,7 +82,7 @@ function isUsedElsewhere(piece: Piece, users: readonly Piece[], step: Trail["ste
   return (
     scopeOf(piece).kind === "file" &&
     (step === "edit" ||
-      !piece.defines ||
+      (!piece.defines && references.usersOfFile(piece.file).length === 0) ||
       piece.names.includes("default") ||
       functionsIn(piece).some((one) => runs.ranIn(one, "start")))
   );

@@ -1,21 +1,30 @@
 /** Finds the pieces that use a name. It reads no types, so it may find too many. */
+
+import { onceFor } from "../../core/once-for.ts";
 import { moduleNameOf, type ProjectCode } from "../project-code.ts";
 import { declaredRoutesOf, methodsAmong } from "../syntax/declared-routes.ts";
 import { isPython } from "../syntax/languages.ts";
 import { type Chain, ownerOf, type Piece, piecesAround, piecesIn, piecesRunWith, scopeOf } from "../syntax/piece.ts";
+import type { Importers } from "./importers.ts";
 
 export class References {
   readonly #code: ProjectCode;
-  readonly #files: readonly string[];
+  readonly #importers: Importers;
 
-  /** Searches only `files`. */
-  constructor(code: ProjectCode, files: readonly string[]) {
+  /** Searches only the files that may run. */
+  constructor(code: ProjectCode, importers: Importers) {
     this.#code = code;
-    this.#files = files;
+    this.#importers = importers;
   }
 
   /** The users of a definition or an import. With `member`, it leaves out those that read only other members. */
   usersOf(definition: Piece, member?: string): readonly Piece[] {
+    return member === undefined ? this.#allUsersOf(definition) : this.#search(definition, member);
+  }
+
+  readonly #allUsersOf = onceFor((definition: Piece) => this.#search(definition, undefined));
+
+  #search(definition: Piece, member: string | undefined): readonly Piece[] {
     const [named, users] = [new Set([definition]), new Set<Piece>()];
     for (const one of named) {
       const scope = scopeOf(one);
@@ -30,28 +39,22 @@ export class References {
 
   /** The pieces that read a member of this name from any value. `near` keeps to files that name its class or its file. */
   usersOfMember(member: Piece, where: "near" | "anywhere"): readonly Piece[] {
+    return this.#memberUsers(member)[where];
+  }
+
+  readonly #memberUsers = onceFor((member: Piece) => {
     const [name = ""] = member.names;
     const pieces = this.#filesWith(name, member.file).flatMap((file) => this.#code.piecesOf(file));
     const isUnique = pieces.every((one) => one === member || one.kind !== "member" || one.names[0] !== name);
     const words = [...(ownerOf(member)?.names.slice(0, 1) ?? []), moduleNameOf(member.file)];
     const isNear = ({ file }: Piece): boolean =>
       file === member.file || words.some((word) => this.#code.textOf(file).includes(word));
-    return pieces.filter(
-      (one) =>
-        readsMember(one, name) &&
-        !piecesAround(one).includes(member) &&
-        (where === "anywhere" || isUnique || isNear(one)),
-    );
-  }
+    const anywhere = pieces.filter((one) => readsMember(one, name) && !piecesAround(one).includes(member));
+    return { anywhere, near: isUnique ? anywhere : anywhere.filter(isNear) };
+  });
 
-  /** The pieces that import a file, or name it in a text, as `new Worker("./job.js")` does. */
   usersOfFile(file: string): readonly Piece[] {
-    const name = file.replace(/.*\//, "");
-    const loads = (one: Piece): boolean =>
-      this.#code.importsOf(one).files.includes(file) || one.strings.some((text) => `/${text}`.endsWith(`/${name}`));
-    return this.#files
-      .filter((one) => one !== file && this.#code.textOf(one).includes(moduleNameOf(file)))
-      .flatMap((one) => this.#code.piecesOf(one).filter(loads));
+    return this.#importers.of(file).filter((one) => this.#importers.mayRun(one.file));
   }
 
   /** What a name means where `user` stands: a definition, a whole file, or nothing for a name of a library. */
@@ -103,14 +106,19 @@ export class References {
   }
 
   #filesWith(word: string, like: string): readonly string[] {
-    return this.#files.filter((file) => isPython(file) === isPython(like) && this.#code.textOf(file).includes(word));
+    const { files, mayRun } = this.#importers;
+    return files.filter(
+      (file) => isPython(file) === isPython(like) && this.#code.textOf(file).includes(word) && mayRun(file),
+    );
   }
 }
 
+const allDefinitionsIn = onceFor((scope: Piece) =>
+  piecesRunWith(scope).filter(({ kind }) => kind === "definition" || kind === "import"),
+);
+
 function definitionsIn(scope: Piece, name: string): readonly Piece[] {
-  return piecesRunWith(scope).filter(
-    ({ kind, names }) => (kind === "definition" || kind === "import") && names.includes(name),
-  );
+  return allDefinitionsIn(scope).filter(({ names }) => names.includes(name));
 }
 
 function usersIn(scope: Piece, name: string, member: string | undefined): readonly Piece[] {

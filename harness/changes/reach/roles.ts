@@ -39,7 +39,7 @@ export function tablesDefinedBy(piece: Piece, tables: readonly string[]): readon
   if (piece.kind !== "definition" || piece.defines === "function") return [];
   const parts = piecesRunWith(piece);
   const isColumn = (chain: readonly string[]): boolean =>
-    /column$|table$|^define$/i.test(chain.at(-1) ?? "") || chain[0] === "models";
+    /[cC]olumn$|(^t|T)able$|^define$/.test(chain.at(-1) ?? "") || chain[0] === "models";
   if (!parts.some(({ calls }) => calls.some(isColumn)) && !/ table = True/.test(piece.code)) return [];
   const given = parts
     .filter((one) => one === piece || /^(__tablename__|db_table|tableName)$/.test(one.names[0] ?? ""))

@@ -31,8 +31,12 @@ export const declaredRoutesOf = onceFor((piece: Piece): DeclaredRoutes | undefin
   if (parts.slice(1).some((one) => one.kind === "statement" || one.kind === "return")) return undefined;
   if (ROUTE_CALL.test(called[0] ?? "") && piece.strings.length > 0)
     return { methods: [], paths: piece.strings.slice(0, 1) };
+  // A project may wrap the methods of its router, as in `api.postInTransaction("/orders", …)`.
+  const verbs = called.map((name) =>
+    piece.children.at(-1)?.kind === "function" ? name.replace(/(?<=[a-z])[A-Z_].*/, "") : name,
+  );
   const strings = parts.flatMap((one) => one.strings);
-  const routes = { methods: methodsAmong([...called, ...strings]), paths: strings.filter(isPath) };
+  const routes = { methods: methodsAmong([...verbs, ...strings]), paths: strings.filter(isPath) };
   return routes.methods.length > 0 && routes.paths.length > 0 ? routes : undefined;
 });
 

@@ -1,4 +1,5 @@
 /** A source file as a tree of pieces. Comments, layout, and types that a compiler erases are no part of it. */
+import { onceFor } from "../../core/once-for.ts";
 
 /**
  * A `list` is a block, an array, an object, or the body of a class. A `member` is a named entry of one, and an `item`
@@ -69,9 +70,10 @@ function emptyPiece(kind: PieceKind, file: string, span: Span, parent: Piece | u
 }
 
 /** The piece and all pieces in it, in the order of the file. */
-export function piecesIn(piece: Piece): readonly Piece[] {
-  return [piece, ...piece.children.flatMap(piecesIn)];
-}
+export const piecesIn: (piece: Piece) => readonly Piece[] = onceFor((piece) => [
+  piece,
+  ...piece.children.flatMap(piecesIn),
+]);
 
 /** The piece and what runs with it: its lists, but not its functions. */
 export function piecesRunWith(piece: Piece): readonly Piece[] {
