@@ -41,6 +41,7 @@ test("shards with --since merge to the changed routes, and keep other known fail
 
   writeFiles(directory, { "README.md": "A depot" });
   expect(await merged("reports/text")).toMatch(/^SKIP .*no service was started/m);
+  expect(await output(0, "known", "--save", "reports/merged/report.json")).toContain("nothing was saved");
   expect(await output(3, "merge", "reports/text/1")).toContain("shard 2/2 is missing");
 
   writeFiles(directory, { "server.mjs": String(depot.files["server.mjs"]).replace("stock + 2", "stock + 3") });

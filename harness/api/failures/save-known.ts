@@ -10,6 +10,7 @@ import { type KnownFailure, type KnownFile, knownFileText } from "../../report/k
 import type { Report } from "../../report/report.ts";
 import { failedTrialText } from "../../report/reported-route.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
+import { isUnchanged } from "../../report/reporters/selection-lines.ts";
 import { updatedKnown } from "../../report/updated-known.ts";
 import { withKnownKey } from "../../target-file/known-key.ts";
 import { ownCommand } from "../own-command.ts";
@@ -21,6 +22,7 @@ const FILE_NAME = "known.json";
 
 /** Resolves to lines that say what changed. If `known` lists several files, writes the first. */
 export async function saveKnown(reports: readonly Report[]): Promise<readonly string[]> {
+  if (reports.every(isUnchanged)) return ["--since selected no route in that run, so nothing was saved"];
   const target = await targetOf(reports);
   const [path = shownPath(join(target.directory, FILE_NAME)), ...further] = knownPathsOf(target);
   const [old] = (existsSync(path) && (await knownFiles([path]))) || [];

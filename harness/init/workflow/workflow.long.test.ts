@@ -9,7 +9,7 @@ import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { runWorkflowJob } from "../../dev/testing/workflow-job.ts";
 
 /** The timeout is long, because the test installs the package. */
-const BUSY_MACHINE_MS = 300_000;
+const BUSY_MACHINE_MS = 600_000;
 
 /** This migration is slow enough for its result to be cached. */
 const MIGRATE = `import os, pathlib, sqlite3, time
