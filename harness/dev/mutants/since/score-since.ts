@@ -27,7 +27,7 @@ export const SINCE_SERVICES = [
   "outbox",
 ];
 
-const IGNORED = ["node_modules", ".venv", "__pycache__", "reports"];
+const IGNORED = ["node_modules", ".venv", "__pycache__", "reports", ".idemproof"];
 
 /** The harmful mutants, without harmless changes, which would select further routes. */
 export function sinceNames(services: readonly Service[], random: Random): readonly string[] {
@@ -44,7 +44,8 @@ export async function scoreSince(mutant: Mutant, service: Service, options: RunO
   const directory = await committed(mutantOf(service, "none"), options);
   writeFiles(directory, mutant.files);
   const run = async (log: string, ...choice: readonly string[]) => {
-    for (const name of ["reports", "__pycache__"]) rmSync(join(directory, name), { recursive: true, force: true });
+    for (const name of ["reports", ".idemproof", "__pycache__"])
+      rmSync(join(directory, name), { recursive: true, force: true });
     const args = ["run", "target.yaml", "--quick", "--no-minimise", ...limitsOf(mutant, options), ...choice];
     const { output } = await idemproofIn(directory, options, args, `${folderOf(mutant, options.root)}.${log}.txt`);
     return judgementOf(output);
