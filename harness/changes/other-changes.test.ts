@@ -24,7 +24,7 @@ const project = { files, routes, unloaded: /smoke|web|migrations/ };
 test.each<[string, Edits, string]>([
   ["documents", { "README.md": "new", "docs/a.png": "new", ".github/workflows/ci.yml": "on: push" }, "no start"],
   ["a document that the code reads", { "mail.md": "new" }, "all"],
-  ["an earlier report", { "reports/report.json": "{}" }, "no start"],
+  ["an earlier report", { "reports/report.json": "{}", ".idemproof/failures/shop/open.json": "{}" }, "no start"],
   ["a lock file", { "package-lock.json": "{}" }, "all"],
   ["a list of requirements", { "requirements.txt": "flask" }, "all"],
   ["another language", { "worker.go": ["= 1", "= 2"] }, "all"],

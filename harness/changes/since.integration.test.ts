@@ -8,7 +8,7 @@ import { idemproof } from "../dev/testing/command.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 import { changesSince } from "./git-changes.ts";
 
-const SERVER = `const pool = new (require(${JSON.stringify(createRequire(import.meta.url).resolve("pg"))}).Pool)({ connectionString: process.env.DB });
+const SERVER = `const pool = new (require(${JSON.stringify(createRequire(import.meta.url).resolve("pg"))}).Pool)({ connectionString: process.env.DB }).on("error", () => {});
 const routes = {
   "GET /health": async () => {},
   "POST /tips": (key) => pool.query("insert into tips values ($1, 5) on conflict do nothing", [key]),
@@ -17,8 +17,8 @@ const routes = {
 };
 pool.query("create table if not exists tips (key text unique, amount int); create table if not exists fees (like tips including all)").then(() =>
   require("node:http").createServer(async ({ method, url, headers }, response) => {
-    await routes[method + " " + url](headers["idempotency-key"]);
-    response.writeHead(200, { "content-type": "application/json" }).end("{}");
+    const status = await (async () => routes[method + " " + url](headers["idempotency-key"]))().then(() => 200, () => 503);
+    response.writeHead(status, { "content-type": "application/json" }).end("{}");
   }).listen(process.env.PORT, "127.0.0.1"));`;
 
 const FILES = {
@@ -53,8 +53,10 @@ test("a broken handler fails, and each report says that the other route is uncha
   write("server.cjs", SERVER.replace("($1, 5)", "($1 || random(), 5)"));
   const { code, stdout } = await run();
   expect(code, stdout).toBe(1);
-  expect(stdout).toMatch(/^unchanged since main \(\w+\), so not tested: 1 route\nselected POST \/tips: server.cjs:4/m);
-  expect(stdout).not.toContain("/fees");
+  expect(stdout).toMatch(
+    /^unchanged since main \(\w+\), so not tested: POST \/fees\nselected POST \/tips: server.cjs:4/m,
+  );
+  expect(stdout).not.toContain("✓ POST /fees");
   expect(JSON.parse(report("summary.json")).since.unchanged).toEqual(["POST /fees"]);
   for (const file of ["report.md", "report.html", "junit.xml"]) expect(report(file)).toContain("so not tested");
 });

@@ -62,12 +62,14 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   const journeys = Object.entries(stage.target.file.journeys ?? {}).filter(
     ([name]) => again?.journeys.includes(name) ?? true,
   );
+  const selections: ChangedRoutes[] = [];
   let isUsed = false;
   const runOne = async ([name, file]: (typeof journeys)[number], spare?: string) => {
     if (isUsed) await coverage?.enter("start");
     if (isUsed) await target.restore(start, { restarts: true });
     const journey = new JourneyRun(tools, target, name, file, new Agenda(keyChecks, phases));
     const changed = new ChangedRoutes(journey);
+    selections.push(changed);
     const isWanted = (one: JourneyRequest): boolean =>
       spare === undefined ? choice.wants(one) && changed.wants(one) : one.route === spare;
     if (first?.recorded && !isUsed) journey.adopt(first);
@@ -126,7 +128,6 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
         );
         if (chosen?.routes) journey.lostRoutes = [];
         await rounds.playAll();
-        changed.end();
         await prepareScripts(journey.routes.values());
       }
       isDone = !chosen?.isSurvey;
@@ -139,6 +140,8 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
     if (wantsAllRoutes && journey.routes.size === 0) throw noWriter(name, target);
   };
   for (const one of journeys) if (!only || groups.length === 0) await runOne(one);
+  // Only now may the history say that no route was left, because a budget can end the run between two journeys.
+  for (const one of selections) one.end();
   choice.check(since ? undefined : groups.map(({ facts }) => facts.route));
   // A history without a trial proves nothing, so a shard that got no route tests one of another shard.
   for (const one of journeys.filter(([name]) => !since && choice.spares.has(name)))

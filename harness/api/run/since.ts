@@ -35,9 +35,7 @@ export async function partsSince(
   const journeys = parts.flatMap(({ target }) => Object.values(target.file.journeys ?? {}));
   const snapshots = journeys.flatMap(({ snapshot }) => (snapshot ? resolve(directory, snapshot) : []));
   const ownFile = first.source?.kind === "file" ? [first.source.path ?? []].flat() : [];
-  const reports = changes.changed
-    .filter((one) => /\/(history\.ndjson|junit\.xml|open-failures\.json)$/.test(one))
-    .map(dirname);
+  const reports = changes.changed.filter((one) => /\/(history\.ndjson|junit\.xml)$/.test(one)).map(dirname);
   const compared = { ref, base: changes.base };
   const selectRoutes = routeSelector(compared, changes, {
     directory: inRepository(project),

@@ -11,7 +11,7 @@ const ABOUT_PROJECT =
   /(^|\/)(README|CHANGE(LOG|S)|CONTRIBUTING|LICEN[CS]E|NOTICE|AUTHORS|CODEOWNERS)(\.(md|rst|txt))?$/i;
 const DOCUMENT = /\.(mdx?|rst|adoc|pdf|png|jpe?g|gif|svg|webp|ico|s?css|woff2?)$|(^|\/)docs?\/.*\.(txt|html)$/i;
 const OF_TOOLS =
-  /(^|\/)(\.(github|gitlab|circleci|vscode|idea|husky|devcontainer)\/|\.(git(ignore|attributes|keep|lab-ci)|editorconfig|prettier|eslint|pre-commit|env\.(example|sample))[^/]*$|(eslint|prettier)\.config\.\w+$|biome\.jsonc?$)/;
+  /(^|\/)(\.(idemproof|github|gitlab|circleci|vscode|idea|husky|devcontainer)\/|\.(git(ignore|attributes|keep|lab-ci)|editorconfig|prettier|eslint|pre-commit|env\.(example|sample))[^/]*$|(eslint|prettier)\.config\.\w+$|biome\.jsonc?$)/;
 const OF_CONTAINERS = /(^|\/)([\w.-]*Dockerfile[\w.-]*|\.dockerignore|(docker-)?compose[\w.-]*\.ya?ml)$/;
 /** Only whole lines count, and no directive such as `//go:embed` or `# frozen_string_literal: true`. */
 const COMMENT_LINES: readonly (readonly [RegExp, RegExp])[] = [
