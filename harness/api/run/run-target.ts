@@ -140,6 +140,7 @@ export async function outlinesOf(
   whole: TargetParts,
   choices: RunChoices,
 ): Promise<readonly ReturnType<typeof outlineOf>[]> {
+  if (choices.since !== undefined) warn("--dry-run shows the whole run, because --since selects from a recording");
   const parts = partsWithRoutes(whole, routeTexts(choices.route));
   const work = await workOf(parts, withSharedSeed(choices));
   return partsWithScenarios(parts, work.scenarios).map((part) =>

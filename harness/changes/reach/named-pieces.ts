@@ -1,18 +1,10 @@
 /** Follows a changed import, definition, or member to the code that uses its name. */
-import { declaredRoutesOf, methodsAmong } from "../syntax/declared-routes.ts";
-import {
-  functionsIn,
-  isClass,
-  isRemoved,
-  ownerOf,
-  type Piece,
-  piecesAround,
-  piecesIn,
-  piecesRunWith,
-  scopeOf,
-} from "../syntax/piece.ts";
+
+import { declaredRoutesOf } from "../syntax/declared-routes.ts";
+import { functionsIn, isClass, ownerOf, type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
 import { callsNamesake } from "./callers.ts";
-import { isRegistered, isSetting, mayHandleErrors, tablesDefinedBy } from "./roles.ts";
+import { isUsedElsewhere } from "./outside-use.ts";
+import { isRegistered, mayHandleErrors, tablesDefinedBy } from "./roles.ts";
 import type { Search, Trail } from "./search.ts";
 import { requestsUsing } from "./tables.ts";
 
@@ -50,42 +42,8 @@ export function followDefinition(piece: Piece, { step, member }: Trail, search: 
   for (const one of users) search.follow(one, { step: isSeen ? "further" : afterUse(step) });
   if (declaredRoutesOf(piece)) return;
   if (piece.decorators.length > 0 && mayHandleErrors(piece)) search.addAll(piece, "may handle the errors of any route");
-  else if (step !== "further" && !isSeen && isUsedElsewhere(piece, users, step, search))
+  else if (step !== "further" && !isSeen && isUsedElsewhere(piece, users, step === "edit", evidence))
     search.addAll(piece, UNKNOWN_USE);
-}
-
-/** Whether code outside the project may use a definition. */
-function isUsedElsewhere(piece: Piece, users: readonly Piece[], step: Trail["step"], { evidence }: Search): boolean {
-  const { code, references, runs } = evidence;
-  const hasRun = functionsIn(piece).some((one) => runs.requestsOf(one).length > 0);
-  const isNewOrRemoved = code.isNew(piece) || isRemoved(piece);
-  if (isSetting(piece))
-    return !code.isNew(piece) || references.usersOfMember(piece, "anywhere").length + users.length === 0;
-  if (isRegistered(piece) && !hasRun && users.length === 0) return true;
-  // `const timer = setInterval(job)` and `const server = app.listen()` do more than define a name.
-  const calls = piece.defines ? [] : piecesRunWith(piece).flatMap((one) => one.calls);
-  if (
-    calls.some((chain) =>
-      /^(setInterval|setTimeout|use|on|listen|schedule|add_job|CronJob|Worker)$/.test(chain.at(-1) ?? ""),
-    )
-  )
-    return !hasRun || step !== "edit" || !code.isNew(piece);
-  if (users.length > 0 || methodsAmong(piece.names).length > 0) return false;
-  if (
-    piece.awaits ||
-    (calls.length > 0 &&
-      !isRemoved(piece) &&
-      calls.some(([root = ""]) => references.meaningsOf(root, piece).some((one) => !one.defines && !code.isNew(one))))
-  )
-    return true;
-  if (isNewOrRemoved) return piece.names.includes("default") && !hasRun && !piecesIn(piece).some(declaredRoutesOf);
-  return (
-    scopeOf(piece).kind === "file" &&
-    (step === "edit" ||
-      (!piece.defines && references.usersOfFile(piece.file).length === 0) ||
-      piece.names.includes("default") ||
-      functionsIn(piece).some((one) => runs.ranIn(one, "start")))
-  );
 }
 
 export function followMember(piece: Piece, { step }: Trail, search: Search): void {

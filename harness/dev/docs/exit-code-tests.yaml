@@ -2,6 +2,8 @@
 "The run passes, even if cells have `–` or your test misses some routes":
   - "cells that were left out, and a route that no test reaches, do not prevent a pass"
   - "its repaired twin passes, once the snapshot lists the routes that do not replay"
+"`--since` selects no route":
+  - "a change of the README starts no service, also after an earlier run"
 "All failures are saved as known":
   - "after `known --save`, the same failure passes, and another one with the same harm fails"
 "`again` or `replay` finds the failure fixed":

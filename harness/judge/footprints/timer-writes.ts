@@ -2,15 +2,11 @@
  * Tells a timer from a request log. On a slow machine, a timer can write during each retried sample and each GET, so
  * that an effect at the same place looks like a log. But only a log also grows with the replays of the whole run.
  */
+import { LOGGED_REPLAYS_MAX, LOGGED_SHARE } from "../../model/run/tolerances.ts";
 import { type Write, writeOf } from "../../model/run/writes.ts";
 import type { Measure } from "./measures.ts";
 import { isNear } from "./standard.ts";
 import type { Environment } from "./windows.ts";
-
-/** The replays of one operation that count. A counter of requests may lose updates in a larger burst. */
-const REPLAYS_MAX = 2;
-/** The share of those replays that a log must show. A fault may lose some entries. */
-const LOGGED_SHARE = 0.5;
 
 /** Whether the run made too few changes for a write of every request. `measures` has one place, by operation name. */
 export function isSkippedByReplays(measures: ReadonlyMap<string, Measure>, all: readonly Environment[]): boolean {
@@ -27,7 +23,7 @@ export function isSkippedByReplays(measures: ReadonlyMap<string, Measure>, all: 
     for (const { writes, endpoints, successes } of uses) {
       actual += requestsIn(writes);
       if (successes > 0 && required.has(endpoints.join()))
-        expected += 1 + LOGGED_SHARE * Math.min(successes - 1, REPLAYS_MAX);
+        expected += 1 + LOGGED_SHARE * Math.min(successes - 1, LOGGED_REPLAYS_MAX);
     }
   }
   return actual < expected;

@@ -373,3 +373,10 @@ export const USUAL_KEY_CHARACTERS_MAX = 64;
  * once per contract.
  */
 export const FIT_ATTEMPTS_MAX = 100_000;
+
+// Request logs
+
+/** A request log is expected to show this many replays of one operation. A counter may lose updates in a larger burst. */
+export const LOGGED_REPLAYS_MAX = 2;
+/** A request log must show this share of those replays, because a fault may lose some entries. */
+export const LOGGED_SHARE = 0.5;

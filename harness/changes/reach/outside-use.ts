@@ -1,0 +1,38 @@
+/** Decides whether a definition matters beyond the code of the project that uses its name. */
+import { declaredRoutesOf, methodsAmong } from "../syntax/declared-routes.ts";
+import { functionsIn, isRemoved, type Piece, piecesIn, piecesRunWith, scopeOf } from "../syntax/piece.ts";
+import type { Evidence } from "./evidence.ts";
+import { isRegistered, isSetting } from "./roles.ts";
+
+/** `const timer = setInterval(job)` does more than define a name. */
+const STARTS_WORK = /^(setInterval|setTimeout|use|on|listen|schedule|add_job|CronJob|Worker)$/;
+
+/** Without `isEdited`, the definition only uses something that has changed. */
+export function isUsedElsewhere(piece: Piece, users: readonly Piece[], isEdited: boolean, evidence: Evidence): boolean {
+  const { code, references, runs } = evidence;
+  const hasRun = functionsIn(piece).some((one) => runs.requestsOf(one).length > 0);
+  const isNew = code.isNew(piece);
+  if (isSetting(piece)) return !isNew || references.usersOfMember(piece, "anywhere").length + users.length === 0;
+  if (callsOf(piece).some((chain) => STARTS_WORK.test(chain.at(-1) ?? ""))) return !(hasRun && isEdited && isNew);
+  // A function such as `POST` is the handler of a route in its own file.
+  if (users.length > 0 || methodsAmong(piece.names).length > 0) return false;
+  if ((isRegistered(piece) && !hasRun) || piece.awaits || callsOldValue(piece, evidence)) return true;
+  if (isNew || isRemoved(piece))
+    return piece.names.includes("default") && !hasRun && !piecesIn(piece).some(declaredRoutesOf);
+  return scopeOf(piece).kind === "file" && (isEdited || mayBeEntryPoint(piece, evidence));
+}
+
+function callsOf(piece: Piece): Piece["calls"] {
+  return piece.defines ? [] : piecesRunWith(piece).flatMap(({ calls }) => calls);
+}
+
+/** If no code uses the result of `app.configure()`, that call stands there for its effect. */
+function callsOldValue(piece: Piece, { code, references }: Evidence): boolean {
+  const called = callsOf(piece).flatMap(([name = ""]) => references.meaningsOf(name, piece));
+  return called.some((one) => !one.defines && !code.isNew(one));
+}
+
+function mayBeEntryPoint(piece: Piece, { references, runs }: Evidence): boolean {
+  if (piece.names.includes("default") || functionsIn(piece).some((one) => runs.ranIn(one, "start"))) return true;
+  return !piece.defines && references.usersOfFile(piece.file).length === 0;
+}
