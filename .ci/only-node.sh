@@ -10,7 +10,7 @@ mkdir "$home/bin"
 node=$(node -p process.execPath)
 ln -s "$node" "$home/bin/node"
 # Besides npm, only programs that every Linux and macOS has.
-for program in npm sh awk cat grep ls mkfifo sed sleep sort tar tr xargs yes; do
+for program in npm sh awk cat grep ls mkfifo paste sed seq sleep sort tar tr xargs yes; do
   ln -s "$(PATH=${node%/*}:$PATH type -P "$program")" "$home/bin/$program"
 done
 

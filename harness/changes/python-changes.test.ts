@@ -1,7 +1,12 @@
 import { expect, test } from "vitest";
 import { type Edits, selectedAfter } from "../dev/testing/marked-project.ts";
 
-const routes = { join: ["shop_user"], pay: ["shop_payment"], ship: ["shop_parcel"], refund: ["shop_refund", "shop_payment"] };
+const routes = {
+  join: ["shop_user"],
+  pay: ["shop_payment"],
+  ship: ["shop_parcel"],
+  refund: ["shop_refund", "shop_payment"],
+};
 const files = {
   "shop/app.py": `from . import signals, views
 from .money import Input, Ledger
@@ -93,8 +98,16 @@ test.each<[string, Edits, string]>([
   ["the layout of a call", app("book(body)", "book(\n  body,\n)"), "no start"],
   ["a decorator", app("@atomic\n", ""), "pay"],
   ["a dependency", app("    yield", "    yield\n    close()"), "pay"],
-  ["a new import and a new definition", app("app = ", "import os\nLIMIT = int(5)\ndef helper():\n    pass\napp = "), ""],
-  ["a new router", { ...app("app.add_m", "from .gifts import router\napp.include_router(router)\napp.add_m"), "shop/gifts.py": GIFTS }, ""],
+  [
+    "a new import and a new definition",
+    app("app = ", "import os\nLIMIT = int(5)\ndef helper():\n    pass\napp = "),
+    "",
+  ],
+  [
+    "a new router",
+    { ...app("app.add_m", "from .gifts import router\napp.include_router(router)\napp.add_m"), "shop/gifts.py": GIFTS },
+    "",
+  ],
   ["a new path", app("= [path", '= [path("gift/", views.join), path'), ""],
   ["the wrapper of a path", app("once(views.ship)", "views.ship"), "ship"],
   ["a route that the test does not send", app('return "untested"', "return 1"), ""],
@@ -108,7 +121,11 @@ test.each<[string, Edits, string]>([
   ["a task that never ran", money("recovered", "lost"), "all"],
   ["the decorator of a task", money("@shared_task\n", ""), "all"],
   ["the error handler", app("500", "200"), "all"],
-  ["the error handler that one refusal ran", app("(Exception)\ndef respond(error):\n    return 500", "(Exception)  #@join\ndef respond(error):\n    return 200"), "all"],
+  [
+    "the error handler that one refusal ran",
+    app("(Exception)\ndef respond(error):\n    return 500", "(Exception)  #@join\ndef respond(error):\n    return 200"),
+    "all",
+  ],
   ["the error handler of a middleware", { "shop/middleware.py": ["500", "200"] }, "all"],
   ["a removed middleware", app("app.add_middleware(Once)", ""), "all"],
   ["a removed import for its effect", app("signals, ", ""), "all"],

@@ -22,21 +22,55 @@ export interface MarkedProject {
 export function selectedAfter(project: MarkedProject, edits: Edits): string {
   const { files: old, routes, unloaded } = project;
   const files = edited(old, edits);
-  const changes = { files: Object.keys(files), changed: Object.keys(edits), textOf: (file: string) => files[file], oldTextOf: (file: string) => old[file] };
-  const setup = { directory: "", start: ["npm run seed"], tests: ["node smoke.js"], answers: ["smoke.routes.yaml", "target.yaml"], outputs: ["reports"] };
+  const changes = {
+    files: Object.keys(files),
+    changed: Object.keys(edits),
+    textOf: (file: string) => files[file],
+    oldTextOf: (file: string) => old[file],
+  };
+  const setup = {
+    directory: "",
+    start: ["npm run seed"],
+    tests: ["node smoke.js"],
+    answers: ["smoke.routes.yaml", "target.yaml"],
+    outputs: ["reports"],
+  };
   const select = routeSelector({ ref: "main", base: "0" }, changes, setup);
   if (select === undefined) return "no start";
-  const windows = new Map<string, CoverageWindow>([["start", { kind: "start" }], ["idle", { kind: "idle" }]]);
+  const windows = new Map<string, CoverageWindow>([
+    ["start", { kind: "start" }],
+    ["idle", { kind: "idle" }],
+  ]);
   const requests = Object.entries(routes).map(([name, tables]): CoveredRequest => {
     const own = [{ kind: "request" }, { kind: "job" }] as const;
     windows.set(name, own[0]).set(`${name}-job`, own[1]);
     const path = `/${name.replace(/\d/, "")}`;
-    return { route: `POST ${path}`, method: "POST", path, windows: own, tables, writes: tables.slice(0, 1), reads: tables.slice(1), hasJob: tables.includes("outbox") };
+    return {
+      route: `POST ${path}`,
+      method: "POST",
+      path,
+      windows: own,
+      tables,
+      writes: tables.slice(0, 1),
+      reads: tables.slice(1),
+      hasJob: tables.includes("outbox"),
+    };
   });
   const loadedFiles = new Set(Object.keys(files).filter((file) => /\.(js|ts|py)$/.test(file) && !unloaded.test(file)));
   const functions = [...loadedFiles].flatMap((file) => markedFunctions(file, files[file] ?? "", windows));
-  const coverage = { functions, loadedFiles, packages: new Set<string>(), unmappedFiles: new Set<string>(), silentProcesses: [], ...project.coverage };
-  const { changed, unchanged } = select({ requests, tables: [...new Set(Object.values(routes).flat()), "unused"], coverage }).selection;
+  const coverage = {
+    functions,
+    loadedFiles,
+    packages: new Set<string>(),
+    unmappedFiles: new Set<string>(),
+    silentProcesses: [],
+    ...project.coverage,
+  };
+  const { changed, unchanged } = select({
+    requests,
+    tables: [...new Set(Object.values(routes).flat()), "unused"],
+    coverage,
+  }).selection;
   return unchanged.length === 0 ? "all" : changed.map(({ route }) => route.replace("POST /", "")).join(" ");
 }
 
@@ -50,11 +84,20 @@ function edited(old: Files, edits: Edits): Files {
   return Object.fromEntries(files);
 }
 
-function markedFunctions(file: string, text: string, windows: ReadonlyMap<string, CoverageWindow>): readonly RanFunction[] {
+function markedFunctions(
+  file: string,
+  text: string,
+  windows: ReadonlyMap<string, CoverageWindow>,
+): readonly RanFunction[] {
   return [...text.matchAll(/(?:\/\*|#)@([\w,-]+)/g)].flatMap(({ index, 1: names = "" }) => {
     const lineStart = text.lastIndexOf("\n", index) + 1;
     const line = text.slice(0, index).split("\n").length;
-    const place = file.endsWith(".py") ? { name: /def (\w+)/.exec(text.slice(lineStart))?.[1] ?? "" } : { column: index - lineStart };
-    return names.split(",").flatMap((name) => windows.get(name) ?? []).map((window) => ({ file, line, ...place, window }));
+    const place = file.endsWith(".py")
+      ? { name: /def (\w+)/.exec(text.slice(lineStart))?.[1] ?? "" }
+      : { column: index - lineStart };
+    return names
+      .split(",")
+      .flatMap((name) => windows.get(name) ?? [])
+      .map((window) => ({ file, line, ...place, window }));
   });
 }
