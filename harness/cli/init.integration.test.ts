@@ -38,7 +38,7 @@ test(
     expect(routes.flatMap(({ route, result }) => (result === "fail" ? route : []))).toEqual(["POST /payouts"]);
     expect(stderr.match(/^starting the replicas|^recording client$/gm), stderr).toHaveLength(2);
     expect(stderr).toMatch(
-      /bursts: POST \/charges\n\[\d+ cells? done, \d+ left, about \d+ \w+\] clean plays: POST \/payouts/,
+      /held duplicates: POST \/charges\n\[\d+ cells? done, \d+ left, about \d+ \w+\] clean plays: POST \/payouts/,
     );
     expect(stderr).not.toContain("clean plays: POST /login");
     expect(stderr).toMatch(/the time of each phase:\n.* start\n.* recording\n.* clean plays\n/);

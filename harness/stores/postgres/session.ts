@@ -37,7 +37,7 @@ export class PostgresSession extends pg.Client implements AsyncDisposable {
   private constructor(url: string, options: SessionOptions, socket: Socket) {
     super(configurationOf(url, options, socket));
     this.#socket = socket;
-    this.query = oneAtATime(this.query.bind(this));
+    this.query = oneAtATime(this);
   }
 
   /** Connects to the server. On failure, throws a `Failure` with the host and port, but not the password. */
@@ -83,11 +83,11 @@ export function statementLimit(ms: number): string {
  * The driver's own queue is deprecated, and prints a warning. A query that submits itself gives no promise, so its
  * caller must wait for the session.
  */
-function oneAtATime(query: pg.Client["query"]): pg.Client["query"] {
+function oneAtATime(session: PostgresSession): pg.Client["query"] {
   const queue = new SerialQueue();
-  return new Proxy(query, {
-    apply(target, self, parameters) {
-      const send = () => Reflect.apply(target, self, parameters);
+  return new Proxy(session.query, {
+    apply(_target, _self, parameters) {
+      const send = () => Reflect.apply(PostgresSession.prototype.query, session, parameters);
       return parameters[0]?.submit ? send() : queue.run(send);
     },
   });
