@@ -12,6 +12,7 @@ import { RestorableTarget } from "./play/service/restorable-target.ts";
 import { type FirstRecording, observeIdleService } from "./record/idle-service.ts";
 import type { JourneyRequest } from "./record/journey-requests.ts";
 import { TestFailure } from "./record/record-test.ts";
+import { withFailingRoutes } from "./record/request-names.ts";
 import { withQuestionedLines } from "./trials/columns/retry/journey-lines.ts";
 import { explore, noteStates } from "./trials/experiments/states/explore.ts";
 import { replaySequence } from "./trials/fuzz/replay-sequence.ts";
@@ -62,12 +63,20 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   const journeys = Object.entries(stage.target.file.journeys ?? {}).filter(
     ([name]) => again?.journeys.includes(name) ?? true,
   );
+  const failed = again?.failures.flat().flatMap(({ route, partners }) => [route, ...partners]) ?? [];
+  const failing = [...failed, ...(again?.checkedRoutes ?? []), ...(stage.target.knownRoutes ?? [])];
   const selections: ChangedRoutes[] = [];
   let isUsed = false;
   const runOne = async ([name, file]: (typeof journeys)[number], spare?: string) => {
     if (isUsed) await coverage?.enter("start");
     if (isUsed) await target.restore(start, { restarts: true });
-    const journey = new JourneyRun(tools, target, name, file, new Agenda(keyChecks, phases));
+    const journey = new JourneyRun(
+      tools,
+      target,
+      name,
+      withFailingRoutes(file, failing),
+      new Agenda(keyChecks, phases),
+    );
     const changed = new ChangedRoutes(journey);
     selections.push(changed);
     const isWanted = (one: JourneyRequest): boolean =>

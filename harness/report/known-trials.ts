@@ -57,6 +57,10 @@ export function entriesOf(route: string, files: readonly KnownFile[]): readonly 
   return files.flatMap(({ failures }) => failures.flatMap(sidesOf)).filter(({ operation }) => operation === route);
 }
 
+export function failingRoutesIn({ failures }: KnownFile): readonly string[] {
+  return failures.flatMap(sidesOf).flatMap(({ operation }) => operation ?? []);
+}
+
 /** The entry, and each of its races as the other route reports it. The routes of a run decide which one plays a race. */
 export function sidesOf(entry: KnownFailure): readonly KnownFailure[] {
   const { operation, family, trials = [] } = entry;

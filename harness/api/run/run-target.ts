@@ -9,6 +9,7 @@ import type { Scenario } from "../../model/run/scenario.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import type { KnownFile } from "../../report/known-file.ts";
+import { failingRoutesIn } from "../../report/known-trials.ts";
 import { withFit } from "../../report/with-fit.ts";
 import { type Division, divideScenarios } from "../../runner/division.ts";
 import { outlineOf } from "../../runner/outline.ts";
@@ -223,7 +224,10 @@ async function runOnce(
     return finish(asShard({ report: { ...report, notes }, result, judgement, directory }), observer);
   };
   let finished: FinishedRun | null | undefined;
-  const target = await withRoutesInCode(part.target, !choices.route?.length);
+  const target = await withRoutesInCode(
+    { ...part.target, ...(known && { knownRoutes: known.flatMap(failingRoutesIn) }) },
+    !choices.route?.length,
+  );
   const judgement = await run(target, scenarios, invariants, {
     ...engineOptionsOf(part, choices, { size, directory, signal, progress }),
     fitsExcept: choices,

@@ -14,7 +14,7 @@ import { amountFieldsOf } from "./amount-fields.ts";
 import { idFieldsOf } from "./id-fields.ts";
 import { type OnceEvidence, onceEvidenceOf } from "./once-evidence.ts";
 import type { Exchanged, RecordedTest } from "./record-test.ts";
-import { namesOf, type RouteNames } from "./request-names.ts";
+import { type RouteNames, withNames } from "./request-names.ts";
 import type { TaskEvidence } from "./task-evidence.ts";
 
 /** Replaces a response that was not recorded. Replays are then classified against a plain 200. */
@@ -45,8 +45,8 @@ export function requestsOf(
 ): readonly JourneyRequest[] {
   const counts = new Map<string, number>();
   const answers = new Map(Object.entries(journey.routes ?? {}).map(([route, answer]) => [plainRoute(route), answer]));
-  return exchanges.map((one, index) => {
-    const { route, withItem, formerRoute, formerName } = namesOf(one, exchanges, journey);
+  return withNames(exchanges, journey).map(({ withItem, ...one }, index) => {
+    const { route, formerRoute } = one;
     const next = exchanges[index + 1];
     const count = (counts.get(route) ?? 0) + 1;
     counts.set(route, count);
@@ -61,9 +61,6 @@ export function requestsOf(
         ...one,
         ...evidence,
         name: `${prefix}${route}${count > 1 ? ` #${count}` : ""}`,
-        route,
-        formerRoute,
-        formerName,
         answer: plainAnswerOf(answer) ?? (answer && !evidence.onceBy ? "allowed" : undefined),
         scope: scopeOf(answer),
         response,

@@ -20,6 +20,8 @@ const SIGNATURE = /signature|hmac|-sig$/;
 const SIGNED_ROUTE = /hook|notif|\bipn\b/i;
 export const EVENT_ROUTE = /hook|event|notif|callback|inbox|message|\bipn\b/i;
 
+type Exchange = Pick<Exchanged, "request" | "outcome" | "before">;
+
 export interface OnceEvidence {
   readonly onceBy: OnceBy | undefined;
   readonly key: string | undefined;
@@ -46,7 +48,7 @@ export function keyAt(request: HttpRequest, { placement }: Contract["key"]): str
 }
 
 /** Finds a request's idempotency key: where the contract puts it, or else by the names of headers and fields. */
-export function onceEvidenceOf(exchanged: Exchanged, route: string, contract?: Contract): OnceEvidence {
+export function onceEvidenceOf(exchanged: Exchange, route: string, contract?: Contract): OnceEvidence {
   const guessed = guessedEvidence(exchanged, route);
   const key = contract && keyAt(exchanged.request, contract.key);
   if (contract === undefined || key === undefined) return guessed;
@@ -54,7 +56,7 @@ export function onceEvidenceOf(exchanged: Exchanged, route: string, contract?: C
   return { ...guessed, key, onceBy: "header" in contract.key.placement ? "header" : "field" };
 }
 
-function guessedEvidence({ request, outcome, before }: Exchanged, route: string): OnceEvidence {
+function guessedEvidence({ request, outcome, before }: Exchange, route: string): OnceEvidence {
   const fields = [...fieldsOf(request)].map(([pointer, value]) => [snakeCased(pointer.slice(1)), value] as const);
   const header = (name: RegExp) =>
     Object.entries(request.headers)

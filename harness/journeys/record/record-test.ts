@@ -77,7 +77,12 @@ export interface Exchanged {
   /** The tables and dependency routes that the request's background job wrote to. */
   readonly ofJobs?: readonly string[];
   /** Only for a request of a suite. Requests with the same `sequence` ran one after the other on the same stores. */
-  readonly inSuite?: { readonly route: string; readonly formerRoute: string; readonly sequence: number };
+  readonly inSuite?: {
+    readonly route: string;
+    readonly formerRoute: string;
+    readonly wordedRoute?: string | undefined;
+    readonly sequence: number;
+  };
   /** For a request of a suite that ran alone: the credentials of the other users that its test may have. */
   readonly nearUsers?: readonly (readonly (readonly [name: string, value: string])[])[];
 }

@@ -1,7 +1,8 @@
 /** Gives a recorded request the name of its route, and the name under which older files know that route. */
 
-import { type JourneyFile, valueFor } from "../../model/target/journeys.ts";
+import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { handlerRoutesOf } from "./handler-routes.ts";
 import type { Exchanged } from "./record-test.ts";
 import { formerIdWords, idWordsOf, itemWordsOf, routeOf, withFormerIds } from "./route-names.ts";
 
@@ -17,13 +18,37 @@ export interface RouteNames {
 }
 
 type Exchange = Pick<Exchanged, "request" | "before" | "settled" | "way" | "pathTokens" | "inSuite">;
-type Settings = Pick<JourneyFile, "saved" | "routes" | "sentBy" | "differentRequest" | "deliveryFields">;
+type Settings = Pick<JourneyFile, "saved" | "routes" | "sentBy" | "differentRequest" | "deliveryFields"> & {
+  readonly failingRoutes?: readonly string[];
+};
+
+/** Lets the routes of known and saved failures keep their names. */
+export function withFailingRoutes(file: JourneyFile, failingRoutes: readonly string[]): JourneyFile & Settings {
+  return failingRoutes.length === 0 ? file : { ...file, failingRoutes };
+}
+
+/** Names all requests of a recording. */
+export function withNames<One extends Exchange & Pick<Exchanged, "outcome" | "steps">>(
+  all: readonly One[],
+  file: Settings,
+): readonly (One & ReturnType<typeof namesOf>)[] {
+  const named = all.map((one) => ({ ...one, ...namesOf(one, all, file) }));
+  const kept = routesIn(file);
+  const renamed = named.flatMap(({ route, formerRoute }) => (kept.includes(plainRoute(formerRoute)) ? route : []));
+  const routes = handlerRoutesOf(named, [...kept, ...renamed]);
+  return named.map((one, index) => {
+    const route = routes[index] ?? one.route;
+    return route === one.route ? one : { ...one, route, formerRoute: route, withItem: `${one.withItem} ${route}` };
+  });
+}
 
 /** `withItem` keeps a word that selects a row, such as `mug` in `PUT /cart/items/mug`. */
 export function namesOf(one: Exchange, all: readonly Exchange[], file: Settings): RouteNames & { withItem: string } {
   const { request, pathTokens, inSuite } = one;
   if (inSuite) {
-    const { route, formerRoute } = inSuite;
+    const { formerRoute, wordedRoute = inSuite.route } = inSuite;
+    const staysOlder = !isNamedIn(file, wordedRoute) && isNamedIn(file, inSuite.route);
+    const route = staysOlder ? inSuite.route : wordedRoute;
     return { route, withItem: route, formerRoute, formerName: formerRoute };
   }
   const isIdWord = idWordsOf(one, all.slice(0, all.indexOf(one)));
@@ -43,8 +68,18 @@ export function namesOf(one: Exchange, all: readonly Exchange[], file: Settings)
   return { route, withItem, formerRoute: withoutEnvironment(older.route), formerName: older.route };
 }
 
-function isNamedIn({ saved, routes, sentBy, differentRequest, deliveryFields }: Settings, route: string): boolean {
-  return [saved, routes, sentBy, differentRequest, deliveryFields].some(
-    (one) => valueFor<unknown>(route, one) !== undefined,
-  );
+function isNamedIn(file: Settings, route: string): boolean {
+  return routesIn(file).includes(plainRoute(route));
+}
+
+function routesIn({
+  saved,
+  routes,
+  sentBy,
+  differentRequest,
+  deliveryFields,
+  failingRoutes = [],
+}: Settings): readonly string[] {
+  const named = Object.keys({ ...saved, ...routes, ...sentBy, ...differentRequest, ...deliveryFields });
+  return [...named, ...failingRoutes].map(plainRoute);
 }

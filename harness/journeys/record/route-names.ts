@@ -87,7 +87,7 @@ export function withFormerIds(route: string): string {
   return route.replace(/ \S+/, (path) => path.replace(/[^/ ]+/g, (part) => (wasId(part) ? ":id" : part)));
 }
 
-function segmentsOf({ path }: HttpRequest): readonly string[] {
+export function segmentsOf({ path }: HttpRequest): readonly string[] {
   return path.replace(/\?.*/s, "").split("/").map(withLetters);
 }
 

@@ -216,6 +216,8 @@ export interface Target {
   readonly onlyMembers?: readonly string[];
   /** For journeys: the routes that the code of the service declares, such as `DELETE /orders/:id`. */
   readonly routesInCode?: readonly string[];
+  /** For journeys: the routes that the known failures name. They keep those names. */
+  readonly knownRoutes?: readonly string[];
   /** With `--since`. It has no `selectRoutes` if only documents and comments have changed. */
   readonly since?: Since;
   /** For journeys: reads the code of the service. */

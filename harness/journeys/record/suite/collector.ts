@@ -12,7 +12,7 @@ import { type AfterMessage, type BeforeMessage, type HookMessage, responseIn } f
 import { RequestLog } from "./request-log.ts";
 import { responseInWords } from "./response-words.ts";
 import type { RouteNamer } from "./suite-routes.ts";
-import { bestOf, chosenWays, mocksOf, READS, REQUESTS_OF_A_WAY, usualTablesIn } from "./ways.ts";
+import { bestOf, chosenWays, mocksOf, READS, REQUESTS_OF_A_WAY, useOf, usualTablesIn } from "./ways.ts";
 
 /**
  * Reading the rows slows the suite, so each path has three limits: on all readings, on those for a GET that has not
@@ -84,9 +84,9 @@ export class Collector {
   async #begin(message: BeforeMessage): Promise<OpenRequest> {
     const { process, method, path } = message;
     this.count += 1;
-    const { route } = this.#nameOf(exactRequest(method, path, [], new Uint8Array()));
-    const counts = this.#counts.get(route) ?? { all: 0, useless: 0, hasWritten: false, hasOperations: false };
-    this.#counts.set(route, counts);
+    const use = useOf(this.#nameOf(exactRequest(method, path, [], new Uint8Array())));
+    const counts = this.#counts.get(use) ?? { all: 0, useless: 0, hasWritten: false, hasOperations: false };
+    this.#counts.set(use, counts);
     const mayWrite = !READS.test(method) || counts.hasWritten || counts.all < READINGS.ofReads;
     const isWithinLimits = counts.hasOperations || (counts.all < READINGS.most && counts.useless < READINGS.useless);
     const window = this.#database.windows.open(process);
@@ -101,7 +101,8 @@ export class Collector {
     const request = exactRequest(method, path, headers, Buffer.from(body, "base64"));
     const named = { ...message.sent, ...this.#nameOf(request, message.params), atMs, response: responseIn(message) };
     const { route, response } = named;
-    counts.hasOperations ||= route.split(" ").length > 2;
+    const { handler } = this.#nameOf(exactRequest(method, path, [], new Uint8Array()));
+    counts.hasOperations ||= route.split(" ").length > 2 || named.handler !== handler;
     keepSecretsOf({ headers: request.headers, url: path, body: bodyTextOf(request) });
     if (status >= 400) {
       if (!READS.test(method) && !NO_ROUTE.includes(status) && !this.#gaps.has(route))
@@ -128,7 +129,7 @@ export class Collector {
   async #keep(sent: LoggedRequest, reading: RowReading, window: WriteWindow): Promise<boolean> {
     const { changed, rowsBefore } = await reading.compare();
     if (changed.length === 0 && READS.test(sent.method)) return !this.#gaps.delete(sent.route);
-    const name = `${sent.route} ${changed}`;
+    const name = `${useOf(sent)} ${changed}`;
     const way = this.#ways.get(name) ?? [];
     const worst = way[REQUESTS_OF_A_WAY - 1];
     if (worst !== undefined && mocksOf(worst) <= mocksOf(sent)) return false;

@@ -2,6 +2,7 @@
 import type { SourceFile } from "../../../detect/source/project-files.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { routeOf, withFormerIds } from "../route-names.ts";
+import { likelyHandlerOf } from "../selectors.ts";
 import type { NamedRequest } from "./harvest.ts";
 
 /** Such as `withdraw`, `wallet.createV2`, or a batch of tRPC: `deposit,withdraw`. */
@@ -10,7 +11,7 @@ const PROCEDURE = /^[a-z](?:[a-zA-Z_.,-]|(?<=[vV])\d)*$/;
 export type RouteNamer = (
   request: HttpRequest,
   params?: readonly string[],
-) => Pick<NamedRequest, "route" | "formerRoute">;
+) => Pick<NamedRequest, "route" | "formerRoute" | "wordedRoute" | "handler">;
 
 /**
  * A parameter of the router is an id, unless it ends the path of a POST and the code of the service spells its value.
@@ -19,10 +20,12 @@ export type RouteNamer = (
 export function routeNamerFor(sources: readonly SourceFile[]): RouteNamer {
   const words = new Set(sources.flatMap(({ text }) => text.match(/[a-z][\w-]*/gi) ?? []));
   return (request, params = []) => {
-    const formerRoute = withFormerIds(routeOf(request, () => false, params));
+    const worded = routeOf(request, () => false, params);
+    const formerRoute = withFormerIds(worded);
     const [, last = ""] = /^[^?]*\/([^/?]+)\/?(\?|$)/.exec(request.path) ?? [];
     const isProcedure =
       request.method === "POST" && PROCEDURE.test(last) && last.split(/[.,]/).every((one) => words.has(one));
-    return { formerRoute, route: isProcedure ? formerRoute.replace(/:id(?=\/?( |$))/, last) : formerRoute };
+    const named = (route: string): string => (isProcedure ? route.replace(/:id(?=\/?( |$))/, last) : route);
+    return { formerRoute, route: named(formerRoute), wordedRoute: named(worded), handler: likelyHandlerOf(request) };
   };
 }

@@ -17,7 +17,7 @@ export function chosenWays(all: readonly SuiteRequest[]): Pick<Harvest, "ways" |
   const routes = [...grouped(sorted, ({ route }) => route).values()].map((requests) => {
     // If no request of a route has written, those requests are still kept: a mock may have taken their writes.
     const writing = requests.filter((one) => ownTablesOf(one).length > 0);
-    const byTables = grouped(writing.length > 0 ? writing : requests, (one) => ownTablesOf(one).join());
+    const byTables = grouped(writing.length > 0 ? writing : requests, (one) => `${ownTablesOf(one)} ${useOf(one)}`);
     const ways = [...byTables.keys()].sort().map((tables) => bestOf(byTables.get(tables) ?? []));
     return { ways, isReader: writing.length === 0 && READS.test(requests[0].method) };
   });
@@ -27,6 +27,15 @@ export function chosenWays(all: readonly SuiteRequest[]): Pick<Harvest, "ways" |
     ways: routes.flatMap((route) => (leftOut.includes(route) ? [] : route.ways)),
     notes: leftOut.length > 0 ? [note] : [],
   };
+}
+
+/** Differs for two requests that may get different routes after their replay. */
+export function useOf({
+  route,
+  wordedRoute = route,
+  handler = "",
+}: Pick<SuiteRequest, "route" | "wordedRoute" | "handler">): string {
+  return `${wordedRoute} ${handler}`;
 }
 
 export function usualTablesIn(all: readonly SuiteRequest[]): readonly string[] {

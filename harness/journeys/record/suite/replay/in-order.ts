@@ -10,7 +10,7 @@ import { exactRequest, fieldsOf } from "../../../../actions/request/exact-reques
 import { grouped } from "../../../../core/grouped.ts";
 import type { RequestLinks, TextResponse } from "../../../../model/run/suite-requests.ts";
 import type { LoggedRequest, NamedRequest } from "../harvest.ts";
-import { READS } from "../ways.ts";
+import { READS, useOf } from "../ways.ts";
 import { preludesOf } from "./preludes.ts";
 import { type ReplayResult, type ReplayTools, WRITES_NOTHING, writtenBy } from "./replay-tools.ts";
 import type { Accepted } from "./service-client.ts";
@@ -46,11 +46,11 @@ export class OrderedReplay {
     const chosen = this.#chosen(isWanted);
     for (const [at, index] of chosen.entries()) {
       this.#tools.tell(at, chosen.length);
-      const refusals = [...this.#refused.keys()].filter((one) => this.#at(one).route === this.#at(index).route);
+      const refusals = [...this.#refused.keys()].filter((one) => useOf(this.#at(one)) === useOf(this.#at(index)));
       const form = formOf(this.#at(index));
       const alike = this.#sequences
         .flatMap(({ accepted }) => accepted)
-        .filter(({ request }) => request.route === this.#at(index).route && formOf(request) === form);
+        .filter(({ request }) => useOf(request) === useOf(this.#at(index)) && formOf(request) === form);
       if (refusals.length < LIMITS.refusals && alike.length < LIMITS.alike) await this.#place(index);
     }
     for (const what of BORROWING_ROUNDS)
@@ -71,7 +71,7 @@ export class OrderedReplay {
   #chosen(isWanted: (request: LoggedRequest) => boolean): readonly number[] {
     const wanted = this.#log.flatMap((one, index) => (isWanted(one) ? index : []));
     const idOf = (index: number) => [index, ...this.#links.sourcesOf(index)].map((one) => this.#textOf(one)).join();
-    return [...grouped(wanted, (index) => this.#at(index).route).values()]
+    return [...grouped(wanted, (index) => useOf(this.#at(index))).values()]
       .flatMap((same) =>
         READS.test(this.#at(same[0]).method)
           ? same.slice(0, LIMITS.reads)

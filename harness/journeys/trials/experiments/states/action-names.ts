@@ -63,8 +63,8 @@ export function labelIn(name: string): string | undefined {
 }
 
 /** Keeps the last word of the path, the operation after it, and a method other than POST. */
-function shortNameOf(route: string): string {
+export function shortNameOf(route: string): string {
   const [method, path = "", ...operation] = route.split(" ");
-  const word = path.split("/").findLast((one) => /^\w/.test(one)) ?? path;
+  const word = path.split("/").findLast((one) => /^[\w\p{L}]/u.test(one)) ?? path;
   return [...(method === "POST" ? [] : [method]), ...(operation.length > 0 ? operation : [word])].join(" ");
 }

@@ -1,0 +1,153 @@
+/**
+ * Splits a route whose requests run different handlers, so that `/json?func=save` becomes `POST /json save`.
+ * Only the statements and calls of the recording decide, so each language and each command gets the same names.
+ */
+
+import { grouped } from "../../core/grouped.ts";
+import { plainRoute } from "../../model/target/journeys.ts";
+import { changedRows, holds } from "../play/state/checkpoint.ts";
+import { EVENT_ROUTE, onceEvidenceOf } from "./once-evidence.ts";
+import type { Exchanged } from "./record-test.ts";
+import { isName, type Selector, selectorsIn } from "./selectors.ts";
+
+/** A table that this many handlers all write is taken for their log. */
+const SHARING_MIN = 3;
+
+export interface RoutedRequest
+  extends Pick<Exchanged, "request" | "outcome" | "before" | "settled" | "steps" | "pathTokens"> {
+  readonly route: string;
+}
+
+interface Use extends Selector {
+  readonly exchange: RoutedRequest;
+  readonly merged: string;
+  /** The name of the route if the word selects its handler. */
+  readonly split: string;
+  /** Equal for the uses whose words compete. */
+  readonly choice: string;
+}
+
+interface Work {
+  readonly statements: readonly string[];
+  readonly written: readonly string[];
+  readonly touched: readonly string[];
+}
+
+/** Returns the route of each request. `kept` has the routes that the user's files name, which stay as they are. */
+export function handlerRoutesOf(all: readonly RoutedRequest[], kept: readonly string[]): readonly string[] {
+  const routes = new Map(all.map((one) => [one, one.route]));
+  const names = kept.map(plainRoute);
+  const selectors = all.flatMap((exchange) => possibleSelectorsOf(exchange).map((one) => ({ ...one, exchange })));
+  const inOrder = selectors.toSorted((one, other) => rankOf(one) - rankOf(other));
+  for (const ofSlot of grouped(inOrder, ({ slot }) => slot).values()) {
+    const uses = ofSlot.map((one) => useOf(one, one.exchange, routes.get(one.exchange) ?? ""));
+    for (const rivals of grouped(uses, ({ choice }) => choice).values())
+      for (const { exchange, split } of usesToSplit(rivals, names)) routes.set(exchange, split);
+  }
+  return [...routes.values()];
+}
+
+function possibleSelectorsOf(exchange: RoutedRequest): readonly Selector[] {
+  const { request, route, pathTokens } = exchange;
+  const [, path = "", operation] = route.split(" ");
+  if (operation !== undefined) return [];
+  // The events of one webhook share their ids and their order, so they stay one route.
+  const isEvent = EVENT_ROUTE.test(route) || onceEvidenceOf(exchange, route).onceBy === "event";
+  const query = new URLSearchParams(request.path.split("?")[1]);
+  return selectorsIn(request).filter(({ slot, word, hint }) => {
+    if (typeof slot === "string") return !isEvent || (hint === "slot" && query.has(slot.slice(1)));
+    const isSecret = pathTokens.includes(word) || pathTokens.includes(encodeURI(word));
+    return !isSecret && (hint !== undefined || path.split("/")[slot] === ":id");
+  });
+}
+
+/** A likely selector goes first, so that a field which only varies with it names nothing. */
+function rankOf({ slot, hint }: Selector): number {
+  return typeof slot === "number" ? 0 : hint ? 1 : 2;
+}
+
+function useOf(selector: Selector, exchange: RoutedRequest, merged: string): Use {
+  const { slot, word, hint } = selector;
+  const withWord = (text: string): string =>
+    typeof slot === "string"
+      ? `${merged} ${text}`
+      : merged.replace(/(?<= )\S+/, (path) => path.split("/").with(slot, text).join("/"));
+  // One dispatcher serves all methods. Without a hint, the method alone would explain other work.
+  const choice = hint === "slot" ? merged.replace(/\S+/, "") : withWord(":id");
+  return { ...selector, exchange, merged, split: withWord(word), choice };
+}
+
+function usesToSplit(uses: readonly Use[], kept: readonly string[]): readonly Use[] {
+  const open = uses.filter(({ word, merged, split }) => isName(word) && merged !== split);
+  const saved = open.filter(({ split }) => kept.some((name) => `${name} `.startsWith(`${plainRoute(split)} `)));
+  const isMerged = saved.length === 0 && open.some(({ merged }) => kept.includes(plainRoute(merged)));
+  if (open.length === 0 || isMerged) return [];
+  const accepted = uses.filter(({ exchange: { outcome } }) => outcome?.kind === "responded" && outcome.status < 400);
+  if (selectsHandlers(accepted)) return open.filter(({ word }) => accepted.some((one) => one.word === word));
+  // An older file may have a slug in a path, which `formerRoute` matches.
+  return saved.filter(({ slot, hint }) => typeof slot === "string" || hint);
+}
+
+/** The less a word looks like the name of a handler, the more the work of its requests must differ. */
+function selectsHandlers(uses: readonly Use[]): boolean {
+  const isUsualSlot = uses.every(({ hint }) => hint === "slot");
+  const byWord = [...grouped(uses, ({ word }) => word).values()];
+  if (byWord.length < 2 || !(isUsualSlot || uses.every(({ word }) => isName(word)))) return false;
+  const words = isUsualSlot ? [] : byWord.map(([{ word }]) => word).sort((one, other) => other.length - one.length);
+  const works = byWord.map((same) => workOf(same, words));
+  const hasPair = (differs: (one: Work, other: Work) => boolean): boolean =>
+    works.some((one) => works.some((other) => differs(one, other) && differs(other, one)));
+  const haveOwn = (part: keyof Work) => hasPair((one, other) => one[part].some((name) => !other[part].includes(name)));
+  const isStored = (when: "before" | "settled"): boolean =>
+    byWord.some(([{ word, exchange }]) => [word, word.toLowerCase()].some((one) => holds(exchange[when], `"${one}"`)));
+  const areAlike = new Set(works.map(({ statements }) => String(statements.toSorted()))).size === 1;
+  if (isUsualSlot) return !areAlike && (haveOwn("written") || !byWord.every(isData));
+  // A word that is stored already names a user or an object.
+  if (!haveOwn("statements") || isStored("before")) return false;
+  const areFunctions = byWord.filter(([{ hint }]) => hint).length > 1;
+  if (areFunctions && !isStored("settled")) return true;
+  const isLog = (place: string): boolean =>
+    areFunctions && works.length >= SHARING_MIN && works.every(({ written }) => written.includes(place));
+  return hasPair((one, other) => {
+    const own = one.written.filter((place) => !isLog(place));
+    return own.length > 0 && own.every((place) => !other.touched.includes(place));
+  });
+}
+
+/** Whether the service stores the word, as it does with the `action` of a vote. */
+function isData(uses: readonly Use[]): boolean {
+  return uses.some(({ word, exchange }) => holds(exchange.settled, `"${word}"`));
+}
+
+/** Leaves out `words`, because one handler may put the name of a tenant into a schema, a Redis key, or a call. */
+function workOf(uses: readonly Use[], words: readonly string[]): Work {
+  const steps = uses.flatMap(({ exchange }) => stepsOf(exchange));
+  const plain = (names: readonly string[]): readonly string[] =>
+    [...new Set(names)].map((name) =>
+      words.reduce((rest, word) => rest.replaceAll(word.toLowerCase(), ""), name.toLowerCase()),
+    );
+  return {
+    statements: plain(steps.map(({ place, text }) => `${place} ${text}`)),
+    written: plain(steps.flatMap(({ place, isWrite }) => (isWrite ? place : []))),
+    touched: plain(steps.flatMap(({ place, tables }) => [place, ...tables])),
+  };
+}
+
+/** The changed rows replace the statements that no proxy sees, such as those of SQLite. */
+function stepsOf({ steps, before, settled }: RoutedRequest) {
+  const own = steps.filter(({ at }) => !at.isLate && at.kind !== "commit");
+  const rows = steps.some(({ at }) => at.kind === "write") ? [] : changedRows(before, settled);
+  return [
+    ...own.map(({ at: { place, kind, statement }, tables }) => ({
+      place,
+      tables,
+      text: statement?.name,
+      isWrite: kind === "write" || kind === "call",
+    })),
+    ...rows.map(({ place, before: was, after: is }) => {
+      const text =
+        was && is ? String(Object.keys(is).filter((name) => is[name] !== was[name])) : is ? "insert" : "delete";
+      return { place, tables: [], text, isWrite: true };
+    }),
+  ];
+}

@@ -1,0 +1,51 @@
+/** Lists the parts of a request that may select its handler, such as `save` in `/json?func=save`. */
+
+import { fieldsOf } from "../../actions/request/exact-request.ts";
+import type { HttpRequest } from "../../model/target/operation.ts";
+import { isSecretOrCardField } from "../../model/target/secret-names.ts";
+import { segmentsOf } from "./route-names.ts";
+
+const USUAL_FIELD =
+  /^[_-]?(func(tion)?|fn|act(ion)?|op(eration)?|cmd|command|do|handler|intent|proc(edure)?)(_?name)?$/i;
+const HEADERS = ["soapaction", "x-amz-target"];
+/** A name in code. Digits may only give a version, because generated values have digits too. */
+const NAME = /^(?=.{2,80}$)\p{L}(?:[\p{L}_./:-]|(?<=[vV]\d?)\d)*$/u;
+/** Such as `ClaimReward`, `claimVIPRewardV2`, or `shop.v1.Orders`. Random letters seldom form such words. */
+const CAMEL_CASE = /^(?=.+[A-Z])[A-Za-z][a-z]+(?:\.?[A-Z]{1,5}[a-z]+|\.[a-z]{2,}|\.?[vV]\d+)+[A-Z]{0,4}$/;
+
+export interface Selector {
+  /** A JSON pointer, the name of a header, or the index of a segment of the path. */
+  readonly slot: string | number;
+  readonly word: string;
+  /** `slot`: services usually name their handlers there. `word`: only the word looks like the name of a function. */
+  readonly hint: "slot" | "word" | undefined;
+}
+
+export function selectorsIn(request: HttpRequest): readonly Selector[] {
+  const inPath = segmentsOf(request).map(
+    (word, slot): Selector => ({ slot, word, hint: CAMEL_CASE.test(word) ? "word" : undefined }),
+  );
+  const inFields = [...fieldsOf(request)].flatMap(([slot, word]): Selector | [] => {
+    const name = slot.slice(1);
+    if (name.includes("/") || isSecretOrCardField(name)) return [];
+    // A `method` may also be one of payment.
+    const isFunction = name === "method" && isName(word) && (CAMEL_CASE.test(word) || word.includes("."));
+    return { slot, word, hint: USUAL_FIELD.test(name) ? "slot" : isFunction ? "word" : undefined };
+  });
+  const inHeaders = HEADERS.flatMap((slot): Selector | [] => {
+    const word = request.headers[slot]?.split(/\W/).findLast(Boolean);
+    return word ? { slot, word, hint: "slot" } : [];
+  });
+  return [...inPath, ...inHeaders, ...inFields];
+}
+
+export function isName(word: string): boolean {
+  return NAME.test(word);
+}
+
+/** The words that look like the name of a handler, before any statement is known. */
+export function likelyHandlerOf(request: HttpRequest): string {
+  return selectorsIn(request)
+    .flatMap(({ word, hint }) => (hint && isName(word) ? word : []))
+    .join(" ");
+}
