@@ -191,13 +191,15 @@ export class Play {
   #toSend({ request, follows, sign }: FixedRequest): HttpRequest {
     const response = follows && this.#successes.get(follows.member);
     const own = response ? follows.after(response) : request;
-    const sent = this.setting.target.aliases.toService(own);
+    const { aliases, signIns } = this.setting.target;
+    const sent = aliases.toService(signIns.toService(own));
     return sent === own ? own : (sign?.(sent) ?? sent);
   }
 
   /** Sends the named requests simultaneously, spread over the replicas from `replica` onwards. */
   async send(names: readonly string[], replica: number, options: SendOptions = {}): Promise<readonly ReadResponse[]> {
     const { target, tools } = this.setting;
+    await target.signIns.renewFor(names.map((name) => this.setting.requestOf(name).request));
     const replicas = this.trial.plan.crossesReplicas ? tools.stage.running.urls.length : this.setting.replicas;
     const { isOneReplica, isThroughLink = false, isFaulted = false, delayMs = 0, hangsUp } = options;
     await target.untilUp();
@@ -211,7 +213,7 @@ export class Play {
     });
     const [from, follows] = [performance.now(), this.end.responses.length];
     const received = await target.gate.asking(() => this.trial.sendBuilt(members, built));
-    const outcomes = received.map((one) => target.aliases.fromService(one));
+    const outcomes = received.map((one) => target.signIns.fromService(target.aliases.fromService(one)));
     this.setting.tools.stage.signal.throwIfAborted();
     const read = names.flatMap((name, at) => (outcomes[at] ? this.#read(name, outcomes[at], isFaulted, follows) : []));
     for (const { member, reading } of read) {

@@ -27,7 +27,14 @@ export interface Stage {
 export type Environment = ReturnType<typeof environmentOf>;
 
 export function environmentOf(index: number) {
-  return { index, kills: 0, trialPlans: new Set<object>(), strays: new StrayWrites(), settle: () => undefined };
+  return {
+    index,
+    kills: 0,
+    trialPlans: new Set<object>(),
+    signIns: { mayHelp: () => false, mayHelpRetry: () => false },
+    strays: new StrayWrites(),
+    settle: () => undefined,
+  };
 }
 
 /** Gives an object with only some members the type of the whole. A missing member fails the simulation when it is used. */

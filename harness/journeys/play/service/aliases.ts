@@ -7,14 +7,13 @@
 import { hash } from "node:crypto";
 import { replyOf } from "../../../actions/action.ts";
 import { offersIn } from "../../../actions/offers.ts";
-import { bodyTextOf, changed, headersOf } from "../../../actions/request/exact-request.ts";
 import { scrambled } from "../../../core/scrambled.ts";
 import { differingIds, firstOf, withEdits } from "../../../model/run/layered-rows.ts";
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
 import { withRowMap } from "../../../model/run/table-state.ts";
 import type { HttpRequest, Outcome, Responded } from "../../../model/target/operation.ts";
-import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
 import { type Checkpoint, holds } from "../state/checkpoint.ts";
+import { type Rename, renamedOutcome, renamedRequest, renaming, textOf } from "./renaming.ts";
 
 const RANDOM = /^(?!\d{4}-\d\d-\d\d)(?=.*[a-z])(?=.*\d)[\w-]{20,}$/i;
 const CHANGED_CHARACTERS = 12;
@@ -25,14 +24,12 @@ const FORMS = [(text: string) => text, (text: string) => hash("sha256", text, "h
 export const ALIAS_LEVELS = ["customers", "objects"] as const;
 export type AliasLevel = (typeof ALIAS_LEVELS)[number];
 
-interface Exchange {
+export interface Exchange {
   readonly request: HttpRequest;
   readonly response: Responded;
   readonly before: Checkpoint;
   readonly settled: Checkpoint;
 }
-
-type Rename = (text: string) => string;
 
 export class Aliases {
   /** The highest level that has made a request work again. */
@@ -87,22 +84,11 @@ export class Aliases {
   }
 
   toService(request: HttpRequest): HttpRequest {
-    if (this.#current === undefined || this.#current.outward(textOf(request)) === textOf(request)) return request;
-    const [{ outward }, text] = [this.#current, bodyTextOf(request)];
-    const copy = changed(request, {
-      path: outward(request.path),
-      headers: headersOf(request).map(([name, value]) => [name, outward(value)]),
-      ...(outward(text) !== text && { body: Buffer.from(outward(text)) }),
-    });
-    keepSecretsOf({ url: copy.path, headers: copy.headers, body: bodyTextOf(copy) });
-    return copy;
+    return this.#current ? renamedRequest(request, this.#current.outward) : request;
   }
 
   fromService(outcome: Outcome): Outcome {
-    if (this.#current === undefined || outcome.kind !== "responded") return outcome;
-    const { inward } = this.#current;
-    const headers = Object.fromEntries(Object.entries(outcome.headers).map(([name, value]) => [name, inward(value)]));
-    return { ...outcome, headers, body: { ...outcome.body, text: inward(outcome.body.text) } };
+    return this.#current ? renamedOutcome(outcome, this.#current.inward) : outcome;
   }
 
   get #values(): ReadonlyMap<string, AliasLevel> {
@@ -146,16 +132,6 @@ function renamedTable(table: TableState, seed: TableState | undefined, rename: R
   if (edits.every(([id]) => rows.has(id)) || firstOf(rows) !== rows) return withRowMap(table, rows);
   // Some stores find a row with a new key by its position.
   return withRowMap(table, new Map([...table.rows].map(([id, row]) => [rename(id), rows.get(rename(id)) ?? row])));
-}
-
-function textOf(request: HttpRequest): string {
-  return `${request.path} ${Object.values(request.headers)} ${bodyTextOf(request)}`;
-}
-
-function renaming(pairs: readonly (readonly [from: string, to: string])[]): Rename {
-  const names = new Map(pairs);
-  const pattern = new RegExp([...names.keys()].sort((one, other) => other.length - one.length).join("|"), "g");
-  return (text) => text.replace(pattern, (value) => names.get(value) ?? value);
 }
 
 /** Keeps the format, and the start, by which rows may be sorted. */

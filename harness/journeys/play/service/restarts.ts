@@ -4,6 +4,7 @@ import type { RunningTarget } from "../../../environment/running-target.ts";
 import { until } from "../../../environment/until.ts";
 import type { Polls } from "../background/polls.ts";
 import type { Gate } from "../gate/gate.ts";
+import type { SignIns } from "./sign-ins.ts";
 import type { UserRights } from "./user-rights.ts";
 
 /** How long a restarted worker may take to ask its queue for a job. */
@@ -14,8 +15,10 @@ export class Restarts {
   readonly #gate: Gate;
   readonly #polls: Polls;
   readonly #rights: UserRights;
+  readonly #signIns: SignIns;
 
-  constructor(running: () => RunningTarget, gate: Gate, polls: Polls, rights: UserRights) {
+  constructor(running: () => RunningTarget, gate: Gate, polls: Polls, rights: UserRights, signIns: SignIns) {
+    this.#signIns = signIns;
     this.#running = running;
     this.#gate = gate;
     this.#polls = polls;
@@ -29,6 +32,7 @@ export class Restarts {
     const names = workers?.all.map(({ name }) => name) ?? [];
     await this.#starting(async () => {
       await settleAll([...replicas.map((one) => controls.kill?.(one)), ...names.map((name) => workers?.kill(name))]);
+      if (replicas.includes(0)) this.#signIns.noteRestart();
       for (const replica of replicas) await controls.restart?.(replica);
       await settleAll(names.map((name) => workers?.untilBack(name)));
     });
@@ -56,6 +60,7 @@ export class Restarts {
         ...urls.map((_, replica) => controls.kill?.(replica)),
         ...names.map((name) => workers?.kill(name)),
       ]);
+      this.#signIns.noteRestart();
       await meanwhile();
       // Start all processes in parallel, since the migrations have already run.
       // A process that fails in a collision is started again.

@@ -16,12 +16,13 @@ import { ControlLost } from "../../play/clean/control.ts";
 import { expiredTokenIn } from "../../play/clean/expired-token.ts";
 import { hasKill } from "../../play/findings.ts";
 import type { RouteRun } from "../../play/route-run.ts";
+import { SignedOut } from "../../play/service/sign-ins.ts";
 import { TestFailure } from "../../record/record-test.ts";
 import { tryBursts } from "../columns/at-once/duplicates.ts";
 import { tryRepeat } from "../columns/retry/repeats.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import type { JourneyRun } from "../schedule/journey-run.ts";
-import { recoverByRestarts } from "../schedule/restart-recovery.ts";
+import { keepsSessions, recoverByRestarts } from "../schedule/restart-recovery.ts";
 import { Composer } from "./composer.ts";
 import { ingredientsOf, tryLostReplies } from "./ingredients.ts";
 import { RouteSearch } from "./route-search.ts";
@@ -50,6 +51,7 @@ export class JourneySearch {
     await recoverByRestarts(journey, this.#routes);
     if (this.#routes.some(isLost) && journey.slowDown()) await this.#recordAgain(this.#routes.filter(isLost));
     journey.compareRepeats();
+    await keepsSessions(this.#open);
     const endsAt = Math.max(this.#fuzz.endsAt, performance.now() + this.#fuzz.leastMs);
     while (performance.now() < endsAt) {
       const [next] = this.#open.toSorted((one, other) => this.#searchOf(one).spentMs - this.#searchOf(other).spentMs);
@@ -94,7 +96,7 @@ export class JourneySearch {
         while (!this.#isDone(route) && performance.now() < endsAt) await search.draw(run, composer);
       });
     } catch (error) {
-      if (!(error instanceof ControlLost)) throw error;
+      if (!(error instanceof ControlLost || error instanceof SignedOut)) throw error;
       // The recorded request no longer works, so discard the new trials.
       // Keep the reruns that confirm a failure: the request was checked right before each.
       run.trials = run.trials.filter((one) => trials.has(one) || one.end.isSecondPlay);

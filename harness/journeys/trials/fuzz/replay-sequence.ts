@@ -3,12 +3,13 @@
 import { Failure } from "../../../core/fail.ts";
 import type { GeneratedPlan } from "../../../model/run/generated-plan.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
+import { hasKill } from "../../play/findings.ts";
 import { tryAll } from "../columns/try-plans.ts";
 import { prepareRival } from "../experiments/rivals/join-rival.ts";
 import { join } from "../journey-route.ts";
 import type { KeptStage } from "../replay/chosen-trials.ts";
 import type { JourneyRun } from "../schedule/journey-run.ts";
-import { recoverByRestarts } from "../schedule/restart-recovery.ts";
+import { keepsSessions, recoverByRestarts } from "../schedule/restart-recovery.ts";
 import { ingredientsOf, tryLostReplies } from "./ingredients.ts";
 
 export async function replaySequence(journey: JourneyRun, group: string, plan: GeneratedPlan, { keep }: KeptStage) {
@@ -16,6 +17,7 @@ export async function replaySequence(journey: JourneyRun, group: string, plan: G
   const route = journey.routes.get(group);
   if (route === undefined || route.run.facts.notTested) return;
   const { run } = route;
+  if (hasKill(plan)) await keepsSessions([route]);
   await tryLostReplies(run);
   if (plan.setup) await prepareRival(route, plan.setup, plan.story);
   for (const one of route.recorded ?? route.all) if (plan.steps.flatMap(membersIn).includes(one.name)) join(route, one);

@@ -8,7 +8,7 @@ import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../plan/trials/trial-steps.ts";
 import type { Stage } from "../../../runner/stage.ts";
 import type { RelatedStep } from "../../../runner/trials/related/group-run.ts";
-import { isInJob } from "../../play/findings.ts";
+import { hasKill, isInJob } from "../../play/findings.ts";
 import { afterCrash } from "../columns/crash/database-crash.ts";
 import { agedAnew } from "../columns/expiry/aged-key.ts";
 import { playBeforeJob } from "../columns/races/race.ts";
@@ -25,7 +25,7 @@ import { olderRivalsOf } from "../experiments/rivals/older-rivals.ts";
 import { prepareWalk } from "../experiments/states/join-walk.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
 import type { JourneyRun } from "../schedule/journey-run.ts";
-import { recoverByRestarts } from "../schedule/restart-recovery.ts";
+import { keepsSessions, recoverByRestarts } from "../schedule/restart-recovery.ts";
 import { prepareKeyTrials } from "./key-trials.ts";
 
 /** The run context of `idemproof again --keep`, which leaves the service running for inspection. */
@@ -58,6 +58,7 @@ export async function playRecipe(
 /** Recreates the checkpoints and the additional requests that the saved trials refer to. */
 export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {
   const { run, all, recorded = all } = route;
+  if (plans.some((plan) => hasKill(plan) || (plan.start && "hasCrashed" in plan.start))) await keepsSessions([route]);
   const known = [...recorded, ...(await secondOperationsOf(route)), ...olderRivalsOf(route)];
   const named = <One extends { readonly name: string }>(some: readonly One[], name: string): One => {
     const named = some.find((one) => one.name === name);

@@ -189,6 +189,7 @@ export class JourneyRun {
     const prefix = Object.keys(stage.target.file.journeys ?? {})[0] === this.name ? "" : `${this.name}: `;
     const named = requestsOf(recorded, this.file, this.target, prefix, this.#contract);
     for (const one of named) this.target.aliases.learn(one);
+    this.target.signIns.learn(named);
     const all = await withRefusalsAndKeys(this, this.file, named);
     this.#noteGaps(recorded, all);
     for (const { after } of all) this.target.noise.guesses.noteRecorded(after);

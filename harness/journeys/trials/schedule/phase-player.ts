@@ -3,6 +3,7 @@
 import type { CandidateName } from "../../play/candidate-log.ts";
 import { ControlLost } from "../../play/clean/control.ts";
 import { expiredTokenIn } from "../../play/clean/expired-token.ts";
+import { SignedOut } from "../../play/service/sign-ins.ts";
 import { LEFT_BY_QUICK } from "../columns/common-gaps.ts";
 import { PHASES } from "../columns/list.ts";
 import { noteLife } from "../experiments/life/key-life.ts";
@@ -12,7 +13,7 @@ import { isPhaseChosen, whyUnchosen } from "./chosen-phases.ts";
 import { gets, jobOwnerOf, type Listing } from "./derive-list.ts";
 import { traceLateWrites } from "./late-writes.ts";
 import { playSlice } from "./phase-slice.ts";
-import { survivesRestarts } from "./restart-recovery.ts";
+import { keepsSessions, survivesRestarts } from "./restart-recovery.ts";
 
 /** The statuses that suggest an ended session: a refusal, or a redirect to the sign-in page. */
 const SIGNED_OUT = [302, 303, 401, 403, 419];
@@ -175,7 +176,7 @@ export class PhasePlayer {
         gets(one, phase, this.#isQuick);
       for (const one of isFirstKill ? this.#routes.filter(waits) : [route])
         await this.#unlessControlIsLost(one, "last clean play", () => one.run.control());
-      if (isFirstKill) this.#restarts = "harmless";
+      if (isFirstKill) this.#restarts = (await keepsSessions(this.#routes.filter(waits))) ? "harmless" : "end-sessions";
     }
     if (run.facts.notTested) return;
     if (this.#restarts !== "end-sessions" || (await run.plays.control())) {
@@ -188,7 +189,7 @@ export class PhasePlayer {
     this.#restarts = "end-sessions";
     run.plays.target.hasMemory = true;
     const [{ status } = { status: 0 }] = run.plays.lastControl?.end.responses ?? [];
-    const isSignedOut = SIGNED_OUT.includes(status);
+    const isSignedOut = run.plays.target.signIns.isOn || SIGNED_OUT.includes(status);
     const isPromised = route.request.onceBy !== undefined || status === 0 || status >= 500;
     const reason = `after a restart, the service no longer accepts the recorded requests. Keep its sessions and other state in a store`;
     run.candidates.leaveOpen(candidateOf(phase), reason, { blocksPass: isPromised && !isSignedOut });
@@ -200,7 +201,7 @@ export class PhasePlayer {
     try {
       await work();
     } catch (error) {
-      if (!(error instanceof ControlLost)) throw error;
+      if (!(error instanceof ControlLost || error instanceof SignedOut)) throw error;
       // The recorded request no longer works, so discard the new trials.
       // Keep the reruns that confirm a failure: the request was checked right before each.
       run.trials = run.trials.filter(({ end }, at) => at < trialCount || end.isSecondPlay);

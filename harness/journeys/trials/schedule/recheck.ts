@@ -7,6 +7,7 @@
 import { Failure } from "../../../core/fail.ts";
 import type { SavedFailures, SavedTrial } from "../../../model/run/route-choice.ts";
 import { ControlLost } from "../../play/clean/control.ts";
+import { SignedOut } from "../../play/service/sign-ins.ts";
 import { PHASES } from "../columns/list.ts";
 import type { ListedPhase } from "../columns/listed-phase.ts";
 import type { JourneyRoute } from "../journey-route.ts";
@@ -144,7 +145,7 @@ export class Recheck {
     try {
       await work(route);
     } catch (error) {
-      if (!(error instanceof ControlLost)) throw error;
+      if (!(error instanceof ControlLost || error instanceof SignedOut)) throw error;
       run.trials.length = length;
       run.facts.notTested = error.message;
     }

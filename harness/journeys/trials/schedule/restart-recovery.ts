@@ -18,6 +18,19 @@ export function survivesRestarts(routes: readonly JourneyRoute[]): boolean {
 }
 
 /**
+ * Before the first kill, finds out whether a retry will need a new sign-in. Returns false if this has ended the sessions
+ * for good.
+ */
+export async function keepsSessions(routes: readonly JourneyRoute[]): Promise<boolean> {
+  if (survivesRestarts(routes)) return true;
+  const plays = routes
+    .map(({ run }) => run.plays)
+    .find(({ target, main }) => target.signIns.mayHelpRetry(main.request));
+  if (plays === undefined || (await plays.control({ restarts: true }))) return true;
+  return plays.target.signIns.keepIf(() => plays.control());
+}
+
+/**
  * Yields each route that works after a restart.
  * If the first restart does not help, routes with the same symptom are skipped.
  */
@@ -45,7 +58,19 @@ export async function recoverByRestarts(journey: JourneyRun, routes: readonly Jo
   for await (const _ of recoveredByRestarts(journey, routes));
 }
 
-async function afterRestart({ tools, target }: JourneyRun, { request }: JourneyRoute): Promise<Writer> {
+/** If a fresh process refuses the request, it may have lost the session. */
+async function afterRestart(journey: JourneyRun, route: JourneyRoute): Promise<Writer> {
+  const { signIns } = journey.target;
+  let writer = await onFreshProcess(journey, route);
+  if (writer.isRefused && signIns.mayHelp(route.request.request))
+    await signIns.keepIf(async () => {
+      writer = await onFreshProcess(journey, route);
+      return writer.problem === undefined;
+    });
+  return writer;
+}
+
+async function onFreshProcess({ tools, target }: JourneyRun, { request }: JourneyRoute): Promise<Writer> {
   tools.stage.trialWatch?.tell(`${request.name} differs from its recording, so the service restarts`);
   await target.restore(request.before, { restarts: true });
   const { writer } = await playWriter(tools, target, request, {});
