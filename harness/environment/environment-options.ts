@@ -15,6 +15,8 @@ export interface EnvironmentOptions extends ServerOptions {
   readonly hasCoverage?: boolean;
   /** The `start.env` of earlier tries of `init`, whose migration may serve again. */
   readonly triedVariables?: readonly object[] | undefined;
+  /** The environment serves only for a look at the service, and no verdict rests on it. */
+  readonly isFirstLook?: boolean;
   /**
    * Called twice: before `start.prepare` with empty `urls`, and before `start.seed` with the replica URLs. An error
    * aborts the start.

@@ -195,7 +195,13 @@ async function startTarget(
   await stack?.startBeforeReplicas(names, new Map(services.map((one) => [one.name, one.names])));
   const beforeData = async (urls: readonly URL[] = []) =>
     options.beforeData?.({ ...given, names, urls, directory: shared.directory });
-  const migrating = { ...shared, start, file, triedVariables: options.triedVariables };
+  const migrating = {
+    ...shared,
+    start,
+    file,
+    triedVariables: options.triedVariables,
+    isFirstLook: options.isFirstLook,
+  };
   const prepare = (route: Names = {}) =>
     options.preparation.apply(reaper, { ...migrating, names: { ...names, ...route } }, beforeData);
   // An installer may store its address for the service, whose statements a journey must see.

@@ -1,6 +1,8 @@
 /** Tests each journey of the target file: records it, runs the trials of its routes, and writes them to the history. */
 
 import { addAbortListener } from "node:events";
+import { counted } from "../core/counted.ts";
+import { warn } from "../core/warning.ts";
 import { isGenerated } from "../model/run/generated-plan.ts";
 import type { JourneyFuzz } from "../model/run/route-choice.ts";
 import type { RouteGroup } from "../model/run/route-group.ts";
@@ -37,7 +39,7 @@ import { compareWithSnapshot } from "./trials/schedule/saved-repeats.ts";
 import { SpareCapacity } from "./trials/schedule/spare-capacity.ts";
 
 /** `init` searches states for at most this long. A later run says which objects the snapshot lacks. */
-const SEARCH_MS_MAX = 120_000;
+const SEARCH_MS_MAX = 20_000;
 
 export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: FirstRecording): Promise<void> {
   const { only, chosen } = step;
@@ -166,11 +168,17 @@ async function survey(journey: JourneyRun): Promise<void> {
   const routes = [...journey.routes.values()];
   compareWithSnapshot(routes, journey.file);
   const endsAt = performance.now() + SEARCH_MS_MAX;
-  for (const route of routes.filter(({ run }) => !run.facts.notTested)) {
+  const tested = routes.filter(({ run }) => !run.facts.notTested && !run.plays.losesMemory);
+  for (const route of tested) {
     const slice = { title: "the states of objects", isOver: () => performance.now() > endsAt };
     journey.tools.stage.trialWatch?.tell(`${slice.title}: ${route.run.name}`, slice.title);
     if (!slice.isOver()) await route.run.turn.take(slice, async () => noteStates(route, await explore(route, routes)));
   }
+  const { length } = tested.filter(({ run }) => run.facts.objects === undefined);
+  if (length > 0)
+    warn(
+      `the search of states is slow, so the first run does it for ${counted(length, "route")}. To save the result, run with --update-routes`,
+    );
 }
 
 /** Fuzzes one journey. The remaining time is shared equally among the journeys that are left. */

@@ -40,6 +40,7 @@ export async function firstLook<Result>(
       stores: STORES,
       ...options,
       stage: "calm",
+      isFirstLook: true,
       usesLinks: false,
       endsAtOtherPort: true,
       logs,

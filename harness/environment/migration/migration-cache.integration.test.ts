@@ -41,7 +41,7 @@ afterEach(() => vi.unstubAllEnvs());
 function starter(env: Record<string, string>, more: object) {
   const seen = new Set<number>();
   const usual = { PORT: "${port}", DATA: "${scratch}/data", ...env };
-  return async (environments = 1, added = {}): Promise<string> => {
+  return async (environments = 1, added = {}, isFirstLook = false): Promise<string> => {
     const start = { command: "exec node server.mjs", ready: "GET /", replicas: 1, sandbox: true, ...more };
     const file = {
       name: "cached",
@@ -56,6 +56,7 @@ function starter(env: Record<string, string>, more: object) {
       await using one = await Environment.open(target, {
         ...shared,
         ...(Object.keys(added).length > 0 && { triedVariables: [usual] }),
+        isFirstLook,
         stage: "calm",
         usesLinks: false,
         signal,
@@ -101,6 +102,12 @@ test("a try of init keeps the migration, unless that may read the new variable",
   const start = starter({ SLOW_MS: "2100" }, { migrate: "node migrate.mjs" });
   const results = [await start(), await start(1, { CHAT_TOKEN: "a" }), await start(1, { FLAVOUR: " strict" })];
   expect(results).toEqual(["one!", "one", "one strict!"]);
+});
+
+test("a first look keeps the migration after a new secret that it may read, and a run does not", async () => {
+  await write("migrate.mjs", `${MIGRATE}\nprocess.env.JWT_SECRET;`);
+  const [start, added] = [starter({ SLOW_MS: "2100" }, { migrate: "node migrate.mjs" }), { JWT_SECRET: "a" }];
+  expect([await start(), await start(1, added, true), await start(1, added)]).toEqual(["one!", "one", "one!"]);
 });
 
 test("a package or an editable library that changes but keeps its size is migrated again", async () => {

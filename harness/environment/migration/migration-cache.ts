@@ -39,6 +39,9 @@ import {
  */
 const SLOW_MS = 2_000;
 
+/** Matches a setting that requests need and a schema rarely does: a secret, a rate limit, a mock, or a port. */
+const OF_REQUESTS = /^\w*(SECRET|KEY|TOKEN|RATE_?LIMIT\w*)=|=.*\$\{(dependency|port|sharedPort)\b/;
+
 /** The name of a mock does not count, because the migration sees only an address that differs in each run. */
 function comparable(env: object): Readonly<Record<string, string>> {
   return Object.fromEntries(
@@ -157,7 +160,11 @@ export class MigrationCache {
       ),
       trees: [...used.trees, ...this.#outsideCode(copy)],
     };
-    if (changedVariable(comparable(env), comparable(this.#options.start.env), code) !== undefined) return undefined;
+    const { start, isFirstLook } = this.#options;
+    const counted = Object.entries(start.env).filter(
+      ([name, value]) => !isFirstLook || name in env || !OF_REQUESTS.test(`${name}=${value}`),
+    );
+    if (changedVariable(comparable(env), comparable(Object.fromEntries(counted)), code) !== undefined) return undefined;
     this.#changedVariable = used.variables && changedVariable(used.variables, variableDigests(), code);
     return this.#changedVariable === undefined ? archive : undefined;
   }

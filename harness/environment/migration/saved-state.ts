@@ -19,6 +19,8 @@ export interface MigrationOptions extends StepOptions {
   readonly databases: readonly StartedDatabase[];
   /** The `start.env` of earlier tries of `init`. Their migration is reused if its code names no variable that differs. */
   readonly triedVariables?: readonly object[] | undefined;
+  /** No verdict rests on this start, so an added secret or mock does not count as such a variable. */
+  readonly isFirstLook?: boolean | undefined;
 }
 
 /** The copy of the project before and after a migration. */

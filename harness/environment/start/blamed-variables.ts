@@ -5,7 +5,7 @@
 import { mainErrorIn } from "../process/log-errors.ts";
 
 export const COMPLAINT =
-  /requir|missing|not (set|defined|found|configured|provided)|undefined|unset|empty|must |needs? |KeyError|input_value=None|placeholder|\bset the\b/i;
+  /requir|missing|not (set|defined|found|configured|provided)|undefined|unset|empty|must |needs? |KeyError|input_value=None|placeholder|\b(set the|please (set|define|provide))\b/i;
 /**
  * Matches a variable name: `UPPER_SNAKE_CASE`, a pydantic field, a Spring placeholder, or one upper-case word after
  * "variable" or "KeyError".

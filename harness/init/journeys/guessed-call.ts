@@ -19,7 +19,7 @@ export function withGuessedCall(
   files: ProjectFiles,
 ): unknown {
   if (!(error instanceof FailedTest)) return error;
-  const { requests, problem, log = "" } = error;
+  const { requests, problem, output, logged } = error;
   const advice = adviceOnResponses({
     dependencies,
     calls,
@@ -30,5 +30,5 @@ export function withGuessedCall(
     })),
     sources: () => files.sources,
   });
-  return advice === undefined ? error : new FailedTest(problem, log, requests, advice);
+  return advice === undefined ? error : new FailedTest(problem, output, requests, logged, advice);
 }

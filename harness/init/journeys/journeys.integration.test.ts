@@ -102,3 +102,24 @@ require("node:http").createServer(({ method }, response) => {
   expect(stdout).toContain("what a repeat does on 1 route");
   expect(await readFile(join(directory, "target.yaml"), "utf8")).not.toContain("postgres");
 });
+
+test("init gets past a rate limit that its probes spend, and a hang whose cause is only in the log", async () => {
+  const server = `let count = 0;
+const name = ["GUARD", "SECRET"].join("_");
+require("node:http").createServer(async ({ method }, response) => {
+  if (method === "GET") return response.writeHead(++count > 10 ? 429 : 404).end();
+  if (count > 10) return response.writeHead(429).end();
+  if (!process.env[name]) return console.error("Error: please set " + name);
+  await fetch(process.env.PROVIDER_URL + "/mails", { method: "POST" });
+  response.end("{}");
+}).listen(process.env.PORT, "127.0.0.1");`;
+  const directory = await temporaryFiles({ ...PROJECT, "server.js": server });
+  const { code, stderr } = await idemproof([...INIT, "--env", "DATABASE_URL=", "--record-command", "node client.mjs"], {
+    directory,
+  });
+  expect([code, stderr.match(/(?<=so init tries ).*/g)], stderr).toEqual([
+    0,
+    ["no search for a health check", "GUARD_SECRET"],
+  ]);
+  expect(stderr).toContain("POST /hooks got no response");
+});

@@ -15,6 +15,7 @@ import { journeyTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { readyRequest } from "../proposal/ready.ts";
 import { journeysText } from "../proposal/target-text.ts";
+import { LimitedTest } from "../recovery/rate-limit.ts";
 import type { Session } from "../session.ts";
 import { hasTables, lookedDatabase } from "../start/database.ts";
 import { singleStart } from "../start/single-start.ts";
@@ -102,7 +103,9 @@ function lookAt(given: Given, session: Session): Look {
       unchecked.map((url) => readyRequest(trafficTo([url], signal), "/", readyPathsIn(files))),
     );
     const calls = running.dependencies?.log.calls ?? [];
-    const requests = await withAnsweredCalls(given, calls, test(), () => true);
+    const requests = await withAnsweredCalls(given, calls, test(), () => true).catch((error: unknown) => {
+      throw error instanceof Failure && error.refusal?.status === 429 ? new LimitedTest(error, found, files) : error;
+    });
     // The requests of a suite and of further journeys come later, so their calls are not known yet.
     const isWhole = requests.length > 0 && Object.keys(given.journeys ?? {}).length === 1;
     const lean = isWhole ? withSharedMock(given, calls, session.options.dependency) : given;

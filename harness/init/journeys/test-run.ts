@@ -5,22 +5,27 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { lineOf } from "../../actions/request/routes.ts";
+import { escaped } from "../../core/escaped.ts";
 import { Failure } from "../../core/fail.ts";
 import { shownResponse } from "../../detect/client.ts";
 import type { ResponseAdvice } from "../../environment/dependencies/poor-responses.ts";
 import { exitInWords } from "../../environment/process/exit-in-words.ts";
 import type { RunningTarget } from "../../environment/running-target.ts";
+import { blamedVariables } from "../../environment/start/blamed-variables.ts";
 import { endOfLog } from "../../environment/start/likely-fix.ts";
 import { failedProcessText } from "../../environment/work/failed-process.ts";
 import { tellingCount } from "../../journeys/record/request-count.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { Recorded } from "../../recordings/recorded.ts";
+import { watchErrors } from "./logged-errors.ts";
 import { openRecorder } from "./test-proxy.ts";
 
 const SILENCE_MS = 60_000;
 /** The total timeout, for a test that never stops sending requests. */
 const WHOLE_MS = 10 * 60_000;
+/** How long a request may stay without a response after the service has logged that it lacks a variable. */
+const BLAMED_MS = 10_000;
 const LOOK_MS = 50;
 const OUTPUT_CHARACTERS = 3_000;
 const WHERE_TO_SEND =
@@ -35,10 +40,19 @@ interface Options {
 export class FailedTest extends Failure {
   readonly requests: readonly Recorded[];
   readonly problem: string;
+  readonly output: string;
+  /** The errors that the service logged during the test. */
+  readonly logged: readonly string[];
   /** The message says what to write into the response of a mock. */
   readonly hasAdvice: boolean;
 
-  constructor(problem: string, output: string, requests: readonly Recorded[], advice?: ResponseAdvice) {
+  constructor(
+    problem: string,
+    output: string,
+    requests: readonly Recorded[],
+    logged: readonly string[] = [],
+    advice?: ResponseAdvice,
+  ) {
     const refused = requests.findLast(({ reply }) => (reply?.status ?? 0) >= 400);
     const { status = 0, body = "" } = refused?.reply ?? {};
     const shown = shownResponse(status, withoutEnvironment(body));
@@ -46,10 +60,21 @@ export class FailedTest extends Failure {
     const lines = [
       [problem, before, advice?.sentence].filter(Boolean).join(". "),
       ...(refused ? [`that response: ${shown}`] : []),
-      ...(output === "" ? ["the test wrote nothing"] : ["its output:", ...output.split("\n").map((one) => `  ${one}`)]),
+      ...(logged.length > 0 ? ["the service logged:", ...logged.map((one) => `  ${escaped(one)}`)] : []),
+      ...(output === ""
+        ? ["the test wrote nothing"]
+        : [
+            logged.length > 0 ? "the output of the test:" : "its output:",
+            ...output.split("\n").map((one) => `  ${one}`),
+          ]),
       ...(advice?.lines ?? []),
     ];
-    super("not-ready", lines.join("\n  "), { refusal: refused && { status, shown }, log: output });
+    super("not-ready", lines.join("\n  "), {
+      refusal: refused && { status, shown },
+      log: [...logged, output].join("\n"),
+    });
+    this.output = output;
+    this.logged = logged;
     this.requests = requests;
     this.problem = problem;
     this.hasAdvice = advice !== undefined;
@@ -71,26 +96,34 @@ export async function runTest(
   if (url === undefined || commands === undefined) throw new Error("a journey needs a service that was started");
   await using proxy = await openProxy(url, port);
   const variables = { IDEMPROOF_URL: proxy.url, ...(urlVariable && { [urlVariable]: proxy.url }) };
+  const errors = watchErrors(running);
+  const isStuck = async () =>
+    proxy.silentMs >= timeoutMs ||
+    (proxy.pending !== undefined &&
+      proxy.silentMs >= BLAMED_MS &&
+      (await errors()).flatMap(blamedVariables).length > 0);
   const { process, log } = await commands.startTest(command, new URL(proxy.url), variables);
   const began = performance.now();
   const untilMs = began + WHOLE_MS;
   {
     using _ = tellingCount(() => proxy.requests.length, tell);
-    while (process.exit === null && !proxy.refusal && proxy.silentMs < timeoutMs && performance.now() < untilMs)
+    while (process.exit === null && !proxy.refusal && !(await isStuck()) && performance.now() < untilMs)
       await sleep(LOOK_MS, undefined, { signal });
   }
-  const [{ exit }, { requests, refusal }] = [process, proxy];
+  const [{ exit }, { requests, refusal, pending, silentMs }] = [process, proxy];
   if (exit === null) await process.signal("SIGKILL").then(() => process.exited);
   if (refusal !== undefined) throw new Failure("usage", `the test of the journey ${name} ${refusal}`);
   if (exit?.code === 0 && requests.length > 0) return requests;
   const problem =
     exit !== null
       ? `ended with ${exitInWords(exit)}${requests.length > 0 ? ", expected 0" : ` and sent no requests: ${WHERE_TO_SEND}`}`
-      : proxy.silentMs < timeoutMs
+      : performance.now() >= untilMs
         ? `did not end in ${WHOLE_MS / 60_000} minutes: choose a shorter test`
-        : `hangs. It sent no request for ${timeoutMs / 1000} s: let it end by itself, or raise journeys.${name}.timeoutMs`;
+        : pending !== undefined
+          ? `hangs, because ${escaped(withoutEnvironment(pending))} got no response in ${Math.round(silentMs / 1000)} s`
+          : `hangs. It sent no request for ${timeoutMs / 1000} s: let it end by itself, or raise journeys.${name}.timeoutMs`;
   const output = (await endOfLog(log)).trim().slice(-OUTPUT_CHARACTERS);
   // Skips the cause if a replica has exited, because the caller of this function reports that.
   const cause = running.ended() === null ? await failedProcessText(running, began) : "";
-  throw new FailedTest(`${cause}the test of the journey ${name} ${problem}`, output, requests);
+  throw new FailedTest(`${cause}the test of the journey ${name} ${problem}`, output, requests, await errors());
 }

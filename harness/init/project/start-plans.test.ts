@@ -275,3 +275,34 @@ test.each<[string, Files]>([
   const plan = await proposed({ ...express(""), "drizzle.config.ts": "", ...files });
   expect(JSON.stringify(plan?.steps)).toContain(`drizzle-kit ${command}`);
 });
+
+test.each(["db:migrate", "db:migrate:dev", "db-migrate", "migrations:apply"])("%s wins over a push", async (name) => {
+  const scripts = { "db:push": "kit push", "db:setup": "npm run db:push", [name]: "kit migrate" };
+  const found = await proposed({ "package.json": manifest(["express", "pg"], scripts), "server.js": "" });
+  expect(found?.steps["migrate"]).toBe(`npm run ${name}`);
+});
+
+test("a variable that is only the default of another starts no store", async () => {
+  const code = 'app = FastAPI()\nos.environ.get("CELERY_BROKER_URL", os.environ.get("CLOUDAMQP_URL"))';
+  const envOf = async (text: string) =>
+    (await proposed({ "requirements.txt": "fastapi\ncelery\nredis", "main.py": text }))?.env;
+  expect(await envOf(code)).not.toHaveProperty("CLOUDAMQP_URL");
+  expect(await envOf(`${code}\nconnect(os.environ["CLOUDAMQP_URL"])`)).toHaveProperty("CLOUDAMQP_URL");
+});
+
+test("a limiter is switched off in the spelling of the project", async () => {
+  const found = await proposed(express("RATE_LIMIT_ENABLED=1 DISABLE_THROTTLING=False"));
+  expect(found?.env).toMatchObject({ RATE_LIMIT_ENABLED: "0", DISABLE_THROTTLING: "True" });
+});
+
+test.each([
+  ["mypy", "requirements.txt"],
+  ["-r requirements.txt\nmypy", "requirements-dev.txt"],
+])("with %j for development, init installs %s", async (text, list) => {
+  const found = await proposed({
+    "requirements.txt": "fastapi",
+    "requirements-dev.txt": text,
+    "main.py": "app = FastAPI()",
+  });
+  expect(found?.steps["install"]).toContain(`-r ${list}`);
+});

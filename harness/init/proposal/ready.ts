@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { sendCounted, type Traffic } from "../../detect/traffic.ts";
+import type { Outcome } from "../../model/target/operation.ts";
 
 const PATHS = [
   "/health",
@@ -25,6 +26,8 @@ const PATHS = [
   "/docs",
 ];
 const HINTS_MAX = 4;
+/** After this many 401 or 403 and nothing else, a sign-in guards all paths. Such services often limit strangers. */
+const GUARDED_MAX = 5;
 /**
  * The delay before each round of probes. Several rounds are needed, because a service may respond with 503 while it
  * warms up.
@@ -34,7 +37,7 @@ const WAITS_MS = [0, 1_000, 4_000, 10_000, 30_000];
 const PATIENT_ROUNDS = 3;
 export const READY_REQUESTS_MAX = WAITS_MS.length * (HINTS_MAX + PATHS.length + 7);
 
-interface Ready {
+export interface Ready {
   readonly ready: string;
   readonly readyStatus?: number;
 }
@@ -60,8 +63,11 @@ export async function readyRequest(traffic: Traffic, path: string, hints: readon
       const status = outcome.kind === "responded" ? outcome.status : 503;
       const ready = `${request.method} ${request.path}`;
       if (status >= 200 && status < 300) return { ready };
-      if (status < 500) others.push({ ready, readyStatus: status });
+      if (status < 500 && status !== 429) others.push({ ready, readyStatus: status });
       isWarming ||= status === 503;
+      const isGuarded =
+        others.length >= GUARDED_MAX && others.every((one) => one.readyStatus === 401 || one.readyStatus === 403);
+      if (others.length > 0 && (isGuarded || showsLimit(outcome))) break;
     }
     // Falls back to a status below 500. A health check may keep failing because of a missing server that the operations
     // do not need.
@@ -73,4 +79,11 @@ export async function readyRequest(traffic: Traffic, path: string, hints: readon
     "not-ready",
     "found only server errors at /health and other usual paths, expected a request that shows when the service is ready: write `ready: GET /path` below `start`, or give --ready",
   );
+}
+
+/** Whether further probes would use up much of a rate limit that the test needs. */
+function showsLimit(outcome: Outcome): boolean {
+  if (outcome.kind !== "responded") return false;
+  const remaining = outcome.headers["ratelimit-remaining"] ?? outcome.headers["x-ratelimit-remaining"];
+  return outcome.status === 429 || Number(remaining) < READY_REQUESTS_MAX;
 }

@@ -6,7 +6,7 @@
 import { isCredentialHeader, isKeyHeader } from "../../detect/key-place.ts";
 import type { Written } from "../../detect/sample.ts";
 import { TEST_SECRET } from "../../detect/test-values.ts";
-import { COMPLAINT, variableNamesIn } from "../../environment/start/blamed-variables.ts";
+import { blamedVariables, COMPLAINT, variableNamesIn } from "../../environment/start/blamed-variables.ts";
 import { valuesFor } from "../guessing/field-values.ts";
 import type { Project } from "../project/project.ts";
 import { offeredChoice } from "../project/settings/choices.ts";
@@ -17,6 +17,8 @@ import type { Variable } from "../project/settings/variables.ts";
 
 /** Matches a bug in the code. Its message names a property, and not a missing variable. */
 const OF_CODE = /Cannot (read|destructure) propert|AssertionError/;
+
+const OF_SETTINGS = /\b(env(ironment)?|variable|set(ting)?|configured)\b/i;
 
 const HEADER =
   /\bx-[a-z][\w-]*|\b[a-z]+(?:-[a-z]+)+(?=\W* header)|(?<=header\W+)[a-z]+(?:-[a-z]+)+|\bauthorization\b/gi;
@@ -49,6 +51,18 @@ export function askedVariables(log: string, known: readonly string[], { files, s
     name,
     value: requiredValue(name, files, stack ?? { libraries: "" }, offeredChoice(name, log)),
   }));
+}
+
+/**
+ * The variables that the errors of a running service ask for. An error code such as `TITLE_REQUIRED` looks like a name,
+ * so the project must read the variable, or the error must call it one.
+ */
+export function loggedVariables(errors: readonly string[], known: readonly string[], project: Project) {
+  const reads = readVariables(project.files).map(({ name }) => name);
+  const blamed = errors.flatMap((line) =>
+    blamedVariables(line).filter((name) => reads.includes(name) || OF_SETTINGS.test(line)),
+  );
+  return askedVariables(errors.join("\n"), known, project).filter(({ name }) => blamed.includes(name));
 }
 
 /** The last word and the last two words of a name: `ID` and `CLIENTID` for `GOOGLE_CLIENT_ID`. */

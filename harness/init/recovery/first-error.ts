@@ -3,6 +3,7 @@ import { escaped } from "../../core/escaped.ts";
 import { Failure } from "../../core/fail.ts";
 import { mainErrorIn, shapeOf } from "../../environment/process/log-errors.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { errorsOf } from "./named-cause.ts";
 
 const LINE_CHARACTERS_MAX = 400;
 /** The shell's exit codes for a program that is not executable or not found. */
@@ -21,6 +22,14 @@ export function isSameError(one: Failure, other: Failure): boolean {
     ({ log = "", refusal }) => `${refusal?.status} ${shapeOf(mainErrorIn(log) ?? "")}`,
   );
   return first === second;
+}
+
+/** Whether two tries ended alike, apart from times, ports, and ids. */
+export function isSameFailure(one: Failure, other: Failure): boolean {
+  const [first, second] = [one, other].map((failure) =>
+    [...new Set([failure.headline, ...errorsOf(failure).split("\n")].map(shapeOf))].join("\n"),
+  );
+  return first === second && isSameError(one, other);
 }
 
 /** Whether the change broke a command that ran before. The try then does not show that the earlier error is fixed. */

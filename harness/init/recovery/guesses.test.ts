@@ -122,9 +122,10 @@ test("the files of SQL follow a failed migration, and without any migration the 
   expect(await tries(failedStep("migrate", 1), built({}), { migrate: "./mine" })).toEqual([]);
 });
 
-test("a service without a migration gets the files of SQL after a server error, and loses a seed that fails", async () => {
+test("a service without a migration gets the files of SQL only for a missing table, and loses a seed that fails", async () => {
   const files = built({ migrate: undefined });
-  expect(await tries(refused(500, "Internal error"), files)).toMatchObject([
+  expect(await tries(refused(500, "Internal error"), files)).toEqual([]);
+  expect(await tries(refused(500, "no such table: orders"), files)).toMatchObject([
     { migrate: expect.stringContaining("db/schema.sql") },
   ]);
   expect((await tries(failedStep("seed", 1), files)).map((start) => "seed" in start)).toEqual([false]);

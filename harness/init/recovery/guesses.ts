@@ -18,7 +18,7 @@ import type { Given } from "../proposal/proposal.ts";
 import { unseenDatabaseOf } from "../start/database-check.ts";
 import { blockNotes } from "../start/sandbox.ts";
 import type { Service } from "../start/service.ts";
-import { type Change, mayLackTable, outputOf } from "./lead.ts";
+import { type Change, namesMissingTable, outputOf } from "./lead.ts";
 import { errorsOf, namesVariable } from "./named-cause.ts";
 
 export interface Retraction extends Change {
@@ -228,7 +228,7 @@ function withSqlFiles(failure: Failure, given: Given, service: Service): readonl
   // The service runs but has not connected to its database yet, so it cannot have created its tables at startup.
   const isLate =
     unseen?.isRunning && !unseen.file && service.variables.some(({ value }) => value.includes(`\${${kind}`));
-  const isMissing = title !== undefined && start["migrate"] === undefined && (isLate || mayLackTable(failure));
+  const isMissing = title !== undefined && start["migrate"] === undefined && (isLate || namesMissingTable(failure));
   const ofFiles = hasFailed || isMissing ? sqlFilesCommand(project.files, kind) : undefined;
   const migrate = ofFiles ?? (isMissing ? readmeSqlCommand(project.files, kind) : undefined);
   const source = ofFiles === undefined ? "the SQL of the README" : "the files of SQL";

@@ -2,7 +2,6 @@
 
 import { Failure } from "../../core/fail.ts";
 import type { Written } from "../../detect/sample.ts";
-import { isErrorLine } from "../../environment/process/log-errors.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { FailedTest } from "../journeys/test-run.ts";
 import { dependenciesIn } from "../project/dependencies.ts";
@@ -36,14 +35,8 @@ export function outputOf({ refusal, log }: Failure): string {
   return [refusal?.shown, log].filter(Boolean).join("\n");
 }
 
-/**
- * Whether the error names a missing table, or is a 500 without a logged error. A service that hides its errors cannot
- * name the table.
- */
-export function mayLackTable(failure: Failure): boolean {
-  const ofTest = causesOf(failure).find((one) => one instanceof FailedTest)?.log ?? "";
-  const isSilent = !(failure.log ?? "").replace(ofTest, "").split("\n").some(isErrorLine);
-  return namesMissingTable(failure) || (failure.refusal?.status === 500 && isSilent);
+export function testOf(failure: Failure): FailedTest | undefined {
+  return causesOf(failure).find((one) => one instanceof FailedTest);
 }
 
 export function namesMissingTable(failure: Failure): boolean {

@@ -11,13 +11,19 @@ import { Output } from "../output.ts";
 import { projectAt, startOf } from "../project/project.ts";
 import { placeOf } from "../start/place.ts";
 import { withObservation } from "./observation.ts";
+import { LimitedTest } from "./rate-limit.ts";
 
 const ended = (log: string) =>
   new Failure("not-ready", "", { service: { at: "start", replica: 0, isLate: false }, exitCode: 1, log });
 
-function failedTest(status: number): Failure {
+function failedTest(status: number, ...logged: string[]): Failure {
   const reply = { status, headers: {}, body: "" };
-  return new FailedTest("it failed", "", [recorded({ method: "POST", url: "/a", headers: [], body: "", reply })]);
+  return new FailedTest(
+    "it failed",
+    "",
+    [recorded({ method: "POST", url: "/a", headers: [], body: "", reply })],
+    logged,
+  );
 }
 
 /** Returns the environment variables of each attempt to start a service that always fails with `failure`. */
@@ -48,7 +54,8 @@ async function starts(failure: Failure, code: string, sample = "", env: string[]
     throw failure;
   };
   const output = await Output.at(join(directory, "target.yaml"), null);
-  await expect(withObservation(given, service, output, attempt, () => [])).rejects.toBeInstanceOf(Failure);
+  // No change gets further, so each is undone, and the first failure is the result.
+  await expect(withObservation(given, service, output, attempt, () => [])).rejects.toBe(failure);
   return tried;
 }
 
@@ -60,9 +67,29 @@ test("a crash gets no second start for the variables that only warnings name", a
   expect(await starts(ended(log), OPTIONAL, "FAST=true")).toEqual([{}]);
 });
 
-test("a test that fails without a refusal gets each unset address alone and then all, but no key or switch", async () => {
-  const tried = await starts(failedTest(201), `${OPTIONAL}\nmail(process.env.MAIL_URL ?? "");`, "FAST=true");
-  expect(tried.map((env) => Object.keys(env).join())).toEqual(["", "HOOK_URL", "MAIL_URL", "HOOK_URL,MAIL_URL"]);
+const TWO_ADDRESSES = `${OPTIONAL}\nmail(process.env.MAIL_URL ?? "");`;
+
+test.each([201, 401, 404, 500])("a test that fails after a bare %i gets no second start", async (status) => {
+  expect(await starts(failedTest(status), TWO_ADDRESSES, "FAST=true")).toEqual([{}]);
+});
+
+test.each([
+  ["Error: Please set `GUARD_SECRET` in your environment", ["GUARD_SECRET"]],
+  ["Error: mail is not configured", ["MAIL_URL"]],
+  ["Error: fast checkout is disabled", ["FAST"]],
+  ["Error: sign-up is disabled", []],
+  ["TypeError: Invalid URL", []],
+  ["ValidationError: TITLE_REQUIRED", []],
+])("after the logged %j, init tries %j", async (line, names) => {
+  const tried = await starts(failedTest(500, line), TWO_ADDRESSES, "FAST=true");
+  expect(tried.flatMap(Object.keys)).toEqual(names);
+});
+
+test("a 429 gets one more start, with the limiter off", async () => {
+  const failure = new LimitedTest(failedTest(429), undefined, projectAt(await temporaryFiles({})).files);
+  const code = `${TWO_ADDRESSES}\nprocess.env.RATE_LIMIT_ENABLED !== "false"`;
+  expect(await starts(failure, code)).toEqual([{}, { RATE_LIMIT_ENABLED: "false" }]);
+  expect(await starts(failure, TWO_ADDRESSES)).toEqual([{}]);
 });
 
 test("a made-up secret goes after a 401, but not after a 500, and never if the user gave it", async () => {
@@ -99,7 +126,7 @@ test("an empty secret of a provider stays empty, and a switch against TLS keeps 
 test("the key of a provider is made up only when the service asks for it", async () => {
   const [code, sample] = ["new Chat(process.env.CHAT_API_KEY)", "CHAT_API_KEY=your-key"];
   expect(await starts(ended("TypeError: a is not a function"), code, sample)).toEqual([{}]);
-  for (const failure of [ended("Error: CHAT_API_KEY is required"), ended("Error: Missing API key"), failedTest(401)])
+  for (const failure of [ended("Error: CHAT_API_KEY is required"), ended("Error: Missing API key")])
     expect(await starts(failure, code, sample)).toEqual([{}, { CHAT_API_KEY: TEST_SECRET }]);
 });
 

@@ -5,7 +5,7 @@
 
 import { readFile } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
-import { asFailure, Failure, isUnauthorized } from "../../core/fail.ts";
+import { asFailure, Failure, gotServerError, isUnauthorized } from "../../core/fail.ts";
 import { distinct, ranked, type Sample } from "../../detect/sample.ts";
 import { OtherPort } from "../../environment/replicas/other-port.ts";
 import { blamedVariables } from "../../environment/start/blamed-variables.ts";
@@ -20,15 +20,16 @@ import type { Given } from "../proposal/proposal.ts";
 import { unseenDatabaseOf } from "../start/database-check.ts";
 import { READY_MS } from "../start/place.ts";
 import type { Service } from "../start/service.ts";
-import { askedHeaders, askedVariables } from "./asked-for.ts";
-import { afterFirstError, errorLine, isSameError, isSetback } from "./first-error.ts";
+import { askedHeaders, askedVariables, loggedVariables } from "./asked-for.ts";
+import { afterFirstError, errorLine, isSameError, isSameFailure, isSetback } from "./first-error.ts";
 import { keepsGivenValues } from "./given-values.ts";
 import { retractions } from "./guesses.ts";
-import { type Change, causesOf, changed, type Lead, outputOf, withVariables } from "./lead.ts";
+import { type Change, causesOf, changed, type Lead, outputOf, testOf, withVariables } from "./lead.ts";
 import { ASKED_FOR, madeUpText } from "./made-up-values.ts";
 import { errorsOf, mayCureSuite, namesAddition, namesVariable } from "./named-cause.ts";
 import { evidentLeads, lastLeads } from "./other-plans.ts";
 import { portMoves, provenMove } from "./port-moves.ts";
+import { rateLimitLeads } from "./rate-limit.ts";
 import { secretLeads } from "./secrets.ts";
 import { choiceLeads, variableLeads, withheldLeads, withheldText } from "./variable-leads.ts";
 
@@ -95,11 +96,13 @@ async function withChanges<Result>(
   let open: Open | undefined;
   let tried: Lead | undefined;
   let titles: readonly string[] = [];
+  const subjects = new Set<string>();
   for (let tries = 1; ; tries += 1) {
     const failure = await attempt(given).then((result) => ({ result }), asFailure);
     if (!(failure instanceof Failure)) return failure.result;
     firstFailure ??= failure;
     const leads = [
+      ...rateLimitLeads(failure, given, service.project.files),
       ...callLeads(failure, given, service.project.files),
       ...evidentLeads(failure, given, service),
       ...secretLeads(failure, given, service.project, recorded()),
@@ -109,7 +112,11 @@ async function withChanges<Result>(
       ...variableLeads(failure, given, service),
       ...lastLeads(failure, given, service),
     ];
-    const isSolved = !leads.some(({ subject }) => subject === tried?.subject) && !tried?.isUnsolved?.(failure);
+    // One error may need two changes, such as a secret and then a longer one.
+    const isStuck = open && isSameFailure(failure, open.failure) && leads.every(({ subject }) => subjects.has(subject));
+    for (const { subject } of leads) subjects.add(subject);
+    const isSolved =
+      !isStuck && !leads.some(({ subject }) => subject === tried?.subject) && !tried?.isUnsolved?.(failure);
     const isLateAgain =
       open !== undefined && isLate(failure) && isLate(open.failure) && isSameError(failure, open.failure);
     if (open === undefined || (isSolved && !isLateAgain && !isSetback(open.failure, failure))) {
@@ -204,9 +211,13 @@ function leadOf(failure: Failure, given: Given, service: Service, recorded: read
       isUnsolved: (next) => isUnauthorized(next) && askedHeaders(next.refusal?.shown ?? "").length === 0,
     };
   }
-  if (status < 400 ? failure.service === undefined : status < 500) return null;
-  const env = mapIn(start, ["env"]);
-  const variables = askedVariables(errorsOf(failure), Object.keys(env), project);
+  const test = testOf(failure);
+  if (!test && (status < 400 ? failure.service === undefined : status < 500)) return null;
+  const known = Object.keys(mapIn(start, ["env"]));
+  const response = gotServerError(failure) ? [failure.refusal?.shown ?? ""] : [];
+  const variables = test
+    ? loggedVariables([...test.logged, ...response], known, project)
+    : askedVariables(errorsOf(failure), known, project);
   if (variables.length > 0) {
     const names = variables.map(({ name }) => name).join(", ");
     const more = Object.fromEntries(variables.map(({ name, value }) => [name, value]));

@@ -94,7 +94,7 @@ test("the command of the README is the next plan, or the first for a program of 
   const app = 'app = Flask(__name__)\nif __name__ == "__main__":\n    make_tables()\n    app.run()\n';
   const readme =
     "    python drop_all.py\n    python report.py\n    .venv/bin/python app.py --debug  # makes the tables";
-  const flask = await plans(new UnseenDatabase(true), {
+  const flask = await plans(ended({ log: "no such table: notes" }), {
     "requirements.txt": "flask",
     "app.py": app,
     "README.md": readme,
@@ -103,6 +103,7 @@ test("the command of the README is the next plan, or the first for a program of 
     "exec .venv/bin/python3 app.py --debug",
     "exec .venv/bin/python3 app.py",
   ]);
+  expect(lastLeads(new UnseenDatabase(true), flask.given, flask.service)).toEqual([]);
   const packaged = await plans(ended(), {
     "requirements.txt": "notes==1.0",
     "README.md": "Run `notes -c notes.cfg run`.",

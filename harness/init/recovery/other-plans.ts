@@ -15,7 +15,7 @@ import { unseenDatabaseOf } from "../start/database-check.ts";
 import type { Service } from "../start/service.ts";
 import { askedVariables } from "./asked-for.ts";
 import { isProposed, noted, otherCommands } from "./guesses.ts";
-import { type Change, causesOf, changed, type Lead, mayLackTable, namesMissingTable, outputOf } from "./lead.ts";
+import { type Change, causesOf, changed, type Lead, namesMissingTable, outputOf } from "./lead.ts";
 import { errorsOf } from "./named-cause.ts";
 import { namedFixLeads } from "./named-fix.ts";
 
@@ -113,16 +113,12 @@ function otherPrograms(given: Given, { steps, project }: Service): readonly Chan
  */
 function namesCommand(failure: Failure): boolean {
   const isBroken = [CANNOT_LOAD, NO_FILE].some((pattern) => pattern.test(errorsOf(failure))) || isTool(failure);
-  return (
-    (failure.service?.isLate === false && isBroken) ||
-    unseenDatabaseOf(failure)?.isRunning ||
-    namesMissingTable(failure)
-  );
+  return (failure.service?.isLate === false && isBroken) || namesMissingTable(failure);
 }
 
 /** A start timeout does not count, because another try would take as long again. */
 function isStopped(failure: Failure): boolean {
-  return failure.service?.isLate === false || unseenDatabaseOf(failure)?.isRunning || mayLackTable(failure);
+  return failure.service?.isLate === false || unseenDatabaseOf(failure)?.isRunning || namesMissingTable(failure);
 }
 
 function wantsOtherStore(failure: Failure): boolean {

@@ -3,11 +3,11 @@
  * further with it.
  */
 import { escaped } from "../../core/escaped.ts";
-import { type Failure, gotServerError, isUnauthorized } from "../../core/fail.ts";
+import { type Failure, isUnauthorized } from "../../core/fail.ts";
 import { mainErrorIn } from "../../environment/process/log-errors.ts";
+import { COMPLAINT } from "../../environment/start/blamed-variables.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { isMadeUp } from "../journeys/journey-variables.ts";
-import { FailedTest } from "../journeys/test-run.ts";
 import { unansweredOf } from "../operations/unanswered.ts";
 import { offeredChoice } from "../project/settings/choices.ts";
 import { ANY_TEXT } from "../project/settings/env-values.ts";
@@ -16,12 +16,12 @@ import { isProviderKey, type Variable } from "../project/settings/variables.ts";
 import type { Given } from "../proposal/proposal.ts";
 import type { Service } from "../start/service.ts";
 import { isSameError } from "./first-error.ts";
-import { type Change, causesOf, changed, type Lead, withVariables } from "./lead.ts";
+import { type Change, changed, type Lead, testOf, withVariables } from "./lead.ts";
 import { errorsOf, namesVariable } from "./named-cause.ts";
 
-/** With up to this many addresses, each is tried alone, so that the file enables no other feature. */
-const SINGLE_TRIES_MAX = 3;
-const NO_ADDRESS = /\b(UR[LI]|address|endpoint|host|protocol)\b|ERR_INVALID_URL|MissingSchema/i;
+const NO_ADDRESS =
+  /\b(invalid|missing|parse|empty|no) (base )?UR[LI]\b|\b(UR[LI]|endpoint) (is )?(missing|required|not (set|configured))|unsupported ?protocol|ERR_INVALID_URL|MissingSchema/i;
+const NO_KEY = /api.?key|client.?secret|access.?token|credential/i;
 const WRONG_SECRET = /signature|secret|\bCORS\b|\borigin\b/i;
 const SWITCHED_OFF = /disabled|not enabled|(switched|turned) off/i;
 
@@ -51,31 +51,41 @@ export function withheldLeads(failure: Failure, given: Given, service: Service):
 }
 
 /**
- * The leads for an error that names only a kind of cause: a refused credential, a disabled route, or a missing address.
+ * The leads for an error that describes a variable without its name: a refused secret, a disabled feature, or the
+ * missing address or key of a provider.
  */
 export function variableLeads(failure: Failure, given: Given, service: Service): readonly Lead[] {
   const [test, unset] = [testOf(failure), unsetOf(failure, given, service)];
   const error = `${failure.refusal?.shown ?? ""}\n${mainErrorIn(errorsOf(failure)) ?? ""}`;
   const isOfSecret = isUnauthorized(failure) || WRONG_SECRET.test(error);
-  const isOff = failure.refusal?.status === 404 || SWITCHED_OFF.test(error);
-  // A background job may fail because an address is missing. The test then sees only that the job's result is missing.
-  const lacksAddress = test ? test.requests.length > 0 : gotServerError(failure) || NO_ADDRESS.test(error);
-  // A provider's library reports a missing key without the name of the variable.
-  const keys = unset.filter((one) => isProviderKey(one.name) && !service.optional?.includes(one));
-  const lacksKey = isOfSecret || gotServerError(failure) || /key\b|token|credential/i.test(error);
-  const words = errorsOf(failure)
-    .toLowerCase()
-    .split(/[\W_]+/);
+  const isMissing = COMPLAINT.test(error);
+  const [words, trace] = [wordsOf(error), wordsOf(errorsOf(failure))];
+  /** An error that names only the kind of a variable must leave no choice. The stack trace may name its provider. */
+  const meant = (all: readonly Variable[], namesKind: boolean) =>
+    all.filter(({ name }) =>
+      namesKind ? all.length === 1 || trace.includes(partyOf(name)) : isMissing && words.includes(partyOf(name)),
+    );
+  const keys = unset.filter(({ name }) => isProviderKey(name));
+  const addresses = meant(
+    unset.filter(({ value }) => value.includes("${dependency.")),
+    NO_ADDRESS.test(error),
+  );
+  const theirKeys = keys.filter((key) => addresses.some(({ name }) => partyOf(name) === partyOf(key.name)));
+  const isSwitchedOff = ({ name }: Variable) =>
+    SWITCHED_OFF.test(error) && wordsOf(name).some((word) => !/^(en|dis)able/.test(word) && words.includes(word));
   const changes = [
     ...(test && isOfSecret ? withoutMadeUp(given, service) : []),
     ...adding(
       given,
-      unset.filter((one) => (one.isCopied ? isOff : isOfSecret && isMadeUp(one) && !isProviderKey(one.name))),
+      unset.filter((one) => (one.isCopied ? isSwitchedOff(one) : isOfSecret && isMadeUp(one) && !keys.includes(one))),
     ),
-    ...(lacksAddress ? withMocks(given, unset) : []),
+    ...adding(given, [...addresses, ...theirKeys]),
     ...adding(
       given,
-      keys.filter(({ name }) => lacksKey || words.includes(partyOf(name))),
+      meant(
+        keys.filter((one) => !service.optional?.includes(one)),
+        NO_KEY.test(error),
+      ),
     ),
   ];
   // A new unanswered call counts as progress, because it shows that the service uses the added mock.
@@ -97,16 +107,8 @@ export function withheldText(failure: Failure, given: Given, service: Service): 
     : `init has not set ${escaped(namesOf(unset))}. If the service needs one of them, add it with --env\n`;
 }
 
-/** Adds mocks for unset addresses, each together with its provider's key. */
-function withMocks(given: Given, unset: readonly Variable[]): readonly Change[] {
-  const groups = unset
-    .filter(({ value }) => value.includes("${dependency."))
-    .map((address) => [
-      address,
-      ...unset.filter(({ name }) => isProviderKey(name) && partyOf(name) === partyOf(address.name)),
-    ]);
-  const singles = groups.length > 1 && groups.length <= SINGLE_TRIES_MAX ? groups : [];
-  return [...singles, groups.flat()].flatMap((group) => adding(given, group));
+function wordsOf(text: string): readonly string[] {
+  return text.toLowerCase().split(/[\W_]+/);
 }
 
 function withoutMadeUp(given: Given, { variables }: Service): readonly Change[] {
@@ -127,10 +129,6 @@ function adding(given: Given, variables: readonly Variable[]): readonly Change[]
 function unsetOf(failure: Failure, { place }: Given, { withheld = [] }: Service): readonly Variable[] {
   if (failure.step === "install" || (failure.code === "usage" && !failure.refusal)) return [];
   return withheld.filter(({ name }) => !(name in mapIn(place, ["start", "env"])));
-}
-
-function testOf(failure: Failure): FailedTest | undefined {
-  return causesOf(failure).find((one) => one instanceof FailedTest);
 }
 
 function namesOf(variables: readonly Variable[]): string {

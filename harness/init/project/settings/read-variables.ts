@@ -9,6 +9,8 @@ export interface Read {
   readonly fallback: string | undefined;
   /** The code reads it as a boolean. */
   readonly isSwitch?: boolean;
+  /** The code reads it only as the default of this other variable. */
+  readonly onlyWithout?: string;
 }
 
 const NAME = "([A-Z][A-Z0-9_]+)";
@@ -27,13 +29,20 @@ const DECLARED = [
   ),
 ];
 const IN_SPRING = new RegExp(`\\$\\{${NAME}(:([^}]*))?\\}`, "g");
+/** Matches `env.A ?? env.B`, `getenv("A") or getenv("B")`, and `getenv("A", getenv("B"))`. */
+const SECOND_CHOICE = new RegExp(
+  `\\b${NAME}(?=(?:["'],\\s*(?:default=)?|["'\\])]*\\s*(?:\\?\\?|\\|\\||or )\\s*)[a-z.]*env[a-z.]*[.[(]["']?${NAME})`,
+  "g",
+);
 const TEST_SCRIPT = /(^|[-_])(tests?|smoke|stress|bench(mark)?)([-_A-Z]|$)|[a-z]Tests?$/;
 
 export function readVariables(files: ProjectFiles): readonly Read[] {
   const { sources } = files;
+  const preferred = new Map<string, string>();
   const reads = sources.flatMap((source) => {
     if (isTestScript(source, sources)) return [];
     const text = source.text.replaceAll(/^\s*(#|\/\/|\/?\*).*/gm, "");
+    for (const [, first = "", second = ""] of text.matchAll(SECOND_CHOICE)) preferred.set(second, first);
     const patterns = /\.(properties|ya?ml|java|kt)$/.test(source.path)
       ? [...READS, IN_SPRING]
       : [...READS, ...DECLARED];
@@ -47,7 +56,13 @@ export function readVariables(files: ProjectFiles): readonly Read[] {
       ...settingsIn(source).filter((read) => read.fallback === undefined || isUsed(read, source, sources)),
     ].map((read) => (readsBoolean(read.name, text) ? { ...read, isSwitch: true } : read));
   });
-  return [...new Map([...viperReads(files), ...reads].map((read) => [read.name, read])).values()];
+  const marked = reads.map((read) => {
+    const onlyWithout = preferred.get(read.name);
+    return onlyWithout && reads.every((one) => one === read || one.name !== read.name)
+      ? { ...read, onlyWithout }
+      : read;
+  });
+  return [...new Map([...viperReads(files), ...marked].map((read) => [read.name, read])).values()];
 }
 
 /** Matches `NAME === "true"`, `env.bool("NAME")`, `name: bool =`, and a Go field of that type. */

@@ -11,6 +11,7 @@ import { type Drivers, nameInFamily, storeValue, usualKind } from "../databases/
 import type { SqlKind } from "../stacks/stack.ts";
 import { type Assignment, isKept } from "./env-files.ts";
 import { ANY_TEXT, hostBefore, isHarmless, madeUpValue, NO_HOST, namesSecret, upperName } from "./env-values.ts";
+import { limiterOff, raisedLimit } from "./limit-variables.ts";
 import type { Read } from "./read-variables.ts";
 
 export interface Variable {
@@ -38,8 +39,6 @@ const OWN = "^((APP|API|SERVER|HTTP|WEB|SERVICE|LISTEN|LISTENING|BIND|BACKEND|EX
 /** Matches the API key that the service requires from its callers. */
 export const OWN_KEY =
   /^((APP|ADMIN|SERVICE|INTERNAL|MERCHANT|CLIENT|DEMO|MASTER)_)?(API|AUTH|ACCESS|ADMIN|BEARER)_?(KEY|TOKEN)S?$/;
-const RATE_LIMIT =
-  /^(\w+_)?(RATE_?LIMIT(ER)?|THROTTLE)(_(MAX|LIMIT|REQUESTS|POINTS|BURST|CAPACITY|RP[SM]|PER_(SECOND|MINUTE)))*$/;
 const TELEMETRY = /SENTRY|OTEL|DATADOG|^DD_|NEW_?RELIC|POSTHOG|HONEYCOMB|BUGSNAG|ROLLBAR/;
 /**
  * Addresses that the service only displays or compares. They get no mock, because all replicas need the same value, and
@@ -93,11 +92,18 @@ export function variablesFor(
     if (OF_THE_MACHINE.test(name) || (OF_OTHERS.test(name) && !(isInherited && known.read))) return [];
     if (OF_TESTS.test(name) && !isInherited) return [];
     const upper = { ...known, name: upperName(name) };
+    // A switch without a usual value may count as on with any text, even "false".
+    const limit = raisedLimit(upper.name, value) ?? (value === "" ? undefined : limiterOff(upper.name, value));
+    if (limit !== undefined && (limit !== value || assigned))
+      return { name, value: limit, why: "a run sends many requests" };
+    // The code never looks at this one, because `init` sets the variable that it prefers.
+    const preferred = known.read?.onlyWithout;
+    const chosen =
+      preferred && !OF_TESTS.test(preferred) && storeValue(preferred, byName.get(preferred) ?? "", usual, drivers);
+    if (chosen && hasDriver(chosen, drivers) && !isInherited && value === "") return [];
     if (isSetting(upper, usual)) return plainVariable(known, loadsEnvFiles);
     const port = portValue(upper);
     if (port !== undefined) return { name, value: port };
-    if (RATE_LIMIT.test(upper.name) && /^\d*$/.test(value))
-      return { name, value: "1000000", why: "a run sends many requests" };
     const named = storeValue(nameInFamily(upper.name.replace(STAGE, ""), byName, usual), value, usual, drivers);
     const lacksDriver = named !== undefined && !hasDriver(named, drivers);
     // Without a driver, the service can reach a `BROKER_URL` only by HTTP. Unset, its calls would fail unseen.

@@ -29,7 +29,8 @@ const START_SCRIPTS = ["start:prod", "start", "serve", "dev"];
  */
 const RUNS_FILE = /^(?!.*env)(node|[./]*node_modules\/\.bin\/\S+) /;
 const MIGRATES = /migrat|db[ :]push/;
-const MIGRATION_SCRIPT = /^(\w+:)?(migrat(e|ions?)([:-](deploy|run|up|latest))?|run-migrations|db:(push|setup|init))$/;
+const MIGRATION_SCRIPT =
+  /^(\w+:|db[-_])?(migrat(e|ions?)([:-](deploy|run|up|latest|apply|db|dev|local))?|run-migrations|db:(push|setup|init))$/;
 const WORKER_SCRIPT =
   /^(?:start:)?((?:[a-z]+[:-])?(?<!(?:dev|test|build|watch|docker|debug|lint)[:-])(?:worker|consumer|relay)|jobs|queue)s?(?::(?:prod|start))?$/;
 /** The variables that `pg` reads if it gets no arguments. */
@@ -207,7 +208,11 @@ function otherMigration(files: ProjectFiles, scripts: Scripts, packages: readonl
   // Skips scripts that start a container or name a server, because they work on the developer's database.
   const [script] = ranked(
     names.filter((name) => !/docker|psql|mysql /.test(scripts[name] ?? "")),
-    (name) => -Number(/migrat/.test(name)) - Number(/(deploy|run|up|latest)$/.test(name)),
+    // A push makes the schema from the models, which may have constraints that the migrations of production lack.
+    (name) =>
+      4 * Number(/\bpush\b/.test(`${name} ${scripts[name]}`)) -
+      2 * Number(/migrat/.test(name)) -
+      Number(/(deploy|run|up|latest|apply)$/.test(name)),
   );
   if (script !== undefined) return `npm run ${script}${/node-pg-migrate$/.test(scripts[script] ?? "") ? " up" : ""}`;
   const file = files.paths.find((path) => /^([\w-]+\/){0,2}migrate\.[cm]?js$/.test(path));

@@ -33,7 +33,11 @@ type Server = Pick<Stack, "title" | "command" | "migrate" | "seed" | "env" | "fi
 };
 
 export function pythonStack(files: ProjectFiles): Stack | null {
-  const own = files.paths.filter((path) => REQUIREMENTS.test(path));
+  // A list for development that includes no other list holds only tools.
+  const hasOnlyTools = (path: string) => /dev|local/.test(path) && !/^(-r|--requirement)\b/m.test(files.text(path));
+  const own = files.paths
+    .filter((path) => REQUIREMENTS.test(path))
+    .sort((one, other) => Number(hasOnlyTools(one)) - Number(hasOnlyTools(other)));
   const isAlone = own.length > 0 || ["package.json", "pyproject.toml"].some((one) => files.has(one));
   const requirements = isAlone ? own : ["../requirements.txt"].filter((one) => files.has(one));
   const listed = [...requirements, "pyproject.toml", "Pipfile", "setup.py"].map((one) => files.text(one)).join("\n");
