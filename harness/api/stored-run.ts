@@ -8,6 +8,7 @@ import { withJourneyJudge } from "../journeys/judge/journey-judge.ts";
 import { invariants } from "../judge/invariants/list.ts";
 import { type Judgement, judge } from "../judge/judge.ts";
 import { withProof } from "../judge/proof/proof.ts";
+import type { RunHistory } from "../model/run/history.ts";
 import type { Report } from "../report/report.ts";
 import { withFit } from "../report/with-fit.ts";
 import type { Progress } from "../runner/progress.ts";
@@ -21,13 +22,17 @@ export interface StoredRun {
 
 /**
  * Reads and judges a history file. Skips schema validation, because the file may have millions of lines, and Idemproof
- * wrote them.
+ * wrote them. `edited` changes the history before it is judged.
  */
-export async function storedRun(path: string, { computing }: Pick<Progress, "computing"> = {}): Promise<StoredRun> {
+export async function storedRun(
+  path: string,
+  { computing }: Pick<Progress, "computing"> = {},
+  edited = (history: RunHistory) => history,
+): Promise<StoredRun> {
   try {
     const stored = await readAnyHistory(path, (share) => computing?.("reading the history", share));
     if ("rounds" in stored) return { report: clientReportOf(judgeClient(stored)), judgement: null };
-    const history = withJourneyJudge(stored);
+    const history = withJourneyJudge(edited(stored));
     const judgement = withProof(
       history,
       judge(history, invariants, (share) => computing?.("judging", share)),

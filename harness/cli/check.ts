@@ -4,6 +4,7 @@ import { dirname, resolve } from "node:path";
 import { Command } from "commander";
 import { knownFiles, withKnown } from "../api/failures/known-reports.ts";
 import { ownCommand } from "../api/own-command.ts";
+import { acceptRepeats, withAccepted } from "../api/reports/accept-repeats.ts";
 import { reportOf } from "../api/reports/run-report.ts";
 import { historyAt, partsBeside, saveStoredWhole, storedWhole } from "../api/stored-parts.ts";
 import { type StoredRun, storedRun } from "../api/stored-run.ts";
@@ -23,6 +24,8 @@ import { showVerdict } from "./output/verdict.ts";
 
 interface Options {
   readonly known?: readonly string[];
+  readonly acceptRepeats?: boolean;
+  readonly acceptAllRepeats?: boolean;
   readonly json?: boolean;
   readonly reportDir?: string;
 }
@@ -31,18 +34,22 @@ export function checkCommand(): Command {
   return new Command("check")
     .argument("<history>", "a history.ndjson, or its report folder for all parts")
     .option("--known <file>", "also accept the failures in this known.json or report.json (repeatable)", collect)
+    .option("--accept-repeats", "save the repeats that the run asks about as today's behaviour")
+    .option("--accept-all-repeats", "the same, with the likely defects")
     .option("--json", "print the result as JSON")
     .option("--report-dir <path>", "the report folder (default: none)", folderPath)
     .action(check);
 }
 
-async function check(given: string, { known, json, reportDir }: Options): Promise<void> {
+async function check(given: string, options: Options): Promise<void> {
+  const { known, json, reportDir } = options;
   // Reads the files first, so that a wrong path fails before the slow judging.
   await knownFiles(known);
   const compared = (stored: StoredRun) => withKnownOfTarget(stored, known);
   const progress = progressOn(process.stderr);
   const directory = reportDir === undefined ? null : resolve(reportDir);
-  const whole = await storedWhole(given, progress, compared).finally(progress.end);
+  const read = options.acceptRepeats || options.acceptAllRepeats ? accepting(options, progress.end) : storedRun;
+  const whole = await storedWhole(given, progress, compared, read).finally(progress.end);
   if (whole !== null) {
     const saving = directory === null ? seeSignals() : saveStoredWhole(whole, directory);
     return showVerdict(
@@ -54,7 +61,7 @@ async function check(given: string, { known, json, reportDir }: Options): Promis
     );
   }
   const path = historyAt(given);
-  const { report: found, judgement } = await storedRun(path, progress).finally(progress.end);
+  const { report: found, judgement } = await read(path, progress).finally(progress.end);
   const report = await compared({ report: found, judgement });
   const notice = await otherPartsNotice(path);
   const saving = directory === null ? seeSignals() : writeReports(report, judgement, directory, path);
@@ -62,6 +69,18 @@ async function check(given: string, { known, json, reportDir }: Options): Promis
   const exitCode = await saving.then(() => exitCodeOf(resultOf(report)), reportFailure);
   printReport(report, judgement, { json, directory, notice, exitCode });
   process.exitCode = exitCode;
+}
+
+/** Returns a reader that accepts the repeats of a history, and then judges it without their questions. */
+function accepting({ acceptAllRepeats }: Options, endProgress: () => void): typeof storedRun {
+  return async (path, progress) => {
+    const stored = await storedRun(path, progress);
+    const { groups, lines } = await acceptRepeats(stored, acceptAllRepeats ? "all" : "plain");
+    endProgress();
+    const none = `the run of ${stored.report.target} asks about no repeat, so nothing was accepted`;
+    for (const line of lines.length > 0 ? lines : [none]) process.stderr.write(`${escaped(line)}\n`);
+    return groups.length === 0 ? stored : storedRun(path, {}, (history) => withAccepted(history, groups));
+  };
 }
 
 async function withKnownOfTarget({ report, judgement }: StoredRun, paths: Options["known"]): Promise<Report> {

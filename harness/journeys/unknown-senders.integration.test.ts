@@ -35,10 +35,10 @@ test("five defects behind misleading names each raise a question", LIMIT, async 
   expect(questions, output).toEqual([
     expect.stringMatching(/^POST \/bons\/:id: .* although bons.last_used_at is set/),
     expect.stringContaining("POST /einwurf ignores another `wert` under a used `zahl`"),
-    expect.stringContaining("a repeat of POST /kurs runs again"),
-    expect.stringContaining("a repeat of POST /takt runs again"),
+    "a repeat runs again on 2 routes",
     expect.stringContaining("if PUT /kisten/:id arrives after"),
   ]);
+  expect(output.match(/(?<=^ +POST )\S+(?= +there is one more)/gm)?.sort()).toEqual(["/kurs", "/takt"]);
 });
 
 test("the repaired routes pass without a question", LIMIT, async () => {

@@ -2,9 +2,11 @@
  * The interface through which a report gets the results of journeys. `journeys/report/` implements it, and `api/`
  * passes it in.
  */
+
 import type { Judgement } from "../judge/judge.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 import type { ReportedRoute } from "./reported-route.ts";
+import type { Warning } from "./reporters/questions.ts";
 
 export type IsKnown = (violation: ReportedViolation) => boolean;
 
@@ -19,4 +21,6 @@ export interface JourneyReport {
   failures(judgement: Judgement, isKnown?: IsKnown): Failures;
   /** Returns one row per tested route. `report` is complete except for its table of routes. */
   rows(judgement: Judgement, report: Report): readonly ReportedRoute[];
+  /** Returns the warnings, with `repeat` in each question about a repeat. */
+  questions(judgement: Judgement, warnings: readonly Warning[]): readonly Warning[];
 }

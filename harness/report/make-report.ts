@@ -40,7 +40,7 @@ export function makeReport(judgement: Judgement, journeys: JourneyReport, known?
   const { weakEvidence, watched } = report;
   const summed = {
     ...report,
-    ...(weakEvidence && { weakEvidence: withFewQuestions(weakEvidence, watched) }),
+    ...(weakEvidence && { weakEvidence: withFewQuestions(journeys.questions(judgement, weakEvidence), watched) }),
     summary: summaryOf(report, {
       found: foundIn(judgement),
       abandoned,

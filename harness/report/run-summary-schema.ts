@@ -53,6 +53,19 @@ export const runSummarySchema = z.object({
       answers: z
         .array(z.object({ when: z.string(), line: z.string() }))
         .describe("Add the `line` that fits to the target file"),
+      repeats: z
+        .array(z.object({ route: z.string(), effect: z.string(), code: reportedSource.optional() }))
+        .optional()
+        .describe("If the question is whether repeats may run again: what each of them does"),
+      likelyDefect: z
+        .object({
+          sign: z.string(),
+          repair: z.object({ title: z.string(), text: z.string() }),
+          steps: z.array(z.string()).optional().describe("The main steps of the trace"),
+        })
+        .optional()
+        .describe("Such questions come first"),
+      accept: z.string().optional().describe("The command that accepts these repeats as today's behaviour"),
     }),
   ),
   reasons: z.array(z.string()).describe("What else keeps the gate from passing"),

@@ -84,3 +84,31 @@ test("logs are written once, so a name that the owner has removed stays out", ()
   const edited = text.replace("audit_log, ", "");
   expect(updatedSnapshot(edited, routes, true, ["audit_log"])).toBe(edited);
 });
+
+test("`accepted` keeps the user's comments, the answers, and the guard of a safe request", () => {
+  const again = (route: string) => ({ route, effects: ["runs-again" as const], isAccepted: true });
+  const old = [
+    "# ours",
+    "POST /a: runs again # needs your answer: once or allowed",
+    "POST /b: runs again # ask Ann",
+    "POST /c: refused",
+    "POST /d: once",
+    "POST /e:\n  - refused # by card\n  - runs again # in cash\n",
+  ];
+  const text = updatedSnapshot(
+    old.join("\n"),
+    [..."abcdef"].map((one) => again(`POST /${one}`)),
+    false,
+  );
+  expect(text.trim().split("\n")).toEqual([
+    "# ours",
+    "POST /a: accepted",
+    "POST /b: accepted # ask Ann",
+    "POST /c: refused",
+    "POST /d: once",
+    "POST /e: [refused, accepted] # by card # in cash",
+    "POST /f: accepted",
+  ]);
+  expect(updatedSnapshot(text, [{ route: "POST /a", effects: ["runs-again"] }], false)).toBe(text);
+  expect(updatedSnapshot(text, [{ route: "POST /a", effects: ["refused"] }], false)).toContain("POST /a: refused");
+});

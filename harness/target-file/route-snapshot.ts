@@ -26,7 +26,9 @@ import { withoutHiddenMarks } from "./text/file-text.ts";
 import { decodedText } from "./text/text-encoding.ts";
 import { YamlSource } from "./text/yaml-source.ts";
 
-const WORDS = [...ROUTE_ANSWERS, ...REPEAT_EFFECTS.map(repeatInWords), ...SCOPED_EXAMPLES];
+/** Means `runs again`, and that a run does not ask about it. */
+export const ACCEPTED = "accepted";
+const WORDS = [...ROUTE_ANSWERS, ...REPEAT_EFFECTS.map(repeatInWords), ACCEPTED, ...SCOPED_EXAMPLES];
 const LOGS_KEY = /^\s*logs\s*$/i;
 export const NOT_REPLAYED_KEY = /^\s*not[\s_-]*replayed\s*$/i;
 const ROUTE = /^\s*[a-z-]+\s+\//i;
@@ -36,6 +38,7 @@ interface Snapshot {
   readonly answers: Record<string, string>;
   /** The saved effects, keyed by `plainRoute`. */
   readonly saved: Record<string, readonly RepeatEffect[]>;
+  accepted?: Record<string, true>;
   /** Missing in snapshots that earlier releases wrote. */
   logs?: readonly string[];
   states?: Record<string, readonly SavedState[]>;
@@ -124,7 +127,8 @@ function addNotReplayed(snapshot: Snapshot, value: unknown): string | undefined 
 }
 
 /** Adds one route's line to the snapshot. Returns an error message if the line is invalid. */
-function addLine({ answers, saved }: Snapshot, route: string, value: unknown): string | undefined {
+function addLine(snapshot: Snapshot, route: string, value: unknown): string | undefined {
+  const { answers, saved } = snapshot;
   if (!ROUTE.test(route))
     return `found ${JSON.stringify(route)}, expected \`logs\`, \`states\`, or a method and a path, ${EXAMPLE}`;
   const words = [value].flat().map((one) =>
@@ -134,9 +138,12 @@ function addLine({ answers, saved }: Snapshot, route: string, value: unknown): s
       .replaceAll(/[\s_-]+/g, " "),
   );
   const answer = scopeOf(String(value)) ? String(value).trim() : ROUTE_ANSWERS.find((one) => one === words.join());
-  const effects = words.flatMap((word) => REPEAT_EFFECTS.find((one) => repeatInWords(one) === word) ?? []);
+  const effects = words.flatMap((word) =>
+    word === ACCEPTED ? "runs-again" : (REPEAT_EFFECTS.find((one) => repeatInWords(one) === word) ?? []),
+  );
   if (Object.keys(answer ? answers : saved).some((one) => plainRoute(one) === plainRoute(route)))
     return `found ${route} a second time, expected one line for each route`;
+  if (words.includes(ACCEPTED)) snapshot.accepted = { ...snapshot.accepted, [plainRoute(route)]: true };
   if (answer) answers[route] = answer;
   else if (effects.length > 0 && effects.length === words.length) saved[plainRoute(route)] = effects;
   else

@@ -2,7 +2,7 @@
 import { isMap, isNode, parseDocument, stringify } from "yaml";
 import { listItem } from "../model/run/writes.ts";
 import { lostSafety, plainRoute, type RepeatEffect, repeatInWords } from "../model/target/journeys.ts";
-import { parseSnapshot } from "./route-snapshot.ts";
+import { ACCEPTED, parseSnapshot } from "./route-snapshot.ts";
 import { withoutHiddenMarks } from "./text/file-text.ts";
 
 const HEAD = `# What each route does when its request comes again. Commit this file.
@@ -13,12 +13,17 @@ const ABOUT_LOGS = `# A difference in these logs fails nothing, unless it is a q
 # Remove each name that holds an effect. Keep the line, even if it is empty.
 `;
 
+export const NEEDS_ANSWER = "needs your answer: once or allowed";
+const OWN_REMARK = new RegExp(`^ # ${NEEDS_ANSWER}(?=\\n|$)`);
+
 export interface SeenRoute {
   readonly route: string;
   /** One effect for each way in which the journey uses the route. Empty if the route was not tested. */
   readonly effects: readonly RepeatEffect[];
   /** A YAML comment to append if the route is added to the snapshot file. */
   readonly remark?: string | undefined;
+  /** Writes `accepted` in place of `runs again`. */
+  readonly isAccepted?: boolean;
 }
 
 /**
@@ -33,7 +38,7 @@ export function updatedSnapshot(
 ): string {
   let text = inBlockStyle(withoutHiddenMarks(old ?? HEAD).replaceAll("\r\n", "\n"));
   const before = text;
-  const { answers, saved, logs: savedLogs } = parseSnapshot(text);
+  const { answers, saved, accepted = {}, logs: savedLogs } = parseSnapshot(text);
   const { contents } = parseDocument(text);
   const pairs = isMap(contents) ? contents.items : [];
   const lineStart = (offset: number): number => before.slice(0, offset).lastIndexOf("\n") + 1;
@@ -41,20 +46,23 @@ export function updatedSnapshot(
   const indent = " ".repeat(first - lineStart(first));
   for (const { key, value } of pairs.toReversed()) {
     const name = plainRoute(String(key));
-    const [was, now] = [saved[name], seen.find(({ route }) => plainRoute(route) === name)?.effects];
+    const was = saved[name];
+    const { effects: now, isAccepted } = seen.find(({ route }) => plainRoute(route) === name) ?? {};
     if (!was || !isNode(value) || String(key) in answers) continue;
     const end = text.slice(0, value.range[1]).trimEnd().length;
     if (now === undefined && isComplete)
       text = text.slice(0, lineStart(key.range[0])) + text.slice(end).replace(/^[ \t]*\n?/, "");
+    else if (now && isAccepted && !lostSafety(was, now))
+      text = `${text.slice(0, key.range[1])}: ${wordsOf(was.includes("runs-again") ? was : now, true)}${commentsIn(text.slice(key.range[1], end))}${text.slice(end).replace(OWN_REMARK, "")}`;
     else if (now?.length && `${now.toSorted()}` !== `${was.toSorted()}` && !lostSafety(was, now))
-      text = `${text.slice(0, key.range[1])}: ${wordsOf(now)}${text.slice(end)}`;
+      text = `${text.slice(0, key.range[1])}: ${wordsOf(now, accepted[name])}${text.slice(end)}`;
   }
   const known = new Set([...Object.keys(saved), ...Object.keys(answers).map(plainRoute)]);
   const added = seen
     .filter(({ route, effects }) => effects.length > 0 && !known.has(plainRoute(route)))
     .map(
-      ({ route, effects, remark }) =>
-        `${indent}${stringify(route, { lineWidth: 0 }).trim()}: ${wordsOf(effects)}${remark ? ` # ${remark}` : ""}\n`,
+      ({ route, effects, remark, isAccepted }) =>
+        `${indent}${stringify(route, { lineWidth: 0 }).trim()}: ${wordsOf(effects, isAccepted)}${remark ? ` # ${remark}` : ""}\n`,
     );
   if (logs !== undefined && savedLogs === undefined) {
     const lines = `${ABOUT_LOGS}logs: [${logs.map(listItem).join(", ")}]\n`;
@@ -73,7 +81,12 @@ function inBlockStyle(text: string): string {
   return document.toString({ lineWidth: 0 });
 }
 
-function wordsOf(effects: readonly RepeatEffect[]): string {
-  const words = effects.map(repeatInWords).join(", ");
+/** The comments inside a value of several lines. */
+function commentsIn(value: string): string {
+  return (value.match(/#.*/g) ?? []).map((comment) => ` ${comment}`).join("");
+}
+
+function wordsOf(effects: readonly RepeatEffect[], isAccepted = false): string {
+  const words = effects.map((one) => (isAccepted && one === "runs-again" ? ACCEPTED : repeatInWords(one))).join(", ");
   return effects.length === 1 ? words : `[${words}]`;
 }

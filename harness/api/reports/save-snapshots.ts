@@ -18,7 +18,7 @@ import type { Target } from "../../model/target/target.ts";
 import { parseSnapshot, snapshotTextAt } from "../../target-file/route-snapshot.ts";
 import { withStates } from "../../target-file/saved-states.ts";
 import { withUnreplayed } from "../../target-file/unreplayed-routes.ts";
-import { type SeenRoute, updatedSnapshot } from "../../target-file/updated-snapshot.ts";
+import { NEEDS_ANSWER, type SeenRoute, updatedSnapshot } from "../../target-file/updated-snapshot.ts";
 import { shownPath } from "./shown-path.ts";
 
 export function routeGroupsOf({ history }: Judgement): readonly RouteGroup[] {
@@ -58,7 +58,7 @@ export async function saveSnapshots(
     const hasAllObjects = isComplete && own.every(({ facts }) => facts.objects || facts.answer === "untested");
     const updated = withStates(ofRoutes, parseSnapshot(ofRoutes).states ?? {}, objects, hasAllObjects);
     const text = acceptsUnreplayed ? withUnreplayed(updated, gaps, isComplete) : updated;
-    if (text !== old) await write(path, text);
+    if (text !== old) await writeSnapshot(path, text);
     const { length } = seen.filter(({ effects }) => effects.length > 0);
     const unsafe = new Set(own.flatMap(({ facts }) => (facts.wasSafe ? facts.route : [])));
     lines.push(
@@ -89,7 +89,7 @@ function unreplayedLine(routes: string, isAccepted = false): string {
     : `${routes} of the suite did not replay. A run exits with 3 until you repair that, or accept it with --update-routes`;
 }
 
-function logsIn(groups: readonly RouteGroup[]): readonly string[] {
+export function logsIn(groups: readonly RouteGroup[]): readonly string[] {
   return [...new Set(groups.flatMap(rolesIn).flatMap(({ kind, name }) => (kind === "log" ? name : [])))].sort();
 }
 
@@ -106,17 +106,17 @@ function lineOf({ facts }: RouteGroup, all: readonly RouteGroup[], journey: Jour
   return plainRoute(isFormer ? formerRoute : route);
 }
 
-function seenRouteOf(line: string, ways: readonly [RouteGroup, ...RouteGroup[]]): SeenRoute {
+export function seenRouteOf(line: string, ways: readonly [RouteGroup, ...RouteGroup[]]): SeenRoute {
   const { route } = ways[0].facts;
   const effects = ways.flatMap(({ facts }) => repeatOf(facts)?.effect ?? []);
   return {
     route: withoutEnvironment(plainRoute(route) === line ? route : line),
     effects: effects.length === ways.length ? effects : [],
-    remark: ways.flatMap(routeQuestions).length > 0 ? "needs your answer: once or allowed" : undefined,
+    remark: ways.flatMap(routeQuestions).length > 0 ? NEEDS_ANSWER : undefined,
   };
 }
 
-async function write(path: string, text: string): Promise<void> {
+export async function writeSnapshot(path: string, text: string): Promise<void> {
   try {
     await mkdir(dirname(path), { recursive: true });
     await writeFile(path, text);

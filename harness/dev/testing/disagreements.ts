@@ -15,6 +15,8 @@ import { type Report, reportSchema } from "../../report/report.ts";
 import { htmlReport } from "../../report/reporters/html/report-page.tsx";
 import { junitReport } from "../../report/reporters/junit.ts";
 import { markdownReport } from "../../report/reporters/markdown/markdown.ts";
+import { isQuestion } from "../../report/reporters/questions.ts";
+import { shownChoices } from "../../report/reporters/repeat-table.ts";
 import { terminalReport } from "../../report/reporters/terminal/terminal.ts";
 import { briefReport } from "../../report/reporters/terminal/terminal-brief.ts";
 
@@ -148,9 +150,9 @@ function ofGuide({ history }: Judgement, report: Report, { verbose }: Views): re
 function ofQuestions({ weakEvidence = [] }: Report, views: Views): readonly Claim[] {
   // Compare only letters and digits, because each format escapes different characters.
   const lettersOf = (text: string): string => text.replaceAll(/&\w+;|[^\p{L}\d&]/gu, "").replaceAll("&", "");
-  const texts = weakEvidence.flatMap(({ name, harms, message, choices }) =>
-    name !== undefined && harms !== undefined ? [message, ...choices.map(({ line }) => line)] : [],
-  );
+  const texts = weakEvidence
+    .filter(isQuestion)
+    .flatMap((one) => [one.message, ...shownChoices(one).map(({ line }) => line)]);
   return Object.entries(texts.length === 0 ? {} : views).map(([format, view]): Claim => {
     const shown = lettersOf(view);
     return [`${format} has every question in full`, texts.every((text) => shown.includes(lettersOf(text)))];

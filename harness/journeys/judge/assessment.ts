@@ -9,7 +9,7 @@ import { breachIn } from "./bounds.ts";
 import { brokenRulesIn } from "./broken-rules.ts";
 import { misledClientIn } from "./client/views.ts";
 import { afterFinalFailure } from "./final-failures.ts";
-import { answeredOnce } from "./open-answer.ts";
+import { answeredOnce, areCallsOfRepeats, SECOND_CALL } from "./open-answer.ts";
 import { type Level, type Weight, weightOf } from "./policy.ts";
 import { damageOf } from "./roles/rank.ts";
 import { type Comparison, candidatesFor } from "./violation.ts";
@@ -57,6 +57,11 @@ function underEachAnswer(group: RouteGroup, trial: RouteTrial): Assessment | und
   const ifOnce = answered && againstBaselines(answered, trial);
   if (ifOnce === undefined) return ifAllowed;
   if (levelOf(ifOnce) !== "failure") return ifOnce;
+  const wrong = ifOnce.differences.flatMap(({ level, difference }) => (level === "failure" ? difference : []));
+  if (ifOnce.response?.level !== "failure" && ifOnce.clean.sent.length > 0 && areCallsOfRepeats(group, trial, wrong)) {
+    const differences = ifOnce.differences.map((one) => (one.level === "failure" ? { ...one, ...SECOND_CALL } : one));
+    return { ...ifOnce, differences };
+  }
   // A client that got one success has asked once. A second payment then matters more than what its failed try has left.
   const successes = trial.end.responses.filter(({ reading }) => reading === "success");
   const isRetry = trial.fault !== undefined && successes.length === 1 && ifAllowed.clean.sent.length > 1;

@@ -5,12 +5,19 @@ import { answerLine } from "../../model/run/answer-line.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { QuestionGap } from "../../model/run/route-identity.ts";
+import { reusedKeyQuestion } from "./client/reused-key.ts";
+import { hasUnclearRefusal } from "./mixed-operations.ts";
 
 export function identityQuestions(groups: readonly RouteGroup[]): readonly Question[] {
   const ofGaps = groups.flatMap(({ facts }) =>
     (facts.gaps ?? []).flatMap(({ question }: QuestionGap) => question ?? []),
   );
-  return [...grouped([...aboutIgnoredFields(groups), ...ofGaps], ({ name }) => name).values()].map(([first]) => first);
+  const ofKeys = groups.flatMap((group) =>
+    group.trials.flatMap((trial) => (hasUnclearRefusal(group, trial) ? reusedKeyQuestion(group, trial) : [])),
+  );
+  return [...grouped([...aboutIgnoredFields(groups), ...ofKeys, ...ofGaps], ({ name }) => name).values()].map(
+    ([first]) => first,
+  );
 }
 
 function aboutIgnoredFields(groups: readonly RouteGroup[]): readonly Question[] {

@@ -1,9 +1,12 @@
 /** Detects two different operations that the service or its provider mistakes for one. */
+
 import { hasNewKey, keyUseIn, NEW_KEY } from "../../model/run/key-use.ts";
 import type { ReadResponse } from "../../model/run/route-facts.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { formIn } from "../../model/run/route-identity.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { differencesBetween } from "../../model/run/state-changes.ts";
+import { mayRefuseInside } from "./client/reused-key.ts";
 import { varyingIn } from "./differences.ts";
 import type { Finding } from "./finding.ts";
 import { cleanOf, isOfEachTry, playsFor, writesOfRequest } from "./right-ends.ts";
@@ -11,18 +14,24 @@ import { mayBePayment, moneyIn } from "./roles/calls.ts";
 import { likenessOf } from "./roles/likeness.ts";
 import { amountOfCall, movesAmount } from "./roles/quantities.ts";
 import { roleOf } from "./roles/roles.ts";
-import type { Comparison } from "./violation.ts";
+import { type Comparison, candidatesFor } from "./violation.ts";
 
 export function mixedOperationsIn(comparison: Comparison): Finding | null {
   if (formIn(comparison.trial)) return lostOperation(comparison);
   return (
     mismatchedCall(comparison) ??
-    replayOfOtherRequest(comparison) ??
+    (mayRefuseInside(comparison.group, comparison.trial) ? null : replayOfOtherRequest(comparison)) ??
     refusedNewKey(comparison) ??
     sharedProviderKey(comparison) ??
     bookedWithoutCall(comparison) ??
     resultOfOtherOperation(comparison)
   );
+}
+
+/** Whether a request under a used key did nothing, and the owner has not said what its response means. */
+export function hasUnclearRefusal(group: RouteGroup, trial: RouteTrial): boolean {
+  if (group.facts.differentRequest !== "open" || !mayRefuseInside(group, trial)) return false;
+  return candidatesFor(group, trial).some(replayOfOtherRequest);
 }
 
 /** Detects a different request without a key that does not run. Its planner has ruled out a business reason for that. */

@@ -5,6 +5,7 @@ import type { StateChange } from "../../model/run/state-changes.ts";
 import { assess } from "./assessment.ts";
 import { reviewTrial } from "./route-judge.ts";
 import { factsOfFailure } from "./route-violation.ts";
+import { trialResults } from "./trial-results.ts";
 import { wrongPlacesOf } from "./wrong-places.ts";
 
 const refund = (status = "done"): StateChange[] => [
@@ -48,4 +49,16 @@ test("a lost update fails while the question is open", () => {
 test("a route that gets no question has no second answer", () => {
   const notes = group({ A200: [row("notes")], "A200 A200": [row("notes"), row("notes")] });
   expect(reviewTrial(notes, played("A200 A200", [row("notes")])).level).toBe("failure");
+});
+
+test("a second call after a fault fails only after an answer, unless it is a payment or one too many", () => {
+  const call = (): StateChange => ({ place: "POST /labels at carrier", kind: "call", cells: {} });
+  const clean = { A200: [row("parcels"), call()], "A200 A200": [row("parcels"), call(), row("parcels"), call()] };
+  const retried = (changes: readonly StateChange[]) => played("A500 A200", changes, FAULT);
+  const [open, once] = [group(clean), group(clean, { answer: "once", onceBy: { A: "owner" } })];
+  const second = retried([...clean.A200, call()]);
+  expect([open, once].map((one) => reviewTrial(one, second).level)).toEqual(["note", "failure"]);
+  expect(trialResults(group(clean, {}, [second]))[0]?.[1].state).toBe("limit");
+  expect(reviewTrial(open, retried([...clean.A200, call(), call()])).level).toBe("failure");
+  expect(reviewTrial(OPEN, retried([...refund(), ...refund().slice(1)])).level).toBe("failure");
 });

@@ -7,6 +7,9 @@
 
 import { onceFor } from "../../core/once-for.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
+import type { StateDifference } from "../../model/run/state-changes.ts";
+import { isPayment } from "./roles/calls.ts";
+import { isCounted } from "./roles/roles.ts";
 import { effectsOfRepeat, unansweredRepeat } from "./unanswered-repeat.ts";
 
 /**
@@ -16,6 +19,26 @@ import { effectsOfRepeat, unansweredRepeat } from "./unanswered-repeat.ts";
 export function answeredOnce(group: RouteGroup, { sent, end }: RouteTrial): RouteGroup | undefined {
   const hasRepeat = new Set(sent).size < sent.length;
   return hasRepeat && !end.expects && !end.bound ? withAnswer(group) : undefined;
+}
+
+export const SECOND_CALL = {
+  level: "note",
+  rule: "open-repeat",
+  because: "a plain repeat makes that call too, and the route has no answer",
+} as const;
+
+/**
+ * Whether these differences from one request are only the calls that its repeats make anyway. A payment that the
+ * service has not stored is wrong under each answer, and so is a call that `tables.count` names.
+ */
+export function areCallsOfRepeats(group: RouteGroup, { sent }: RouteTrial, wrong: readonly StateDifference[]): boolean {
+  const repeats = sent.filter((member) => member === group.name).length - 1;
+  return wrong.every((one) => {
+    const countIn = (all: readonly StateDifference[]): number =>
+      all.filter(({ side, change }) => side === "extra" && change.place === one.change.place).length;
+    const isPlainCall = one.change.kind === "call" && !isPayment(group, one) && !isCounted(group, one);
+    return isPlainCall && one.side === "extra" && countIn(wrong) <= repeats * countIn(effectsOfRepeat(group));
+  });
 }
 
 const withAnswer = onceFor((group: RouteGroup): RouteGroup | undefined => {

@@ -23,21 +23,30 @@ export function questionedRepeat(group: RouteGroup): StateDifference | undefined
 
 export function routeQuestions(group: RouteGroup): readonly Question[] {
   const [{ facts }, again] = [group, questionedRepeat(group)];
-  if (again === undefined) return [];
+  if (again === undefined || isAccepted(group)) return [];
   const choices = [
     { when: "if a retry must not do that", line: routeLineOf(group, "once") },
     { when: "if each request is a new one", line: routeLineOf(group, "allowed") },
   ];
   const code = facts.source ? ` (${sourceText(facts.source)})` : "";
+  const repeat = facts.hasFormToken ? "a double click on" : "a repeat of";
+  const key = facts.unusedKey ? ` with the same ${facts.unusedKey}` : "";
+  const message = `${repeat} ${facts.route}${key} runs again: ${repeatedEffect(group, again)}${code}`;
+  const column = again.side === "other" && siteOfDifference(again);
+  return [{ name: facts.route, ...(column && { column }), harms: ["twice"], message, choices }];
+}
+
+export function repeatedEffect(group: RouteGroup, again: StateDifference): string {
+  const { uniqueRow } = group.facts;
   const hasAmount = again.side === "extra" && movesAmount(group, again);
   const quantity = hasAmount ? shownAmountIn(group, again) : undefined;
   const amount = quantity === undefined ? "" : `, with the ${quantity} ${again.change.cells[quantity]}`;
-  const repeat = facts.hasFormToken ? "a double click on" : "a repeat of";
-  const key = facts.unusedKey ? ` with the same ${facts.unusedKey}` : "";
-  const sign = facts.uniqueRow ? `, and ${facts.uniqueRow.because}` : "";
-  const message = `${repeat} ${facts.route}${key} runs again: ${differenceInWords(again)}${amount}${sign}${code}`;
-  const column = again.side === "other" && siteOfDifference(again);
-  return [{ name: facts.route, ...(column && { column }), harms: ["twice"], message, choices }];
+  return `${differenceInWords(again)}${amount}${uniqueRow ? `, and ${uniqueRow.because}` : ""}`;
+}
+
+/** The snapshot's `accepted` does not cover another request of the route that was safe. */
+function isAccepted({ facts }: RouteGroup): boolean {
+  return facts.isAccepted === true && facts.wasSafe === undefined;
 }
 
 /**
@@ -45,7 +54,7 @@ export function routeQuestions(group: RouteGroup): readonly Question[] {
  * Each question is named after the call, so that those of several routes merge.
  */
 export function callQuestions(group: RouteGroup): readonly Question[] {
-  return (isUnanswered(group) ? writesOfRepeat(group) : []).flatMap((one): Question | [] => {
+  return (isUnanswered(group) && !isAccepted(group) ? writesOfRepeat(group) : []).flatMap((one): Question | [] => {
     const doubt = doubtAboutCall(group, one);
     if (doubt === undefined || isListedIn(group.rules.ignore, one)) return [];
     const message = `after a repeat of ${group.facts.route}, ${differenceInWords(one)}: ${doubt}`;

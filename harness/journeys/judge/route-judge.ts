@@ -11,6 +11,7 @@ import { answeredOnce } from "./open-answer.ts";
 import { questionedRepeat } from "./repeat-question.ts";
 import { cleanOf, isOfEachTry, isOnlyPlace, sequencesFor, writesOfRequest, writesOnce } from "./right-ends.ts";
 import { bookingsIn } from "./roles/bookings.ts";
+import { ignoredMarkOf } from "./roles/ignored-mark.ts";
 import { isCounted, roleOf } from "./roles/roles.ts";
 import { compared } from "./violation.ts";
 import { wrongPlacesOf } from "./wrong-places.ts";
@@ -28,6 +29,7 @@ export const routeJudge: RouteJudge = {
     ...writesOnce(group).flatMap(({ place }) => (isOfEachTry(group, place) ? place : [])),
   ],
   questionedChange: (group) => questionedRepeat(group)?.change,
+  ignoresMark: (group) => ignoredMarkOf(group) !== undefined,
   bookingsIn,
 };
 

@@ -9,6 +9,8 @@ import { differenceInWords, siteOfDifference } from "../../model/run/state-chang
 import { type MissedGap, RATE_LIMITED } from "../../model/run/trial-situation.ts";
 import { type Assessment, isWrong, levelOf } from "./assessment.ts";
 import { isSurplus } from "./differences.ts";
+import { hasUnclearRefusal } from "./mixed-operations.ts";
+import { SECOND_CALL } from "./open-answer.ts";
 import { OF_WHOLE_ROUTE } from "./policy.ts";
 import { providerDoubtIn } from "./provider-doubts.ts";
 import { assessmentsOf, countedTrials } from "./route-tallies.ts";
@@ -64,6 +66,11 @@ function resultOf(
   if (assessment === undefined) return doubt(group, `no clean play could be compared with ${trial.words}`);
   const ofProvider = isWrong(assessment) ? undefined : providerDoubtIn(trial, assessment);
   if (ofProvider !== undefined) return ofProvider;
+  if (!isWrong(assessment) && hasUnclearRefusal(group, trial))
+    return {
+      state: group.facts.acceptsQuestions ? "limit" : "undecided",
+      reason: "answer the question about its response to a used key",
+    };
   if (trial.end.hasSlowRival && !isWrong(assessment)) return { state: "limit", reason: SLOW_RIVAL };
   if (counted.has(trial)) return ofLevel(group, assessment);
   if (trial.end.isSecondPlay) return { state: "undecided", reason: awaitedRecovery(trial) };
@@ -91,6 +98,8 @@ function ofLevel({ facts }: RouteGroup, assessment: Assessment): TrialResult {
       state: "limit",
       reason: "another payload gets a success, and the key may name an object. If it is a key, answer `once`",
     };
+  if (!isWrong(assessment) && assessment.differences.some(({ rule }) => rule === SECOND_CALL.rule))
+    return { state: "limit", reason: "a retry makes its call again, as a plain repeat does. `once` forbids that" };
   if (!isWrong(assessment)) return { state: "pass" };
   if (levelOf(assessment) === "failure") return { state: "fail" };
   const sites = assessment.differences.flatMap(({ level, rule, difference }) => {

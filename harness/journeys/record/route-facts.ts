@@ -70,7 +70,8 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     request.onceBy === "field" &&
     !request.mayNameObject &&
     suggestsKey({ place: "field", name: request.measuredKey ?? "" });
-  const bindsPayload = isNamedKey || valueFor(name, file?.differentRequest) === "runs";
+  const differentRequest = valueFor(name, file?.differentRequest) ?? ("open" as const);
+  const bindsPayload = isNamedKey || differentRequest === "runs" || differentRequest === "refused";
   const ofKey = request.measuredKey !== undefined && !bindsPayload && ({ isKeyOnlyMeasured: true } as const);
   return {
     journey,
@@ -90,6 +91,11 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     mayRace: mayRace(request),
     pairs: [],
     ...(answer && { answer }),
+    ...((valueFor(name, file?.accepted) ?? valueFor(request.formerRoute, file?.accepted)) && {
+      isAccepted: true as const,
+    }),
+    // The answer `once per key` lets the first request with a measured key win.
+    differentRequest: ofKey && request.scope ? ("ignored" as const) : differentRequest,
     ...(request.scope && { scope: request.scope }),
     ...(isScheduled && { isScheduled }),
     ...(request.findsOwnWork && { findsOwnWork: true as const }),

@@ -11,8 +11,10 @@
  *
  * The result is data in `report.json`. `report/reporters/` formats it for the terminal, HTML, Markdown, and JUnit.
  */
+
 import type { JourneyReport } from "../../report/journey-report.ts";
+import { withAskedRepeats } from "./asked-repeats.ts";
 import { routeFailuresOf } from "./route-causes.ts";
 import { routeRows } from "./route-table.ts";
 
-export const journeyReport: JourneyReport = { failures: routeFailuresOf, rows: routeRows };
+export const journeyReport: JourneyReport = { failures: routeFailuresOf, rows: routeRows, questions: withAskedRepeats };

@@ -78,7 +78,11 @@ export interface RouteFacts {
   readonly hasFormToken?: true;
   /** The user's setting for this route in the target file: `once`, `allowed`, or `untested`. */
   readonly answer?: RouteAnswer;
-  /** What that answer says beyond `once`. */
+  /** The snapshot accepts that a repeat runs again. The route gets no question, and is judged as one without an answer. */
+  readonly isAccepted?: true;
+  /** The setting `differentRequest` for this route, or `open`. Absent in older histories, which are judged as `runs`. */
+  readonly differentRequest?: "open" | "runs" | "refused" | "ignored";
+  /** What `answer` says beyond `once`. */
   readonly scope?: Scope;
   /**
    * What sending the request twice does, if it was tested.

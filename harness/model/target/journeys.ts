@@ -121,10 +121,10 @@ export const journey = z.strictObject({
       "For each header: whether it says which user sends a request. Another user must not get the replay of a used key. Default: known by its name, or by a 401 for another value",
     ),
   differentRequest: z
-    .record(z.string(), z.enum(["runs", "ignored"]))
+    .record(z.string(), z.enum(["runs", "ignored", "refused"]))
     .optional()
     .describe(
-      "For each route: what may happen to a second request that differs in a field, and has no key or only a measured one. `runs`: it must run or be refused. `ignored`: it may get the first result",
+      "For each route: what may happen to a second request that differs in a field, and has no key or only a measured one. `runs`: it must run or be refused. `ignored`: it may get the first result. `refused`: as `runs`, but under any used key, a 2xx that differs from a replay counts as a refusal",
     ),
   secondUse: z
     .record(z.string(), z.enum(["once", "allowed"]))
@@ -190,6 +190,8 @@ export const journey = z.strictObject({
 export type JourneyFile = z.output<typeof journey> & {
   /** From the snapshot file, keyed by `plainRoute`: what a duplicate did for each use of the route. */
   readonly saved?: Readonly<Record<string, readonly RepeatEffect[]>>;
+  /** From the snapshot file, keyed by `plainRoute`: the routes that have `accepted` in place of `runs again`. */
+  readonly accepted?: Readonly<Record<string, true>>;
   /** From the snapshot file: the states of each object. Earlier releases did not save them. */
   readonly states?: Readonly<Record<string, readonly SavedState[]>>;
   /** From the snapshot file: the tables and columns that count as logs. Earlier releases did not save them. */

@@ -98,22 +98,3 @@ test("the parts of a file share the five questions", () => {
   );
   expect(weakEvidence.map((one) => namesIn(one).join(""))).toEqual(["aa", "b", "c", "d", "efg"]);
 });
-
-test("routes whose repeats change one column get one question, with a line for each route", () => {
-  const aboutRoute = (name: string, column: string): Warning => ({
-    name,
-    harms: ["twice"],
-    column,
-    message: `a repeat of ${name} runs again: ${column} is 3, not 2`,
-    choices: [{ when: "if a retry must not do that", line: `journeys.smoke.routes.${name}: once` }],
-  });
-  const given = [
-    aboutRoute("GET /a", "users.pings"),
-    aboutRoute("GET /b", "users.cash"),
-    aboutRoute("GET /c", "users.pings"),
-  ];
-  const questions = withFewQuestions(given, WATCHED);
-  expect(questions.map(namesIn)).toEqual([["GET /a", "GET /c"], ["GET /b"]]);
-  expect(questions[0]?.message).toContain("GET /c. Choose one line for each route");
-  expect(questions[0]?.choices).toHaveLength(2);
-});

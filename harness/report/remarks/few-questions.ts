@@ -1,4 +1,7 @@
-/** Merges the open questions of a run, so that the user gets one per table, and at most five. */
+/**
+ * Orders and merges the open questions of a run. Each likely defect comes first, and the plain repeats share the last
+ * question. Between them, the user gets one question per table, and at most five.
+ */
 import { grouped } from "../../core/grouped.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
 import type { Report } from "../report.ts";
@@ -16,10 +19,18 @@ export function withFewQuestions(warnings: readonly Warning[], watched: Report["
     Number(footprints.some((one) => one.name === name && one.role === "background"));
   const ranked = singleQuestions(warnings).toSorted((one, other) => isOfBackground(one) - isOfBackground(other));
   let topics: readonly Topic[] = [
-    ...grouped(ranked, (one) => columnOfRoute(one, ranked) ?? subjectOf(one, tables)).values(),
+    ...grouped(
+      ranked.filter(({ repeat }) => !repeat),
+      (one) => subjectOf(one, tables),
+    ).values(),
   ];
   while (topics.length > QUESTIONS_MAX) topics = withOneFewer(topics);
-  return [...topics.map(joinedQuestion), ...warnings.filter((one) => !isQuestion(one))];
+  return [
+    ...ranked.filter(({ repeat }) => repeat?.likely),
+    ...topics.map(joinedQuestion),
+    ...joinedRepeats(ranked.filter(({ repeat }) => repeat && !repeat.likely)),
+    ...warnings.filter((one) => !isQuestion(one)),
+  ];
 }
 
 function isAboutTable({ name = "", choices }: Warning): boolean {
@@ -27,11 +38,10 @@ function isAboutTable({ name = "", choices }: Warning): boolean {
   return !/^[A-Z]+ \//.test(name) && choices.some(({ line }) => line.startsWith("tables."));
 }
 
-/**
- * The column of a route's first question. All questions about a route are grouped by it, because one line answers them.
- */
-function columnOfRoute({ name }: Warning, all: readonly Warning[]): string | undefined {
-  return all.find((one) => one.name === name)?.column;
+function joinedRepeats(plain: readonly Warning[]): readonly Warning[] {
+  const [first, ...others] = plain;
+  if (first === undefined || others.length === 0) return plain;
+  return [{ ...joinedQuestion([first, ...others]), message: `a repeat runs again on ${plain.length} routes` }];
 }
 
 /** The topic of a question: the table for a column, and otherwise the name itself. */

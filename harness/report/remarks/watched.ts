@@ -4,6 +4,7 @@ import { z } from "zod";
 import { isPattern } from "../../model/run/writes.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
 import { GROUP_LISTS } from "../../model/target/related.ts";
+import { reportedSource, reportedTrace } from "../reported-trace.ts";
 
 const kind = z.enum([...GROUP_LISTS, "once", "scheduled", "journey"]);
 
@@ -57,11 +58,25 @@ export function sqlWritesIn(watched: z.output<typeof watchedSchema> | undefined)
   return (watched?.footprints ?? []).filter(({ name }) => !isPattern(name));
 }
 
+const askedRepeat = z.strictObject({
+  effect: z.string().describe("What the repeat does"),
+  source: reportedSource.optional(),
+  likely: z
+    .strictObject({
+      sign: z.string(),
+      repair: z.strictObject({ title: z.string(), text: z.string() }),
+      trace: reportedTrace.optional(),
+    })
+    .optional()
+    .describe("Only for a likely defect: the first request marks a row, and the repeat ignores that mark"),
+});
+
 const singleWarningSchema = z.strictObject({
   /** The table or column in question. Left out for other warnings, and by older releases. */
   name: z.string().optional(),
   isAboutProvider: z.literal(true).optional().describe("It asks what a provider responds, or whether it honours keys"),
   column: z.string().optional().describe("For a question about a route: the column that its repeat changes again"),
+  repeat: askedRepeat.optional().describe("Only if the question is whether a repeat may run again"),
   /** The harms that stay undecided until the target file answers this question, if any. */
   harms: z.array(z.enum(HARM_IDS)).readonly().optional(),
   message: z.string(),

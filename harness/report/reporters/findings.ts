@@ -71,7 +71,7 @@ function repairOf({ advice, repair }: ReportedViolation): ReportedFinding["repai
   return { id: advice.id, title: advice.title, steps: advice.steps ?? [advice.text], evidence: advice.facts };
 }
 
-function stepsOf({ trace }: ReportedViolation): string[] | undefined {
+export function stepsOf({ trace }: Pick<ReportedViolation, "trace">): string[] | undefined {
   return trace?.rows
     .filter(({ isFolded }) => !isFolded)
     .map(({ kind, by, text, result, source: [line] = [] }) =>

@@ -2,7 +2,10 @@
  * Formats a run's open questions, which ask the user whether a suspicious write counts as an effect. Every format
  * prints them in full.
  */
+
 import type { Report } from "../report.ts";
+import { traceLines } from "./failures/trace-text.ts";
+import { ACCEPT_LABEL, acceptCommand, repeatTable, shownChoices } from "./repeat-table.ts";
 
 export type Warning = NonNullable<Report["weakEvidence"]>[number];
 
@@ -19,8 +22,42 @@ export function singleQuestions(warnings: readonly Warning[] = []): readonly War
   return warnings.filter(isQuestion).flatMap((one) => one.joins ?? one);
 }
 
-/** The question, and below it each line of the target file that settles it. */
-export function questionLines({ message, choices }: Warning): readonly string[] {
+/** Why a repeat is a likely defect, and how to repair it. Empty for any other question. */
+export function likelyFacts({ repeat }: Warning): readonly (readonly [label: string, text: string])[] {
+  if (repeat?.likely === undefined) return [];
+  const { sign, repair } = repeat.likely;
+  return [
+    ["likely a defect", sign],
+    ["repair", repair.title],
+    ["how", repair.text],
+  ];
+}
+
+/** The question with its evidence, and below it each line of the target file that settles it. */
+export function questionLines(question: Warning): readonly string[] {
+  return linesWith(question, evidenceLines(question));
+}
+
+/** As `questionLines`, with the command that accepts plain repeats. A short report passes less `evidence`. */
+export function askedLines(report: Report, question: Warning, evidence = evidenceLines(question)): readonly string[] {
+  const command = acceptCommand(report, question);
+  return [...linesWith(question, evidence), ...(command ? [`  ${ACCEPT_LABEL}: ${command}`] : [])];
+}
+
+/** The trace of a likely defect, or the table of plain repeats. */
+export function evidenceLines(question: Warning): readonly string[] {
+  const trace = question.repeat?.likely?.trace;
+  if (trace) return traceLines(trace);
+  const rows = repeatTable(question);
+  const widths = (rows[0] ?? []).map((_, at) => Math.max(...rows.map((row) => row[at]?.length ?? 0)));
+  return rows.map((row) => `  ${row.map((text, at) => text.padEnd(widths[at] ?? 0)).join("  ")}`.trimEnd());
+}
+
+function linesWith(question: Warning, evidence: readonly string[]): readonly string[] {
+  const choices = shownChoices(question);
   const width = Math.max(0, ...choices.map(({ when }) => when.length)) + 1;
-  return [`question: ${message}`, ...choices.map(({ when, line }) => `  ${`${when}:`.padEnd(width)} ${line}`)];
+  const facts = likelyFacts(question).map(([label, text]) => `${label}: ${text}`);
+  const answers = choices.map(({ when, line }) => `${`${when}:`.padEnd(width)} ${line}`);
+  const details = [...facts.slice(0, 1), ...evidence, ...facts.slice(1), ...answers];
+  return [`question: ${question.message}`, ...details.map((line) => `  ${line}`)];
 }

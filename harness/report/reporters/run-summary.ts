@@ -1,18 +1,20 @@
 /** Makes `summary.json`, from a report or from the error that prevented one. */
+
 import { notCovered } from "../not-covered.ts";
 import type { Report } from "../report.ts";
 import type { RunSummary } from "../run-summary-schema.ts";
 import { resultOf } from "./failures/known-text.ts";
 import { limitText } from "./failures/told-causes.ts";
-import { findingsOf } from "./findings.ts";
+import { findingsOf, stepsOf } from "./findings.ts";
 import { openBesideScorecard } from "./gaps/open-scenarios.ts";
-import { questionsOf } from "./questions.ts";
+import { questionsOf, type Warning } from "./questions.ts";
+import { acceptCommand } from "./repeat-table.ts";
 
 export const SUMMARY = "summary.json";
 
 export function runSummaryOf(report: Report): RunSummary {
   const result = resultOf(report);
-  const questions = questionsOf(report).map(({ message, choices }) => ({ text: message, answers: choices }));
+  const questions = questionsOf(report).map((one) => questionOf(one, report));
   const reasons = result === "pass" ? [] : reasonsOf(report);
   const open = notCovered(report);
   return summaryWith(result, {
@@ -37,6 +39,21 @@ export function summaryWith(
 
 export function summaryText(summary: RunSummary): string {
   return `${JSON.stringify(summary, null, 2)}\n`;
+}
+
+function questionOf(question: Warning, report: Report): RunSummary["questions"][number] {
+  const { message, choices, joins = [question] } = question;
+  const [likely, accept] = [question.repeat?.likely, acceptCommand(report, question)];
+  const repeats = joins.flatMap(({ name = "", repeat }) =>
+    repeat ? { route: name, effect: repeat.effect, code: repeat.source } : [],
+  );
+  return {
+    text: message,
+    answers: choices,
+    ...(repeats.length > 0 && { repeats }),
+    ...(likely && { likelyDefect: { sign: likely.sign, repair: likely.repair, steps: stepsOf(likely) } }),
+    ...(accept && { accept }),
+  };
 }
 
 function reasonsOf(report: Report): readonly string[] {

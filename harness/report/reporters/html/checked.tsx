@@ -12,8 +12,9 @@ import { proofOfRun } from "../proof-table.ts";
 import { watchedText } from "../watched-text.ts";
 import { Coverage, Remarks } from "./coverage.tsx";
 import { Proof } from "./proof.tsx";
+import { Questions } from "./questions.tsx";
 import { Scrollable } from "./scrollable.tsx";
-import { Questions, Summary } from "./summary.tsx";
+import { Summary } from "./summary.tsx";
 
 const NOTES_MAX = 50;
 

@@ -4,7 +4,6 @@ import type { VNode } from "preact";
 import { isJourneyRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { sentence } from "../failures/told-causes.ts";
-import { questionsOf } from "../questions.ts";
 import { countsLabel, countsText } from "../reconciled-keys.ts";
 import { resumeText } from "../resume-text.ts";
 import { summaryRows } from "../summary-rows.ts";
@@ -29,27 +28,6 @@ export function Summary({ report }: { report: Report }): VNode | null {
         <p class="after">{`${isJourneyRun(report) ? "" : `${sentence(countsLabel(report))}: `}${countsText(report)}.`}</p>
       )}
     </>
-  );
-}
-
-export function Questions({ report }: { report: Report }): VNode | null {
-  const questions = questionsOf(report);
-  if (questions.length === 0) return null;
-  return (
-    <ul id="questions" class="reasons">
-      {questions.map(({ message, choices }) => (
-        <li key={message}>
-          <strong>Question: </strong>
-          {message}
-          {choices.map(({ when, line }) => (
-            <p key={line}>
-              {`${when}: `}
-              <code>{line}</code>
-            </p>
-          ))}
-        </li>
-      ))}
-    </ul>
   );
 }
 

@@ -14,8 +14,9 @@ import { isUnchanged, unchangedText } from "../selection-lines.ts";
 import { watchedText } from "../watched-text.ts";
 import { Facts, Remarks } from "./coverage.tsx";
 import { Keys } from "./keys.tsx";
+import { Questions } from "./questions.tsx";
 import { Routes } from "./routes.tsx";
-import { Questions, Reasons } from "./summary.tsx";
+import { Reasons } from "./summary.tsx";
 import { Tested } from "./tested.tsx";
 
 export function VerdictSection({ report }: { report: Report }): VNode {

@@ -32,7 +32,7 @@ export function causeMarkdown(cause: ToldCause): readonly string[] {
  * Builds a fenced code block. The text may come from the service, so the fence is longer than any sequence of backticks
  * in it.
  */
-function block(language: string, given: readonly string[]): readonly string[] {
+export function block(language: string, given: readonly string[]): readonly string[] {
   if (given.length === 0) return [];
   const runs = given.flatMap((line) => line.match(/`+/g) ?? []).map(({ length }) => length);
   const fence = "`".repeat(Math.max(2, ...runs) + 1);

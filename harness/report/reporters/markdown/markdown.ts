@@ -28,6 +28,7 @@ import { summaryRows } from "../summary-rows.ts";
 import { watchedText } from "../watched-text.ts";
 import { causeMarkdown } from "./markdown-cause.ts";
 import { cell } from "./markdown-cell.ts";
+import { questionsMarkdown } from "./markdown-questions.ts";
 import { keysMarkdown, MARKS, scorecardMarkdown } from "./markdown-scorecard.ts";
 import { proofMarkdown } from "./proof-markdown.ts";
 
@@ -118,7 +119,7 @@ function details(report: Report, tables: readonly string[]): readonly string[] {
     ...partsLines(report).map((line) => `- ${line}`),
     ...report.reasons.map((reason) => `- because ${cell(reason)}`),
     ...openScenarios(report),
-    ...questions(report),
+    ...questionsMarkdown(report),
     ...remarksOf(report)
       .map(remarkText)
       .map((line) => `- ${cell(line)}`),
@@ -163,13 +164,6 @@ function contractFit(report: Report): string[] {
 function summary(report: Report): string[] {
   const rows = summaryRows(report).map(({ state, label, text }) => `| ${MARKS[state]} ${label} | ${cell(text)} |`);
   return rows.length === 0 ? [] : ["| Looked for | Result |", "| --- | --- |", ...rows, ""];
-}
-
-function questions(report: Report): string[] {
-  return questionsOf(report).flatMap(({ message, choices }) => [
-    `- ${MARKS.inconclusive} question: ${cell(message)}`,
-    ...choices.map(({ when, line }) => `  - ${cell(when)}: ${cell(line)}`),
-  ]);
 }
 
 function marked(state: keyof typeof MARKS): string {

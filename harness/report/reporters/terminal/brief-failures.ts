@@ -25,7 +25,7 @@ function withFailure(cause: ToldCause, failure: ReportedViolation): ToldCause {
   return cause.recipe?.failure ? { ...cause, recipe: { ...cause.recipe, failure } } : { ...cause, lead: failure };
 }
 
-function* shorterTraces(whole: ReportedTrace): Generator<ReportedTrace> {
+export function* shorterTraces(whole: ReportedTrace): Generator<ReportedTrace> {
   let trace: ReportedTrace = { ...whole, logs: [] };
   yield trace;
   for (const row of leastImportantFirst(whole.rows)) {

@@ -7,7 +7,6 @@ import { counted } from "../counted.ts";
 import { CHANGES_SHOWN_MAX, knownLines, resultOf } from "../failures/known-text.ts";
 import { sentence } from "../failures/told-causes.ts";
 import { printable } from "../printable.ts";
-import { questionLines, questionsOf } from "../questions.ts";
 import { type Scorecard, withoutScorecard } from "../scorecard.ts";
 import { selectionLines } from "../selection-lines.ts";
 import { fittedLines, SUMMARY_LINES_MAX } from "../short-scorecard.ts";
@@ -15,7 +14,8 @@ import { stateLines } from "../state-lines.ts";
 import { watchedText } from "../watched-text.ts";
 import { otherLines, worstLines } from "./brief-failures.ts";
 import { briefCauses, briefNotes } from "./brief-notes.ts";
-import { type Lines, OUTPUT_LINES_MAX, type Section, sharedRoom, wholeBlocks } from "./shared-room.ts";
+import { briefQuestions } from "./brief-questions.ts";
+import { type Lines, OUTPUT_LINES_MAX, type Section, sharedRoom } from "./shared-room.ts";
 import type { TerminalOptions } from "./terminal.ts";
 import { secretLines } from "./terminal-cause.ts";
 import { fitLines } from "./terminal-fit.ts";
@@ -33,7 +33,6 @@ export function briefReport(given: Report, options: TerminalOptions, usedLines =
   const { card, notes, hidden } = briefNotes(report, result, options, colors);
   const [worst, ...others] = briefCauses(report).filter(({ isAdvice, isKnown }) => !isAdvice && !isKnown);
   const changes = knownLines(report, CHANGES_SHOWN_MAX).map((line) => colors.bold(line));
-  const questions = questionsOf(report).map((one) => questionLines(one).map(colors.yellow));
   const summary = summaryLines(report, result, options, colors);
   const fixed = {
     secrets: worst ? secretLines(report, options, colors) : [],
@@ -48,7 +47,7 @@ export function briefReport(given: Report, options: TerminalOptions, usedLines =
     reasons: section(3, summary.slice(0, -fixed.verdict.length)),
     obstacles: section(2, (isGate && report.known?.untested ? [] : obstacleLines(report, options)).map(colors.yellow)),
     changes: section(4, changes.length > 0 ? [...changes, ""] : []),
-    questions: { share: 8, linesIn: (lines) => wholeBlocks(questions, lines, "question") },
+    questions: { share: 8, linesIn: (lines) => briefQuestions(report, lines, worst !== undefined).map(colors.yellow) },
     harms: section(6, result === "pass" ? [] : harmAndKeyLines(report, colors)),
     fit: section(6, fitLines(report, colors)),
     others: { share: 7, linesIn: (lines) => otherLines(others, lines, options, colors) },

@@ -10,7 +10,7 @@ import { toldCauses } from "../failures/told-causes.ts";
 import { nextSteps } from "../gaps/next-steps.ts";
 import { obstaclesBesideScorecard, openBesideScorecard } from "../gaps/open-scenarios.ts";
 import { partsLines } from "../parts-text.ts";
-import { questionLines, questionsOf } from "../questions.ts";
+import { askedLines, questionsOf, singleQuestions } from "../questions.ts";
 import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
 import { resumeText } from "../resume-text.ts";
 import { routeCounts } from "../route-rows.ts";
@@ -38,7 +38,9 @@ export function harmLines(report: Report, colors: Colors): readonly string[] {
 }
 
 export function openQuestionLines(report: Report, colors: Colors): readonly string[] {
-  return questionsOf(report).flatMap(questionLines).map(colors.yellow);
+  return questionsOf(report)
+    .flatMap((one) => askedLines(report, one))
+    .map(colors.yellow);
 }
 
 export function keyLines(report: Report, colors: Colors): string[] {
@@ -93,8 +95,13 @@ export function reasonLine(reason: string, result: Verdict | null): string {
   return `${result === "inconclusive" ? "" : "partly "}inconclusive because ${reason}`;
 }
 
+const ROUTES_NAMED_MAX = 3;
+
 /** Replaces the text of a question with its name, because the report has already printed the question. */
 function withoutRepeat(reason: string, report: Report): string {
+  const routes = singleQuestions(report.weakEvidence).filter(({ repeat }) => repeat);
+  if (routes.length > ROUTES_NAMED_MAX && routes.every(({ name = "" }) => reason.includes(name)))
+    return `the questions about the repeats of ${routes.length} routes are open`;
   const question = questionsOf(report).find(({ message }) => message === reason);
   return question === undefined ? reason : `the question about ${question.name} is open`;
 }

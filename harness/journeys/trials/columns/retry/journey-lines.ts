@@ -12,6 +12,7 @@ import type { Sent } from "../../../../runner/trace/noted-texts.ts";
 import { PlayLines } from "../../../../runner/trace/play-lines.ts";
 import { isSentAs, sharedSource } from "../../../../runner/trace/with-lines.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { isWrong } from "../../../play/ending/ending.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
 import { takeSteps } from "../../../play/steps/play-steps.ts";
@@ -21,6 +22,8 @@ const LOOK_EVERY_MS = 15;
 /** Sends the request twice with source-line tracing, if the report will ask about its repeat. This run is not judged. */
 export async function noteRepeatLines(run: RouteRun): Promise<void> {
   const { plays, name } = run;
+  if (run.facts.isAccepted) return;
+  if (!run.facts.wasSafe && run.judge.ignoresMark(run.record())) await traceRepeat(run);
   const { target, quietMs } = plays;
   const lines = PlayLines.of(plays.tools.stage);
   const change = lines && run.judge.questionedChange(run.record());
@@ -33,6 +36,18 @@ export async function noteRepeatLines(run: RouteRun): Promise<void> {
     causesOf(change, lines.sentIn(markerOf(run))).length > 0 || target.isSettled(quietMs, POLL_MS_MAX);
   await until(isOver, POLL_MS_MAX, LOOK_EVERY_MS);
   await target.jobs.untilDone();
+}
+
+/** Only the second play of a plan is traced. It is kept as a further baseline, so it counts in no cell. */
+async function traceRepeat(run: RouteRun): Promise<void> {
+  const twice = [run.name, run.name];
+  const plan = sequenceTrial("repeat", twice, { expects: [twice] });
+  const first = await run.player.play(plan, false);
+  const second = first && !isWrong(first.review) ? await run.player.play(plan, true) : null;
+  if (second === null || isWrong(second.review)) return;
+  const record = second.play.record();
+  const { responses, changes } = record.end;
+  run.trials.push({ ...record, kind: "clean", end: { responses, changes, expects: [twice], isSecondPlay: true } });
 }
 
 export function withQuestionedLines(group: RouteGroup, run: RouteRun): RouteGroup {

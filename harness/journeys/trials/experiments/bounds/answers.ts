@@ -32,7 +32,7 @@ export function mustRun(
   second: Sent,
 ): boolean | undefined {
   const [setting, { answer, scope }] = [answerOf(route, kind), route.request];
-  if (setting !== undefined) return setting === "runs";
+  if (setting !== undefined) return setting !== "ignored";
   if (!answer && !scope) return undefined;
   if (scope?.parts === undefined) return true;
   return (

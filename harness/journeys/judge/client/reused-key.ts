@@ -1,0 +1,44 @@
+/**
+ * A service may refuse a used key inside a 200, as with `{"status":"mismatch"}`. Such a response differs from a true
+ * replay. Only the owner knows whether clients read it as a refusal, so the run asks.
+ */
+
+import { answerLine } from "../../../model/run/answer-line.ts";
+import type { Question } from "../../../model/run/footprint.ts";
+import { keyUseIn, plainRequests } from "../../../model/run/key-use.ts";
+import type { ReadResponse } from "../../../model/run/route-facts.ts";
+import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
+
+/** Whether the last response of a trial with a reused key is unlike each replay and each first success. */
+export function mayRefuseInside(group: RouteGroup, trial: RouteTrial): boolean {
+  const [{ differentRequest = "runs" }, last] = [group.facts, trial.end.responses.at(-1)];
+  const isOfOwnUser = (keyUseIn(group, trial)?.by ?? "user") !== "user";
+  if (differentRequest === "runs" || !isOfOwnUser || last?.wording === undefined || last.isEmpty) return false;
+  return usualResponses(group, trial, last).every(({ wording }) => wording !== last.wording);
+}
+
+export function reusedKeyQuestion({ facts }: RouteGroup, { words, end }: RouteTrial): Question {
+  return {
+    name: `the response of ${facts.route} to a used key`,
+    harms: ["lost"],
+    message: `after ${plainRequests(words)}, the last request does nothing, and gets a ${end.responses.at(-1)?.status} that differs from a replay`,
+    choices: [
+      { when: "if a client takes it for a success", line: answerLine(facts, "differentRequest", "runs") },
+      { when: "if it says that the key is used", line: answerLine(facts, "differentRequest", "refused") },
+    ],
+  };
+}
+
+function usualResponses(group: RouteGroup, trial: RouteTrial, last: ReadResponse): readonly ReadResponse[] {
+  const { responses, earlier = [], repeat = [], otherRepeats = [] } = trial.end;
+  const baselines = group.trials.filter(({ kind }) => kind === "clean");
+  const all = [responses, earlier, repeat, otherRepeats, ...baselines.map(({ end }) => end.responses)].flat();
+  // A replay may echo the new payload. It then looks like the success that this request gets under an unused key.
+  const withUnusedKey = baselines.filter(
+    ({ sent, story }) => responses.length > 1 && story === trial.story && sent[0] === last.member,
+  );
+  return [
+    ...all.filter(({ member }) => !keyUseIn(group, { kind: "variation", sent: [member] })),
+    ...withUnusedKey.flatMap(({ end }) => end.responses.slice(0, 1)),
+  ];
+}

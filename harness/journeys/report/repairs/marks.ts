@@ -1,0 +1,49 @@
+/** Suggests a fix for a repeat that ignores the mark of the first request. */
+
+import type { Recorded } from "../../../model/run/history.ts";
+import { type StateDifference, siteOfDifference, valueInWords } from "../../../model/run/state-changes.ts";
+import { type Deed, isAt, isChange, isLasting, isStatement, mark, note } from "../../../report/trace/timeline.ts";
+import type { Mark } from "../../judge/roles/ignored-mark.ts";
+import type { Repair } from "./seen.ts";
+
+export function markRepair(
+  deeds: readonly Deed[],
+  [, repeat]: readonly Recorded[],
+  marked: Mark,
+  again: StateDifference,
+): Pick<Repair, "title" | "text" | "notes"> {
+  const site = siteOfDifference(marked);
+  const isLate = ({ step }: Deed): boolean => step.at >= (repeat?.invokedAt ?? 0);
+  const updates = writesOf(marked, deeds);
+  const first = updates.find(isLasting);
+  const unchanged = updates.find((one) => isLate(one) && !isChange(one));
+  // MySQL may also report no row for an update without a condition, if the value stays the same.
+  const guard = unchanged && mentions(unchanged, marked.column, /^.*?( where |$)/) ? unchanged : undefined;
+  const effect = writesOf(again, deeds).findLast((one) => isLate(one) && isLasting(one));
+  const notes = [
+    first && note(first.step, () => `this sets ${site}`),
+    guard && note(guard.step, () => "this changes no row, but the request goes on"),
+    effect && mark(effect.step, () => "the repeat has its effect again"),
+  ].flatMap((one) => one ?? []);
+  const work =
+    again.change.kind === "call"
+      ? "Queue the call in the same transaction, or give it a key that names this row."
+      : `Write ${again.change.place} in the same transaction.`;
+  const check = guard
+    ? "Check the row count of that update before the work. If it is 0, respond without the work."
+    : `Begin with an update that requires ${site} to be ${valueInWords(marked.expected)}. If it changes no row, respond without the work.`;
+  return { title: `do the work only if this request has changed ${site}`, text: `${check} ${work}`, notes };
+}
+
+/** Prefers the statements that name the column. */
+function writesOf({ change, column = "" }: StateDifference, deeds: readonly Deed[]): readonly Deed[] {
+  const there = deeds.filter((one) => isAt(one, [change.place]));
+  const named = there.filter((one) => column !== "" && mentions(one, column, / where .*/));
+  return named.length > 0 ? named : there;
+}
+
+function mentions(deed: Deed, column: string, without: RegExp): boolean {
+  return (
+    isStatement(deed) && deed.step.text.replace(without, "").toLowerCase().split(/\W+/).includes(column.toLowerCase())
+  );
+}

@@ -1,0 +1,89 @@
+/** The open questions. A likely defect has its trace and its repair, and the plain repeats share a table. */
+
+import type { VNode } from "preact";
+import type { Report } from "../../report.ts";
+import { sentence } from "../failures/told-causes.ts";
+import { likelyFacts, questionsOf, type Warning } from "../questions.ts";
+import { ACCEPT_LABEL, acceptCommand, repeatTable, shownChoices } from "../repeat-table.ts";
+import { TraceView } from "./failures/trace-view.tsx";
+import { Scrollable } from "./scrollable.tsx";
+
+export function Questions({ report }: { report: Report }): VNode | null {
+  const questions = questionsOf(report);
+  if (questions.length === 0) return null;
+  return (
+    <ul id="questions" class="reasons">
+      {questions.map((one, at) => (
+        <Question key={one.message} question={one} command={acceptCommand(report, one)} isFirst={at === 0} />
+      ))}
+    </ul>
+  );
+}
+
+function Question({
+  question,
+  command,
+  isFirst,
+}: {
+  question: Warning;
+  command: string | undefined;
+  isFirst: boolean;
+}): VNode {
+  const trace = question.repeat?.likely?.trace;
+  const choices = [...shownChoices(question), ...(command ? [{ when: ACCEPT_LABEL, line: command }] : [])];
+  return (
+    <li>
+      <strong>Question: </strong>
+      {question.message}
+      {likelyFacts(question).map(([label, text]) => (
+        <p key={label}>
+          <strong>{`${sentence(label)}: `}</strong>
+          {text}
+        </p>
+      ))}
+      {trace && (
+        <details open={isFirst}>
+          <summary>The request and its repeat</summary>
+          <TraceView trace={trace} />
+        </details>
+      )}
+      <Repeats question={question} />
+      {choices.map(({ when, line }) => (
+        <p key={line}>
+          {`${when}: `}
+          <code>{line}</code>
+        </p>
+      ))}
+    </li>
+  );
+}
+
+function Repeats({ question }: { question: Warning }): VNode | null {
+  const [titles, ...rows] = repeatTable(question);
+  if (titles === undefined) return null;
+  return (
+    <Scrollable label="Repeats that run again">
+      <table class="small">
+        <thead>
+          <tr>
+            {titles.map((title) => (
+              <th key={title} scope="col">
+                {sentence(title)}
+              </th>
+            ))}
+          </tr>
+        </thead>
+        <tbody>
+          {rows.map(([route, ...cells]) => (
+            <tr key={route}>
+              <th scope="row">{route}</th>
+              {cells.map((text) => (
+                <td key={text}>{text}</td>
+              ))}
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </Scrollable>
+  );
+}
