@@ -84,7 +84,8 @@ function harmSentence(report: Concluded): string {
     return `No duplicate in ${all}${places.length === 0 ? "" : `, in ${new Intl.ListFormat("en").format(places)}`}.${overloadText(report)}`;
   }
   const step = isOfSums(worst, report) ? undefined : steps.find((one) => isDuring(one, worst.atMs));
-  const when = step === undefined ? "" : `, first at ${rateText(step.offeredRate)} ${nounOf(load)}s/s`;
+  const rate = worst.beganAtRate ?? step?.offeredRate;
+  const when = rate === undefined ? "" : `, first at ${rateText(rate)} ${nounOf(load)}s/s`;
   if (worst.rule !== undefined) return `The rule ${worst.rule} was broken${when}.`;
   const what = worst.harm === undefined ? `violated ${worst.invariant}` : HAPPENED[worst.harm];
   const about = worst.harm === "twice" && judged.isEstimate ? "About " : "";

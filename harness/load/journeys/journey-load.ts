@@ -32,9 +32,10 @@ import { unmeasuredLoad } from "../unmeasured-load.ts";
 import { lastRules, withRules } from "../watching/load-rules.ts";
 import { type Journey, routesOf } from "./journey.ts";
 import { journeyAims } from "./journey-aims.ts";
+import type { RateReading } from "./onset.ts";
 import { type ReadyJourneys, ranOutText, readyJourneys } from "./ready-journeys.ts";
 import { Users } from "./users.ts";
-import { type Counts, type Ended, surplusSoFar, type Verdict, verdictOf } from "./verdict.ts";
+import { type Counts, type Ended, surplusSoFar, type Verdict, verdictOf, wrongSoFar } from "./verdict.ts";
 
 /** A judge that reports nothing during the traffic, because the sums are read only afterwards. */
 const JUDGE = { progress: { duplicated: 0, hasViolations: false } };
@@ -93,9 +94,19 @@ async function measure(
     // Ignores an unreadable store here, because the last reading reports it.
     earlier = await surplusSoFar(ready, counts).catch(() => undefined);
   };
+  const readings: RateReading[] = [];
+  const afterRate = async (rate: number): Promise<void> => {
+    const wrong = await wrongSoFar(ready, counts, readings.at(-1)?.wrong).catch(() => undefined);
+    if (wrong) readings.push({ rate, wrong });
+  };
   const traffic = { stop, judge: JUDGE, usualMs: idle.latencyMs, progress };
-  const { stillDown, gap } = await runTraffic({ ...load, beforeOverload }, traffic);
-  const verdict = await lastVerdict(ready, load, { ...counts, earlier }, options);
+  const { stillDown, gap } = await runTraffic({ ...load, afterRate, beforeOverload }, traffic);
+  const verdict = await lastVerdict(
+    ready,
+    load,
+    { ...counts, earlier, ...(plan.shape.mode === "search" && { readings }) },
+    options,
+  );
   const rules = await lastRules(load, gap !== null || stillDown !== null || stop.signal.reason !== DONE);
   const findings = withRules(verdict.findings, rules);
   const end = endOf(ready, stop.signal.reason, signal);

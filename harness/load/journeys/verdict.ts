@@ -13,14 +13,15 @@ import type { LoadViolation } from "../report/load-report.ts";
 import type { Books } from "./books.ts";
 import { QUIET_MS } from "./clean-plays.ts";
 import { isRead, type JourneyStep, routesOf } from "./journey.ts";
+import { onsetOf, type RateReading } from "./onset.ts";
 import type { ReadyJourneys } from "./ready-journeys.ts";
 import { findingText, mayStillHide, type SumFinding, sumFindings } from "./sum-findings.ts";
 import { growth, type Site, type Sums } from "./sums.ts";
 
 /** The default wait for late work after faults. A job that a fault hit may wait for its lease to expire. */
 const AFTER_FAULT_MS = 65_000;
-/** Before its overload step, a search waits at most this long for the sums to stop changing. */
-const BEFORE_OVERLOAD_MS = 10_000;
+/** Between its steps, a search waits at most this long for the sums to stop changing. */
+const BETWEEN_STEPS_MS = 10_000;
 const SHOWN_MAX = 4;
 
 export interface Counts {
@@ -31,6 +32,8 @@ export interface Counts {
 
 export interface Ended extends Counts {
   readonly leftMs: () => number;
+  /** Absent unless the load was a search. */
+  readonly readings?: readonly RateReading[] | undefined;
   /** The sums that were too high before the overload step of a search. Undefined if they were not read then. */
   readonly earlier?: readonly SumFinding[] | undefined;
 }
@@ -47,8 +50,22 @@ export interface Verdict {
 export async function surplusSoFar(ready: ReadyJourneys, counts: Counts): Promise<readonly SumFinding[] | undefined> {
   const { late, quietMs } = ready.plays;
   const sites = judgedSites(ready).filter(({ name }) => !late.has(name));
-  const { isQuiet, found } = await settledSums(ready, counts, sites, quietMs, BEFORE_OVERLOAD_MS);
+  const { isQuiet, found } = await settledSums(ready, counts, sites, quietMs, BETWEEN_STEPS_MS);
   return isQuiet ? found.filter(({ harm, excuse }) => harm === "twice" && !excuse) : undefined;
+}
+
+/** As `surplusSoFar`, for the names of all wrong sums. It waits only if a sum is wrong that is not among `known`. */
+export async function wrongSoFar(
+  ready: ReadyJourneys,
+  counts: Counts,
+  known: readonly string[] = [],
+): Promise<readonly string[] | undefined> {
+  const { late, quietMs } = ready.plays;
+  const sites = judgedSites(ready).filter(({ name }) => !late.has(name));
+  let end = await settledSums(ready, counts, sites, 0, 0);
+  if (end.found.some(({ site }) => !known.includes(site.name)))
+    end = await settledSums(ready, counts, sites, quietMs, BETWEEN_STEPS_MS);
+  return end.isQuiet ? end.found.map(({ site }) => site.name) : undefined;
 }
 
 async function settledSums(
@@ -96,7 +113,7 @@ export async function verdictOf(ready: ReadyJourneys, ended: Ended): Promise<Ver
   const violations = violationsOf(
     found.filter(({ excuse }) => !excuse),
     ready,
-    earlier,
+    ended,
   );
   const hidden = (earlier ?? []).filter(
     (one) => end.hides(one) && !found.some(({ site }) => site.name === one.site.name),
@@ -216,14 +233,16 @@ function limitsOf({ changes, reader, roles, plays, journeys, stage }: ReadyJourn
 function violationsOf(
   found: readonly SumFinding[],
   ready: ReadyJourneys,
-  earlier: Ended["earlier"],
+  { earlier, readings }: Ended,
 ): readonly LoadViolation[] {
   const worst = (["twice", "lost"] as const).find((harm) => found.some((one) => one.harm === harm));
   return [...grouped(found, ({ harm }) => harm ?? worst)].map(([harm, own]) => {
     const [{ expected, actual }] = own;
     const { id, statement } = harm === "lost" ? acknowledgedEffectExists : atMostOneEffect;
     const more = own.length > SHOWN_MAX ? `; and ${counted(own.length - SHOWN_MAX, "other sum")}` : "";
-    const when = harm === "twice" ? beginningText(own, ready, earlier) : "";
+    const names = own.flatMap(({ site: { name } }) => (ready.plays.late.has(name) ? [] : name));
+    const { rate, text } = onsetOf(names, readings);
+    const when = `${text}. ${harm === "twice" && rate === undefined ? beginningText(names, earlier) : ""}`;
     const overwritten = own.flatMap(({ isOverwritten, site }) => (isOverwritten ? site.name : [])).join(", ");
     const how = overwritten && `All row counts are right, so updates of ${overwritten} were probably lost in a race. `;
     return {
@@ -232,8 +251,9 @@ function violationsOf(
       kind: harm === undefined ? "wrong-total" : harm === "lost" ? "missing-effect" : "extra-effect",
       ...(harm && { harm }),
       count: Math.max(...own.map((one) => (one.harm === harm ? one.count : 0))),
+      ...(rate !== undefined && { beganAtRate: rate }),
       atMs: ready.stage.now() / 1000,
-      message: `${own.slice(0, SHOWN_MAX).map(findingText).join("; ")}${more}. ${when}${how}${causeOf(own, ready)}`,
+      message: `${own.slice(0, SHOWN_MAX).map(findingText).join("; ")}${more}. ${how}${when}${causeOf(own, ready)}`,
       expected,
       actual,
       key: null,
@@ -245,8 +265,7 @@ function violationsOf(
 }
 
 /** Says whether the harm began before the overload. Empty if these sums were not read before it. */
-function beginningText(found: readonly SumFinding[], { plays }: ReadyJourneys, earlier: Ended["earlier"]): string {
-  const names = found.flatMap(({ site: { name } }) => (plays.late.has(name) ? [] : name));
+function beginningText(names: readonly string[], earlier: Ended["earlier"]): string {
   if (earlier === undefined || names.length === 0) return "";
   const hasBegun = earlier.some(({ site }) => names.includes(site.name));
   return hasBegun ? "It began before the overload. " : "It showed only after the overload. ";

@@ -124,6 +124,10 @@ const violation = z.strictObject({
   rule: z.string().optional(),
   count: z.int(),
   atMs: z.number(),
+  beganAtRate: z
+    .number()
+    .optional()
+    .describe("For the sums of a journey: the rate of the search after which they were first wrong"),
   message: z.string(),
   expected: z.string(),
   actual: z.string(),

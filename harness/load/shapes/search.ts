@@ -37,8 +37,10 @@ export async function runSearch(load: PacedLoad, confirmMs: number, usualMs: num
     const step = await runOpenStep(load, flat(kind === "confirm" ? kind : "search", rate, durationMs));
     await clients.settled();
     if (isTrafficOver(load)) return "unknown";
-    if (isHeld(step.measured(meter.began), plan.thresholds)) return "held";
-    return (await untilIdle(load, usualMs)).down === null ? "failed" : "unknown";
+    const hasHeld = isHeld(step.measured(meter.began), plan.thresholds);
+    if (!hasHeld && (await untilIdle(load, usualMs)).down !== null) return "unknown";
+    await load.afterRate?.(rate);
+    return hasHeld ? "held" : "failed";
   };
   const rate = await highestRate(trial, clients.usualMs);
   if (rate === null || signal.aborted) return;

@@ -1,0 +1,31 @@
+/** Says at which rate the sums of a journey load went wrong. They can be read only while no user is active. */
+import { rateText } from "../report/load-words.ts";
+
+/** The names of the sums that were wrong after one rate of a search. */
+export interface RateReading {
+  readonly rate: number;
+  readonly wrong: readonly string[];
+}
+
+interface Onset {
+  readonly rate?: number;
+  readonly text: string;
+}
+
+/** `names` are the wrong sums, without those of background jobs. Only a search has `readings`. */
+export function onsetOf(names: readonly string[], readings: readonly RateReading[] | undefined): Onset {
+  if (names.length === 0) return { text: "A job changes these sums, so the rate at which that began is unknown" };
+  if (readings === undefined) return { text: "A load without a given rate looks for the rate at which that begins" };
+  const first = readings.find(({ wrong }) => wrong.some((name) => names.includes(name)));
+  const clean = readings.slice(0, first && readings.indexOf(first)).map(({ rate }) => rate);
+  const highest = `${rateText(Math.max(0, ...clean))} journeys/s`;
+  if (first === undefined)
+    return {
+      text:
+        clean.length > 0
+          ? `It did not show in the search, which went up to ${highest}`
+          : "The rate at which that began is unknown",
+    };
+  const before = clean.length > 0 ? `and did not show before at up to ${highest}` : "the first rate that was checked";
+  return { rate: first.rate, text: `It began at ${rateText(first.rate)} journeys/s, ${before}` };
+}
