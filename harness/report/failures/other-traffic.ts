@@ -8,11 +8,12 @@ const OTHER_REQUESTS_MIN = 5;
 /** The most requests with other keys that were in flight when one of the failure began. Undefined if they were few. */
 export function otherRequestsOf(
   { trigger, scenario, attempts }: Finding,
-  { scenarios }: RunHistory,
+  { scenarios, run }: RunHistory,
 ): number | undefined {
   if (trigger !== "plain" && trigger !== "other-request") return undefined;
   const stage = scenarios.find((one) => one.scenario.id === scenario)?.scenario.stage;
-  const all = scenarios.flatMap((one) => (one.scenario.stage === stage ? one.attempts : []));
+  // At a URL, all stages share one service.
+  const all = scenarios.flatMap((one) => (run?.outlivesRun || one.scenario.stage === stage ? one.attempts : []));
   const counts = attempts.map(
     ({ attempt: { key }, invokedAt }) =>
       all.filter((one) => one.attempt.key !== key && one.invokedAt <= invokedAt && invokedAt < one.completedAt).length,

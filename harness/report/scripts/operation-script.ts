@@ -14,6 +14,7 @@ import { foreignResult, listedTwice, missingHeader, severalResults, wrongStatus 
 import type { ScriptDraft } from "./draft.ts";
 import { operationRequests } from "./operation-requests.ts";
 import type { Check, ScriptPlan } from "./runtime.ts";
+import { TRAFFIC_MAX, withOtherTraffic, withWholeBurst } from "./script-traffic.ts";
 
 /** Limits that make a script send few requests, slowly, because the service may belong to a third party. */
 const BOUNDS = { atOnce: 4, steps: 5, writes: 20, pauseMs: 500 };
@@ -39,10 +40,12 @@ export function* operationDrafts(
   violations: readonly ReportedViolation[],
   histories: ReadonlyMap<string, History>,
 ): Generator<ScriptDraft | NoScript> {
-  if (violations[0]?.otherRequests) return yield { whyNot: "this failure needs more traffic than a script sends" };
+  const others = violations[0]?.otherRequests ?? 0;
+  if (others > TRAFFIC_MAX) return yield { whyNot: "this failure needs more traffic than a script sends" };
   for (const violation of violations.filter(({ harm }) => harm === violations[0]?.harm)) {
     const history = histories.get(violation.scenario);
-    if (history) yield draftFor(violation, history);
+    const draft = history && draftFor(violation, history);
+    if (draft) yield "plan" in draft && others > 0 ? withOtherTraffic(draft, others, histories.values()) : draft;
   }
 }
 
@@ -80,7 +83,13 @@ function draftFor(violation: ReportedViolation, history: History): ScriptDraft |
     urls: violation.advice?.id === "share-keys" ? 2 : 1,
     once: [],
   };
-  return { failure: violation.message, plan, checks: [...checks, ...(requests.reads.length > 0 ? [listedTwice] : [])] };
+  const draft = {
+    failure: violation.message,
+    plan,
+    checks: [...checks, ...(requests.reads.length > 0 ? [listedTwice] : [])],
+  };
+  // At a URL, no try shows whether a few of the duplicates are enough.
+  return history.run.outlivesRun ? withWholeBurst(draft, own) : draft;
 }
 
 function isCovered({ invokedAt }: Recorded, steps: Steps): boolean {

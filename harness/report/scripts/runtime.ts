@@ -33,6 +33,10 @@ export interface ScriptPlan extends ScriptRequests {
   readonly queries?: readonly string[];
   /** A read that opens connections before a race, so that even the first round can overlap. */
   readonly warmUp?: ScriptRequest;
+  /** How many copies of the first request, each with a new key, start just before each step. */
+  readonly others?: number;
+  /** What `--burst` replaces, to send as many concurrent duplicates as the run did. */
+  readonly burst?: Pick<ScriptPlan, "steps" | "rounds" | "requestsMax">;
 }
 
 export interface Reply {
@@ -154,12 +158,17 @@ export function player(plan: ScriptPlan, urls: readonly string[], { fieldsOf, si
       if (step > 0) await pause();
       const isRace = requests.length > 1;
       if (isRace && warmUp && played === 0) await Promise.all([...urls, ...requests].map(() => send(warmUp, values)));
+      const others = Array.from({ length: steps === plan.steps ? (plan.others ?? 0) : 0 }, () => {
+        const keys = Object.entries(plan.keys).map(([name, value]) => [name, varied(value)] as const);
+        // A busy service may drop some of them, and no check reads their responses.
+        return send(plan.requests[0] as ScriptRequest, new Map([...values, ...keys])).catch(() => undefined);
+      });
       const from = performance.now();
       const all = requests.map(async (request) => {
         if (isRace && isSpread) await pause(Math.random() * raceMs);
         replies.push({ request, step, ...(await send(plan.requests[request] as ScriptRequest, values)) });
       });
-      await Promise.all(all);
+      await Promise.all([...all, ...others]);
       if (isRace && !isSpread) raceMs = performance.now() - from;
     }
     if (
@@ -212,5 +221,10 @@ export async function reproduce(
   }
   if (decided === 0) return { code: 3, line: `UNDECIDED: ${reason}` };
   const result = decided === 1 ? "the one round that could tell showed no harm" : `${decided} rounds showed no harm`;
-  return { code: 0, line: `PASS: ${result}.${isRace ? " A race can miss, or need one URL for each replica." : ""}` };
+  const ofRace = isRace ? " A race can miss, or need one URL for each replica." : "";
+  const ofBurst =
+    isRace && plan.burst && steps !== plan.burst.steps
+      ? " The run sent more requests at once: add --burst to do that too."
+      : "";
+  return { code: 0, line: `PASS: ${result}.${ofRace}${ofBurst}` };
 }

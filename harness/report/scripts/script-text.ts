@@ -25,7 +25,8 @@ function useCertificates({ SCRIPT_CACERT, SCRIPT_CERT, SCRIPT_KEY, SCRIPT_PASS: 
   if (ca || cert) tls.connect = (options) => connect({ ...options, ...own, ca, passphrase });
 }`;
 
-const MAIN = String.raw`const urls = process.argv.slice(2).filter((word) => !/^--(clean|rounds=[1-9]\d*)$/.test(word));
+const MAIN = String.raw`const urls = process.argv.slice(2).filter((word) => !/^--(clean|burst|rounds=[1-9]\d*)$/.test(word));
+if (process.argv.includes("--burst")) Object.assign(plan, plan.burst);
 const [, rounds = plan.rounds] = / --rounds=(\d+)/.exec(process.argv.join(" ")) ?? [];
 const steps = process.argv.includes("--clean") ? plan.cleanSteps : plan.steps;
 const hidden = (line) => plan.secrets.reduce((text, name) => text.replaceAll(process.env[name] || name, name), line);

@@ -105,14 +105,21 @@ async function runScript(
   return outputOf(server, { ...recordedPlan(), ...plan }, checks, { TEST_PASSWORD: password });
 }
 
-async function outputOf(given: Server, plan: ScriptPlan, checks: readonly Check[], env = {}, scheme = "http") {
+async function outputOf(
+  given: Server,
+  plan: ScriptPlan,
+  checks: readonly Check[],
+  env = {},
+  scheme = "http",
+  flags: readonly string[] = [],
+) {
   await using server = given.listen(0, "127.0.0.1");
   await once(server, "listening");
   const source = scriptOf({ failure: NOTE, plan, checks }).text;
   expect(source).not.toMatch(/cret-|recorded-token-1/);
   const words = ["--input-type=module", "-", `${scheme}://127.0.0.1:${(server.address() as AddressInfo).port}`];
   return await new Promise<string>((resolve) => {
-    execFile(process.execPath, words, { env }, (error, out, err) =>
+    execFile(process.execPath, [...words, ...flags], { env }, (error, out, err) =>
       resolve(`${error?.code ?? 0} ${out}${err}`),
     ).stdin?.end(source);
   });
@@ -273,4 +280,25 @@ test("a script sends the Referer with its own URL, and keeps the Origin of anoth
   const headers = { host: "127.0.0.1:1", origin: "https://shop.test", referer: "http://127.0.0.1:1/basket/" };
   await outputOf(server, planOf([], [sent("POST /orders", "", headers)]), []);
   expect(received[0]).toEqual({ origin: "https://shop.test", referer: "http://HOST/basket/" });
+});
+
+test("a key that is ignored only under load shows with the other traffic, or with --burst", async () => {
+  const run = (connections: number, more: Partial<ScriptPlan>, ...flags: readonly string[]) => {
+    let inUse = 0;
+    const server = createServer(async ({ headers }, response) => {
+      const id = ++inUse > connections ? randomUUID() : headers["idempotency-key"];
+      await sleep(300);
+      inUse -= 1;
+      response.end(JSON.stringify({ id }));
+    });
+    const plan = { ...planOf([], [sent("POST /orders", "{}", { "idempotency-key": "firstkey" })]), ...more };
+    return outputOf(server, plan, [severalResults], {}, "http", flags);
+  };
+  const beside = { others: 12, cleanSteps: [[0], [0]] };
+  const race = { steps: [[0, 0]], burst: { steps: [Array<number>(12).fill(0)], rounds: 2, requestsMax: 24 } };
+  expect(await run(5, beside)).toMatch(/^1 /);
+  expect(await run(5, beside, "--clean")).toMatch(/^0 /);
+  expect(await run(99, beside)).toMatch(/^0 /);
+  expect(await run(5, race)).toMatch(/^0 .*add --burst/s);
+  expect(await run(5, race, "--burst")).toMatch(/^1 /);
 });

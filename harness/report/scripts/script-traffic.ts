@@ -1,0 +1,44 @@
+/** The further requests that a script sends if its few own ones may not show the failure. */
+import type { History, Recorded } from "../../model/run/history.ts";
+import type { ScriptDraft } from "./draft.ts";
+
+/** One process of Node.js opens this many connections without a higher limit of files. */
+export const TRAFFIC_MAX = 200;
+const ROUNDS = 3;
+
+/**
+ * Sends requests with other keys beside each step. Some of them end early, so it sends up to twice as many as the
+ * failure had, but no more than the run had in flight.
+ */
+export function withOtherTraffic(draft: ScriptDraft, seen: number, histories: Iterable<History>): ScriptDraft {
+  const { burst: _, ...plan } = draft.plan;
+  const others = Math.min(TRAFFIC_MAX, 2 * seen, mostInFlight([...histories].flatMap(({ attempts }) => attempts)) - 1);
+  const requestsMax = ROUNDS * (plan.requestsMax / plan.rounds + others * plan.steps.length);
+  return { ...draft, plan: { ...plan, others, rounds: ROUNDS, requestsMax } };
+}
+
+/** Offers `--burst` if the run had more concurrent duplicates than the script sends. */
+export function withWholeBurst(draft: ScriptDraft, attempts: readonly Recorded[]): ScriptDraft {
+  const { plan } = draft;
+  const size = Math.min(TRAFFIC_MAX, mostInFlight(attempts));
+  const races = plan.steps.filter(({ length }) => length > 1);
+  if (races.length === 0 || races.some(({ length }) => length >= size)) return draft;
+  const steps = plan.steps.map((step) =>
+    races.includes(step) ? Array.from({ length: size }, (_, at) => step[at % step.length] ?? 0) : step,
+  );
+  const requestsMax = ROUNDS * (steps.flat().length + 2 * plan.reads.length);
+  return { ...draft, plan: { ...plan, burst: { steps, rounds: ROUNDS, requestsMax } } };
+}
+
+function mostInFlight(attempts: readonly Recorded[]): number {
+  const moments = attempts.flatMap((one) => [
+    { at: one.invokedAt, change: 1 },
+    { at: one.completedAt, change: -1 },
+  ]);
+  let [now, most] = [0, 0];
+  for (const { change } of moments.sort((one, other) => one.at - other.at || one.change - other.change)) {
+    now += change;
+    most = Math.max(most, now);
+  }
+  return most;
+}
