@@ -85,7 +85,15 @@ function joinedStates(copies: readonly ObjectStates[]): ReportedState[] {
       steps.map(({ name, route, outcome, bookings, to, was, mark }): ReportedStep => {
         const next = to === undefined ? undefined : states[to];
         const link = next && { to: ways.indexOf(JSON.stringify(next.after)) };
-        return { name, route, outcome, bookings: [...bookings], ...link, ...(was && { was }), ...(mark && { mark }) };
+        return {
+          name,
+          route,
+          outcome,
+          bookings: bookings.map(withoutOddAmount),
+          ...link,
+          ...(was && { was }),
+          ...(mark && { mark }),
+        };
       }),
     );
     return {
@@ -94,6 +102,11 @@ function joinedStates(copies: readonly ObjectStates[]): ReportedState[] {
       steps: [...grouped(steps, ({ route, name }) => `${route}\n${name}`).values()].map(worstStep),
     };
   });
+}
+
+/** The history has null for an amount that was no finite number. */
+function withoutOddAmount({ amount, ...rest }: z.output<typeof booking>): z.output<typeof booking> {
+  return Number.isFinite(amount) ? { ...rest, amount } : rest;
 }
 
 function worstStep(copies: readonly ReportedStep[]): ReportedStep {

@@ -1,0 +1,82 @@
+/** Generates variants of recorded data, with odd values in the places that a service or its owner controls. */
+import fc from "fast-check";
+
+// biome-ignore format: a list
+const TEXTS = [
+  "", " ", "null", "NaN", "-0", "1e999", "9".repeat(400), "0.1000000000000000055", "1798945200", "<today>", "[", "{", "[]",
+  '{"id":null}', '{"id":{"toString":1},"__proto__":[]}', "__proto__", "constructor", "a(b[*", "\\", "$&", "%", "%E0%A4",
+  "</script><x-odd>", "`|`", "\u0000\u001b[2J\r\n", "\ud800", "👩‍👩‍👧 é\u202e", "0000-00-00 00:00:00", "x ".repeat(1_500),
+];
+const NUMBERS = [0, -1, 0.1 + 0.2, 1e-9, 2 ** 31, 1e21];
+/** A name is never empty. */
+const NAMES = ["__proto__", "constructor", "toString", "a(b[*", "a.b/c d", "%", "$&", "<x-odd>", "7", "注文\\"];
+
+export interface OddPlaces {
+  /** Each pattern matches the path of a value, in which `*` stands for an index. */
+  readonly values: RegExp;
+  /** These values may also be null, which is how JSON stores NaN and Infinity. */
+  readonly nulls?: RegExp;
+  /** The words of these values and paths are names, which change everywhere at once. */
+  readonly names?: RegExp;
+}
+
+export interface Oddity {
+  readonly edits: readonly { path: string; text: string; number: number; isNull: boolean; every: number }[];
+  readonly renamed: readonly (readonly [from: string, to: string])[];
+}
+
+export function oddities(data: unknown, { values, names }: OddPlaces): fc.Arbitrary<Oddity> {
+  const [paths, words] = [new Set<string>(), new Set<string>()];
+  mapped(data, "", String, (value, path) => {
+    if (values.test(path)) paths.add(path);
+    const [found, inPath] = names?.exec(path) ?? [];
+    if (found) words.add(inPath ?? String(value));
+    return value;
+  });
+  const edit = fc.record({
+    path: fc.constantFrom(...paths),
+    text: fc.constantFrom(...TEXTS),
+    number: fc.constantFrom(...NUMBERS),
+    isNull: fc.boolean(),
+    every: fc.integer({ min: 1, max: 3 }),
+  });
+  const plain = [...words].filter((word) => /^\w+$/.test(word));
+  return fc.record({
+    edits: fc.array(edit, { maxLength: 24, size: "max" }),
+    renamed:
+      plain.length === 0
+        ? fc.constant([])
+        : fc.array(fc.tuple(fc.constantFrom(...plain), fc.constantFrom(...NAMES)), { maxLength: 2 }),
+  });
+}
+
+/** A name changes in the keys below `values`, and in the texts at `values` and `names`. */
+export function withOddity<Data>(data: Data, { edits, renamed }: Oddity, { values, nulls, names }: OddPlaces): Data {
+  const rename = (text: string): string =>
+    renamed.reduce((rest, [from, to]) => rest.replace(new RegExp(`\\b${from}\\b`, "g"), () => to), text);
+  const keyAt = (key: string, path: string): string => (names?.exec(path)?.[1] === key ? rename(key) : key);
+  let count = 0;
+  return mapped(data, "", keyAt, (value, path) => {
+    const edit = edits.find((one) => one.path === path && count++ % one.every === 0);
+    if (edit?.isNull && nulls?.test(path)) return null;
+    if (typeof value === "number") return edit?.number ?? value;
+    return edit?.text ?? (values.test(path) || names?.test(path) ? rename(value) : value);
+  }) as Data;
+}
+
+function mapped(
+  value: unknown,
+  path: string,
+  keyAt: (key: string, path: string) => string,
+  leafAt: (value: string | number, path: string) => unknown,
+): unknown {
+  if (typeof value === "string" || typeof value === "number") return leafAt(value, path);
+  if (Array.isArray(value)) return value.map((one) => mapped(one, `${path}/*`, keyAt, leafAt));
+  if (typeof value !== "object" || value === null) return value;
+  return Object.fromEntries(
+    Object.entries(value).map(([key, one]) => [
+      keyAt(key, `${path}/${key}`),
+      mapped(one, `${path}/${key}`, keyAt, leafAt),
+    ]),
+  );
+}
