@@ -12,7 +12,7 @@ import type { SavedRecord, SavedRoute } from "./saved-routes.ts";
 
 // biome-ignore format: lists
 const ANSWERS = {
-  ofRoute: ["routes", "saved", "deliveryFields", "differentRequest", "secondUse", "equalEffects", "afterUndo", "whileQueued", "otherSender", "lostWebhook"],
+  ofRoute: ["routes", "saved", "accepted", "deliveryFields", "differentRequest", "secondUse", "equalEffects", "afterUndo", "whileQueued", "otherSender", "lostWebhook", "staleRead"],
   ofKeys: ["retentionMs", "afterDecline", "afterFailedJob", "repeatedHeader", "volatile"],
   ofMock: ["key", "ignoresKeys", "atMostOnce", "required", "optional"],
   ofTables: ["count", "ignore", "sometimes"],

@@ -7,6 +7,7 @@ import { sourceOf } from "./operators/source.ts";
 import { isNewMistake, resultOf, totalsOf } from "./score.ts";
 import { readService, SERVICE_NAMES } from "./service.ts";
 import { SINCE_SERVICES } from "./since/score-since.ts";
+import { judgementOf } from "./user-run.ts";
 import { variationsOf, varied } from "./variations.ts";
 
 const services = SERVICE_NAMES.map(readService);
@@ -117,4 +118,9 @@ test("a pass without a reason is a mistake, a question is none, and a known miss
 
 test("the policy does not grow: a wrong verdict gets a better rule or more evidence", () => {
   expect(POLICY.length + RESPONSE_POLICY.length).toBeLessThanOrEqual(38);
+});
+
+test("a mutant whose own test hangs is invalid", () => {
+  expect(judgementOf("idemproof: the test of the journey smoke hangs. It sent no request").verdict).toBe("invalid");
+  expect(judgementOf("idemproof: PostgreSQL did not start").verdict).toBe("error");
 });

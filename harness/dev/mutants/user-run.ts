@@ -99,7 +99,8 @@ export function judgementOf(output: string): Judgement {
   const verdict = VERDICTS[/^(PASS|SKIP|FAIL|INCONCLUSIVE) /m.exec(output)?.[1] ?? ""];
   if (verdict)
     return { verdict, line: lineOf(output, verdict === "fail" ? /^✗.*/m : /^(question:|inconclusive|PASS).*/m) };
-  const [assertion] = /(?:Assertion|Timeout)Error.*/.exec(output) ?? [];
+  // A statement outside its transaction may wait for the lock of that transaction.
+  const [assertion] = /(?:Assertion|Timeout)Error.*|the test of the journey \S+ hangs/.exec(output) ?? [];
   return assertion
     ? { verdict: "invalid", line: assertion }
     : { verdict: "error", line: lineOf(output, /^idemproof: (?!the sandbox).*/m) };

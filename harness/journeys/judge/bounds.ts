@@ -4,12 +4,16 @@ import { grouped } from "../../core/grouped.ts";
 import { answerLine } from "../../model/run/answer-line.ts";
 import type { AskedGap, BoundKind } from "../../model/run/effect-bound.ts";
 import { BOUND_NAMES, BOUND_SETTINGS, breachOf, lastingWorkIn } from "../../model/run/effect-bound.ts";
+import { breachOfFlows, type FlowEnd, flowEndOf } from "../../model/run/flows.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { Finding } from "./finding.ts";
 
 /** Describes the breach of a trial's bound. Only a success can lose its work, but any request can do too much. */
-export function breachIn({ end: { bound, responses, changes, hasLookedUp } }: RouteTrial): Finding | null {
+export function breachIn({ end }: RouteTrial): Finding | null {
+  const { bound, responses, changes, hasLookedUp } = end;
+  const flows = flowEndOf(end);
+  if (flows) return findingOfFlows(flows);
   if (bound === undefined) return null;
   const hasFailed = responses.some(({ reading }) => reading !== "success");
   if (hasFailed && !isSurplusKind(bound.kind)) return null;
@@ -26,6 +30,12 @@ export function breachIn({ end: { bound, responses, changes, hasLookedUp } }: Ro
         expected: bound.kind === "savedState" ? "no effect, as in the snapshot" : "one effect",
       }
     : { kind: "missing-effect", told: "success", work: "lacking", actual, expected: "the work of the request" };
+}
+
+function findingOfFlows(flows: FlowEnd): Finding | null {
+  const actual = breachOfFlows(flows);
+  const expected = "the end of both flows in turn, or a refusal";
+  return actual === undefined ? null : { kind: "extra-effect", told: "success", work: "surplus", actual, expected };
 }
 
 export function boundQuestions(groups: readonly RouteGroup[]): readonly Question[] {

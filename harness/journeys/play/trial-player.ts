@@ -31,6 +31,7 @@ import { type FixedRequest, type Play, TOO_MANY_REQUESTS } from "./play.ts";
 import { groupOf, type RouteSoFar } from "./recorded-group.ts";
 import type { RestoreOptions } from "./service/restorable-target.ts";
 import { takeBoundSteps } from "./steps/bound-steps.ts";
+import { takeFlowSteps } from "./steps/flow-steps.ts";
 import { takeGeneratedSteps } from "./steps/generated-steps.ts";
 import { callsAfterPauses } from "./steps/paused-calls.ts";
 import { takeSteps } from "./steps/play-steps.ts";
@@ -116,7 +117,7 @@ export class TrialPlayer {
     const { name, plays, facts, findings } = this.route;
     const { points } = await plays.of([name]);
     const paused = callsAfterPauses(plan, points);
-    await prepareRepeats(plan, plays);
+    if (!plan.flow) await prepareRepeats(plan, plays);
     const play = await plays.begin(plan, options);
     this.#lastPlay = play;
     play.rivalPatienceMs = options.rivalPatienceMs ?? 0;
@@ -136,7 +137,8 @@ export class TrialPlayer {
     if (!isReached && play.hasMetRateLimit && !options.restarts)
       return this.#play(plan, isSecond, { ...options, restarts: true });
     if (!isReached) return null;
-    if (play.end.hasLookedUp) return { play, review: this.review(play) };
+    // The client of a flow gives up at a refusal, and each step has waited for its jobs.
+    if (play.end.hasLookedUp || plan.flow) return { play, review: this.review(play) };
     const isRepeated = facts.isScheduled && facts.repeat?.effect !== "runs-again";
     const review = await playToTheEnd({
       play,
@@ -262,6 +264,7 @@ export class TrialPlayer {
 
 function takeAllSteps(play: Play, usual: readonly ObservedStep[]): Promise<boolean> {
   const { plan } = play.trial;
+  if (plan.flow) return takeFlowSteps(play, plan.flow);
   if (plan.bound) return takeBoundSteps(play, usual);
   return isGenerated(plan) ? takeGeneratedSteps(play, plan.steps) : takeSteps(play, 0);
 }

@@ -58,7 +58,7 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
   ];
   const { route: name, formerRoute } = group.facts;
   const sent = trial.sent.map((member) => group.facts.requests?.[member] ?? olderMemberFacts(member));
-  const partners = [...new Set(sent.map(({ route }) => route))].filter((other) => other !== name);
+  const partners = [...new Set(sent.map(({ route }) => route))].filter((other) => other !== name && !trial.plan?.flow);
   const keyUse = keyUseIn(group, trial);
   const outcome = { group, trial, assessment, kind: violation.kind, worst: wrong[0], partner: partners[0], keyUse };
   const words = wordsOf(trial, assessment);
@@ -68,7 +68,7 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
     name,
     ...(formerRoute !== undefined && { formerName: formerRoute }),
     partners,
-    disturbance: DISTURBANCES[trial.kind] ?? "race",
+    disturbance: (!trial.plan?.flow && DISTURBANCES[trial.kind]) || "race",
     ...(identity && { identity }),
     places: places.length > 0 ? places : [RESPONSE],
     ...(wrong[0]?.change.kind === "insert" && wrong[0].side !== "other" && { isOfNewRows: true }),

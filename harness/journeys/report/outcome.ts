@@ -26,7 +26,7 @@ export function damageOfTrial(outcome: Outcome): Damage {
   const { group, kind, worst, keyUse } = outcome;
   const damages: readonly (Damage | false | undefined)[] = [
     worst && damageOf(group, worst),
-    hasPassedLimit(outcome) && "wrong-amount",
+    (hasPassedLimit(outcome) || outcome.trial.plan?.flow !== undefined) && "wrong-amount",
     kind === "not-refused" && (keyUse === undefined || keyUse.by === "payload" ? "lost-write" : "foreign-data"),
     kind === "several-results" && keyUse?.by === "user" && "foreign-data",
     lacksItsWrite(outcome) && "lost-write",

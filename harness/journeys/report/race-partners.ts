@@ -85,7 +85,7 @@ function olderLackOf(group: RouteGroup, partners: readonly string[], all: readon
 function partnersOf(route: string, all: readonly RouteGroup[]): string[] {
   const races = all.flatMap(({ facts, trials }) =>
     trials
-      .filter(({ end }) => end.situation === "races")
+      .filter(({ end }) => end.situation === "races" && end.bound?.kind !== "staleRead")
       .map(({ sent }) => new Set(sent.map((member) => facts.requests?.[member]?.route ?? facts.route))),
   );
   const own = races.filter((routes) => routes.has(route));

@@ -82,6 +82,7 @@ function obstacleOf({ trial, violation }: FailedTrial): NoScript | undefined {
   const [start = {}, steps = []] = [plan?.start, plan?.steps];
   if (end.bound?.kind === "savedState" || plan?.walk)
     return { whyNot: "a script cannot lead an object through its states. Send the requests of the trigger by hand" };
+  if (plan?.flow) return { whyNot: "a script cannot interleave two flows. Send the requests of the trigger by hand" };
   if (end.bound || plan?.batch || violation.rule)
     return { whyNot: "a script cannot check a rule, a batch, or a bound on effects" };
   if (fault || "hasCrashed" in start || steps.some((step) => step.do === "fail")) return NEEDS_FAULT;

@@ -19,6 +19,7 @@ export const BOUND_NAMES = {
   whileQueued: "a new request before its job has ended",
   otherSender: "the event id of another sender",
   lostWebhook: "a webhook that never arrives",
+  staleRead: "a second flow between its steps",
 } as const;
 
 export type BoundKind = keyof typeof BOUND_NAMES;
@@ -37,6 +38,7 @@ export const BOUND_SETTINGS = {
   whileQueued: { strict: "runs", lenient: "ignored" },
   otherSender: { strict: "runs", lenient: "ignored" },
   lostWebhook: { strict: "recovers", lenient: "waits" },
+  staleRead: { strict: "refused", lenient: "allowed" },
 } as const;
 
 export type BoundSetting = keyof typeof BOUND_SETTINGS;

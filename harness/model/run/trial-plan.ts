@@ -4,6 +4,7 @@ import type { BatchTrial } from "./batch.ts";
 import type { SqliteWrite } from "./controls.ts";
 import type { EffectBound } from "./effect-bound.ts";
 import type { FaultForm } from "./fault-form.ts";
+import type { FlowPlan } from "./flows.ts";
 import type { Walk } from "./object-states.ts";
 import type { RelatedTrial, TrialKind } from "./related.ts";
 import type { RivalSetup, StoredEdit } from "./rivals.ts";
@@ -36,6 +37,8 @@ export interface TrialPlan {
   readonly setup?: RivalSetup;
   /** Journeys only: the steps that bring an object into the starting state, and those that make the requests. */
   readonly walk?: Walk;
+  /** Journeys only: the two flows whose requests the steps name. */
+  readonly flow?: FlowPlan;
   /** Journeys only: the tables that both rivals read and then change in one row. A failure names those first. */
   readonly contested?: readonly string[];
   /** Journeys only: for how long the client retries. Default: the target file's setting. */

@@ -162,6 +162,12 @@ export const journey = z.strictObject({
     .describe(
       "For each route: what must happen if the webhook about its call never arrives. `recovers`: the service must ask the provider, or end the wait, within four hours. `waits`: it may keep waiting. Default: it may, and a full run says so",
     ),
+  staleRead: z
+    .record(z.string(), z.enum(["refused", "allowed"]))
+    .optional()
+    .describe(
+      "For each route: what must happen if another customer has taken the place or the number that an earlier request offered. `refused`: only one may get it. `allowed`: both may. Default: refused",
+    ),
   checksContract: z
     .boolean()
     .optional()

@@ -70,8 +70,7 @@ function requestWords(
     return { text: `run ${attempt.request.path}`, result: `with the addresses of replica ${attempt.replica}` };
   const before = shown.slice(0, shown.indexOf(request));
   // Do not compare keyless requests to different routes, because they are unrelated.
-  const isOtherRoute = (one: Recorded) =>
-    route && attempt.key === null && one.attempt.request.path !== attempt.request.path;
+  const isOtherRoute = (one: Recorded) => route && attempt.key === null && !isSameTarget(one, request);
   const twins = before.filter((one) => one.attempt.key === attempt.key && !isOtherRoute(one));
   const twin = twins.find((one) => one.attempt.request.body === attempt.request.body) ?? twins[0];
   const varies = (of: (one: Recorded) => unknown): boolean => new Set(shown.map(of)).size > 1;
@@ -149,11 +148,17 @@ function responseWords(
   if (body.text === "") return { text: String(status) };
   if (same !== undefined && body.text.length > SHORT_BODY_CHARACTERS)
     return { text: String(status), result: `the same body as ${labelOf(same.one)}` };
-  const twin = earlier.find(({ one }) => one.attempt.key === attempt.key);
+  const twin = earlier.find(
+    ({ one }) => one.attempt.key === attempt.key && (attempt.key !== null || isSameTarget(one, request)),
+  );
   const notes =
     twin && body.text.length > BODY_CHARACTERS_MAX ? bodyChanges(twin.body.text, body.text, labelOf(twin.one)) : [];
   const result = cut(body.text.slice(0, 4 * BODY_CHARACTERS_MAX).replace(/\s*\n\s*/g, " "), BODY_CHARACTERS_MAX);
   return { text: String(status), result, ...(notes.length > 0 && { notes }) };
+}
+
+function isSameTarget({ attempt: { request: one } }: Recorded, { attempt: { request: other } }: Recorded): boolean {
+  return one.method === other.method && one.path === other.path;
 }
 
 function bodyChanges(before: string, after: string, label: string): string[] {

@@ -1,7 +1,8 @@
 /** Suggests fixes for defects that need neither a race nor a fault. */
 
 import type { EffectBound } from "../../../model/run/effect-bound.ts";
-import { isAt, isLasting } from "../../../report/trace/timeline.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
+import { isAt, isLasting, note } from "../../../report/trace/timeline.ts";
 import type { Repair, Seen } from "./seen.ts";
 
 const REPAIRS = {
@@ -53,8 +54,10 @@ const OF_TWO_STEPS = {
   text: "An earlier request has already done this work. Remove it from one of the two handlers, or mark it on the object, and let both check that mark.",
 };
 
-export function boundRepair({ deeds, statements }: Seen, { kind, effects, repeatsStep }: EffectBound): Repair {
+export function boundRepair(seen: Seen, { kind, effects, repeatsStep }: EffectBound): Repair {
   const places = effects.map(({ place }) => place);
+  if (kind === "staleRead") return staleReadRepair(seen, places);
+  const { deeds, statements } = seen;
   // A guard stands before the first booking. The last one may be a mail that a job sends.
   const first = deeds.find((one) => isLasting(one) && isAt(one, places));
   const isOfGuard = kind === "savedState" || kind === "secondUse";
@@ -66,5 +69,20 @@ export function boundRepair({ deeds, statements }: Seen, { kind, effects, repeat
     ...(repeatsStep ? OF_TWO_STEPS : REPAIRS[kind]),
     about: deed?.step,
     facts: ["It needs no race and no error."],
+  };
+}
+
+/** Blames the read of the first flow, whose result the second flow has outdated. */
+function staleReadRepair({ first, effects }: Seen, places: readonly string[]): Repair {
+  const read = first.find(({ step }) => step.reads.some((table) => places.map(baseNameOf).includes(table)));
+  return {
+    id: "decide-in-writing-request",
+    title: "decide in the request that writes",
+    text: "Check the limit again, or draw the number, in the transaction of the last write, under a lock or a unique index.\nOr let the earlier request reserve what it offers.",
+    about: (read ?? effects.at(-1))?.step,
+    notes: read
+      ? [note(read.step, () => "the first flow still trusts this result after the second one has written")]
+      : [],
+    facts: ["It needs no simultaneous requests: two open forms are enough."],
   };
 }

@@ -18,7 +18,7 @@ import { otherSenderPlans, whileQueuedPlans } from "./false-duplicates.ts";
 import { lostWebhookPlans } from "./lost-webhook.ts";
 import { repeatedStepPlans } from "./repeated-step.ts";
 
-type PlannedKind = Exclude<BoundSetting, "secondUse" | "afterUndo">;
+type PlannedKind = Exclude<BoundSetting, "secondUse" | "afterUndo" | "staleRead">;
 
 const PLANNERS: Readonly<Record<PlannedKind, (route: JourneyRoute) => Promise<readonly BoundPlan[]>>> = {
   equalEffects: async (route) => [...(await equalEffectPlans(route)), ...repeatedStepPlans(route)],

@@ -25,21 +25,40 @@ export interface Two {
   readonly from: Start;
 }
 
-export type Stored = Awaited<ReturnType<typeof storedOf>>;
+export type Stored = ReturnType<typeof storedIn>;
+
+/** What one play has written, and the steps in which it may check a limit. */
+type Played = Pick<CleanPlay["play"], "base" | "rows"> & Pick<CleanPlay, "points">;
 
 /** A trigger may check a table that no statement reads. That is tried for a request that adds rows to so few tables. */
 const UNREAD_TABLES = 2;
 
-export async function storedOf(route: JourneyRoute, { members, from }: Two) {
+export async function storedOf(route: JourneyRoute, two: Two): Promise<Stored> {
+  const { members, from } = two;
+  const playOf = async (sequence: readonly string[]) => {
+    const { play, points, trial } = await route.run.plays.of(sequence, from);
+    return { base: play.base, rows: play.rows, points, responses: trial.end.responses };
+  };
+  const [ours, theirs, both] = [await playOf([members[0]]), await playOf([members[1]]), await playOf(members)];
+  return storedIn(route, two, {
+    ours,
+    theirs,
+    both,
+    hasRoom: both.responses.every(({ reading }) => reading === "success"),
+  });
+}
+
+export function storedIn(
+  route: JourneyRoute,
+  { members, from }: Two,
+  { ours, theirs, both, hasRoom }: Record<"ours" | "theirs" | "both", Played> & { readonly hasRoom: boolean },
+) {
   const { plays } = route.run;
   const facts = conflictFactsOf(route);
   const isEffect = (place: string, column?: string) => !place.startsWith(FILE_TABLE) && facts.isEffect(place, column);
-  const [ours, theirs] = [await plays.of([members[0]], from), await plays.of([members[1]], from)];
-  const both = await plays.of(members, from);
-  const rowsIn = ({ play }: CleanPlay) =>
-    play.rows.filter(({ place, table }) => isEffect(place) && !table.dependency && !table.isOwnQueue);
-  const { base } = ours.play;
-  const hasRoom = both.trial.end.responses.every(({ reading }) => reading === "success");
+  const rowsIn = ({ rows }: Played) =>
+    rows.filter(({ place, table }) => isEffect(place) && !table.dependency && !table.isOwnQueue);
+  const { base } = ours;
   const checkpoints = [base, ...route.all.map(({ settled }) => settled)];
   const changes: Changes = {
     ours: rowsIn(ours),
@@ -52,7 +71,7 @@ export async function storedOf(route: JourneyRoute, { members, from }: Two) {
   const mirrored = { ...changes, ours: changes.theirs, theirs: changes.ours };
   const effectsIn = (some: Changes) => movesOf(some).filter(({ row, column }) => isEffect(row.place, column));
   // A job finds its work by reading a queue, which is no check.
-  const stepsOf = ({ points }: CleanPlay) =>
+  const stepsOf = ({ points }: Played) =>
     points.filter(({ at, tables }) => !at.isLate || !tables.some((table) => plays.target.polls.reads(table)));
   const [all, steps, tables] = [effectsIn(changes), stepsOf(theirs), tablesIn(base)];
   const checked = all.filter((move) => mayCheck(steps, move, changes));

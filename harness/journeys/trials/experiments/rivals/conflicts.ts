@@ -146,7 +146,7 @@ export function seesInOneLook(
   return looks.length === 1 && commits.length === 1;
 }
 
-function mayDependOn(reader: JourneyRequest, place: string): boolean {
+export function mayDependOn(reader: JourneyRequest, place: string): boolean {
   return mayRead(reader, place) || reader.steps.some((step) => !step.at.isLate && mayLookAt(step, place));
 }
 

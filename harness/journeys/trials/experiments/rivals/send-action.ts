@@ -18,6 +18,19 @@ export interface Sent {
 
 /** `leavesJob`: the caller waits for the request's usual job later. */
 export async function sendAction(
+  route: JourneyRoute,
+  play: Play,
+  recorded: JourneyRequest,
+  copy: JourneyRequest,
+  leavesJob = false,
+): Promise<Sent> {
+  const name = `${recorded.name} in a setup`;
+  return sendAs(name, route, play, recorded, copy, leavesJob).finally(() => route.run.plays.requests.delete(name));
+}
+
+/** The copy keeps its name afterwards, so that a trial can list it. */
+export async function sendAs(
+  name: string,
   { run }: JourneyRoute,
   play: Play,
   recorded: JourneyRequest,
@@ -26,13 +39,12 @@ export async function sendAction(
 ): Promise<Sent> {
   if (copy !== recorded && isSealed(recorded)) return { problem: NO_SIGNER };
   const { target, requests, quietMs } = run.plays;
-  const [name, before] = [`${recorded.name} in a setup`, await target.checkpoint()];
+  const before = await target.checkpoint();
   requests.set(name, { ...copy, name });
   play.forget(name);
   const { length: stepCount } = target.gate.observed;
   // The response may have a new token, which the log of the service must not show.
   const [read] = await asLogin(() => play.send([name], 0));
-  requests.delete(name);
   const response = play.outcomes.at(-1);
   if (response?.kind !== "responded") return { problem: `${recorded.route} got no response` };
   const hasJob =

@@ -1,0 +1,46 @@
+// @module-tag toxiproxy
+import { expect, test } from "vitest";
+import { idemproof } from "../dev/testing/command.ts";
+import { flowsProject } from "../dev/testing/flows-project.ts";
+import { temporaryFiles } from "../dev/testing/temporary-files.ts";
+import type { Report } from "../report/report.ts";
+
+async function run(files: Record<string, string>, ...routes: string[]) {
+  const directory = await temporaryFiles(files);
+  const flags = ["--quick", "--only", "race", "--json", ...routes.flatMap((route) => ["--route", route])];
+  const { stdout } = await idemproof(["run", "target.yaml", ...flags], { directory });
+  const report: Report = JSON.parse(stdout);
+  return { directory, stdout, violations: report.invariants.flatMap((one) => one.violations) };
+}
+
+test("flows that trust their early step fail, also in a replay, and shorter-flow-failed spares the longer ones", async () => {
+  const { violations, directory, stdout } = await run(flowsProject(false));
+  expect(Object.fromEntries(violations.map(({ route }) => [route?.name, route?.problem]))).toEqual({
+    "POST /courses/:id/enrol": "two customers both book after GET /courses/:id, where only one can in turn",
+    "POST /checkout": "two customers both book after PUT /cart, where only one can in turn",
+    "POST /visits": "two customers get the same visits.slot after GET /slots",
+    "POST /bills": "two customers get the same bills.number after GET /bills/next",
+    "POST /bills/:id/issue": "two customers get the same bills.number after GET /bills/next",
+  });
+  expect(stdout).toContain("shorter-flow-failed");
+  const { id = "", advice } = violations.find(({ message }) => message.includes("coupons.uses set to 499")) ?? {};
+  expect(advice?.id).toBe("decide-in-writing-request");
+  const replay = await idemproof(["replay", "reports/latest/report.json", id, "--times", "1"], { directory });
+  expect(replay.code, replay.stdout + replay.stderr).toBe(1);
+});
+
+test("a waiting list, a lost discount, a refusal, a later refusal, and an optimistic lock all pass", async () => {
+  const { violations, stdout } = await run(flowsProject(true));
+  expect(violations).toEqual([]);
+  expect(stdout).toContain("a whole second flow with 29 more rows in enrolments");
+  expect(stdout).not.toContain("no second flow ran");
+});
+
+test("stale-read-allowed: the owner can accept such a flow", async () => {
+  const { violations, stdout } = await run(
+    flowsProject(false, { staleRead: { "POST /visits": "allowed" } }),
+    "/visits",
+  );
+  expect(violations).toEqual([]);
+  expect(stdout).toContain("stale-read-allowed");
+});

@@ -1,0 +1,140 @@
+/**
+ * Runs a second customer's whole flow between two steps of the first.
+ *
+ * Take a form that fetches the next invoice number, and saves it with a later request. Each request is atomic.
+ *
+ * 1. flows/flows.ts sees that the first request reads the table that the second one writes.
+ * 2. flows/second-customers.ts proposes a second flow with an invoice of its own.
+ * 3. flows/two-flows.ts plays both in turn, where they get 100 and 101. Interleaved, both get 100.
+ * 4. flows/flow-limits.ts repeats that where the early step has room for only one.
+ */
+
+import { Failure } from "../../../../core/fail.ts";
+import { onceFor } from "../../../../core/once-for.ts";
+import { answerLine } from "../../../../model/run/answer-line.ts";
+import { implied, impossible } from "../../../../model/run/candidates.ts";
+import { BOUND_SETTINGS } from "../../../../model/run/effect-bound.ts";
+import { type FlowPlan, flowEndOf, type SecondCustomer } from "../../../../model/run/flows.ts";
+import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
+import { sequenceTrial } from "../../../plans/route-plans.ts";
+import type { RouteRun } from "../../../play/route-run.ts";
+import { flowSendersOf } from "../../../play/steps/flow-steps.ts";
+import { answerOf } from "../../experiments/bounds/answers.ts";
+import { atLimit, limitsOfFlows } from "../../experiments/flows/flow-limits.ts";
+import { type Flow, flowOf, flowsTo } from "../../experiments/flows/flows.ts";
+import { memberOf } from "../../experiments/flows/running-flow.ts";
+import { isFartherThan, secondCustomersOf } from "../../experiments/flows/second-customers.ts";
+import { bookedInTurn, interleave, type ReadyFlows, readyFlows, storyOf } from "../../experiments/flows/two-flows.ts";
+import { recordingOf } from "../../experiments/rivals/recording.ts";
+import type { JourneyRoute, Phase } from "../../journey-route.ts";
+import { conflictFactsOf } from "./pairs.ts";
+
+const FLOWS_MAX = { quick: 8, whole: 40 };
+
+const IS_ALLOWED = impossible("stale-read-allowed", "the target file lets this route trust its earlier steps");
+const HAS_FAILED = implied("shorter-flow-failed", "a shorter flow to this request has failed");
+
+export const flowsOf = onceFor((route: JourneyRoute) => flowsTo(route.request, conflictFactsOf(route)));
+
+/** A phase that was interrupted asks again. */
+const readyIn = onceFor((_: RouteRun) => new Map<string, ReadyFlows | string>());
+
+export const tryFlows: Phase = async (route, { isQuick }) => {
+  const { candidates } = route.run;
+  const idOf = ({ early }: Flow): string => `a second flow after ${early.name}`;
+  const most = FLOWS_MAX[isQuick ? "quick" : "whole"];
+  let rule = answerOf(route, "staleRead") === BOUND_SETTINGS.staleRead.lenient ? IS_ALLOWED : undefined;
+  for (const flow of candidates.cut(flowsOf(route), { situation: "races", most, what: "flows to a route", idOf })) {
+    const name = { situation: "races", id: idOf(flow) } as const;
+    if (rule) candidates.settle(name, rule);
+    const { hasFailed, problem } = rule ? {} : await tryFlow(route, flow);
+    if (hasFailed) rule = HAS_FAILED;
+    else if (problem) candidates.leaveOpen(name, `no second flow ran after ${flow.early.route}: ${problem}`);
+  }
+};
+
+/** Recreates the clients and the checkpoint of a saved trial. */
+export async function prepareFlows(route: JourneyRoute, { steps, second, edit }: FlowPlan): Promise<void> {
+  const facts = conflictFactsOf(route);
+  const flow = flowOf(
+    steps.map((name) => facts.recording.named(name)),
+    facts,
+  );
+  const plain = await ready(route, storyOf(flow, second), () => readyFlows(route, flow, second));
+  const two = edit && typeof plain !== "string" ? await readyAtLimit(plain, edit) : plain;
+  if (typeof two === "string")
+    throw new Failure("usage", `the flow from ${flow.early.name} no longer works, because ${two}: run all of it again`);
+}
+
+async function tryFlow(route: JourneyRoute, flow: Flow): Promise<{ hasFailed?: true; problem?: string | undefined }> {
+  const recording = recordingOf(route);
+  const [problems, whole]: [string[], SecondCustomer[]] = [[], []];
+  let hasRun = false;
+  for (const second of secondCustomersOf(flow, recording)) {
+    if (whole.some((other) => isFartherThan(second, other, recording))) continue;
+    const two = await ready(route, storyOf(flow, second), () => readyFlows(route, flow, second));
+    if (typeof two === "string") {
+      problems.push(two);
+      continue;
+    }
+    const result = await trySplits(two);
+    if (result === "failed") return { hasFailed: true };
+    hasRun = true;
+    // The flows may have met in a cart that only one customer would share, so a farther customer follows.
+    if (result === "both") whole.push(second);
+    else if (bookedInTurn(two) === 2) continue;
+    for (const edit of await limitsOfFlows(two)) {
+      const last = await readyAtLimit(two, edit);
+      if (typeof last === "string") return { problem: `${edit.words}, ${last}` };
+      if ((await trySplits(last)) === "failed") return { hasFailed: true };
+    }
+  }
+  return hasRun ? {} : { problem: problems.at(-1) };
+}
+
+/** The second flow runs right after the early step, and right before the last one. A step between them may hold a place. */
+async function trySplits(two: ReadyFlows): Promise<"failed" | "both" | "one"> {
+  let hasBoth = true;
+  for (const split of new Set([two.flow.steps.length - 1, 1])) {
+    const played = await two.route.run.try(planOf(two, split));
+    if (played?.review.level === "failure") return "failed";
+    hasBoth &&= played !== null && flowEndOf(played.play.end)?.booked.interleaved === 2;
+  }
+  return hasBoth ? "both" : "one";
+}
+
+function readyAtLimit(two: ReadyFlows, edit: NonNullable<FlowPlan["edit"]>): Promise<ReadyFlows | string> {
+  return ready(two.route, `${two.story} ${edit.words}`, () => atLimit(two, edit));
+}
+
+async function ready({ run }: JourneyRoute, id: string, build: () => Promise<ReadyFlows | string>) {
+  const two = readyIn(run).get(id) ?? (await build());
+  readyIn(run).set(id, two);
+  if (typeof two === "string") return two;
+  flowSendersOf(run.plays).set(two.story, async (play, { split }) => {
+    const flows = await interleave(two, play, split);
+    Object.assign(play.end, { flows });
+    await play.look();
+    return flows !== undefined;
+  });
+  return two;
+}
+
+function planOf({ route, flow: { steps, places }, second, story, edit }: ReadyFlows, split: number): TrialPlan {
+  const first = steps.map((step) => memberOf(step, "first"));
+  const members = first.toSpliced(split, 0, ...steps.map((step) => memberOf(step, "second")));
+  const names = steps.map(({ name }) => name);
+  const line = answerLine(route.run.facts, "staleRead", BOUND_SETTINGS.staleRead.lenient);
+  return sequenceTrial("variation", members, {
+    story,
+    phrases: names.toSpliced(split, 0, `a whole second flow${edit ? ` ${edit.words}` : ""}`),
+    expects: [[]],
+    flow: { steps: names, second, split, ...(edit && { edit }) },
+    bound: {
+      kind: "staleRead",
+      effects: places.map((place) => ({ place })),
+      words: "two flows end as in neither order",
+      advice: `If you intend that, add \`${line}\``,
+    },
+  });
+}

@@ -1,0 +1,66 @@
+import { expect, test } from "vitest";
+import type { Row } from "../../../../model/run/store-state.ts";
+import { tableOf } from "../../../../model/run/table-state.ts";
+import { type Booking, booksAsAlone, doubledColumns } from "./bookings.ts";
+
+type Write = readonly [place: string, id: string, after: Row, before?: Row];
+
+function bookingOf(writes: readonly Write[], stored: Row = {}, given = ""): Booking {
+  const rows = writes.map(([place, id, after, before]) => ({ place, id, after, before, table: tableOf([], ["id"]) }));
+  return { rows, sent: [], wasGiven: (value) => value === given, rowAt: () => stored };
+}
+
+const order = (id: string, cells: Row = {}): Write => ["orders", id, { id, status: "paid", total: "900", ...cells }];
+const card = (from: number, to: number): Write => ["cards", "7", { cents: String(to) }, { cents: String(from) }];
+const seat = (from: string | null, to: string): Write => ["seats", "7", { user_id: to }, { user_id: from }];
+const page = (version: number): Write => ["pages", "7", { version: String(version + 1) }, { version: String(version) }];
+const STRICT = { varies: () => false };
+
+test.each<[string, readonly Write[], readonly Write[], boolean]>([
+  ["a second equal order", [order("1")], [order("2")], true],
+  ["an order with the next number", [order("1", { number: "1" })], [order("2", { number: "2" })], true],
+  ["an overdraft", [card(50, 10)], [card(10, -30)], true],
+  ["a debit that stops at 0", [order("1"), card(50, 10)], [order("2"), card(10, 0)], true],
+  ["a seat that changes its owner", [seat(null, "3")], [seat("3", "4")], true],
+  ["a place on the waiting list", [order("1")], [order("2", { status: "waiting" })], false],
+  ["a waiting list with numeric states", [order("1", { status: "1" })], [order("2", { status: "2" })], false],
+  ["an order without the discount", [order("1")], [order("2", { total: "1000" })], false],
+  ["an order that cancels the other", [order("1")], [order("2"), order("1", { status: "cancelled" })], false],
+  ["an edit where the last writer wins", [page(1)], [page(2)], false],
+])("whether %s is a second booking", (_, first, second, expected) => {
+  expect(booksAsAlone(bookingOf(second), bookingOf(first), bookingOf(first), STRICT)).toBe(expected);
+});
+
+test("a flag that the other flow has set does not hide a second booking", () => {
+  const alone = bookingOf([order("1"), ["coupons", "7", { used: "true" }, { used: "false" }]]);
+  expect(booksAsAlone(bookingOf([order("2")], { used: "true" }), alone, alone, STRICT)).toBe(true);
+});
+
+test("in turn, a higher price is still a booking", () => {
+  const [alone, dearer] = [bookingOf([order("1")]), bookingOf([order("2", { total: "1000" })])];
+  expect(booksAsAlone(dearer, alone, alone, { ...STRICT, hasOtherPrice: true })).toBe(true);
+});
+
+test("the order of the rows does not matter", () => {
+  const items = (...codes: string[]): Booking => ({
+    ...bookingOf(codes.map((code) => ["items", code, { code }])),
+    sent: [{ kind: "path", name: "items", value: "tee" }],
+  });
+  expect(booksAsAlone(items("tee", "mug"), items("mug", "tee"), undefined, STRICT)).toBe(true);
+});
+
+test.each([
+  ["invoice_no", "100", "101", true],
+  ["nummer", "100", "101", true],
+  ["starts", "2031-01-05 09:00:00", "2031-01-05 10:00:00", true],
+  ["company_id", "100", "100", false],
+  ["price", "100", "110", false],
+  ["base_version", "3", "4", false],
+  ["starts", "2031-01-05 09:00:07", "2031-01-05 09:00:08", false],
+])("whether two rows with the %s %s are wrong if the second has %s in turn", (column, value, next, isWrong) => {
+  const [one, same, other] = [value, value, next].map((cell, at) =>
+    bookingOf([order(String(at), { [column]: cell })], {}, value),
+  ) as [Booking, Booking, Booking];
+  expect(doubledColumns([one, same], [one, other])).toEqual(isWrong ? [`orders.${column}`] : []);
+  expect(doubledColumns([one, other], [one, other])).toEqual([]);
+});

@@ -1,0 +1,140 @@
+/** Compares what the last steps of two flows have written. */
+
+import { isId } from "../../../../actions/origins.ts";
+import type { Slot } from "../../../../actions/slots.ts";
+import { likenessOf } from "../../../../actions/value-sources.ts";
+import { WHOLE_TIME } from "../../../../core/timestamps.ts";
+import { isNumeric } from "../../../../model/run/state-changes.ts";
+import type { Row } from "../../../../model/run/store-state.ts";
+import { isState } from "../../../../model/run/usual-names.ts";
+import { snakeCased } from "../../../../model/target/secret-names.ts";
+import type { ChangedRow } from "../../../play/state/checkpoint.ts";
+import { cellsOf } from "../../../play/state/row-cells.ts";
+import { stepIn } from "../limits/moves.ts";
+
+/** The end of one flow. */
+export interface Booking {
+  /** What its last step has written, without logs and records of keys. */
+  readonly rows: readonly ChangedRow[];
+  /** The values in its requests. */
+  readonly sent: readonly Slot[];
+  /** Whether its client has sent a value because a response gave it. */
+  wasGiven(value: string): boolean;
+  /** Any row, as it was after the last step. */
+  rowAt(at: Pick<ChangedRow, "place" | "id">): Row | undefined;
+}
+
+interface Leeway {
+  /** Whether the column differs between equal plays. */
+  varies(place: string, column: string): boolean;
+  /** Accepts other amounts, if the flow writes all of its usual rows. */
+  readonly hasOtherPrice?: boolean;
+}
+
+const words = (list: string): RegExp => new RegExp(`(^|[_/])(${list})s?($|[_/])`);
+const SERIAL = words("seq|sequence|serial|nr|num|seat|slot|position|rank|ticket");
+const RUNNING = words("balance|remaining|left|before|after|stock|count|available|free");
+const OWNER = words("by|to|owner|holder");
+const VERSION = words("version|revision|rev|etag");
+/** What a client has seen, or was quoted. Two clients may rightly store the same. */
+const SEEN = words(
+  "seen|shown|known|cursor|base|parent|prev|previous|last|latest|since|expected|reply|hash|price|amount|total|cent|fee|rate|discount|quantity|qty",
+);
+const WORD = /^\p{L}[\p{L} _-]*$/u;
+
+/**
+ * Whether a flow that came after `other` has still booked all that it books `alone`. It has not if it was put on a
+ * waiting list, has lost its discount, has replaced the other booking, or has only overwritten an edit.
+ */
+export function booksAsAlone(booking: Booking, alone: Booking, other: Booking | undefined, leeway: Leeway): boolean {
+  const ofOther = (row: ChangedRow) => other?.rows.find(({ place, id }) => place === row.place && id === row.id);
+  const isLike = (row: ChangedRow, usual: ChangedRow): boolean =>
+    Boolean(row.after) === Boolean(usual.after) &&
+    otherCells(row, usual).every(({ column, value, expected }) => {
+      if (leeway.varies(row.place, column)) return true;
+      if (value === null || expected === null) return false;
+      // A debit that stops at 0 hides the overdraft.
+      if (!leeway.hasOtherPrice && Number(value) === 0 && stepIn(usual, column) < 0 && ofOther(row)) return true;
+      if (leeway.hasOtherPrice && Number(value) * Number(expected) > 0 && !isState(column)) return true;
+      return isSent(alone, column, expected) ? isSent(booking, column, value) : mayDiffer(row, column, expected);
+    });
+  const unmatched = new Set(booking.rows);
+  for (const usual of alone.rows) {
+    const [row] = [...unmatched]
+      .filter((one) => one.place === usual.place && isLike(one, usual))
+      .sort((one, next) => otherCells(one, usual).length - otherCells(next, usual).length);
+    // The other flow may have set the same flag already.
+    const now = booking.rowAt(usual);
+    if (row) unmatched.delete(row);
+    else if (leeway.hasOtherPrice || !usual.before || !isLike({ ...usual, before: now, after: now }, usual))
+      return false;
+  }
+  return ![...unmatched].some(ofOther) && booking.rows.some((row) => !unmatched.has(row) && addsTo(row, ofOther(row)));
+}
+
+/** The cells that neither end as usual, nor move by the usual amount. */
+function otherCells(row: ChangedRow, usual: ChangedRow) {
+  const [cells, usualCells] = [cellsOf(row.after ?? {}), cellsOf(usual.after ?? {})];
+  return Object.keys({ ...cells, ...usualCells }).flatMap((column) => {
+    const [value = null, expected = null] = [cells[column], usualCells[column]];
+    const step = usual.before ? stepIn(usual, column) : Number(expected);
+    return value === expected || (step !== 0 && stepIn(row, column) === step) ? [] : { column, value, expected };
+  });
+}
+
+/** On a row that the other flow has written too, a booking moves a number further, or takes over what was free. */
+function addsTo(row: ChangedRow, theirs: ChangedRow | undefined): boolean {
+  if (theirs === undefined) return true;
+  return Object.entries(row.after ?? {}).some(([column, value]) => {
+    const [name, step] = [snakeCased(column), stepIn(row, column)];
+    const isTakenOver = theirs.before?.[column] === null && row.before?.[column] !== value;
+    const theirStep = theirs.before ? stepIn(theirs, column) : Number(theirs.after?.[column]);
+    return (
+      (isTakenOver && (isId(column) || OWNER.test(name))) || (step !== 0 && step === theirStep && !VERSION.test(name))
+    );
+  });
+}
+
+/**
+ * The columns in which two flows have stored one value in separate rows, although `inTurn` they store two.
+ * Each pair has the flow that ends first in front.
+ */
+export function doubledColumns(
+  now: readonly [Booking, Booking],
+  inTurn: readonly [Booking, Booking],
+): readonly string[] {
+  const [[first, second], [firstInTurn, secondInTurn]] = [now, inTurn];
+  const sites = second.rows.flatMap((row) =>
+    Object.entries(cellsOf(row.after ?? {})).flatMap(([column, value]) => {
+      if (value === null || !mayName(column, value, second.wasGiven(value))) return [];
+      const holders = ({ rows }: Booking) =>
+        rows.filter(({ place, after = {} }) => place === row.place && cellsOf(after)[column] === value);
+      const isTwice = holders(first).some((one) => one.id !== row.id && second.rowAt(one) !== undefined);
+      const hasOther = secondInTurn.rows.some(({ place, after = {} }) => place === row.place && cellsOf(after)[column]);
+      const differsInTurn = holders(firstInTurn).length > 0 && holders(secondInTurn).length === 0 && hasOther;
+      return isTwice && differsInTurn ? `${row.place}.${column}` : [];
+    }),
+  );
+  return [...new Set(sites)];
+}
+
+/** Whether the value may tell one object from another, as a number or a seat does. */
+function mayName(column: string, value: string, wasGiven: boolean): boolean {
+  const name = snakeCased(column);
+  if ([SEEN, VERSION, RUNNING].some((one) => one.test(name)) || /^-?\d*\.\d+$/.test(value)) return false;
+  // A slot begins at a full minute. Two clock readings may be equal by chance.
+  if (WHOLE_TIME.test(value)) return /:00(\.0+)?(Z|[+-].*)?$/.test(value) && !/creat|updat|expir|issu|until/.test(name);
+  return wasGiven || isId(column) || SERIAL.test(name) || (/\d/.test(value) && !isNumeric(value));
+}
+
+function isSent({ sent }: Booking, column: string, cell: string): boolean {
+  return sent.some(({ name, value }) => value === cell && (!/^\d{1,3}$/.test(cell) || likenessOf(name, column) > 0));
+}
+
+/** Two equal bookings differ in their ids, times, and running sums, but not in a state or an amount. */
+function mayDiffer({ table }: ChangedRow, column: string, value: string): boolean {
+  const name = snakeCased(column);
+  if (isId(column) || table.key.includes(column) || table.types?.[column] === "id" || WHOLE_TIME.test(value))
+    return true;
+  return isNumeric(value) ? [SERIAL, RUNNING, VERSION].some((one) => one.test(name)) : !WORD.test(value);
+}

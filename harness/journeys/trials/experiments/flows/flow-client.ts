@@ -1,0 +1,118 @@
+/** Fills in the steps of one flow, as its client would: with its own keys, and the values that it was given. */
+
+import { replyOf, takenText, type UserValues } from "../../../../actions/action.ts";
+import { UUID } from "../../../../actions/fresh-values.ts";
+import type { ClientValue, Use } from "../../../../actions/recorded-actions.ts";
+import type { SecondCustomer } from "../../../../model/run/flows.ts";
+import { isNumeric } from "../../../../model/run/state-changes.ts";
+import type { Responded } from "../../../../model/target/operation.ts";
+import { snakeCased } from "../../../../model/target/secret-names.ts";
+import { holds } from "../../../play/state/checkpoint.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { copyOf, UNUSED_KEY, withCredentialsOf, withNewKey } from "../requests/variants.ts";
+import type { Recording } from "../rivals/recording.ts";
+import { filledRequest } from "../rivals/rival-client.ts";
+import type { Flow } from "./flows.ts";
+import { givenValue } from "./given-values.ts";
+
+const PERSON = /^(full_|first_|last_)?name$|user|customer|guest|member|buyer|client|patient|student|mail|phone|session/;
+
+/** The values that the second customer makes anew. A value that an earlier request has stored names something shared. */
+export function renewedValues(
+  { steps }: Pick<Flow, "steps">,
+  { setup, renews }: SecondCustomer,
+  recording: Recording,
+): readonly ClientValue[] {
+  const own = [...setup.map((name) => recording.named(name)), ...steps];
+  const end = (own.at(-1) as JourneyRequest).settled;
+  const values = own.flatMap((request) =>
+    recording.actionOf(request).uses.flatMap((use) => {
+      const { variable, recorded, slot } = use;
+      if (!("kind" in variable) || (variable.kind === "constant" && isNumeric(recorded))) return [];
+      if (recorded === request.key) return variable;
+      if (recording.credentialsOf(request).includes(use) && variable.kind !== "constant")
+        return renews === "nothing" ? [] : variable;
+      if (variable.firstStep !== recording.before(request).length) return [];
+      // A read may be the first to send a value, which only a later step stores.
+      const isStoredLater = () => !holds(request.before, recorded) && holds(end, recorded) && !/^\d{4}-/.test(recorded);
+      if (variable.kind === "constant" && !isStoredLater()) return [];
+      const isOwn =
+        variable.kind === "id" || UUID.test(recorded) || (variable.kind === "name" && !steps.includes(request));
+      const isPerson = recorded.includes("@") || PERSON.test(snakeCased(slot.name));
+      return isOwn || renews === "texts" || (renews === "person" && isPerson) ? variable : [];
+    }),
+  );
+  return [...new Set(values)];
+}
+
+export class FlowClient {
+  readonly #recording: Recording;
+  readonly #values: UserValues;
+  /** Absent for the first customer, who sends the recorded keys. */
+  readonly #second: (SecondCustomer & { readonly replaces: JourneyRequest }) | undefined;
+  /** The responses within the flow, the latest first. */
+  readonly #heard: (readonly [JourneyRequest, Responded])[] = [];
+
+  constructor(
+    recording: Recording,
+    values: UserValues,
+    second?: SecondCustomer & { readonly replaces: JourneyRequest },
+  ) {
+    this.#recording = recording;
+    this.#values = new Map(values);
+    this.#second = second;
+  }
+
+  /** The same customer at the start of a new flow. */
+  anew(): FlowClient {
+    return new FlowClient(this.#recording, this.#values, this.#second);
+  }
+
+  take(step: JourneyRequest, response: Responded): void {
+    for (const taken of this.#recording.actionOf(step).takes) {
+      const value = takenText(replyOf(response), taken);
+      if (value !== null) this.#values.set(taken, value);
+    }
+    this.#heard.unshift([step, response]);
+  }
+
+  /** Whether a response of the flow has given this value, and not the client itself. */
+  wasGiven(step: JourneyRequest, value: string): boolean {
+    return this.#recording.actionOf(step).uses.some((use) => this.#given(step, use) === value);
+  }
+
+  /** Undefined if a response has not offered a value that the step needs, such as a free slot. */
+  copyOf(step: JourneyRequest): JourneyRequest | undefined {
+    const [recording, second] = [this.#recording, this.#second];
+    const { uses } = recording.actionOf(step);
+    if (uses.some((use) => use.slot.kind !== "header" && this.#given(step, use) === null)) return undefined;
+    const textOf = (use: Use): string => this.#given(step, use) ?? this.#values.get(use.variable) ?? use.recorded;
+    const filled = filledRequest(recording, step, textOf);
+    const user =
+      second?.customerOf && recording.haveOneCustomer(step, second.replaces) && recording.named(second.customerOf);
+    const request = user
+      ? withCredentialsOf({ ...user, request: filledRequest(recording, user, textOf) }, filled)
+      : filled;
+    const ofKey = uses.find(({ recorded }) => recorded === step.key);
+    const copy = { ...step, request, key: ofKey ? textOf(ofKey) : step.key };
+    const isIssued = ofKey !== undefined && ("source" in ofKey.variable || this.#given(step, ofKey) !== undefined);
+    if (second && step.key !== undefined && copy.key === step.key && !isIssued)
+      return { ...step, ...withNewKey(copy, UNUSED_KEY) };
+    return request === step.request ? step : { ...step, ...copyOf(copy, "again", request) };
+  }
+
+  #given(step: JourneyRequest, use: Use): string | null | undefined {
+    const { variable } = use;
+    const earlier = this.#recording.before(step);
+    const heard = this.#heard.filter(([giver]) => earlier.includes(giver));
+    if ("source" in variable) {
+      const [giver, response] = heard.find(([one]) => one === earlier[variable.step]) ?? [];
+      if (giver && response)
+        return (
+          (giver.changes.length === 0 && givenValue(giver, use, response)) || takenText(replyOf(response), variable)
+        );
+      if (this.#values.has(variable) && this.#values.get(variable) !== use.recorded) return undefined;
+    }
+    return heard.map(([giver, response]) => givenValue(giver, use, response)).find((value) => value !== undefined);
+  }
+}

@@ -1,0 +1,58 @@
+/** Brings two flows to each limit that their early step checks, with the search that single requests use. */
+
+import type { StoredEdit } from "../../../../model/run/rivals.ts";
+import { changedRows } from "../../../play/state/checkpoint.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import type { Room } from "../limits/edge.ts";
+import type { Positions } from "../limits/limit-probe.ts";
+import { stepIn } from "../limits/moves.ts";
+import { limitsOf } from "../limits/route-limits.ts";
+import { editOf } from "../limits/stored-edits.ts";
+import { editedState, type Stored, storedIn, writeEdit } from "../limits/stored-probe.ts";
+import { memberOf, type RunningFlow } from "./running-flow.ts";
+import { bookedIn, bookedInTurn, inTurn, type ReadyFlows, withOrders } from "./two-flows.ts";
+
+export async function limitsOfFlows(two: ReadyFlows): Promise<readonly StoredEdit[]> {
+  const { route, flow } = two;
+  const stored = storedOfFlows(two);
+  const written = two.orders.first[0].booking?.rows ?? [];
+  // A number that the early step itself moves is a limit of that request.
+  const moves = stored.checked.filter(({ kind, row: { place }, column }) => {
+    const own = written.filter((row) => row.place === place && flow.places.includes(place));
+    return own.some((row) => kind !== "cell" || stepIn(row, column) !== 0);
+  });
+  if (moves.length === 0 && !stored.numbers.remainders?.length) return [];
+  const limits = await limitsOf(route, {
+    name: { id: `the flow ${two.story}` },
+    stored,
+    moves,
+    amounts: [],
+    mayHideGauge: false,
+    room: ({ stored: positions = {} }) => roomAt(two, stored, positions),
+  });
+  return limits.map(({ stored: positions = {} }) => ({ positions, words: editOf(stored.numbers, positions).words }));
+}
+
+export async function atLimit(two: ReadyFlows, edit: StoredEdit): Promise<ReadyFlows | string> {
+  const story = `${two.story}, ${edit.words}`;
+  two.route.run.plays.checkpoints.set(story, await editedState(two.route, storedOfFlows(two), edit.positions));
+  return withOrders({ ...two, story, edit });
+}
+
+async function roomAt(two: ReadyFlows, { numbers }: Stored, positions: Positions): Promise<Room> {
+  const order = await inTurn(two, "first", () => writeEdit(two.route.run.plays.target, numbers, positions));
+  if (order[0].exchanges.length === 0 || order.some(({ isUndecided }) => isUndecided)) return "unknown";
+  return (["none", "one", "both"] as const)[bookedIn(two, order)] ?? "unknown";
+}
+
+function storedOfFlows(two: ReadyFlows): Stored {
+  const { route, flow, orders, story } = two;
+  const playOf = (...flows: readonly RunningFlow[]) => {
+    const all = flows.flatMap(({ exchanges }) => exchanges);
+    const [{ before, steps }, { settled }] = [all[0], all.at(-1)] as [JourneyRequest, JourneyRequest];
+    return { base: before, rows: changedRows(before, settled), points: steps };
+  };
+  const plays = { ours: playOf(orders.first[0]), theirs: playOf(orders.second[0]), both: playOf(...orders.first) };
+  const members = [memberOf(flow.early, "first"), memberOf(flow.early, "second")] as const;
+  return storedIn(route, { members, from: { story } }, { ...plays, hasRoom: bookedInTurn(two) === 2 });
+}

@@ -1,0 +1,38 @@
+import { expect, test } from "vitest";
+import { exactRequest } from "../../../../actions/request/exact-request.ts";
+import type { Responded } from "../../../../model/target/operation.ts";
+import { givenValue, saysNoRoom } from "./given-values.ts";
+
+function responseOf(body: unknown): Responded {
+  const text = typeof body === "string" ? body : JSON.stringify(body);
+  return { kind: "responded", status: 200, headers: {}, body: { text, bytes: text.length } };
+}
+
+test.each<[string, string, unknown, unknown, string | null | undefined]>([
+  ["number", "1", { next: 1 }, { next: 2 }, "2"],
+  ["number", "1", '<input value="1" name="number">', '<input value="2" name="number">', "2"],
+  ["desk", "1", '<select name="desk"><option value="1">', '<select name="desk"><option value="2">', "2"],
+  ["slot", "09:00", ["09:00", "10:00"], ["10:00"], "10:00"],
+  ["slot", "09:00", ["09:00"], [], null],
+  ["sku", "mug", [{ sku: "mug" }, { sku: "tee" }], [{ sku: "tee" }, { sku: "mug" }], "mug"],
+  ["room", "1", { count: 1 }, { count: 2 }, undefined],
+  ["customer_id", "1", { next: 1 }, { next: 2 }, undefined],
+])("a client that took the %s %s from %j, and now gets %j, sends %s", (name, value, recorded, now, expected) => {
+  const request = exactRequest("GET", "/form", [], Buffer.from(""));
+  const use = { slot: { kind: "field", name, value }, recorded: value } as const;
+  expect(givenValue({ route: "GET /form", request, response: responseOf(recorded) }, use, responseOf(now))).toBe(
+    expected,
+  );
+});
+
+test.each<[string, unknown, unknown, boolean]>([
+  ["seatsLeft", 3, 0, true],
+  ["seatsLeft", 3, 1, false],
+  ["available", true, false, true],
+  ["soldOut", false, true, true],
+  ["canBook", true, false, true],
+  ["canDelete", true, false, false],
+  ["stock", 3, 0, false],
+])("whether %s, going from %s to %s, stops a client", (name, was, now, expected) => {
+  expect(saysNoRoom(responseOf({ [name]: was }), responseOf({ [name]: now }), "POST /bookings")).toBe(expected);
+});

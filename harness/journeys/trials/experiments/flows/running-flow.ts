@@ -1,0 +1,84 @@
+/** One customer's way through a flow, within one play. */
+
+import { slotsIn } from "../../../../actions/templates.ts";
+import { isNamedAsBookkeeping } from "../../../../model/run/usual-names.ts";
+import { type Play, TOO_MANY_REQUESTS } from "../../../play/play.ts";
+import { tablesIn } from "../../../play/state/checkpoint.ts";
+import { writtenRows } from "../../../record/journey-actions.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { conflictFactsOf } from "../../columns/races/pairs.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { sendAs } from "../rivals/send-action.ts";
+import type { Booking } from "./bookings.ts";
+import type { FlowClient } from "./flow-client.ts";
+import { saysNoRoom } from "./given-values.ts";
+
+export type Side = "first" | "second";
+
+export function memberOf({ name }: JourneyRequest, side: Side): string {
+  return `${name} in the ${side} flow`;
+}
+
+export class RunningFlow {
+  readonly exchanges: JourneyRequest[] = [];
+  /** Why the client has given up. Without `isRefusal`, the service has not decided. */
+  stop: { readonly step: JourneyRequest; readonly problem: string; readonly isRefusal: boolean } | undefined;
+  /** Set once the route's own request has succeeded. */
+  booking: Booking | undefined;
+  readonly #route: JourneyRoute;
+  readonly #play: Play;
+  readonly #client: FlowClient;
+  readonly side: Side;
+
+  constructor(route: JourneyRoute, play: Play, client: FlowClient, side: Side) {
+    this.#route = route;
+    this.#play = play;
+    this.#client = client;
+    this.side = side;
+  }
+
+  get isUndecided(): boolean {
+    return this.stop?.isRefusal === false;
+  }
+
+  async send(steps: readonly JourneyRequest[]): Promise<this> {
+    for (const step of steps) this.stop ??= await this.#take(step);
+    return this;
+  }
+
+  async #take(step: JourneyRequest): Promise<RunningFlow["stop"]> {
+    const [route, copy] = [this.#route, this.#client.copyOf(step)];
+    if (copy === undefined) return { step, problem: `no response had a value for ${step.route}`, isRefusal: true };
+    const { exchange, problem = "" } = await sendAs(memberOf(step, this.side), route, this.#play, step, copy);
+    if (exchange === undefined) return { step, problem, isRefusal: false };
+    const { response } = exchange;
+    this.exchanges.push(exchange);
+    if (problem) return { step, problem, isRefusal: response.status !== TOO_MANY_REQUESTS || route.run.plays.hasQuota };
+    if (step.response.status === 404 && response.status !== 404)
+      return { step, problem: `${step.route} found what was free before`, isRefusal: true };
+    // A step that writes may report that it has taken the last place itself.
+    const isLook = this.#effectsOf(exchange).length === 0 && step !== route.request;
+    if (isLook && saysNoRoom(step.response, response, route.request.route))
+      return { step, problem: `${step.route} showed no room`, isRefusal: true };
+    this.#client.take(step, response);
+    if (step === route.request) this.booking = this.#bookingOf(exchange);
+    return undefined;
+  }
+
+  #bookingOf(last: JourneyRequest): Booking {
+    return {
+      rows: this.#effectsOf(last),
+      sent: this.exchanges.flatMap(({ request }) => slotsIn(request)),
+      wasGiven: (value) => this.#client.wasGiven(this.#route.request, value),
+      rowAt: ({ place, id }) => tablesIn(last.settled).get(place)?.rows.get(id),
+    };
+  }
+
+  #effectsOf(exchange: JourneyRequest): Booking["rows"] {
+    const { isEffect } = conflictFactsOf(this.#route);
+    const isOfRoute = (place: string) => this.#route.request.changes.some((one) => one.place === place);
+    return writtenRows(exchange).filter(
+      ({ place, table }) => isEffect(place) && !table.isOwnQueue && (isOfRoute(place) || !isNamedAsBookkeeping(place)),
+    );
+  }
+}
