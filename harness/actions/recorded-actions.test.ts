@@ -59,12 +59,19 @@ test("a small id follows its row, and equal counts and seeded ids stay", () => {
   });
 });
 
-test("a small id under a meaningless name follows the row that its request changes", () => {
+const PART = { table: "parts", createdIn: undefined, isChanged: true };
+
+test.for<[string, string, Partial<Exchange>, number]>([
+  ["only one table can issue it", "credit", { rowsWithId: () => [{ ...ORDER, isCertain: true }] }, 8],
+  ["a play has confirmed its row", "part", { links: new Map([["part", "orders"]]) }, 8],
+  ["a play has confirmed a seeded row", "order", { links: new Map([["order", "parts"]]) }, 1],
+  ["a play has shown that it names no row", "order", { links: new Map([["order", null]]) }, 1],
+])("the name of a number does not count if %s", ([, name, evidence, sent]) => {
   const all = [
     exchange("/a", "{}", {}, { response: responseOf('{"x":1}') }),
-    exchange("/b", '{"y":1}', {}, { rowsWithId: () => [ORDER] }),
+    exchange("/b", `{"${name}":1}`, {}, { rowsWithId: () => [ORDER, PART], ...evidence }),
   ];
-  expect(secondAfter(all, responseOf('{"x":8}'))?.body).toBe('{"y":8}');
+  expect(secondAfter(all, responseOf('{"x":8}'))?.body).toBe(`{"${name}":${sent}}`);
 });
 
 test("the stores tell the values that a client makes from its constants", () => {

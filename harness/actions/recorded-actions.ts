@@ -10,7 +10,7 @@ import type { Action, Chosen, Part, Taken, Variable } from "./action.ts";
 import { freshText, freshWord } from "./fresh-values.ts";
 import type { Slot } from "./slots.ts";
 import { templatesOf } from "./templates.ts";
-import { isDistinct, type StoredRow, ValueSources } from "./value-sources.ts";
+import { isDistinct, type PlayedLinks, type StoredRow, ValueSources } from "./value-sources.ts";
 
 /** A recorded request with its response, and what the stores say about its values. */
 export interface Exchange {
@@ -23,6 +23,7 @@ export interface Exchange {
   storesAs(text: string): "unique" | "plain" | undefined;
   /** The rows with this primary key that the request may have used. */
   rowsWithId(id: string): readonly StoredRow[];
+  readonly links?: PlayedLinks | undefined;
 }
 
 /** A value that comes from no response. */

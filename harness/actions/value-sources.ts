@@ -1,6 +1,6 @@
 /**
- * Finds the response from which a request has taken a value. A long value is its own evidence. A short id, such as 1,
- * is in many tables, so it counts only if an earlier request has created such a row, and this request uses its table.
+ * Finds the response from which a request has taken a value. A long value is its own evidence, and so is an id that only
+ * one table can issue. An id such as 1 is in many tables. Plays show which one is meant, and names decide where they cannot.
  */
 
 import { onceFor } from "../core/once-for.ts";
@@ -12,7 +12,6 @@ import { type Offer, offersIn } from "./offers.ts";
 import { bestOrigin, fitOf, isEcho, isId } from "./origins.ts";
 import { pageOffers } from "./page-offers.ts";
 import type { Slot } from "./slots.ts";
-import { slotsIn } from "./templates.ts";
 
 export interface StoredRow {
   readonly table: string;
@@ -20,13 +19,19 @@ export interface StoredRow {
   readonly createdIn: number | undefined;
   /** Whether the request that names the row also changes it. */
   readonly isChanged: boolean;
+  /** Whether no other number can equal the row's id by chance. */
+  readonly isCertain?: boolean;
 }
+
+/** By the name of a slot: the table whose row it names. Null if it names no row. */
+export type PlayedLinks = ReadonlyMap<string, string | null | undefined>;
 
 interface Answered {
   readonly request: HttpRequest;
   readonly response: Responded;
   readonly route: string;
   rowsWithId(id: string): readonly StoredRow[];
+  readonly links?: PlayedLinks | undefined;
 }
 
 interface Offered extends Offer {
@@ -39,6 +44,10 @@ type Piece = string | { readonly taken: Taken; readonly value: string };
 /** Whether two equal values of this form are copies of each other. */
 export function isDistinct(value: string): boolean {
   return value.length >= 8 && /\d|^\S{16}/.test(value) && !/^\d{4}-\d\d-\d\d|^\d+\.\d+$|\s/.test(value);
+}
+
+export function isAmountSlot({ kind, name }: Slot): boolean {
+  return kind !== "path" && isNamedAsQuantity(name) && !/id$/i.test(name);
 }
 
 /** Counts the nouns that two names share, less a little for each further noun of the second name. */
@@ -84,15 +93,18 @@ export class ValueSources {
 
   #ofShortId(slot: Slot, step: number): Offered | undefined {
     const exchange = this.#all[step];
-    const isAmount = slot.kind !== "path" && isNamedAsQuantity(slot.name) && !/id$/i.test(slot.name);
-    if (exchange === undefined || isAmount) return undefined;
+    const played = exchange?.links?.get(slot.name);
+    if (exchange === undefined || played === null) return undefined;
+    const rows = exchange.rowsWithId(slot.value);
+    const certain = rows.find(({ table, isCertain }) => isCertain || table === played);
+    if (!certain && isAmountSlot(slot)) return undefined;
     // Names only choose among the rows that have this id.
     const scoreOf = ({ table, isChanged, createdIn }: StoredRow): number =>
       100 * likenessOf(slot.name, table) +
       10 * likenessOf(exchange.route, table) +
       Number(isChanged) +
       Number(createdIn !== undefined) / 2;
-    const [row] = exchange.rowsWithId(slot.value).toSorted((one, other) => scoreOf(other) - scoreOf(one));
+    const row = certain ?? rows.toSorted((one, other) => scoreOf(other) - scoreOf(one))[0];
     if (row === undefined) return this.#byName(slot, step);
     const { createdIn } = row;
     if (createdIn === undefined) return undefined;
@@ -100,14 +112,11 @@ export class ValueSources {
       likenessOf(`${slot.name} ${row.table}`, name) - stemsOf(name).length / 10 + Number(/id$/i.test(name));
     const [offer] = this.#firstOffers(slot, createdIn, step).toSorted((one, other) => rankOf(other) - rankOf(one));
     const source = offer && this.#all[offer.step];
-    // `floor: 1` may equal an id by chance. It counts only if nothing else in the request can name the changed row.
-    const isOnlyOne =
-      row.isChanged && slotsIn(exchange.request).filter(({ value }) => value === slot.value).length === 1;
     const isNamed =
       isId(slot.name) ||
       likenessOf(slot.name, row.table) > 0 ||
       (source && fitOf(slot, { step: source, offer }) !== null);
-    return slot.kind === "path" || /\D/.test(slot.value) || isNamed || isOnlyOne ? offer : undefined;
+    return certain || slot.kind === "path" || /\D/.test(slot.value) || isNamed ? offer : undefined;
   }
 
   /** For an id that is no primary key, such as the number of an order, or an id inside a Redis key. */

@@ -8,7 +8,8 @@ export async function readJoined(stores: Stores): Promise<StoreState> {
   for (const [name, store] of stores) hidden.set(name, await store.read());
   const all = [...hidden.values()];
   const tables = new Map(all.flatMap((one) => [...one.tables]));
-  return { tables, counters: new Map(all.flatMap((one) => [...one.counters])), hidden };
+  const idTables = new Map(all.flatMap((one) => [...(one.idTables ?? [])]));
+  return { tables, idTables, counters: new Map(all.flatMap((one) => [...one.counters])), hidden };
 }
 
 /**

@@ -24,6 +24,8 @@ export function namedStore(
     ownNames.set(`${prefix}.${own}`, own);
     return `${prefix}.${own}`;
   };
+  const withShownNames = (all: ReadonlyMap<string, string>) =>
+    new Map([...all].map(([counter, table]) => [shown(counter), shown(table)]));
   const own = (unique: string): string => ownNames.get(unique) ?? unique;
   const queue = new SerialQueue();
   const inTurn = <Value>(verb: string, work: () => Promise<Value>): Promise<Value> =>
@@ -42,6 +44,7 @@ export function namedStore(
         ...state,
         tables: orEqual(state.tables, last?.tables),
         counters: orEqual(state.counters, last?.counters),
+        ...(state.idTables && { idTables: orEqual(withShownNames(state.idTables), last?.idTables) }),
       };
       return last;
     },

@@ -13,6 +13,7 @@ import { removedAtEnd } from "../../history/removed-at-end.ts";
 import { emptyOf, makeLogs, ReportDirectory, RUN_FILES } from "../../history/report-directory.ts";
 import { RestorableTarget } from "../../journeys/play/service/restorable-target.ts";
 import { type FirstRecording, observeIdleService } from "../../journeys/record/idle-service.ts";
+import { recordWithSpreadIds } from "../../journeys/record/ids/spread-recording.ts";
 import { type Exchanged, type RecordedTest, recordTest } from "../../journeys/record/record-test.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { secretsOf } from "../../model/target/secrets.ts";
@@ -70,7 +71,12 @@ export class StartedService implements AsyncDisposable {
   async record(name: string, journey: JourneyFile): Promise<readonly Exchanged[]> {
     const { progress } = this.#options;
     const recorded = await this.observe((stage, target) =>
-      recordTest(stage, target, name, journey, "short", progress.step),
+      recordWithSpreadIds(target, {
+        name,
+        fixedIds: journey.fixedIds,
+        record: () => recordTest(stage, target, name, journey, "short", progress.step),
+        onFallback: progress.step,
+      }),
     );
     return recorded?.exchanges ?? [];
   }

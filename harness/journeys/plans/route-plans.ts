@@ -33,6 +33,8 @@ export interface ObservedStep {
   readonly unnamed?: readonly string[];
   /** Whether the step commits, or has an effect at an external service. */
   readonly isDurable: boolean;
+  /** Whether the statement has found or changed no row. */
+  readonly isEmpty?: boolean;
   /** For a call: its path without ids. */
   readonly path?: string | undefined;
   /** The tables whose changes this step commits. */

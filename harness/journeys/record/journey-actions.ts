@@ -4,6 +4,7 @@ import { onceFor } from "../../core/once-for.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import { type ChangedRow, changedRows, holds, tablesIn } from "../play/state/checkpoint.ts";
 import { cellsOf } from "../play/state/row-cells.ts";
+import { tableOfSpreadId } from "../play/state/spread-ids.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { storedFormsOf } from "./stored-ids.ts";
 
@@ -25,8 +26,8 @@ export function creatorOf(
   return all.findLast((one) => writtenRows(one).some((row) => row.place === place && row.id === id && !row.before));
 }
 
-function exchangeOf(one: JourneyRequest, earlier: readonly JourneyRequest[]): Exchange {
-  const { request, response, route, key, before, steps } = one;
+export function exchangeOf(one: JourneyRequest, earlier: readonly JourneyRequest[]): Exchange {
+  const { request, response, route, key, before, steps, links } = one;
   const written = writtenRows(one).filter(({ table }) => table.dependency === undefined);
   const cells = written.flatMap(({ table, after = {} }) =>
     Object.entries(cellsOf(after)).map(([column, value]) => ({ table, column, value })),
@@ -44,12 +45,14 @@ function exchangeOf(one: JourneyRequest, earlier: readonly JourneyRequest[]): Ex
     storedFormsOf(sent).flatMap((id) => {
       // A request may store a reference to a table that it does not read. No proxy sees the reads of SQLite.
       const mayUseAny = used.size === 0 || used.has("*") || cells.some(({ value }) => value === id);
+      const issuer = tableOfSpreadId(before, id);
+      const mayUse = (place: string) => (issuer ? place === issuer : mayUseAny || used.has(baseNameOf(place)));
       return [...tablesIn(before)].flatMap(([place, { rows, dependency }]) => {
-        if (dependency || !rows.has(id) || !(mayUseAny || used.has(baseNameOf(place)))) return [];
+        if (dependency || !rows.has(id) || !mayUse(place)) return [];
         const creator = creatorOf({ place, id }, earlier);
         const isChanged = written.some((row) => row.place === place && row.id === id);
-        return { table: place, createdIn: creator && earlier.indexOf(creator), isChanged };
+        return { table: place, createdIn: creator && earlier.indexOf(creator), isChanged, isCertain: place === issuer };
       });
     });
-  return { request, response, route, key, storesAs, rowsWithId };
+  return { request, response, route, key, storesAs, rowsWithId, links };
 }

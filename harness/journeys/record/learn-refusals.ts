@@ -1,6 +1,7 @@
 /** Learns how the service says no, right after the recording. The stores are then in an undefined state. */
 
 import { isAboutAccount } from "../../actions/request/routes.ts";
+import { fieldText } from "../../core/field.ts";
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
 import { ADMITS_FAILURE, MAY_BE_DONE } from "../../model/target/english-words.ts";
@@ -10,6 +11,7 @@ import { frameOf } from "../../model/target/refusals/frame.ts";
 import type { Refusals } from "../../model/target/refusals/refusals.ts";
 import { filledIn, type Idle, isOk, mayHaveEnvelope, type RouteSample } from "../../model/target/refusals/samples.ts";
 import { namesTheKey, saysInProgress } from "../../model/target/retry-signal.ts";
+import { isSpreadId } from "../play/state/spread-ids.ts";
 import { userHeadersIn } from "./credential-headers.ts";
 import { withMeasuredKeys } from "./identity/measured-keys.ts";
 import type { Service } from "./identity/probe.ts";
@@ -46,7 +48,11 @@ export async function withRefusalsAndKeys(
   return marked(all).map((one) => ({
     ...one,
     volatile: [...(one.volatile ?? []), ...(frames.get(one.route) ?? [])],
-    amountFields: (one.amountFields ?? []).filter((field) => refusals.fields.every(({ pointer }) => pointer !== field)),
+    amountFields: (one.amountFields ?? []).filter(
+      (field) =>
+        refusals.fields.every(({ pointer }) => pointer !== field) &&
+        !isSpreadId(one.settled, fieldText(one.response.body.text, field)),
+    ),
     callerHeaders: [...(one.callerHeaders ?? []), ...userHeadersIn(file)],
   }));
 }

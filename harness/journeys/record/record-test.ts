@@ -76,6 +76,8 @@ export interface Exchanged {
   readonly dependencies: readonly string[];
   /** The tables and dependency routes that the request's background job wrote to. */
   readonly ofJobs?: readonly string[];
+  /** By the name of a slot: the table whose row it names, as far as plays have shown. Null if it names no row. */
+  readonly links?: ReadonlyMap<string, string | null | undefined> | undefined;
   /** Only for a request of a suite. Requests with the same `sequence` ran one after the other on the same stores. */
   readonly inSuite?: {
     readonly route: string;
@@ -98,6 +100,7 @@ export interface RecordedTest {
 export class TestFailure extends Failure {
   /** Whether the recorder's pauses between requests may have made the test fail. */
   mayNeedHaste = false;
+  hasRequests = false;
 }
 
 export async function recordTest(
@@ -164,6 +167,7 @@ export async function recordTest(
     const message = [headline.join(". "), ...(advice?.lines ?? [])].join("\n");
     const failure = new TestFailure("not-ready", redacted(message, secrets));
     failure.mayNeedHaste = exit !== null && exchanges.length > 0 && pauses !== "none";
+    failure.hasRequests = exchanges.length > 0;
     throw failure;
   }
   await target.settle(Math.max(END_TIMES * PAUSES_MS.short, PAUSES_MS[pauses]), POLL_MS_MAX);

@@ -13,6 +13,7 @@ import type { Row } from "../../model/run/store-state.ts";
 import { SMALL_NUMBER_MAX } from "../../model/run/tolerances.ts";
 import { type ChangedRow, changedRows, tablesIn } from "../play/state/checkpoint.ts";
 import { cellsOf } from "../play/state/row-cells.ts";
+import { isSpreadId } from "../play/state/spread-ids.ts";
 import { amountsAmong, runningSumsOf, stepOf } from "./booked-numbers.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
@@ -117,7 +118,7 @@ function numbersOf(changed: ChangedRow, one: JourneyRequest) {
     request.path.split(/[/?]/).includes(value) || [...tablesIn(settled).values()].some(({ rows }) => rows.has(value));
   return Object.entries(cellsOf(row)).flatMap(([column, value]) => {
     if (value === null || !isNumeric(value)) return [];
-    const type = table.key.includes(column) ? "id" : table.types?.[column];
+    const type = table.key.includes(column) || isSpreadId(settled, value) ? "id" : table.types?.[column];
     const same = fields.flatMap(([pointer, other]) =>
       isNumeric(other) && Number(other) === Number(value) ? pointer : [],
     );

@@ -55,6 +55,8 @@ export interface StoreState {
   readonly tables: ReadonlyMap<string, TableState>;
   /** The next value of each sequence or automatic id. */
   readonly counters: ReadonlyMap<string, bigint>;
+  /** For each counter that issues primary keys, and may count into the millions: its table. */
+  readonly idTables?: ReadonlyMap<string, string>;
   /** The most urgent state among the queued jobs. Absent if the store has no known kind of queue. */
   readonly jobs?: JobState;
   /** When the earliest delayed job is due, as a `Date.now()` value. Set only if there are delayed jobs. */

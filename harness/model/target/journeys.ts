@@ -58,6 +58,12 @@ export const journey = z.strictObject({
     .describe(
       "For how long the test may send no request before it counts as hanging. Default: 60000, and 180000 for a suite",
     ),
+  fixedIds: z
+    .boolean()
+    .optional()
+    .describe(
+      "`true`: the test or the service expects ids such as 1, so the sequences stay as they are. `false`: each table counts from a number of its own. Default: `false`, and a second recording with `true` if the test fails or seems to miss a row",
+    ),
   environments: z
     .int()
     .min(1)

@@ -92,3 +92,9 @@ test("the store proxy knows the database of a login", async () => {
   await using _ = await MysqlSession.open(Object.assign(new URL(url), { port, pathname: "mysql" }).href);
   expect(proxy.logins.get("mysql")).toEqual(new Set(["mysql"]));
 });
+
+test("only the counter of a wide primary key may be moved", async () => {
+  await run("create table kinds (id tinyint auto_increment primary key)");
+  const { idTables } = await store.read();
+  expect(["orders", "kinds", "many"].filter((name) => idTables?.has(name))).toEqual(["orders"]);
+});

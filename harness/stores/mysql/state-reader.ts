@@ -66,7 +66,10 @@ export class StateReader implements AsyncDisposable {
       throw error;
     });
     await written?.forget();
-    return { tables: new Map([...this.#known].map(([name, { state }]) => [name, state])), counters };
+    const idTables = new Map(
+      this.schema.filter((one) => counters.has(one.name) && hasWideKey(one)).map(({ name }) => [name, name]),
+    );
+    return { tables: new Map([...this.#known].map(([name, { state }]) => [name, state])), counters, idTables };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -193,4 +196,8 @@ function lengthOf({ name, columns }: RestoredTable): string {
 function checksumOf({ name, columns }: RestoredTable): string {
   const row = `concat_ws(',', ${columns.map((column) => `quote(${textOf(column)})`)})`;
   return `select concat_ws(' ', count(*), sum(cast(conv(left(sha2(${row}, 256), 15), 16, 10) as unsigned))) from ${quoted(name)}`;
+}
+
+function hasWideKey({ key, columns }: RestoredTable): boolean {
+  return columns.some(({ name, type }) => name === String(key) && /^(medium|big)?int/.test(type));
 }

@@ -101,3 +101,17 @@ test("forced row security applies to an open session of the superuser, and the r
   }
   expect(await count()).toBe(2);
 });
+
+test("only a sequence that issues wide primary keys may be moved", async () => {
+  await service.query(`create schema ids; create table ids.plain (id serial primary key, position serial);
+    create table ids.always (id bigint generated always as identity primary key);
+    create table ids.named (id bigint primary key); create sequence ids.named_seq increment 50;
+    create table ids.small (id smallserial primary key); create sequence ids.invoice_number;
+    create table ids.kinds (id serial primary key); create table ids.things (kind smallint references ids.kinds)`);
+  const { idTables = [] } = await store.read();
+  expect(Object.fromEntries([...idTables].filter(([name]) => name.startsWith("ids.")))).toEqual({
+    "ids.always_id_seq": "ids.always",
+    "ids.named_seq": "ids.named",
+    "ids.plain_id_seq": "ids.plain",
+  });
+});

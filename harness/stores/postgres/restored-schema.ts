@@ -24,11 +24,14 @@ export interface RestoredTable {
 
 export interface Sequence extends Readonly<Record<"name" | "stored" | "start" | "step" | "min" | "max", string>> {
   readonly isCached: boolean;
+  /** The id of the table whose primary keys it issues. Null if large values may not fit, or for any other sequence. */
+  readonly table: string | null;
 }
 
 export interface Schema {
   readonly tables: readonly RestoredTable[];
   readonly sequences: readonly Sequence[];
+  readonly idTables: ReadonlyMap<string, string>;
 }
 
 /** The name prefix of a `WriteLog`'s schema and triggers. */
@@ -65,12 +68,28 @@ const TABLES = `
       from pg_trigger where tgrelid = t.oid and tgenabled in ('A', 'R') and tgname !~ '^${WRITE_LOG}') as triggers
   from ${RELATIONS} where relkind in ('r', 'p') and not relispartition and ${IS_OF_USER} order by 1`;
 
+/** Hibernate and others tie a sequence to its table only by its name. */
+const TABLE_OF_SEQUENCE = `
+  select conrelid::text from pg_constraint join pg_attribute on attrelid = conrelid and array[attnum] = conkey
+  where contype = 'p' and atttypid in ('int4'::regtype, 'int8'::regtype) and seqincrement > 0 and seqmax >= 2147483647
+    and conrelid = coalesce(owner.refobjid, (select oid from pg_class
+      where relnamespace = t.relnamespace and relname = regexp_replace(t.relname, '(_id)?_seq(uence)?$', '')::name))
+    and attnum = coalesce(owner.refobjsubid, attnum)
+    and conrelid not in (select confrelid from pg_constraint join pg_attribute on attrelid = conrelid and attnum = any(conkey)
+      where contype = 'f' and atttypid = 'int2'::regtype)`;
+
 const SEQUENCES = `
   select ${NAMES}, seqstart::text as start, seqincrement::text as step, seqmin::text as min, seqmax::text as max,
-    seqcache > 1 as "isCached"
-  from ${RELATIONS} join pg_sequence on seqrelid = t.oid where ${IS_OF_USER} order by 1`;
+    seqcache > 1 as "isCached", (${TABLE_OF_SEQUENCE}) as "table"
+  from ${RELATIONS} join pg_sequence on seqrelid = t.oid
+    left join pg_depend owner on classid = 'pg_class'::regclass and objid = t.oid and deptype in ('a', 'i') and refobjsubid > 0
+  where ${IS_OF_USER} order by 1`;
 
 export async function readSchema(session: PostgresSession): Promise<Schema> {
   const tables = (await session.query<RestoredTable>(TABLES)).rows.filter(({ columns }) => columns.length > 0);
-  return { tables, sequences: (await session.query<Sequence>(SEQUENCES)).rows };
+  const { rows: sequences } = await session.query<Sequence>(SEQUENCES);
+  const pairs = sequences.flatMap((one) =>
+    tables.filter(({ id }) => id === one.table).map(({ name }) => [one.name, name] as const),
+  );
+  return { tables, sequences, idTables: new Map(pairs) };
 }

@@ -51,7 +51,7 @@ const UNUSED = "select array(select id::text from unnest($1::oid[]) id where pg_
 const BATCH_ROWS = 10_000;
 
 export class StateReader implements AsyncDisposable {
-  schema: Schema = { tables: [], sequences: [] };
+  schema: Schema = { tables: [], sequences: [], idTables: new Map() };
   hidden: Hidden = { views: [], largeObjects: [] };
   readonly #session: PostgresSession;
   readonly #known = new Map<string, Known>();
@@ -153,7 +153,7 @@ export class StateReader implements AsyncDisposable {
 
   #stateWith(next: readonly (string | null)[]): StoreState {
     const counters = new Map(this.schema.sequences.map(({ name }, at) => [name, BigInt(next[at] ?? 0)]));
-    return { tables: this.#tables, hidden: this.hidden, counters };
+    return { tables: this.#tables, hidden: this.hidden, counters, idTables: this.schema.idTables };
   }
 
   async #readSchema(mark: string): Promise<void> {

@@ -41,7 +41,8 @@ export class RestorableFile implements RestorableStore {
     if (hasChanged(version)) await this.#reader.read();
     this.#version = version;
     const { saved, counters } = this.#reader;
-    return { tables: shownOf(saved), counters, hidden: saved };
+    const idTables = new Map([...counters.keys()].map((name) => [name, name]));
+    return { tables: shownOf(saved), counters, idTables, hidden: saved };
   }
 
   async write({ tables, counters, hidden = new Map() }: StoreState): Promise<void> {

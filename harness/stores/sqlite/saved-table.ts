@@ -132,7 +132,11 @@ function editsByRowid(table: SavedTable, edited: ReadonlyMap<Row, Row>): Readonl
 }
 
 function literalsOf(table: RestoredTable, exact: Row, edited: Row | undefined): readonly string[] {
-  return cellsIn(exact).map((cell, at) => {
+  const cells = cellsIn(exact);
+  const keyAt = table.columns.indexOf(String(table.key));
+  return cells.map((cell, place) => {
+    // An integer primary key is the rowid, which comes last. So an edit of the key must change both.
+    const at = place === table.columns.length && cell === cells[keyAt] ? keyAt : place;
     const [text, isText] = [edited?.[table.columns[at] ?? ""], cell.startsWith("T")];
     if (typeof text === "string" && text !== textOf(cell)) return isText ? sqlText(text) : text;
     return isText ? `cast(x'${cell.slice(1)}' as text)` : cell;

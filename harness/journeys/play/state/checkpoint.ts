@@ -3,7 +3,16 @@ import { differingIds, withEdits } from "../../../model/run/layered-rows.ts";
 import { hasText } from "../../../model/run/row-search.ts";
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
 
+/** How spread-ids.ts has moved the counters. */
+export interface IdSpread {
+  /** The new ids are above this number, and the seeded ones are not. */
+  readonly floor: number;
+  /** For each table: the id that its first new row would have had. */
+  readonly usualFirsts: ReadonlyMap<string, number>;
+}
+
 export interface Checkpoint {
+  readonly spread?: IdSpread;
   /** Idemproof has written a value itself, so that the service may be unable to reach this state. */
   readonly isEdited?: true;
   /** When the checkpoint was taken, as a `Date.now()` value. */

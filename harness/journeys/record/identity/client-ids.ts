@@ -5,6 +5,7 @@ import { isNumeric } from "../../../model/run/state-changes.ts";
 import { isCardField, isSecretField, snakeCased } from "../../../model/target/secret-names.ts";
 import { type Checkpoint, changedRows, holds, tablesIn } from "../../play/state/checkpoint.ts";
 import { RANDOM_ID } from "../../play/state/row-cells.ts";
+import { isSpreadId } from "../../play/state/spread-ids.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import { DISTINCT_CHARACTERS, partsOf, type RequestPart } from "./request-parts.ts";
 
@@ -93,6 +94,7 @@ export function objectIdsOf(request: JourneyRequest): readonly RequestPart[] {
 function namesStoredObject({ name, value }: RequestPart, before: Checkpoint): boolean {
   const text = String(value);
   if (text.length >= DISTINCT_CHARACTERS) return holds(before, JSON.stringify(text));
+  if (isSpreadId(before, text)) return true;
   const [, noun] = /([a-z]+)_id$/.exec(snakeCased(name)) ?? [];
   return [...tablesIn(before)].some(
     ([place, { rows }]) => noun && place.toLowerCase().includes(noun) && rows.has(text),

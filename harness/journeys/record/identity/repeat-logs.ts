@@ -10,6 +10,7 @@ import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts
 import { SMALL_NUMBER_MAX } from "../../../model/run/tolerances.ts";
 import { isRecordTable, senseOfColumn, senseOfTable } from "../../../model/run/usual-names.ts";
 import { tablesIn } from "../../play/state/checkpoint.ts";
+import { isSpreadId } from "../../play/state/spread-ids.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import { clientIdsOf } from "./client-ids.ts";
 import type { Probe } from "./probe.ts";
@@ -49,6 +50,7 @@ function amountTestOf(request: JourneyRequest): (change: StateChange) => boolean
   return ({ place, cells }) =>
     Object.entries(cells).some(([column, cell]) => {
       if (!isNumeric(cell) || column.includes("/") || tables.get(place)?.types?.[column] === "id") return false;
+      if (isSpreadId(request.settled, cell)) return false;
       return /[.-]/.test(String(cell)) || Number(cell) > countMax || sent.includes(Number(cell));
     });
 }

@@ -16,6 +16,8 @@ import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import { findWriters, latestWorkMs, type Stretch, stretchesOf, type Writer } from "../../record/find-writers.ts";
 import type { FirstRecording } from "../../record/idle-service.ts";
+import { withPlayedLinks } from "../../record/ids/played-links.ts";
+import { recordWithSpreadIds } from "../../record/ids/spread-recording.ts";
 import { type JourneyRequest, requestsOf } from "../../record/journey-requests.ts";
 import { withRefusalsAndKeys } from "../../record/learn-refusals.ts";
 import { keyAt } from "../../record/once-evidence.ts";
@@ -67,6 +69,8 @@ export class JourneyRun {
    */
   #roles: JourneyRoles | undefined;
   #pauses: Pauses = "short";
+  /** The choice of the first recording, which all later ones follow. */
+  #fixedIds: boolean | undefined;
   #adopted: RecordedTest | undefined;
 
   constructor(tools: TrialTools, target: RestorableTarget, name: string, file: JourneyFile, agenda: Agenda) {
@@ -168,6 +172,7 @@ export class JourneyRun {
     await until(() => first.#recorded !== undefined || tools.stage.signal.aborted, Infinity, LOOK_EVERY_MS);
     tools.stage.signal.throwIfAborted();
     this.#pauses = first.#pauses;
+    this.#fixedIds = first.#fixedIds;
     this.#roles = first.#roles;
     target.promptRoutes = first.target.promptRoutes;
     const addRoute = async (writer: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> => {
@@ -185,12 +190,13 @@ export class JourneyRun {
     if (!this.#adopted) stage.trialWatch?.tell(`recording ${this.name}`, "recording");
     const recorded = this.#adopted ?? (await this.#recordTest());
     this.#adopted = undefined;
+    this.#fixedIds = recorded.end.spread === undefined;
     await stage.running.lineHook?.coverage?.end();
     const prefix = Object.keys(stage.target.file.journeys ?? {})[0] === this.name ? "" : `${this.name}: `;
     const named = requestsOf(recorded, this.file, this.target, prefix, this.#contract);
     for (const one of named) this.target.aliases.learn(one);
     this.target.signIns.learn(named);
-    const all = await withRefusalsAndKeys(this, this.file, named);
+    const all = await withPlayedLinks(this, await withRefusalsAndKeys(this, this.file, named));
     this.#noteGaps(recorded, all);
     for (const { after } of all) this.target.noise.guesses.noteRecorded(after);
     stage.trialWatch?.tell(
@@ -228,8 +234,7 @@ export class JourneyRun {
     this.target.isRestartUseless = false;
     this.#start ??= await this.target.checkpoint();
     try {
-      if (this.file.suite === undefined)
-        return await recordTest(this.tools.stage, this.target, this.name, this.file, this.#pauses);
+      if (this.file.suite === undefined) return await this.#recordCommand();
       const { recordSuite } = await import("../../record/suite/record-suite.ts");
       return await recordSuite(this.tools.stage, this.target, this.name, this.#pauses, this.#start);
     } catch (error) {
@@ -240,6 +245,25 @@ export class JourneyRun {
       if (this.#recorded === undefined) await this.tools.stage.running.lineHook?.coverage?.enter("start");
       return this.#recordTest();
     }
+  }
+
+  #recordCommand(): Promise<RecordedTest> {
+    const {
+      name,
+      file,
+      target,
+      tools: { stage },
+    } = this;
+    return recordWithSpreadIds(target, {
+      name,
+      fixedIds: this.#fixedIds ?? file.fixedIds,
+      record: () => recordTest(stage, target, name, file, this.#pauses),
+      onFallback: async (text) => {
+        this.#fixedIds = true;
+        stage.trialWatch?.tell(text);
+        if (this.#recorded === undefined) await stage.running.lineHook?.coverage?.enter("start");
+      },
+    });
   }
 
   #noteGaps({ hasUpgrades, suite }: RecordedTest, all: readonly JourneyRequest[]): void {

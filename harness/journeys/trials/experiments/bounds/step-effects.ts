@@ -9,6 +9,7 @@ import type { StateChange } from "../../../../model/run/state-changes.ts";
 import { differencesBetween, isNumeric } from "../../../../model/run/state-changes.ts";
 import { isNamedAsQuantity, isRecordTable } from "../../../../model/run/usual-names.ts";
 import { isListed } from "../../../../model/run/writes.ts";
+import { isSpreadId } from "../../../play/state/spread-ids.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 
@@ -76,7 +77,7 @@ function read(route: JourneyRoute, recorded: JourneyRequest, sent: JourneyReques
     const { column, actual: to, expected: from } = one;
     const isSum = moves.some(({ site }) => site === `${place}.${column}`) || isIncrement(sent, column);
     const isOfRecord = records.includes(`${place}.${column}`) || isListed(group.rules.ignore, { table: place, column });
-    const isState = [from, to].every((value) => value === null || STATE_VALUE.test(value));
+    const isState = [from, to].every((value) => value === null || isStateValue(sent, value));
     return isState && !isSum && !isOfRecord ? { place, row, column, from, to } : [];
   });
   const storesKey = ({ place, kind }: StateChange): boolean => kind === "insert" && holdsKey.includes(place);
@@ -130,10 +131,15 @@ function changedSums(pattern: EffectPattern, sent: JourneyRequest): readonly Mov
     if (table !== place || was === undefined || !(column in cells)) return [];
     if (!isNumeric(cells[column])) return { pattern, site };
     const [now, amount] = [Number(cells[column]), rounded(Number(cells[column]) - Number(was[column]))];
-    const isSmall = [cells[column], was[column]].every((value) => STATE_VALUE.test(value ?? "0"));
+    const isSmall = [cells[column], was[column]].every((value) => isStateValue(sent, value ?? "0"));
     const isSum = !isSmall || isIncrement(sent, column) || isNamedAsQuantity(column) || sends(sent, amount);
     return isSum ? { pattern, site, amount, now } : [];
   });
+}
+
+/** A reference, such as the driver of a ride, is a state too. */
+function isStateValue({ before, settled }: JourneyRequest, value: string): boolean {
+  return STATE_VALUE.test(value) || isSpreadId(before, value) || isSpreadId(settled, value);
 }
 
 function sends({ request }: JourneyRequest, amount: number): boolean {

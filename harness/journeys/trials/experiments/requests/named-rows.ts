@@ -7,6 +7,7 @@ import { baseNameOf } from "../../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
 import { snakeCased } from "../../../../model/target/secret-names.ts";
 import { changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
+import { isSpreadId } from "../../../play/state/spread-ids.ts";
 import { DISTINCT_CHARACTERS, partsOf } from "../../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { storedFormsOf } from "../../../record/stored-ids.ts";
@@ -53,7 +54,8 @@ export function cellsNamedBy({ request, route, before, reads }: JourneyRequest) 
       storedFormsOf(String(value)).flatMap((id) => (rows.has(id) ? { place, id, row: rows.get(id) } : [])),
     );
     const named = found.filter(
-      ({ place, id }) => id.length >= DISTINCT_CHARACTERS || place.toLowerCase().includes(noun),
+      ({ place, id }) =>
+        id.length >= DISTINCT_CHARACTERS || isSpreadId(before, id) || place.toLowerCase().includes(noun),
     );
     // Most tables have a row 1. Without a matching name, a small id counts if the request can mean no other row.
     const isOnlyRow =
@@ -94,7 +96,7 @@ export const namedRows = onceFor(({ request, before, settled, reads }: Naming): 
     const followsName = (sent: string): boolean =>
       place.includes(segments[segments.indexOf(sent) - 1]?.replace(/s$/, "") || "/");
     return [...spellings].flatMap(([id, sent]) =>
-      rows.has(id) && (id.length >= DISTINCT_CHARACTERS || followsName(sent))
+      rows.has(id) && (id.length >= DISTINCT_CHARACTERS || isSpreadId(before, id) || followsName(sent))
         ? { place, site: `${place}.${key}`, id, sent, isChanged: false }
         : [],
     );

@@ -4,9 +4,13 @@ import type { Use } from "../../../../actions/recorded-actions.ts";
 import { isDistinct, likenessOf } from "../../../../actions/value-sources.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { isNamedAsQuantity } from "../../../../model/run/usual-names.ts";
+import { isSpreadId } from "../../../play/state/spread-ids.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { storedFormsOf } from "../../../record/stored-ids.ts";
 import type { Recording, UsedRow } from "./recording.ts";
+
+/** Fits better than any name. */
+const CERTAIN = 100;
 
 export function aimedValues(recording: Recording, action: JourneyRequest, from: UsedRow, to: UsedRow): UserValues {
   const values: UserValues = new Map();
@@ -54,6 +58,9 @@ export function usesNaming(recording: Recording, request: JourneyRequest, row: U
 function fitOfNumber(recording: Recording, request: JourneyRequest, use: Use, row: UsedRow, column: string): number {
   const { kind, name } = use.slot;
   const isKey = row.table.key.join() === column;
+  const played = request.links?.get(name);
+  if (played === null || (played && isKey)) return played === row.place ? CERTAIN : 0;
+  if (isKey && isSpreadId(request.before, use.recorded)) return CERTAIN;
   const [source] = recording.sourcesOf(request, [use]);
   const mayBeId = kind === "path" || (kind !== "header" && !isNamedAsQuantity(name));
   const hasSameOrigin = mayBeId && source === row.creator && (isKey || source === undefined);

@@ -70,6 +70,8 @@ function rowNamedBy(recording: Recording, request: JourneyRequest, use: Use) {
   );
   const ranked = rowsWith(request, source, recorded, used).flatMap((found) => {
     const { place } = found.row;
+    const played = request.links?.get(slot.name);
+    if (played !== undefined) return played === place ? { found, ranks: [] } : [];
     const isOfSource = source !== undefined && creatorOf(found.row, [source]) !== undefined;
     const likeness = likenessOf(slot.name, place);
     const mayBeId = slot.kind === "path" || (isReference && !isNamedAsQuantity(slot.name));

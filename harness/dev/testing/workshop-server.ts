@@ -1,0 +1,21 @@
+/** A correct service in which a seeded part and the first ticket both have the id 1. No name says which one a number means. */
+import { query, refusal, serve } from "./studio-kit.ts";
+
+await query(`create table if not exists parts (id serial primary key, used boolean);
+  create table if not exists tickets (id serial primary key, state text);
+  insert into parts values (1, false) on conflict do nothing`);
+
+serve(
+  {
+    "POST /open": async () => ({ n: (await query("insert into tickets (state) values ('open') returning id"))?.[0] }),
+    "POST /parts/fit": async ({ body }) => {
+      if (!(await query("update parts set used = true where id = $1 returning id", body["a"]))) throw refusal(404);
+      await query("update tickets set state = 'fitted' where id = $1 and state = 'open'", body["b"]);
+    },
+    "POST /close": async ({ body }) => {
+      const closing = "update tickets set state = 'closed' where id = $1 and state = 'fitted' returning id";
+      if (!(await query(closing, body["b"]))) throw refusal(409);
+    },
+  },
+  async () => undefined,
+);

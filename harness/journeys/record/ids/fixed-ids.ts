@@ -1,0 +1,85 @@
+/**
+ * A test may create an order, and then pay `/orders/1` without a look at the response. With distinct ids it still
+ * passes, but the payment never runs. A wrong suspicion only costs a second recording, so one sign is enough.
+ */
+import type { Slot } from "../../../actions/slots.ts";
+import { slotsIn } from "../../../actions/templates.ts";
+import { isAmountSlot, likenessOf } from "../../../actions/value-sources.ts";
+import { grouped } from "../../../core/grouped.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
+import { meantStatus } from "../../../model/target/inner-error.ts";
+import { withoutIds } from "../../../model/target/operation.ts";
+import { changedRows, tablesIn } from "../../play/state/checkpoint.ts";
+import { tableOfSpreadId } from "../../play/state/spread-ids.ts";
+import type { Exchanged } from "../record-test.ts";
+import { storedFormsOf } from "../stored-ids.ts";
+
+type Sent = Pick<Exchanged, "request" | "outcome" | "before" | "settled" | "steps">;
+
+/** A statement whose only condition is the value of one column. */
+const BY_ONE_COLUMN = /\bwhere \(?(?:\w+\.)*(\w+) ?= ?\?(?:::\w+)?\)?(?: (?:limit|for|order|returning)\b.*)?$/;
+const READS = /^(GET|HEAD|OPTIONS)$/;
+
+/** Says why the recording may have missed a row. The text has no value of a request. */
+export function signOfFixedIds(all: readonly Sent[]): string | undefined {
+  /** The number of rows that the test has created in each table. */
+  const created = new Map<string, number>();
+  const withDeletes = new Set<string>();
+  const neverAccepted = [...grouped(all, ({ request }) => request.method + withoutIds(request.path)).values()]
+    .filter((same) => same.every((one) => statusOf(one) >= 400 && !READS.test(one.request.method)))
+    .flat();
+  for (const [at, one] of all.entries()) {
+    for (const [table, count] of created)
+      if (sendsUsualId(one, table, count) || (!withDeletes.has(table) && missesRow(one, table)))
+        return `request ${at + 1} may expect a fixed id in ${table}`;
+    // The id may be inside a token, or the service may give its rights to user 1.
+    if (created.size > 0 && neverAccepted.includes(one)) return `request ${at + 1} was refused with other ids`;
+    for (const { place, id, before, after } of changedRows(one.before, all[at + 1]?.before ?? one.settled)) {
+      if (!after) withDeletes.add(place);
+      if (!before && tableOfSpreadId(all[at + 1]?.before ?? one.settled, id) === place)
+        created.set(place, (created.get(place) ?? 0) + 1);
+    }
+  }
+  return undefined;
+}
+
+/** Whether the request names an id that one of the new rows would usually have, and no seeded row explains that. */
+function sendsUsualId(one: Sent, table: string, count: number): boolean {
+  const { request, before, settled, steps } = one;
+  const first = before.spread?.usualFirsts.get(table) ?? 1;
+  const uses = (place: string) => steps.length === 0 || steps.some(({ tables }) => tables.includes(baseNameOf(place)));
+  const isSuspect = (slot: Slot, id: string): boolean => {
+    const { name } = slot;
+    if (!/^\d+$/.test(id) || Number(id) < first || Number(id) >= first + count) return false;
+    if (isAmountSlot(slot)) return false;
+    const seeded = [...tablesIn(before)].flatMap(([place, { rows, dependency }]) =>
+      !dependency && rows.has(id) ? place : [],
+    );
+    const [own, ofSeed] = [likenessOf(name, table), Math.max(0, ...seeded.map((place) => likenessOf(name, place)))];
+    if (own + ofSeed > 0) return own > ofSeed;
+    if (!uses(table) || slots.some(({ value }) => tableOfSpreadId(before, value) === table)) return false;
+    if (statusOf(one) >= 400) return true;
+    if (READS.test(request.method)) return false;
+    const written = changedRows(before, settled);
+    // No proxy sees the statements of SQLite, so an update may have been empty.
+    const mayHaveMissed =
+      steps.length === 0 || steps.some(({ isEmpty, tables }) => isEmpty && tables.includes(baseNameOf(table)));
+    return written.length === 0 || (mayHaveMissed && written.every(({ place }) => place !== table));
+  };
+  const slots = slotsIn(request);
+  return slots.some((slot) => storedFormsOf(slot.value).some((id) => isSuspect(slot, id)));
+}
+
+/** Whether an accepted request has looked for a primary key in vain, as for the id in a setting. */
+function missesRow(one: Sent, table: string): boolean {
+  const empty = one.steps.filter(
+    ({ isEmpty, tables }) => isEmpty && String([...new Set(tables)]) === baseNameOf(table),
+  );
+  if (empty.length === 0 || statusOf(one) >= 400) return false;
+  const key = String(tablesIn(one.before).get(table)?.key).toLowerCase();
+  return empty.some(({ at }) => BY_ONE_COLUMN.exec(at.statement?.name ?? "")?.[1] === key);
+}
+
+function statusOf({ outcome }: Sent): number {
+  return outcome?.kind === "responded" ? meantStatus(outcome) : 0;
+}

@@ -1,0 +1,86 @@
+/**
+ * Where several tables count from 1, plays show which row a number names. The request is sent with an unused number in
+ * its place, and loses some of its work. Then one row after another gets that number as its id, until the work is back.
+ */
+import { requestFor } from "../../../actions/action.ts";
+import type { Slot } from "../../../actions/slots.ts";
+import { slotsIn, templatesOf } from "../../../actions/templates.ts";
+import { isAmountSlot, isDistinct, likenessOf } from "../../../actions/value-sources.ts";
+import { meantStatus } from "../../../model/target/inner-error.ts";
+import type { HttpRequest } from "../../../model/target/operation.ts";
+import { type Checkpoint, changedRows, tablesIn, withCells } from "../../play/state/checkpoint.ts";
+import { type Service, sendCopy } from "../identity/probe.ts";
+import { exchangeOf } from "../journey-actions.ts";
+import type { JourneyRequest } from "../journey-requests.ts";
+import { sequenceOf } from "../record-test.ts";
+
+/** The numbers that may serve as the unused id. They fit each integer type, and do little harm as a count. */
+const SPARE_IDS = ["97", "113", "127"];
+/** The likeliest tables go first. If none of them is confirmed, names choose among all. */
+const TABLES_MAX = 4;
+
+/** The stores are then in an undefined state. */
+export async function withPlayedLinks(
+  service: Service,
+  all: readonly JourneyRequest[],
+): Promise<readonly JourneyRequest[]> {
+  const { dependencies = {} } = service.tools.stage.target.file;
+  const byShape = new Map<string, Map<string, string | null | undefined>>();
+  for (const one of all) {
+    if (one.changes.length === 0 || one.answer === "untested" || meantStatus(one.response) >= 400) continue;
+    // A mock that the user runs cannot be restored.
+    if (one.dependencies.some((name) => dependencies[name]?.forward !== undefined)) continue;
+    const links = byShape.get(one.shape) ?? new Map();
+    byShape.set(one.shape, links);
+    const slots = slotsIn(one.request).filter((slot) => /^\d+$/.test(slot.value) && !isDistinct(slot.value));
+    for (const slot of slots) {
+      if (links.has(slot.name) || isAmountSlot(slot) || slot.value === one.key) continue;
+      const tables = doubtfulTables(one, slot, sequenceOf(one, all));
+      if (tables.length > 0) links.set(slot.name, await tableNamedBy(service, one, slot, tables));
+    }
+  }
+  return all.map((one) => ({ ...one, links: byShape.get(one.shape) }));
+}
+
+function doubtfulTables(one: JourneyRequest, slot: Slot, sequence: readonly JourneyRequest[]): readonly string[] {
+  const rows = exchangeOf(one, sequence.slice(0, sequence.indexOf(one))).rowsWithId(slot.value);
+  if (rows.every(({ createdIn, isCertain }) => isCertain || createdIn === undefined)) return [];
+  if (rows.length === 1 && slot.kind === "path") return [];
+  const rankOf = ({ table, isChanged }: (typeof rows)[number]) => 2 * likenessOf(slot.name, table) + Number(isChanged);
+  return rows.toSorted((first, second) => rankOf(second) - rankOf(first)).map(({ table }) => table);
+}
+
+/** Null if the number names no row. Undefined if the plays do not tell. */
+async function tableNamedBy(service: Service, one: JourneyRequest, slot: Slot, places: readonly string[]) {
+  const tables = tablesIn(one.before);
+  const spare = SPARE_IDS.find((id) => places.every((place) => !tables.get(place)?.rows.has(id)));
+  if (spare === undefined) return undefined;
+  const copy = withSlot(one.request, slot, spare);
+  // A play does not wait for jobs, so their writes would count by chance.
+  const early = changedRows(one.before, one.responded).map(({ place }) => place);
+  const prompt = one.changes.filter(({ place }) => early.includes(place) && !one.ofJobs?.includes(place));
+  const play = async (from: Checkpoint) => {
+    const { isSuccess, changes, end } = await sendCopy(service, one, copy, from, false);
+    const done = prompt.filter(({ place, kind }) => changes.some((it) => it.place === place && it.kind === kind));
+    return { work: isSuccess ? Math.min(done.length, changes.length) : 0, changes, end };
+  };
+  const without = await play(one.before);
+  if (without.work === prompt.length) {
+    // A service may store a reference without a look at its row, or copy a value from the row if it finds one.
+    const isStored = changedRows(one.before, without.end).some(({ after }) =>
+      Object.values(after ?? {}).includes(spare),
+    );
+    return !isStored && service.target.isEqual(without.changes, one.changes) ? null : undefined;
+  }
+  for (const place of places.slice(0, TABLES_MAX)) {
+    const moved = withCells(one.before, { place, id: slot.value }, { [String(tables.get(place)?.key)]: spare });
+    // A constraint may refuse the id. A failed restore would restart the service, so this tries the rows first.
+    if ((await service.target.rewrite(() => moved)) && (await play(moved)).work > without.work) return place;
+  }
+  return undefined;
+}
+
+function withSlot(request: HttpRequest, { name, value }: Slot, other: string): HttpRequest {
+  const templates = templatesOf(request, (slot) => (slot.name === name && slot.value === value ? [other] : undefined));
+  return requestFor({ ...templates, signer: undefined, takes: [], constants: [] }, new Map()) ?? request;
+}
