@@ -4,6 +4,8 @@ export interface SourceLine {
   /** The path relative to the root of the user's repository, or else of the project. */
   readonly file: string;
   readonly line: number;
+  /** The line declares the handler of the route, because that of the statement is unknown. */
+  readonly isHandler?: true | undefined;
 }
 
 /** The line that sent the statement or call, followed by its callers. */
@@ -18,5 +20,6 @@ export function lineText({ file, line }: SourceLine): string {
 
 export function sourceText(source: Source): string {
   const [first = "", ...callers] = source.slice(0, 1 + CALLERS_MAX).map(lineText);
+  if (source[0]?.isHandler) return `${first} (the route's handler)`;
   return callers.length === 0 ? first : `${first}, called from ${callers.join(" ← ")}`;
 }

@@ -2,7 +2,13 @@
 import { z } from "zod";
 
 export const reportedSource = z
-  .array(z.strictObject({ file: z.string(), line: z.int() }))
+  .array(
+    z.strictObject({
+      file: z.string(),
+      line: z.int(),
+      isHandler: z.literal(true).optional().describe("The line declares the handler of the route"),
+    }),
+  )
   .describe("The line of code that sent the step, and then its callers. Paths start at the root of the repository");
 
 const row = z.strictObject({

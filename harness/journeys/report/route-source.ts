@@ -13,7 +13,7 @@ export function routeSource(seen: Seen, repair: Repair | undefined): Source | un
   const isRefusedLate =
     route.disturbance === "repeat" && violation.harm === "twice" && trial.end.responses.at(-1)?.reading === "refusal";
   const isUnexplained = (route.disturbance === "race" || isRefusedLate) && repair === undefined && !violation.rule;
-  return isUnexplained ? undefined : likelySource(seen, repair);
+  return (isUnexplained ? undefined : likelySource(seen, repair)) ?? seen.history.trace?.handler;
 }
 
 /**

@@ -24,6 +24,8 @@ export interface Trace {
   readonly isOfSqlite?: true;
   /** The service has several SQL databases, so one transaction may not be able to cover two of its writes. */
   readonly hasSeveralDatabases?: true;
+  /** The handler of the route, if the service runs on a JVM. */
+  readonly handler?: Source;
   readonly logs: readonly TracedLog[];
 }
 

@@ -5,8 +5,9 @@
 import { join, relative, resolve } from "node:path";
 import { onceFor } from "../../core/once-for.ts";
 import type { SourceLine } from "../../core/source-line.ts";
+import { handlerFinder } from "../../environment/lines/jvm-handlers.ts";
 import { repositoryOf } from "../../environment/lines/line-hook.ts";
-import type { TracedStep } from "../../model/run/trace.ts";
+import type { Trace, TracedStep } from "../../model/run/trace.ts";
 import type { Target } from "../../model/target/target.ts";
 
 interface Text {
@@ -25,11 +26,19 @@ const OMITTED = '(?:[^;"`]|"\\s*\\+\\s*"|\\\\"){0,2000}?';
 const [START, END] = ["(?<=[\"'`;]\\s{0,80}|^)", '\\s*(?:;|["\'`](?!\\s*\\+\\s*"))'];
 const COMMENT = /^[ \t]*(\/\/|--|#|\/?\*).*/gm;
 
-const finders = onceFor(({ directory, file, texts }: Target) => {
+const textsOf = onceFor(({ directory, file, texts }: Target): readonly Text[] => {
   const project = resolve(directory, file.start?.directory ?? ".");
   const folder = relative(repositoryOf(project) ?? project, project);
-  return lineFinder((texts?.() ?? []).map(({ path, text }) => ({ path: join(folder, path), text })));
+  return (texts?.() ?? []).map(({ path, text }) => ({ path: join(folder, path), text }));
 });
+const finders = onceFor((target: Target) => lineFinder(textsOf(target)));
+const handlerFinders = onceFor((target: Target) => handlerFinder(textsOf(target)));
+
+export function withHandler(trace: Trace, route: string, target: Target): Trace {
+  const hasStacks = trace.steps.some(({ source, isSearched }) => source && !isSearched);
+  const line = hasStacks || target.file.start?.lines === false ? undefined : handlerFinders(target)(route);
+  return line ? { ...trace, handler: [line] } : trace;
+}
 
 /** Adds source lines found by text search. Does nothing if any step already has a line from a stack trace. */
 export function withSearchedLines(steps: readonly TracedStep[], target: Target): readonly TracedStep[] {

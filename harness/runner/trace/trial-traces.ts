@@ -18,7 +18,7 @@ import { type Heard, HeardSteps } from "./heard.ts";
 import { hasFound, namedSteps, STEPS_MAX, type TracedScenario } from "./kept-steps.ts";
 import { PlayLines } from "./play-lines.ts";
 import { listen, storesOf } from "./recorder.ts";
-import { withSearchedLines } from "./searched-lines.ts";
+import { withHandler, withSearchedLines } from "./searched-lines.ts";
 import { sqliteSteps } from "./sqlite-steps.ts";
 import { withTimedLines } from "./timed-lines.ts";
 
@@ -94,7 +94,7 @@ export class TrialTraces implements Disposable {
         ...trial,
         plan: JSON.parse(text) as TrialPlan,
         hasOneDatabase,
-        ...(trace && { trace }),
+        ...(trace && { trace: withHandler(trace, group.facts.route, this.#stage.target) }),
       };
     });
     return { ...group, trials };

@@ -1,0 +1,100 @@
+/**
+ * Finds the method that handles a route in Java or Kotlin, by the annotations of Spring, JAX-RS, and Micronaut.
+ * A JVM loads no hook, and the SQL of an ORM is not in the source. The handler is then the only known line.
+ */
+import type { SourceLine } from "../../core/source-line.ts";
+
+interface Text {
+  readonly path: string;
+  readonly text: string;
+}
+
+interface Handler {
+  /** Empty if it accepts each method. */
+  readonly methods: readonly string[];
+  readonly segments: readonly string[];
+  readonly line: SourceLine;
+}
+
+const STRING = String.raw`"(?:[^"\\\n]|\\.)*"`;
+const STRING_OR_COMMENT = new RegExp(String.raw`"""[^]*?"""|${STRING}|'\\?.'|//.*|/\*[^]*?\*/`, "g");
+/** Parentheses may nest three deep, as in the annotations of OpenAPI. */
+const ARGUMENTS = [1, 2, 3].reduce((inner) => String.raw`\((?:${STRING}|[^()"]|${inner})*\)`, String.raw`\(\)`);
+const ANNOTATION = new RegExp(String.raw`@(\w+)\s*(${ARGUMENTS})?\s*`, "g");
+const ANNOTATIONS = new RegExp(`(?:${ANNOTATION.source})+`, "g");
+const TYPE = /^(?:[a-z]+\s+)*(?:class|interface|object)\s/;
+const VERB = /^(get|post|put|patch|delete)(?:mapping)?$/i;
+const WITH_PATH = /^((Get|Post|Put|Patch|Delete)(Mapping)?|RequestMapping|Path)$/;
+const PATHS = new RegExp(
+  String.raw`(?:^\(|\b(?:value|path|uri)\s*=)\s*(?!\s|\w+\s*=)((?:${STRING}|[^"=)])*?)(?:,\s*\w+\s*=|\))`,
+);
+/** These declare the routes of another service. */
+const CLIENT = /@(FeignClient|RegisterRestClient|Client)\b|import retrofit2/;
+
+/** The function takes a route such as `POST /orders/:id/pay`. It returns undefined unless one handler fits best. */
+export function handlerFinder(texts: readonly Text[]): (route: string) => SourceLine | undefined {
+  const handlers = texts
+    .filter(({ path, text }) => /\.(java|kt)$/.test(path) && !CLIENT.test(text))
+    .flatMap(handlersIn);
+  return (route) => {
+    const [, method = "", path = ""] = /([A-Z]+) (\/\S*)/.exec(route) ?? [];
+    const fits = handlers.map((one) => fitOf(one, method, segmentsOf(path)));
+    const most = Math.max(1, ...fits);
+    const best = handlers.filter((_, at) => fits[at] === most);
+    return best.length === 1 ? best[0]?.line : undefined;
+  };
+}
+
+function handlersIn({ path: file, text }: Text): readonly Handler[] {
+  const code = text.replace(STRING_OR_COMMENT, (one) => (/^"(?!"")/.test(one) ? one : one.replace(/.+/g, "")));
+  let ofType = { prefixes: [""] as readonly string[], end: 0 };
+  return [...code.matchAll(ANNOTATIONS)].flatMap(({ 0: group, index }) => {
+    const all = [...group.matchAll(ANNOTATION)].map(([, name = "", given = ""]) => ({ name, given }));
+    const mapping = all.find(({ name }) => WITH_PATH.test(name) || (name === "Controller" && /micronaut/.test(code)));
+    const [paths, end] = [pathsIn(mapping?.given ?? ""), index + group.length];
+    if (TYPE.test(code.slice(end))) {
+      if (mapping) ofType = { prefixes: paths, end: endOfBlock(code, end) };
+      return [];
+    }
+    const methods = all.flatMap(({ name, given }) =>
+      name === "RequestMapping"
+        ? (given.match(/\b(GET|POST|PUT|PATCH|DELETE)\b/g) ?? [])
+        : (VERB.exec(name)?.[1]?.toUpperCase() ?? []),
+    );
+    if (methods.length === 0 && mapping?.name !== "RequestMapping") return [];
+    const line = { file, line: code.slice(0, end).split("\n").length, isHandler: true } as const;
+    return (index < ofType.end ? ofType.prefixes : [""]).flatMap((prefix) =>
+      paths.map((path) => ({ methods, segments: segmentsOf(`${prefix}/${path}`), line })),
+    );
+  });
+}
+
+/** Empty if a constant hides the path. */
+function pathsIn(given: string): readonly string[] {
+  const [, list = ""] = PATHS.exec(given) ?? [];
+  if (/[\w+]/.test(list.replace(new RegExp(STRING, "g"), ""))) return [];
+  return list.match(new RegExp(STRING, "g"))?.map((one) => one.slice(1, -1)) ?? [""];
+}
+
+function endOfBlock(code: string, from: number): number {
+  let depth = 0;
+  for (const { 0: token, index } of code.slice(from).matchAll(new RegExp(`${STRING}|[{}]`, "g"))) {
+    depth += Number(token === "{") - Number(token === "}");
+    if (token === "}" && depth === 0) return from + index;
+  }
+  return code.length;
+}
+
+/** A setting may put a prefix without ids before all paths. A longer match wins, and then one with more fixed words. */
+function fitOf({ methods, segments }: Handler, method: string, sent: readonly string[]): number {
+  const skipped = sent.length - segments.length;
+  if (skipped < 0 || (methods.length > 0 && !methods.includes(method))) return 0;
+  if (!segments.every((one, at) => one.includes("{") || one === sent[skipped + at])) return 0;
+  const { length: words } = segments.filter((one) => !one.includes("{"));
+  if (skipped > 0 && (words === 0 || sent.slice(0, skipped).some((one) => one.startsWith(":")))) return 0;
+  return 1 + segments.length + words / (sent.length + 1);
+}
+
+function segmentsOf(path: string): readonly string[] {
+  return path.split("/").filter(Boolean);
+}
