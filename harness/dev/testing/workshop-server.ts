@@ -2,12 +2,16 @@
 import { query, refusal, serve } from "./studio-kit.ts";
 
 await query(`create table if not exists parts (id serial primary key, used boolean);
-  create table if not exists tickets (id serial primary key, state text);
+  create table if not exists tickets (id serial primary key, state text, owner int);
+  create table if not exists owners (id serial primary key);
   insert into parts values (1, false) on conflict do nothing`);
 
 serve(
   {
-    "POST /open": async () => ({ n: (await query("insert into tickets (state) values ('open') returning id"))?.[0] }),
+    "POST /owners": async () => ({ id: (await query("insert into owners default values returning id"))?.[0] }),
+    "POST /owners/:id/open": async ({ id }) => ({
+      n: (await query("insert into tickets (state, owner) values ('open', $1) returning id", id))?.[0],
+    }),
     "POST /parts/fit": async ({ body }) => {
       if (!(await query("update parts set used = true where id = $1 returning id", body["a"]))) throw refusal(404);
       await query("update tickets set state = 'fitted' where id = $1 and state = 'open'", body["b"]);

@@ -25,7 +25,7 @@ function stateWith(ids: Record<string, readonly string[]>, nextPart = 2n): Check
 const ORDERED = stateWith({ orders: ["10713"] });
 
 function sent(path: string, body: object, status = 200, emptyStatement?: string) {
-  const at = { kind: "read", place: "orders", statement: { name: emptyStatement } };
+  const at = { kind: "read", place: "orders", statement: { name: emptyStatement ?? "", nth: 1 } } as const;
   return {
     request: exactRequest("POST", path, [["content-type", "application/json"]], Buffer.from(JSON.stringify(body))),
     outcome: { kind: "responded", status, headers: {}, body: { text: "", bytes: 0 } } as const,

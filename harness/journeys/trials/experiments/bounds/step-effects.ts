@@ -129,7 +129,7 @@ function changedSums(pattern: EffectPattern, sent: JourneyRequest): readonly Mov
   const site = `${place}.${column}`;
   return sent.changes.flatMap(({ place: table, cells, was }): Move | [] => {
     if (table !== place || was === undefined || !(column in cells)) return [];
-    if (!isNumeric(cells[column])) return { pattern, site };
+    if (!isNumeric(cells[column]) || Number.isNaN(Number(was[column]))) return { pattern, site };
     const [now, amount] = [Number(cells[column]), rounded(Number(cells[column]) - Number(was[column]))];
     const isSmall = [cells[column], was[column]].every((value) => isStateValue(sent, value ?? "0"));
     const isSum = !isSmall || isIncrement(sent, column) || isNamedAsQuantity(column) || sends(sent, amount);

@@ -19,6 +19,7 @@ import { effectsOf } from "../bounds/step-effects.ts";
 import { settingsOf } from "../life/key-life.ts";
 import { type Recording, recordingOf } from "../rivals/recording.ts";
 import { actionNamesIn, kindOfWork, labelsOf } from "./action-names.ts";
+import { isStepOf, stateChangesIn } from "./own-states.ts";
 import type { Subject } from "./subjects.ts";
 import { isSameSubject, subjectsOf } from "./subjects.ts";
 
@@ -104,11 +105,11 @@ function find(route: JourneyRoute): readonly ObjectKind[] {
   );
   const samples = direct.flatMap(({ request, object: row }): readonly Sample[] => {
     const routes = new Set(direct.flatMap((one) => (one.object.place === row.place ? one.request.route : [])));
-    const references = Object.keys(row.cells).flatMap((column) =>
-      column === row.table.key.join() ? [] : row.cells[column],
-    );
     const wholes = direct.filter(
-      (one) => one.request === row.creator && one.request.route !== request.route && references.includes(one.object.id),
+      (one) =>
+        one.request === row.creator &&
+        one.request.route !== request.route &&
+        isStepOf(route, one.object, { request, object: row }, direct),
     );
     const ofWholes = wholes.flatMap(({ object }) => {
       const own = direct.find((one) => one.request === request && isSameSubject(one.object, object))?.object;
@@ -132,10 +133,9 @@ function find(route: JourneyRoute): readonly ObjectKind[] {
     .filter(
       ({ actions }) => actions.length > 1 || actions.some((one) => effectsOf(route, one.request).moves.length > 0),
     )
-    .sort((one, other) => byRanks(ranksOf(other), ranksOf(one)) || one.name.localeCompare(other.name))
+    .sort((one, other) => byRanks(ranksOf(route, other), ranksOf(route, one)) || one.name.localeCompare(other.name))
     .filter(
-      (kind, at, sorted) =>
-        kind.name in (settingsOf(route).states ?? {}) || !sorted.slice(0, at).some((larger) => covers(larger, kind)),
+      (kind, at, sorted) => isSaved(route, kind) || !sorted.slice(0, at).some((larger) => covers(route, larger, kind)),
     );
 }
 
@@ -145,14 +145,27 @@ function decidesCreation(route: JourneyRoute, all: readonly Sample[], whole: Sub
   return new Set(same.map(({ request }) => effectsOf(route, request).moves.length)).size > 1;
 }
 
-function ranksOf({ actions }: ObjectKind): readonly number[] {
+function isSaved(route: JourneyRoute, { name }: ObjectKind): boolean {
+  return name in (settingsOf(route).states ?? {});
+}
+
+function ranksOf(route: JourneyRoute, kind: ObjectKind): readonly number[] {
+  const { name, actions } = kind;
   const uses = actions.flatMap(({ object }) => object?.naming ?? []);
-  return [actions.length, uses.length, uses.filter(({ use }) => use.slot.kind === "path").length];
+  return [
+    actions.length,
+    Number(isSaved(route, kind)),
+    stateChangesIn(route, name, actions),
+    uses.length,
+    uses.filter(({ use }) => use.slot.kind === "path").length,
+  ];
 }
 
 /** A coupon that one action names keeps its own search, because there it meets a second order. */
-function covers(larger: ObjectKind, { actions, samples, first }: ObjectKind): boolean {
+function covers(route: JourneyRoute, larger: ObjectKind, { name, actions, samples, first }: ObjectKind): boolean {
   if (actions.length === 1 && first.object?.naming.length) return false;
+  const hasNoState = !isSaved(route, larger) && stateChangesIn(route, larger.name, larger.actions) === 0;
+  if (hasNoState && stateChangesIn(route, name, actions) > 1) return false;
   return samples.every(({ request }) => larger.samples.some((one) => one.request === request));
 }
 

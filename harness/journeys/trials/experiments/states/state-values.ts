@@ -3,6 +3,7 @@
 import { grouped } from "../../../../core/grouped.ts";
 import { rounded } from "../../../../core/rounded.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
+import { isSpreadId } from "../../../play/state/spread-ids.ts";
 import type { Passage, Visit } from "./walker.ts";
 
 /**
@@ -24,10 +25,10 @@ export function fingerprintOf({ path, object }: Visit, supplies: readonly string
 }
 
 /** The changed states for people, such as `status: paid`. */
-export function valuesOf({ path, object }: Visit): readonly string[] {
+export function valuesOf({ path, object, checkpoint }: Visit): readonly string[] {
   return changedStates(path).map(
     ({ place, column, site, to }) =>
-      `${place === object?.place ? column : site}: ${to === "<today>" ? "set" : (to ?? "empty")}`,
+      `${place === object?.place ? column : site}: ${to === "<today>" || isSpreadId(checkpoint, to) ? "set" : (to ?? "empty")}`,
   );
 }
 

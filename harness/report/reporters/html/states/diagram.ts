@@ -42,11 +42,12 @@ export function diagramOf(states: readonly ReportedState[], all: readonly Move[]
   const endOf = (move: Move): string => (isLink(move) ? `state ${move.to}` : `stub ${move.from} ${move.to}`);
   const worstFirst = [...new Set([...moves.filter(markOf), ...way, ...moves])].filter((move) => drawn.includes(move));
   const bundles = [...grouped(worstFirst, (move) => `${move.from} ${endOf(move)}`).values()];
+  const labels = labelsOf(states);
   const boxes = shown.flatMap((position): Box[] => {
-    const state = states[position];
+    const label = labels[position];
     const own = moves.filter((move) => move.from === position && !drawn.includes(move));
     const tone = way.some(({ from }) => from === position) ? "way" : "state";
-    return state ? [{ id: `state ${position}`, tone, ...textBox(stateLines(state, position, own)) }] : [];
+    return label ? [{ id: `state ${position}`, tone, ...textBox(stateLines(label, position, own)) }] : [];
   });
   const stubs = bundles
     .filter(([move]) => !isLink(move))
@@ -81,8 +82,18 @@ export function nextText({ from, to }: Move): string {
   return to === from ? "same state" : `#${to + 1}`;
 }
 
-function stateLines({ after, values }: ReportedState, position: number, moves: readonly Move[]): readonly Line[] {
-  const [first = stateName(after), ...others] = few(values);
+/** The rarest values go first. States that would still read alike also name the steps that lead to them. */
+function labelsOf(states: readonly ReportedState[]): readonly (readonly string[])[] {
+  const countOf = (value: string): number => states.filter(({ values }) => values.includes(value)).length;
+  const shown = states.map(({ values }) => few(values.toSorted((one, other) => countOf(one) - countOf(other))));
+  return states.map(({ after }, at) => {
+    const own = shown[at] ?? [];
+    const alike = shown.filter((other) => String(other.toSorted()) === String(own.toSorted()));
+    return own.length > 0 && alike.length === 1 ? own : [...own, stateName(after)];
+  });
+}
+
+function stateLines([first, ...others]: readonly string[], position: number, moves: readonly Move[]): readonly Line[] {
   const nameOf = ({ name, from, to }: Move): string =>
     to === from ? `↻ ${name}` : `${name} → ${to === undefined ? "…" : `#${to + 1}`}`;
   const more = moves.length - LISTED_MAX;

@@ -35,6 +35,20 @@ test("refused and ignored steps are in the table, and have no arrow", () => {
   expect(page).toContain("<td>cancel</td><td>charge, pay from wallet, ship, refund</td>");
 });
 
+test("a box shows what tells its state from the others", () => {
+  const shared = ["a: 0", "b: 0", "c: 0", "d: 0"];
+  const states = [
+    { after: [], values: [], steps: ["pay", "note", "ship"].map((name, at) => stepOf(name, { to: at + 1 })) },
+    { after: ["pay"], values: shared, steps: [] },
+    { after: ["note"], values: shared, steps: [] },
+    { after: ["ship"], values: [...shared, "sent: set"], steps: [] },
+  ];
+  const boxes = pageOf(objectOf("orders", states)).match(/<g class="box state".*?<\/g>/g);
+  expect(boxes).toEqual(
+    ["at first", "after pay", "after note", "#4 sent: set"].map((one) => expect.stringContaining(one)),
+  );
+});
+
 test("a trivial object is folded, unless a step is marked", () => {
   const notes = objectOf("notes", [{ after: [], values: [], steps: [stepOf("edit", { to: 0 })] }]);
   expect(pageOf(notes, tangledStates("loans", 1))).toMatch(
