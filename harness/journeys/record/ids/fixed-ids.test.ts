@@ -54,11 +54,7 @@ test.for([
     true,
     sent("/pay", { x: 1 }, 200, "update orders set a = ? where id = ? and b"),
   ],
-  [
-    "an id from a setting that finds no row",
-    true,
-    sent("/pay", {}, 200, "update orders set a = ? where orders.id = ?"),
-  ],
+  ["an id from a setting that finds no row", true, sent("/pay", {}, 200, "update orders set a=$1 where orders.id=$2")],
   ["a route that is always refused", true, sent("/pay", {}, 403)],
   ["a seeded id beside a count", false, sent("/orders/10713/lines", { partId: 1, quantity: 1 })],
   ["the id of a JSON-RPC call", false, sent("/rpc", { id: 1 })],

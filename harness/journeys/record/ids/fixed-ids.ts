@@ -17,7 +17,8 @@ import { storedFormsOf } from "../stored-ids.ts";
 type Sent = Pick<Exchanged, "request" | "outcome" | "before" | "settled" | "steps">;
 
 /** A statement whose only condition is the value of one column. */
-const BY_ONE_COLUMN = /\bwhere \(?(?:\w+\.)*(\w+) ?= ?\?(?:::\w+)?\)?(?: (?:limit|for|order|returning)\b.*)?$/;
+const BY_ONE_COLUMN =
+  /\bwhere \(?(?:\w+\.)*(\w+) ?= ?(?:\?|\$\d+)(?:::\w+)?\)?(?: (?:limit|for|order|returning)\b.*)?$/;
 const READS = /^(GET|HEAD|OPTIONS)$/;
 
 /** Says why the recording may have missed a row. The text has no value of a request. */
