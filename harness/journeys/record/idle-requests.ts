@@ -15,6 +15,7 @@ import type { Action } from "../play/gate/breakpoints.ts";
 import type { Play } from "../play/play.ts";
 import { QUIET_MS } from "../play/service/restorable-target.ts";
 import type { Checkpoint } from "../play/state/checkpoint.ts";
+import { isSpreadId } from "../play/state/spread-ids.ts";
 import { freshId } from "./identity/client-ids.ts";
 import type { Service } from "./identity/probe.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
@@ -126,12 +127,13 @@ export class IdleRequests {
     return early.flatMap((response) => (response.kind === "responded" ? { cause: "in-flight", response } : []));
   }
 
-  /** The fields of the payload, the largest number first. */
+  /** The fields of the payload, the largest amount first. */
   #fields() {
-    const { request, key } = this.#recorded;
+    const { request, key, before } = this.#recorded;
     const all = bodyFieldsOf(request).filter(({ value }) => String(value) !== key && typeof value !== "boolean");
     const isRpc = all.some(({ name }) => name === "jsonrpc");
-    const sizeOf = (value: unknown): number => (typeof value === "number" ? value : -1);
+    const sizeOf = (value: unknown): number =>
+      typeof value !== "number" ? -1 : isSpreadId(before, String(value)) ? 0 : value;
     return all
       .filter(({ name }) => !isRpc || name.startsWith("params"))
       .sort((one, other) => sizeOf(other.value) - sizeOf(one.value));

@@ -112,7 +112,7 @@ function groupOf({ run }: JourneyRoute, { name, route, changes }: JourneyRequest
 
 function newBooking(pattern: EffectPattern, sent: JourneyRequest): Move {
   const { place, cells = {} } = pattern;
-  const numbers = Object.entries(cells).filter(([, value]) => isNumeric(value));
+  const numbers = Object.entries(cells).filter(([, value]) => isNumeric(value) && !isSpreadId(sent.settled, value));
   const [column, value] = numbers.find(([, one]) => sends(sent, Number(one))) ?? numbers[0] ?? [];
   const isCall = sent.changes.some((one) => one.place === place && one.kind === "call");
   return {

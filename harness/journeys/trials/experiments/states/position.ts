@@ -10,6 +10,7 @@ import { isSecretOrCardField } from "../../../../model/target/secret-names.ts";
 import type { ChangedRow, Checkpoint } from "../../../play/state/checkpoint.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";
+import { isSpreadId } from "../../../play/state/spread-ids.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
@@ -102,7 +103,7 @@ export function numbersAt(route: JourneyRoute, position: Position, sample: Sampl
   const others = writtenRows(sample.request)
     .filter(({ place, before }) => before && moves.some(({ pattern }) => pattern.place === place))
     .sort((one, other) => Number(isLowered(other)) - Number(isLowered(one)))
-    .flatMap((row) => numbersOf(row, rowAt(position, row)));
+    .flatMap((row) => numbersOf(position, row, rowAt(position, row)));
   const inserted = position.trail
     .flatMap(({ role, recorded, sent }) =>
       role === "creator" || role === "action" ? effectsOf(route, recorded, sent).moves : [],
@@ -118,16 +119,20 @@ export function numbersAt(route: JourneyRoute, position: Position, sample: Sampl
 /** The numbers in the row of the object, and in the part that the action names. */
 export function ownNumbersAt(position: Position, { object, part }: Sample): ReadonlyMap<string, number> {
   return new Map([
-    ...(object ? numbersOf(object, rowAt(position, position.object)) : []),
-    ...(part ? numbersOf(part, partAt(position, part)) : []),
+    ...(object ? numbersOf(position, object, rowAt(position, position.object)) : []),
+    ...(part ? numbersOf(position, part, partAt(position, part)) : []),
   ]);
 }
 
-function numbersOf({ place, table: { key, types = {} } }: Pick<Subject, "place" | "table">, row: Row = {}) {
+function numbersOf(
+  { checkpoint }: Position,
+  { place, table: { key, types = {} } }: Pick<Subject, "place" | "table">,
+  row: Row = {},
+) {
   return Object.entries(cellsOf(row)).flatMap(([column, value]) => {
     const isLabel =
       key.includes(column) || types[column] === "id" || types[column] === "label" || isSecretOrCardField(column);
-    return isNumeric(value) && !isLabel && !WHOLE_TIME.test(value ?? "")
+    return isNumeric(value) && !isLabel && !isSpreadId(checkpoint, value) && !WHOLE_TIME.test(value ?? "")
       ? [[`${place}.${column}`, Number(value)] as const]
       : [];
   });
