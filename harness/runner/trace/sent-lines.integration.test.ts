@@ -137,3 +137,25 @@ test("a query that Prisma sends in a later tick has its line, unless two lines s
     "GET /other: ",
   ]);
 });
+
+test("a lazy query keeps its line through the hook of a model, and through an adapter that defers it", async () => {
+  const directory = await temporaryFiles({
+    "node_modules/sails-mysql/index.js": "exports.defer = (work) => setImmediate(work);",
+    "node_modules/waterline/lib/waterline.js": `const call = (path, done) => require("http").get({ socketPath: "none", path }).on("error", done);
+      exports.create = (path, before = require("sails-mysql").defer) => ({ then: (done) => before(() => call(path, done)) });`,
+    "app.cjs": `const { create } = require("waterline/lib/waterline.js");
+      function beforeCreate(proceed) {
+        proceed();
+      }
+      create("/first").then(async () => {
+        await create("/hooked", beforeCreate);
+        await create("/deferred");
+      });`,
+  });
+  await using reaper = new Reaper();
+  expect(await sentBy(reaper, directory, "node app.cjs", {})).toEqual([
+    "GET /deferred: app.cjs:7",
+    "GET /first: ",
+    "GET /hooked: app.cjs:6",
+  ]);
+});

@@ -1,6 +1,6 @@
 /** Patches the methods through which the PostgreSQL, MySQL, and Redis drivers receive a statement. */
 const { isOn, microsNow, note }: import("./notes.cts").Exports = require("./notes.cjs");
-const { carrying }: import("./origins.cts").Exports = require("./origins.cjs");
+const { callSites, carrying, isFollowing }: import("./origins.cts").Exports = require("./origins.cjs");
 const { safely, textOf, wrap }: import("./patch.cts").Exports = require("./patch.cjs");
 
 type Fields = import("./patch.cts").Fields;
@@ -9,12 +9,18 @@ type Method = import("./patch.cts").Method;
 /** Words are cut to this length, because a trace shows only the start of a key and no long value. */
 const WORD_CHARACTERS_MAX = 1_000;
 
+/** The adapters of Waterline, the ORM of Sails. */
+const DEFERS = /\/node_modules\/sails-(postgresql|mysql)\//;
+/** How many stack frames to read to get past the hook's own frames to the caller. */
+const CALLER_DEPTH = 6;
+
 /** The commands already noted. ioredis sends a queued command again when its connection is ready. */
 const commands = new WeakSet<object>();
 
 const DRIVERS: readonly import("./patch.cts").Driver[] = [
   [/\/pg-pool\/index\.js$/, ({ prototype }) => carryThrough(prototype, "connect")],
   [/\/pg\/lib\/client\.js$/, ({ prototype }) => noting(prototype, "query", "postgres", ([one]) => textOf(one, "text"))],
+  [/\/waterline\/lib\/waterline\.js$/, carryThroughImmediates],
   [/\/mysql2\/lib\/(base\/)?pool\.js$/, ({ prototype }) => carryThrough(prototype, "getConnection")],
   [
     /\/mysql2\/lib\/(base\/)?connection\.js$/,
@@ -71,6 +77,18 @@ function carryThrough(pool: Fields, method: string): void {
           : original.apply(this, given);
       },
   );
+}
+
+/** In a transaction, Waterline defers each statement. Other callers may batch the statements of several lines. */
+function carryThroughImmediates(): void {
+  const isOfAdapter = () => callSites(CALLER_DEPTH).some((site) => DEFERS.test(site.getFileName() ?? ""));
+  // A proxy keeps the properties that `util.promisify` needs.
+  globalThis.setImmediate = new Proxy(setImmediate, {
+    apply(original, self, [callback, ...rest]) {
+      const isCarried = isFollowing() && typeof callback === "function" && safely(isOfAdapter);
+      return Reflect.apply(original, self, [isCarried ? carrying(callback) : callback, ...rest]);
+    },
+  });
 }
 
 function classIn(exports: Fields): Fields {

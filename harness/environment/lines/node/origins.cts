@@ -3,7 +3,12 @@
  */
 const { promiseHooks }: typeof import("node:v8") = require("node:v8");
 const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
-const { frameOf, installedFrameOf, inProject }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
+const {
+  frameOf,
+  handsBack,
+  installedFrameOf,
+  inProject,
+}: import("./project-lines.cts").Exports = require("./project-lines.cjs");
 
 type Origin = readonly import("./project-lines.cts").Frame[];
 type Method = import("./patch.cts").Method;
@@ -109,7 +114,8 @@ function framesOnStack(): Origin | undefined {
     // Give up inside a compiled `await`. The function that awaits the lazy query is no longer on the stack, and only
     // its callers are.
     if (!isOwn && frames.length === 0 && isAwaitHelper(site)) return undefined;
-    if (!isOwn) frames.push(...frameOf(site));
+    const own = isOwn ? [] : frameOf(site);
+    if (own.length > 0 && (frames.length > 0 || !handsBack(site))) frames.push(...own);
     if (!isOwn && frames.length === 0) installed.push(...installedFrameOf(site));
   }
   return frames.length > 0 ? frames : installed;
