@@ -96,6 +96,20 @@ test("a sign-up gets its duplicate after the first turn of a long race", () => {
   expect(next()[0]).toBe("held duplicates: sign-up");
 });
 
+test("after their first turn, the opening races compete with the other cells by worth", () => {
+  const { agenda, next } = agendaOf(["A"], {
+    "races with other requests": 500,
+    "other payloads": 2,
+    "other users": 2,
+    errors: 500,
+  });
+  const [list, races] = [agenda.listOf("A"), phase("races with other requests")];
+  list.openings.add(races);
+  expect(next()[0]).toBe("races with other requests: A");
+  list.workOn(races).turns = 1;
+  expect(next()).toEqual(["other users: A", "other payloads: A", "races with other requests: A", "errors: A"]);
+});
+
 test("finished phases correct the estimate for the other routes, and one slow route only a little", () => {
   const names = ["A", "B", "C", "D", "E", "F", "last"];
   const { agenda } = agendaOf(names);

@@ -31,7 +31,7 @@ const STAGES = {
   /** Phases without a trial, which only give their reason. */
   reasons: 0,
   repeats: 1,
-  /** A held duplicate and an error after each commit for each route, and a race for each contested column. */
+  /** A held duplicate and an error after each commit for each route, and one turn of races for its contested columns. */
   openings: 2,
   rest: 3,
   /** The search of states, restarts, page views, and the rest of sign-ups and of routes that write only logs. */
@@ -178,7 +178,7 @@ export class Agenda {
     if (list.sizes.get(phase) === 0) return STAGES.reasons;
     if (phase.title === REPEATS && !isPage(request)) return STAGES.repeats;
     // Bursts that stand in for a held duplicate are not the first phase of their cell.
-    if (list.openIn(phase.situation).some((one) => list.openings.has(one))) return STAGES.openings;
+    if (list.openIn(phase.situation).some((one) => isUrgent(list, one))) return STAGES.openings;
     if (list.isLast || phase.restarts || list.workOn(phase).isParked) return STAGES.last;
     return phase.searches ? searchStage : STAGES.rest;
   }
@@ -192,7 +192,7 @@ export class Agenda {
 
   #roundOf({ phase, route: { run } }: Task): number {
     const list = this.listOf(run.name);
-    return list.openings.has(phase)
+    return isUrgent(list, phase)
       ? OPENINGS.length * (list.workOn(phase).turns + Number(list.isLast)) + OPENINGS.indexOf(phase.situation)
       : 0;
   }
@@ -211,6 +211,11 @@ export class Agenda {
     // Each list begins with the trials that most often find a defect.
     return worth / (1 + list.workOn(phase).turns) / (1 + turnMs + extraMs);
   }
+}
+
+/** The opening races of a large route can fill a whole budget, so their later turns compete with the other cells. */
+function isUrgent(list: RouteList, phase: ListedPhase): boolean {
+  return list.openings.has(phase) && (phase.situation !== "races" || list.workOn(phase).turns === 0);
 }
 
 /** The worth of the open cells that wait for this phase. Without it, they would all begin at the end of the run. */
