@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Edits, selectedAfter } from "../dev/testing/marked-project.ts";
+import { type Edits, selectedAfter, selectionAfter } from "../dev/testing/marked-project.ts";
 
 const routes = { join: ["users"], pay: ["payments"], ship: ["parcels"], refund: ["refunds", "payments"] };
 const files = {
@@ -87,4 +87,17 @@ test("a command that names a loaded file does not also name its namesake in anot
     "web/Dockerfile": "",
   };
   expect(selectedAfter({ ...project, files: own }, { "web/app.js": "show();", "web/page.html": "new" })).toBe("");
+});
+
+test("the shell's `test` in an install command is not the npm script", () => {
+  const own = { ...files, "package.json": '{ "scripts": { "test": "node smoke.js" } }' };
+  expect(selectedAfter({ ...project, files: own }, { "smoke.js": ["5", "6"] })).toBe("pay refund");
+});
+
+test.each<[Edits, string]>([
+  [{ "2.sql": "alter table users add x int; drop index one;" }, "the tables of `drop index one"],
+  [{ "migrations/2.py": 'op.drop_index("one")' }, "the tables of `op.drop_index(one)` are unknown"],
+  [{ "users.js": 'router.post("/", () => { /*@join*/ });' }, "users.js:1 (POST handler)"],
+])("the reason for %j names its cause", (edits, reason) => {
+  expect(selectionAfter(project, edits)?.changed[0]?.reasons[0]).toContain(reason);
 });

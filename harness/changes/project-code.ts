@@ -51,7 +51,7 @@ export class ProjectCode {
     const given = isPython(from) ? pythonPathOf(module) : module.replace(ENDING, "").replace(/\/index$/, "");
     const isRelative = given.startsWith(".");
     const path = isRelative
-      ? posix.join(posix.dirname(from), given).replace(/\/$/, "")
+      ? posix.join(posix.dirname(from), given).replace(/\/$/, "").replace(/^\.$/, "index")
       : given.replace(/^[@~#$][\w-]*\/|^[@#]/, "");
     const files = (this.#byName.get(posix.basename(path)) ?? []).filter((file) => {
       const own = file.replace(ENDING, "");

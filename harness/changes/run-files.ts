@@ -29,6 +29,8 @@ export interface RunFiles extends Pick<RunSetup, "answers" | "outputs"> {
 
 const TEST_FILE =
   /(^|\/)(tests?|__tests__|e2e|spec)\/|[.-](test|spec)\.\w+$|(^|\/)(test_\w+|\w+_test|conftest|tests)\.py$/;
+/** Only the words of this command can name a script. In `test -d x || npm ci`, `test` does not. */
+const SCRIPT_CALL = /\b(npm|pnpm|yarn|bun|run-[sp]|node --run)\b(\\\n|[^;&|\n])*/g;
 const TEST_SETUP = /(^|\/)(conftest|[\w.-]*setup[\w.-]*)\.\w+$/i;
 
 export function looksLikeTest(file: string): boolean {
@@ -44,7 +46,9 @@ export function runFilesOf({ directory, start, tests, answers, outputs }: RunSet
   const expanded = (commands: readonly string[]): string => {
     const texts = new Set(commands);
     for (const text of texts) {
-      const words = /\b(npm|pnpm|yarn|bun)\b/.test(text) ? text.replace(/\bci\b/, "install").split(/[\s;&|"']+/) : [];
+      const words = (text.match(SCRIPT_CALL) ?? []).flatMap((call) =>
+        call.replace(/\bci\b/, "ci install").split(/[\s"'()]+|\bnpm:/),
+      );
       for (const [name, script] of Object.entries(scripts))
         if (words.includes(name) || words.includes(name.replace(/^(pre|post)/, ""))) texts.add(script);
       for (const file of named(text.replace(/\bmake\b/, "Makefile")))

@@ -9,8 +9,10 @@ import { isCode } from "../syntax/languages.ts";
 import { type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
 
 /** For each change of a migration, its tables. An empty list means that they are unknown. */
-type Touched = readonly (readonly string[])[];
+type Touched = readonly { readonly statement: string; readonly tables: readonly string[] }[];
 
+/** Enough to find a statement in its file. */
+const SHOWN_LENGTH = 60;
 const FOLDER = /(^|\/)(migrations?|alembic\/versions|db\/migrate)\//;
 const IS_SQL = /^\s*(create|alter|drop|insert|update|delete|truncate|do|set|select|call)\s/i;
 /** Any other statement, such as one on a function or a view, may concern tables that it does not name. */
@@ -36,9 +38,14 @@ export function onlyListsMigrations(file: string, { changes }: ProjectCode): boo
 
 export function concernOfMigration(file: string, code: ProjectCode, recording: CoveredRecording): Concern {
   const touched = touchedBy(file, code, recording.tables);
-  if (touched === undefined || touched.some((tables) => tables.length === 0))
-    return inDoubt(file, "not all of its tables are known");
-  const tables = [...new Set(touched.flat())];
+  if (touched === undefined) return inDoubt(file, "its statements were not understood");
+  const unclear = touched.find(({ tables }) => tables.length === 0)?.statement;
+  if (unclear !== undefined)
+    return inDoubt(
+      file,
+      `the tables of \`${unclear.slice(0, SHOWN_LENGTH)}${unclear.length > SHOWN_LENGTH ? "…" : ""}\` are unknown`,
+    );
+  const tables = [...new Set(touched.flatMap((one) => one.tables))];
   return {
     change: tables.length > 0 ? `${file} (${tables.join(", ")})` : file,
     requests: requestsUsing(tables, recording),
@@ -58,7 +65,7 @@ function touchedBy(file: string, code: ProjectCode, tables: readonly string[]): 
       .map(spaced);
   return differing(blocksOf(old), blocksOf(now)).map((block) => {
     const name = /@@map\("([^"]+)"/.exec(block) ?? /^model (\w+)/.exec(block);
-    return tablesOfModel(name?.[1] ?? "", tables);
+    return { statement: block, tables: tablesOfModel(name?.[1] ?? "", tables) };
   });
 }
 
@@ -67,7 +74,7 @@ function touchedBySql(old: string, now: string, tables: readonly string[]): Touc
   const own = (sql: string): string => sql.replace(/\breferences\s+\S+/gi, "");
   return changedStatements(old, now)
     ?.filter((sql) => !HARMLESS.test(sql))
-    .map((sql) => (ON_TABLES.test(sql) ? tablesInSql(own(sql), tables) : []));
+    .map((sql) => ({ statement: sql, tables: ON_TABLES.test(sql) ? tablesInSql(own(sql), tables) : [] }));
 }
 
 function touchedByCode(versions: readonly Piece[], tables: readonly string[]): Touched | undefined {
@@ -77,9 +84,12 @@ function touchedByCode(versions: readonly Piece[], tables: readonly string[]): T
   const touched = pieces.flatMap((piece): Touched => {
     const queries = piece.strings.filter((text) => IS_SQL.test(text));
     const named = piece.strings.flatMap((text) => tablesOfModel(text, tables));
-    const isUnclear = piece.calls.some((chain) => /^(execute|query|raw|RunSQL|drop_index)$/.test(chain.at(-1) ?? ""));
-    if (queries.length > 0) return queries.flatMap((sql) => touchedBySql("", sql, tables) ?? [[]]);
-    return named.length > 0 || isUnclear ? [named] : [];
+    const unclear = piece.calls.find((chain) => /^(execute|query|raw|RunSQL|drop_index)$/.test(chain.at(-1) ?? ""));
+    if (queries.length > 0)
+      return queries.flatMap((sql) => touchedBySql("", sql, tables) ?? { statement: spaced(sql), tables: [] });
+    return named.length > 0 || unclear
+      ? [{ statement: `${unclear?.join(".")}(${spaced(piece.strings[0] ?? "…")})`, tables: named }]
+      : [];
   });
   return touched.length > 0 ? touched : undefined;
 }

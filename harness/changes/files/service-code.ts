@@ -1,8 +1,10 @@
 /** The routes that a changed file of JavaScript, TypeScript, or Python concerns. */
 import { posix } from "node:path";
 import { type Concern, type Evidence, inDoubt } from "../reach/evidence.ts";
+import { followLastingSql } from "../reach/lasting-sql.ts";
 import { Reach } from "../reach/reach.ts";
 import { isRegistered } from "../reach/roles.ts";
+import { followEditedWrites } from "../reach/shared-memory.ts";
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
 import type { Edit } from "../syntax/edits.ts";
 import { type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
@@ -58,6 +60,11 @@ function concernOf({ kind, piece, was }: Edit, evidence: Evidence): Concern {
       parent?.kind === "function" && evidence.runs.ranIn(parent, "start");
     for (const one of piecesIn(piece)) if (runsAtStart(one) || isRegistered(one)) reach.follow(one, trail);
   }
+  const isReached = reach.requests.size > 0;
+  for (const one of was ? [piece, { ...was, parent: piece.parent }] : [piece]) {
+    followEditedWrites(one, isReached, reach);
+    if (isReached) followLastingSql(one, reach);
+  }
   return { change: placeOf(piece), requests: [...reach.requests], doubt: reach.doubt };
 }
 
@@ -67,6 +74,8 @@ function placeOf(piece: Piece): string {
   const inner =
     around.find((one) => one.defines !== undefined || declaredRoutesOf(one)) ??
     around.findLast(({ kind }) => kind === "definition");
-  const name = inner?.names[0] ?? (inner && declaredRoutesOf(inner)?.paths[0]);
+  const routes = inner && declaredRoutesOf(inner);
+  // A path would lack the prefix of its router.
+  const name = inner?.names[0] ?? (routes && `${routes.methods.join(", ") || "route"} handler`);
   return `${piece.file}:${piece.line}${name ? ` (${name})` : ""}`;
 }

@@ -1,12 +1,40 @@
 /** A function that one route ran may be on the error path or the replay path of another. This file finds those calls. */
-import { type Piece, piecesAround, piecesRunWith, scopeOf } from "../syntax/piece.ts";
+import { declaredRoutesOf } from "../syntax/declared-routes.ts";
+import { ownerOf, type Piece, piecesAround, piecesRunWith, scopeOf } from "../syntax/piece.ts";
 import type { Evidence } from "./evidence.ts";
+import { isCalledImplicitly } from "./roles.ts";
 
 /** The pieces that call a function, or that pass it on. */
 export function callersOf({ parent }: Piece, { references }: Evidence): readonly Piece[] {
   if (parent?.kind === "definition") return references.usersOf(parent);
-  if (parent?.kind === "member") return [parent, ...references.usersOfMember(parent, "near")];
-  return parent ? [parent] : [];
+  if (parent?.kind !== "member") return parent ? [parent] : [];
+  const owner = isCalledImplicitly(parent) ? ownerOf(parent) : undefined;
+  return [parent, ...references.usersOfMember(parent, "near"), ...(owner ? references.usersOf(owner) : [])];
+}
+
+/** The calls further up that may lead to a function, although the recording does not show it: `catch { undo() }`. */
+export function untakenCallsAbove(ran: Piece, evidence: Evidence): readonly Piece[] {
+  const { runs } = evidence;
+  const own = runs.requestsOf(ran);
+  const [stack, untaken] = [new Set([ran]), new Set<Piece>()];
+  for (const called of stack)
+    for (const call of callersOf(called, evidence)) {
+      const [caller, { parent }] = [scopeOf(call), called];
+      const isOnStack = runs.requestsOf(caller).some((one) => own.includes(one));
+      if (isOnStack) stack.add(caller);
+      // Many classes have a method of one name, so only a unique name shows the way.
+      const isCertain = parent?.kind === "definition" || runs.named(parent?.names[0] ?? "").length === 1;
+      const isRegistration = call.kind === "statement" && !declaredRoutesOf(call);
+      if (
+        called === ran ||
+        (runs.requestsOf(caller).length === 0 &&
+          (caller.kind === "file" || runs.ranIn(caller, "start")) &&
+          !isRegistration)
+      )
+        continue;
+      if (isOnErrorPath(call) || (!isOnStack && (isCertain || call === parent))) untaken.add(call);
+    }
+  return [...untaken];
 }
 
 /**
@@ -64,7 +92,7 @@ export function callsNamesake(call: Piece, member: Piece, { runs }: Evidence): b
   return beside.length > 0 && beside.every(({ parent }) => parent !== member) && !isOnErrorPath(call);
 }
 
-function isOnErrorPath(call: Piece): boolean {
+export function isOnErrorPath(call: Piece): boolean {
   return piecesAround(call).some(
     ({ handlesErrors, calls }) => handlesErrors || calls.some((chain) => chain.at(-1) === "catch"),
   );

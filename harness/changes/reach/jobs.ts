@@ -3,6 +3,7 @@ import type { CoveredRequest } from "../../model/target/selection.ts";
 import { type Piece, scopeOf } from "../syntax/piece.ts";
 import { callersOf } from "./callers.ts";
 import type { Evidence } from "./evidence.ts";
+import { tablesOfJob } from "./job-tables.ts";
 import { requestsUsing, tablesInQueriesOf } from "./tables.ts";
 
 const TIMER = /interval|cron|schedul|every|periodic|^setTimeout$/i;
@@ -11,14 +12,16 @@ const TIMER = /interval|cron|schedul|every|periodic|^setTimeout$/i;
 export function requestsWithJobs(ran: Piece, evidence: Evidence): readonly CoveredRequest[] | undefined {
   const { runs, requests, tables } = evidence;
   const own = runs.requestsOf(ran);
-  const ofTables = requestsUsing(tablesInQueriesOf(ran, tables), evidence);
-  if (isTimed(ran, evidence)) return ofTables.length > 0 ? ofTables : undefined;
+  if (isTimed(ran, evidence)) {
+    const feeding = requestsUsing(tablesOfJob(ran, evidence) ?? [], evidence);
+    return feeding.length > 0 ? [...feeding, ...own.filter(({ hasJob }) => hasJob)] : undefined;
+  }
   if (!runs.ranIn(ran, "job")) return own;
   // A slow job ends in the window of a later request.
   const earlier = own
     .filter(({ hasJob }) => hasJob)
     .flatMap((one) => requests.slice(0, requests.indexOf(one)).findLast(({ writes }) => writes.length > 0) ?? []);
-  return [...own, ...earlier, ...ofTables];
+  return [...own, ...earlier, ...requestsUsing(tablesInQueriesOf(ran, tables), evidence)];
 }
 
 /** Whether a function runs without a request: it polls, or it recovers. */

@@ -1,10 +1,11 @@
 /** Follows a changed import, definition, or member to the code that uses its name. */
 
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
-import { functionsIn, isClass, ownerOf, type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
+import { functionsIn, isClass, isRemoved, ownerOf, type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
 import { callsNamesake } from "./callers.ts";
+import { followListener } from "./listeners.ts";
 import { isUsedElsewhere } from "./outside-use.ts";
-import { isRegistered, mayHandleErrors, tablesDefinedBy } from "./roles.ts";
+import { isCalledImplicitly, isRegistered, mayHandleErrors, tablesDefinedBy } from "./roles.ts";
 import type { Search, Trail } from "./search.ts";
 import { requestsUsing } from "./tables.ts";
 
@@ -41,6 +42,7 @@ export function followDefinition(piece: Piece, { step, member }: Trail, search: 
   const isSeen = isClass(piece) && functionsIn(piece).some((one) => evidence.runs.requestsOf(one).length > 0);
   for (const one of users) search.follow(one, { step: isSeen ? "further" : afterUse(step) });
   if (declaredRoutesOf(piece)) return;
+  if (isRegistered(piece)) followListener(piece, search);
   if (piece.decorators.length > 0 && mayHandleErrors(piece)) search.addAll(piece, "may handle the errors of any route");
   else if (step !== "further" && !isSeen && isUsedElsewhere(piece, users, step === "edit", evidence))
     search.addAll(piece, UNKNOWN_USE);
@@ -50,6 +52,7 @@ export function followMember(piece: Piece, { step }: Trail, search: Search): voi
   const owner = ownerOf(piece);
   search.followFunctionsIn(piece, { step });
   if (declaredRoutesOf(piece) || owner === undefined) return;
+  if (isRegistered(piece)) followListener(piece, search);
   if (piece.defines === "function") followMethod(piece, owner, step, search);
   else if (isClass(owner)) followField(piece, owner, step, search);
   else search.follow(owner, { step, member: owner.calls.length === 0 ? piece.names[0] : undefined });
@@ -68,10 +71,13 @@ function followField(field: Piece, owner: Piece, step: Trail["step"], search: Se
 function followMethod(method: Piece, owner: Piece, step: Trail["step"], search: Search): void {
   const { evidence } = search;
   const [name = ""] = method.names;
-  const isImplicit = /^(constructor|__\w+__)$/.test(name);
+  const isImplicit = isCalledImplicitly(method);
   const users = isImplicit ? [] : evidence.references.usersOfMember(method, step === "edit" ? "anywhere" : "near");
   for (const one of isOnlyAdded(method, owner, search) ? [] : users)
     if (!callsNamesake(one, method, evidence)) search.follow(one, { step: afterUse(step) });
+  // Without its override, a class runs the method of its parent.
+  if (isRemoved(method) && owner.defines === "subclass" && evidence.runs.named(name).length > 0)
+    search.follow(owner, { step: "further" });
   if (isImplicit) search.follow(owner, { step });
   const hasRun = functionsIn(method).some((one) => evidence.runs.requestsOf(one).length > 0);
   if (isImplicit || hasRun) return;

@@ -1,11 +1,14 @@
 /** Decides whether a definition matters beyond the code of the project that uses its name. */
 import { declaredRoutesOf, methodsAmong } from "../syntax/declared-routes.ts";
 import { functionsIn, isRemoved, type Piece, piecesIn, piecesRunWith, scopeOf } from "../syntax/piece.ts";
+import { bindingsOf } from "./bindings.ts";
 import type { Evidence } from "./evidence.ts";
-import { isRegistered, isSetting } from "./roles.ts";
+import { isRegistered, isSetting, onlyLogs } from "./roles.ts";
 
 /** `const timer = setInterval(job)` does more than define a name. */
 const STARTS_WORK = /^(setInterval|setTimeout|use|on|listen|schedule|add_job|CronJob|Worker)$/;
+/** A library keeps what such a call tells it. */
+const SETS_UP = /^(set|patch|register|install|config(ure)?|enable|disable)([A-Z_]|$)/;
 
 /** Without `isEdited`, the definition only uses something that has changed. */
 export function isUsedElsewhere(piece: Piece, users: readonly Piece[], isEdited: boolean, evidence: Evidence): boolean {
@@ -27,9 +30,23 @@ function callsOf(piece: Piece): Piece["calls"] {
 }
 
 /** If no code uses the result of `app.configure()`, that call stands there for its effect. */
-function callsOldValue(piece: Piece, { code, references }: Evidence): boolean {
-  const called = callsOf(piece).flatMap(([name = ""]) => references.meaningsOf(name, piece));
-  return called.some((one) => !one.defines && !code.isNew(one));
+function callsOldValue(piece: Piece, evidence: Evidence): boolean {
+  const called = callsOf(piece)
+    .flatMap((chain) => bindingsOf(chain, piece, evidence))
+    .map((one) => one.piece)
+    .filter(({ kind }) => kind !== "import");
+  const hasEffect = (one: Piece): boolean =>
+    one.defines === "function"
+      ? piecesIn(one).some(
+          (part) =>
+            part.kind === "statement" &&
+            scopeOf(part).parent === one &&
+            part.calls.length > part.writes.length &&
+            !onlyLogs(part),
+        )
+      : !one.defines;
+  const setsUp = callsOf(piece).some((chain) => chain.join() !== "set" && SETS_UP.test(chain.at(-1) ?? ""));
+  return setsUp || called.some((one) => hasEffect(one) && !evidence.code.isNew(one));
 }
 
 function mayBeEntryPoint(piece: Piece, { references, runs }: Evidence): boolean {

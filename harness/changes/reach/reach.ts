@@ -8,14 +8,17 @@
 import type { CoveredRequest } from "../../model/target/selection.ts";
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
 import { functionsIn, type Piece, scopeOf } from "../syntax/piece.ts";
-import { callersOf, callsNamesake, isDispatch } from "./callers.ts";
+import { callersOf, callsNamesake, isDispatch, untakenCallsAbove } from "./callers.ts";
 import { declaredRequests } from "./declared-requests.ts";
 import type { Evidence } from "./evidence.ts";
 import { requestsWithJobs } from "./jobs.ts";
+import { followListener } from "./listeners.ts";
 import { followDefinition, followImport, followMember } from "./named-pieces.ts";
 import { onlyAddsNewCode } from "./new-code.ts";
 import { mayHandleErrors, onlyLogs } from "./roles.ts";
 import type { Search, Trail } from "./search.ts";
+import { followWrites } from "./shared-memory.ts";
+import { followStored } from "./stored-functions.ts";
 
 export class Reach implements Search {
   readonly evidence: Evidence;
@@ -44,6 +47,7 @@ export class Reach implements Search {
     const scope = scopeOf(piece);
     const hasRun = this.#hasRunAfterStart(scope);
     if (hasRun) this.#addRuns(scope, trail);
+    if (hasRun) followWrites(piece, "further", this);
     if (scope.kind === "file" || runs.ranIn(scope, "start"))
       this.#followAtStart(piece, hasRun && !this.#mayBeSetup(scope) ? { step: "further" } : trail);
     else if (!hasRun) this.follow(scope.parent, { step: trail.step });
@@ -71,16 +75,19 @@ export class Reach implements Search {
     if (requests === undefined) this.addAll(ran, "runs without a request");
     if (!this.#isFirst(ran, "callers")) return;
     const callers = callersOf(ran, evidence);
+    const isCalledByName = callers.some((one) => this.#hasRunAfterStart(scopeOf(one)));
     for (const call of callers) {
       const caller = scopeOf(call);
       const isAtStart =
         caller.kind === "file" || (evidence.runs.ranIn(caller, "start") && !this.#hasRunAfterStart(caller));
+      if (isAtStart) followStored(call, ran, isCalledByName, this);
       if (isAtStart) this.#addRegistered(call);
       else if (isDispatch(call, ran, callers, evidence)) continue;
       else if (call === ran.parent && this.#hasRunAfterStart(caller)) this.#addRuns(caller, { step });
       else if (ran.parent?.kind !== "member" || !callsNamesake(call, ran.parent, evidence))
         this.follow(call, { step: "further" });
     }
+    for (const call of untakenCallsAbove(ran, evidence)) this.follow(call, { step: "further" });
     if (ran.parent?.decorators.length) this.#addRegistered(ran.parent);
   }
 
@@ -93,6 +100,7 @@ export class Reach implements Search {
       piece.uses.some((chain) => /error|exception/i.test(chain.at(-1) ?? "") && piece.kind === "statement")
     )
       this.addAll(piece, "may handle the errors of any route");
+    else followListener(piece, this);
   }
 
   #followAtStart(piece: Piece, trail: Trail): void {

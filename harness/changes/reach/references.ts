@@ -44,7 +44,7 @@ export class References {
 
   readonly #memberUsers = onceFor((member: Piece) => {
     const [name = ""] = member.names;
-    const pieces = this.#filesWith(name, member.file).flatMap((file) => this.#code.piecesOf(file));
+    const pieces = this.mentionsOf(name, member.file);
     const isUnique = pieces.every((one) => one === member || one.kind !== "member" || one.names[0] !== name);
     const words = [...(ownerOf(member)?.names.slice(0, 1) ?? []), moduleNameOf(member.file)];
     const isNear = ({ file }: Piece): boolean =>
@@ -52,6 +52,19 @@ export class References {
     const anywhere = pieces.filter((one) => readsMember(one, name) && !piecesAround(one).includes(member));
     return { anywhere, near: isUnique ? anywhere : anywhere.filter(isNear) };
   });
+
+  /** The pieces that read a field in its class, or in a file that names the class or its file. */
+  usersOfField(name: string, owner: Piece): readonly Piece[] {
+    const words = [...owner.names.slice(0, 1), moduleNameOf(owner.file)];
+    const isNear = ({ file }: Piece): boolean =>
+      file === owner.file || words.some((word) => this.#code.textOf(file).includes(word));
+    return this.mentionsOf(name, owner.file).filter((one) => readsMember(one, name) && isNear(one));
+  }
+
+  /** All pieces of the files that contain a word, in the language of the file `like`. */
+  mentionsOf(word: string, like: string): readonly Piece[] {
+    return this.#filesWith(word, like).flatMap((file) => this.#code.piecesOf(file));
+  }
 
   usersOfFile(file: string): readonly Piece[] {
     return this.#importers.of(file).filter((one) => this.#importers.mayRun(one.file));

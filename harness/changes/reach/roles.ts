@@ -1,6 +1,6 @@
 /** Signs that a framework uses a piece, although no code of the project does. */
 import { isPython } from "../syntax/languages.ts";
-import { isClass, type Piece, piecesRunWith, scopeOf } from "../syntax/piece.ts";
+import { isClass, ownerOf, type Piece, piecesRunWith, scopeOf } from "../syntax/piece.ts";
 import { tablesOfModel } from "./tables.ts";
 
 const ERROR_WORD = /error|exception|catch|fail|teardown|rollback/i;
@@ -19,6 +19,15 @@ export function mayHandleErrors({ names, decorators, calls, children }: Piece): 
 /** Whether a decorator may give this function to a framework, as a task, a listener, or an error handler. */
 export function isRegistered({ defines, decorators }: Piece): boolean {
   return defines === "function" && decorators.some((one) => !PLAIN_DECORATOR.test(one));
+}
+
+/** Whether each user of a class may need this member. A framework reads those of an error, such as its status. */
+export function isCalledImplicitly(member: Piece): boolean {
+  const owner = ownerOf(member);
+  const isOfError =
+    owner?.defines === "subclass" &&
+    [...owner.names, ...owner.uses.flat()].some((one) => /(Error|Exception)$/.test(one));
+  return isOfError || /^(constructor|toJSON|toString|valueOf|__\w+__)$/.test(member.names[0] ?? "");
 }
 
 /** Django, Celery, and Gunicorn read the values of such files by their names. */

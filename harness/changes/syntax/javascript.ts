@@ -13,7 +13,9 @@ import {
   wordOf,
 } from "./babel-node.ts";
 import { addImports, addRequired, isOfTypes } from "./javascript-imports.ts";
+import { noteBinding, noteHeld, noteValues } from "./javascript-values.ts";
 import { addPiece, filePiece, type Piece, piecesAround } from "./piece.ts";
+import { RESULT } from "./values.ts";
 
 const FUNCTION = /^(Function(Declaration|Expression)|ArrowFunctionExpression|(Object|Class|ClassPrivate)Method)$/;
 const ERASED = /^(TS(Interface|TypeAlias)Declaration|TSDeclare\w+|TSIndexSignature|EmptyStatement)$/;
@@ -61,7 +63,12 @@ function addVariable(declaration: BabelNode, declarator: BabelNode, parent: Piec
   const patterns = nodesAt(declarator, "id");
   const piece = addDefinition(declarator, patterns.flatMap(namesIn), nodeAt(declarator, "init"), parent);
   piece.code += declaration["kind"];
-  for (const one of patterns) if (one.type !== "Identifier") read(one, piece);
+  for (const one of patterns.filter(({ type }) => type !== "Identifier")) {
+    // These names hold parts of the value, and not the whole.
+    piece.holds.length = 0;
+    noteBinding(one, nodeAt(declarator, "init"), piece);
+    read(one, piece);
+  }
 }
 
 /** For `module.exports = …` and `exports.name = …`. Returns false for any other expression. */
@@ -92,6 +99,7 @@ function readValue(value: BabelNode, piece: Piece): void {
   if (FUNCTION.test(value.type)) piece.defines = "function";
   if (/^Class(Declaration|Expression)$/.test(value.type))
     piece.defines = value["superClass"] || value["implements"] ? "subclass" : "class";
+  for (const name of piece.names) noteHeld(name, value, piece);
   read(value, piece);
 }
 
@@ -104,6 +112,7 @@ function read(node: BabelNode, piece: Piece): void {
   else if (isMemberAccess(node) || node.type.endsWith("Identifier")) readChain(node, piece);
   else {
     noteFacts(node, piece);
+    noteValues(node, piece);
     readFields(node, piece, []);
   }
 }
@@ -139,6 +148,9 @@ function noteFacts(node: BabelNode, piece: Piece): void {
   const [callee, module] = [nodeAt(node, "callee") ?? nodeAt(node, "tag"), loadedModule(node)];
   if (callee) piece.calls.push(chainOf(callee));
   if (module !== undefined) piece.modules.push(module);
+  // `const { free } = keys` and `keys["free"]` read a member too.
+  const key = node.type === "ObjectProperty" ? keyOf(node) : nodeAt(node, "property")?.["value"];
+  if (typeof key === "string") piece.uses.push(["", key]);
   if (node.type === "AwaitExpression") piece.awaits = true;
   if (node.type === "StringLiteral") piece.strings.push(wordOf(node));
   if (node.type === "TemplateLiteral")
@@ -175,7 +187,11 @@ function addFunction(node: BabelNode, parent: Piece): void {
   readFields(node, piece, ["body", "id", "key", "expression"]);
   const body = nodeAt(node, "body");
   if (body?.type === "BlockStatement") addBody(body, piece);
-  else if (body) read(body, addPiece(piece, "return", spanOf(body)));
+  else if (body) {
+    const result = addPiece(piece, "return", spanOf(body));
+    noteHeld(RESULT, body, result);
+    read(body, result);
+  }
 }
 
 function addEntries(node: BabelNode, parent: Piece): void {

@@ -1,5 +1,6 @@
 /** A source file as a tree of pieces. Comments, layout, and types that a compiler erases are no part of it. */
 import { onceFor } from "../../core/once-for.ts";
+import type { ValueFacts } from "./values.ts";
 
 /**
  * A `list` is a block, an array, an object, or the body of a class. A `member` is a named entry of one, and an `item`
@@ -27,7 +28,7 @@ export interface Span {
 }
 
 /** Only the parser of a language changes a piece. Its lists leave out what its children have. */
-export interface Piece extends Span {
+export interface Piece extends Span, ValueFacts {
   readonly kind: PieceKind;
   readonly file: string;
   readonly parent: Piece | undefined;
@@ -66,7 +67,7 @@ export function addPiece(parent: Piece, kind: PieceKind, span: Span): Piece {
 
 function emptyPiece(kind: PieceKind, file: string, span: Span, parent: Piece | undefined): Piece {
   const lists = { children: [], names: [], uses: [], calls: [], strings: [], decorators: [], modules: [] };
-  return { kind, file, parent, code: "", ...span, ...lists };
+  return { kind, file, parent, code: "", ...span, ...lists, writes: [], holds: [], passes: [] };
 }
 
 /** The piece and all pieces in it, in the order of the file. */

@@ -2,6 +2,7 @@
 import { addImport } from "./imports.ts";
 import { addPiece, type Chain, filePiece, isClass, type Piece } from "./piece.ts";
 import { type PythonNode, pythonTree } from "./python-tree.ts";
+import { argumentsIn, noteValues } from "./python-values.ts";
 
 const STRING = /^(\w*)("""|'''|"|')(.*)\2$/s;
 
@@ -67,6 +68,7 @@ function addImports({ children, span }: PythonNode, parent: Piece): void {
 /** Adds a node to the code of a piece. Functions and lists become its children. */
 function read(node: PythonNode, piece: Piece): void {
   const { name, children, span } = node;
+  noteValues(node, piece);
   if (name === "FunctionDefinition" || name === "LambdaExpression") addFunction(node, piece);
   else if (name === "Body") addBody(node, addPiece(piece, "list", span));
   else if (name === "ArrayExpression") addItems(node, addPiece(piece, "list", span));
@@ -96,6 +98,7 @@ function readString({ text, children }: PythonNode, piece: Piece): void {
   const [, prefix, , value = text] = STRING.exec(text) ?? [];
   piece.code += JSON.stringify([prefix, value]);
   piece.strings.push(value);
+  if (piece.calls.at(-1)?.[0] === "getattr") piece.uses.push(["", value]);
   for (const one of children) if (one.name === "FormatReplacement") read(one, piece);
 }
 
@@ -122,6 +125,7 @@ function readDecorator({ children }: PythonNode, piece: Piece): void {
   piece.decorators.push(chain.at(-1) ?? "");
   piece.uses.push(chain);
   piece.calls.push(chain);
+  piece.passes.push({ callee: chain, given: argumentsIn(children.find(({ name }) => name === "ArgList")) });
   piece.code += `@${chain.join(".")}`;
   for (const one of children) if (one.name !== "VariableName") read(one, piece);
 }

@@ -3,7 +3,7 @@
  * it ran for `POST /pay`, and at the start. In Python, the comment ends the first line of the function.
  */
 import { routeSelector } from "../../changes/select-routes.ts";
-import type { Coverage, CoverageWindow, CoveredRequest, RanFunction } from "../../model/target/selection.ts";
+import type { Coverage, CoverageWindow, CoveredRequest, RanFunction, Selection } from "../../model/target/selection.ts";
 
 type Files = Readonly<Record<string, string>>;
 /** A pair replaces a text of the file, a text replaces the file, and null deletes it. */
@@ -20,6 +20,14 @@ export interface MarkedProject {
 
 /** Such as `pay ship`. `all` means all routes, and `no start` that no service has to start. */
 export function selectedAfter(project: MarkedProject, edits: Edits): string {
+  const selection = selectionAfter(project, edits);
+  if (selection === undefined) return "no start";
+  return selection.unchanged.length === 0
+    ? "all"
+    : selection.changed.map(({ route }) => route.replace("POST /", "")).join(" ");
+}
+
+export function selectionAfter(project: MarkedProject, edits: Edits): Selection | undefined {
   const { files: old, routes, unloaded } = project;
   const files = edited(old, edits);
   const changes = {
@@ -30,13 +38,13 @@ export function selectedAfter(project: MarkedProject, edits: Edits): string {
   };
   const setup = {
     directory: "",
-    start: ["npm run seed"],
+    start: ["test -d node_modules || npm ci", "npm run seed"],
     tests: ["node smoke.js"],
     answers: ["smoke.routes.yaml", "target.yaml"],
     outputs: ["reports"],
   };
   const select = routeSelector({ ref: "main", base: "0" }, changes, setup);
-  if (select === undefined) return "no start";
+  if (select === undefined) return undefined;
   const windows = new Map<string, CoverageWindow>([
     ["start", { kind: "start" }],
     ["idle", { kind: "idle" }],
@@ -66,12 +74,7 @@ export function selectedAfter(project: MarkedProject, edits: Edits): string {
     silentProcesses: [],
     ...project.coverage,
   };
-  const { changed, unchanged } = select({
-    requests,
-    tables: [...new Set(Object.values(routes).flat()), "unused"],
-    coverage,
-  }).selection;
-  return unchanged.length === 0 ? "all" : changed.map(({ route }) => route.replace("POST /", "")).join(" ");
+  return select({ requests, tables: [...new Set(Object.values(routes).flat()), "unused"], coverage }).selection;
 }
 
 function edited(old: Files, edits: Edits): Files {

@@ -1,0 +1,72 @@
+/** Finds what a path such as `config.policy.keyless` starts from, through imports and modules. */
+import { isClass, ownerOf, type Piece, piecesAround, piecesIn, piecesRunWith, scopeOf } from "../syntax/piece.ts";
+import { isOuterName } from "../syntax/python-values.ts";
+import { isName, type Path } from "../syntax/values.ts";
+import type { Evidence } from "./evidence.ts";
+
+export interface Binding {
+  /** A definition, a loop, the function of a parameter, or the import from a library. */
+  readonly piece: Piece;
+  readonly name: string;
+  /** The steps after that name. */
+  readonly rest: Path;
+}
+
+export const SELF = /^(this|self|cls)$/;
+
+/** Empty for a global name. */
+export function bindingsOf(
+  [name = "", ...rest]: Path,
+  user: Piece,
+  evidence: Evidence,
+  via: readonly Piece[] = [],
+): readonly Binding[] {
+  const scopes = piecesAround(user).filter((one) => one === scopeOf(one) && !isOuterName(name, one));
+  const find = (word: string) => scopes.map((scope) => declaring(word, scope)).find((all) => all.length > 0);
+  return (find(name) ?? find("*") ?? []).flatMap((piece) => {
+    if (via.includes(piece)) return [];
+    const { files, name: imported } = evidence.code.importsOf(piece);
+    if (piece.kind !== "import" || files.length === 0) return { piece, name, rest };
+    const inFiles = (path: Path) =>
+      files.flatMap((file) => bindingsOf(path, evidence.code.treeOf(file), evidence, [...via, piece]));
+    if (piece.names.includes("*")) return inFiles([name, ...rest]);
+    // In CommonJS, the whole module and its default export are one value.
+    const ways = imported === "*" || imported === "default" ? [rest, ["default", ...rest]] : [[imported, ...rest]];
+    const found = ways.flatMap(inFiles);
+    return found.length > 0 ? found : { piece, name, rest };
+  });
+}
+
+function declaring(name: string, scope: Piece): readonly Piece[] {
+  return piecesRunWith(scope).filter(
+    ({ kind, names, holds }) =>
+      (kind !== "member" && names.includes(name)) || holds.some((one) => one.isDeclared && one.name === name),
+  );
+}
+
+/** The functions of the project that a call may run. */
+export function functionsCalled(callee: Path, user: Piece, evidence: Evidence): readonly Piece[] {
+  const [root = "", method] = [callee[0], callee.slice(1).at(-1)];
+  const bindings = bindingsOf(callee, user, evidence).filter(({ piece }) => piece.kind === "definition");
+  const methodsOf = (owner: Piece | undefined, names: readonly (string | undefined)[]): readonly Piece[] =>
+    owner ? piecesIn(owner).filter((one) => one.kind === "member" && names.includes(one.names[0])) : [];
+  const defined = bindings.flatMap(({ piece, rest }) => {
+    if (rest.length === 0) return isClass(piece) ? methodsOf(piece, ["constructor", "__init__"]) : piece;
+    const makers = piece.calls.flatMap((chain) => bindingsOf(chain, piece, evidence)).map((one) => one.piece);
+    return [piece, ...makers].flatMap((one) => methodsOf(one, [method]));
+  });
+  const own = SELF.test(root) && callee.length === 2 ? methodsOf(selfOf(user), [method]) : [];
+  const found = [...defined, ...own].flatMap(({ children }) => children.filter(({ kind }) => kind === "function"));
+  if (found.length > 0 || !isName(method)) return found;
+  // The class of an injected value is unknown, so the recording decides.
+  const { runs } = evidence;
+  const requests = runs.requestsOf(scopeOf(user));
+  const beside = runs.named(method).filter((one) => runs.requestsOf(one).some((request) => requests.includes(request)));
+  return beside.length === 1 ? beside : [];
+}
+
+/** The class or the object that `this` means in a piece. */
+export function selfOf(piece: Piece): Piece | undefined {
+  const method = piecesAround(scopeOf(piece)).find(({ kind }) => kind === "member");
+  return method && ownerOf(method);
+}

@@ -1,0 +1,54 @@
+/** A function that is stored or registered runs where no code names it: `bus.on("failed", audit)`. */
+import { type Piece, scopeOf } from "../syntax/piece.ts";
+import type { Path } from "../syntax/values.ts";
+import { bindingsOf } from "./bindings.ts";
+import type { Evidence } from "./evidence.ts";
+import { tablesDefinedBy } from "./roles.ts";
+import type { Search } from "./search.ts";
+import { followWrites, readersAfterCalls } from "./shared-memory.ts";
+import { requestsUsing } from "./tables.ts";
+
+const LISTENS = /^(\$?on|once|(add|prepend)_?\w*(listener|hook)|subscribe|connect|receiver|listens_for|on_?event)$/i;
+const TAKES_JOBS = /^(work(er)?|process|consume|task|register\w*)$/i;
+/** The recording shows each route that causes such an event. */
+const PLAIN_EVENT =
+  /^(SIG[A-Z\d]+|(before)?exit|startup|shutdown|listening|data|message|end|connect(ion)?|(on)?(request|response|send|ready|close)|pre(Handler|Parsing|Validation|Serialization))$/i;
+
+/** Follows a piece that may register a function to the code that can fire it. */
+export function followListener(piece: Piece, search: Search): void {
+  const { evidence } = search;
+  const event = piece.strings.find((text) => /^\w[\w.:-]*$/.test(text));
+  followWrites(piece, "further", search);
+  if (PLAIN_EVENT.test(event ?? "")) return;
+  const callOf = (verbs: RegExp) =>
+    piece.passes.find(({ callee, given }) => verbs.test(callee.at(-1) ?? "") && (given.length > 0 || piece.defines));
+  const call = callOf(LISTENS) ?? callOf(TAKES_JOBS);
+  const firing = [...readersAfterCalls([piece], evidence)];
+  const given = call ? piece.passes.flatMap((one) => one.given.flat()) : [];
+  const tables = given
+    .flatMap((path) => bindingsOf(path, piece, evidence))
+    .flatMap((one) => tablesDefinedBy(one.piece, evidence.tables));
+  if (call) {
+    const mayFire = ({ strings: [other] }: Piece): boolean => !event || !other || !/^[\w.:-]*\w$/.test(other);
+    firing.push(...usersOfValue(call.callee.slice(0, -1), piece, evidence).filter(mayFire));
+    firing.push(...given.flatMap((path) => usersOfValue(path, piece, evidence)));
+  }
+  if (event && (call || firing.length > 0)) firing.push(...piecesNaming(event, piece, evidence));
+  const later = firing.filter(
+    (one) => one !== piece && (scopeOf(one).kind !== "file" || (one.kind !== "statement" && !one.defines)),
+  );
+  search.add(requestsUsing(tables, evidence));
+  for (const one of later) search.follow(one, { step: "further" });
+  if (callOf(LISTENS) && (later.length + tables.length === 0 || /^(on)?(error|timeout)$/i.test(event ?? "")))
+    search.addAll(piece, "listens to an event that any route may cause");
+}
+
+export function piecesNaming(event: string, { file }: Piece, { references }: Evidence): readonly Piece[] {
+  return references.mentionsOf(event, file).filter(({ strings }) => strings.includes(event));
+}
+
+function usersOfValue(path: Path, user: Piece, evidence: Evidence): readonly Piece[] {
+  return bindingsOf(path, user, evidence).flatMap(({ piece, rest }) =>
+    piece.kind === "definition" && piece.defines !== "function" ? evidence.references.usersOf(piece, rest[0]) : [],
+  );
+}

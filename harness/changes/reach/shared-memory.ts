@@ -1,0 +1,64 @@
+/** Code that changes a value in memory also changes the routes that read it: `policy.keyless = true`. */
+import { type Piece, piecesAround, piecesIn, piecesRunWith, scopeOf } from "../syntax/piece.ts";
+import { ANY, type Write } from "../syntax/values.ts";
+import { functionsCalled, SELF } from "./bindings.ts";
+import type { Evidence } from "./evidence.ts";
+import type { Search, Trail } from "./search.ts";
+import { SharedValues } from "./shared-values.ts";
+
+/** Enough for a setter and its wrapper. Deeper calls reach the caches and counters that all routes share. */
+const CALLS_MAX = 2;
+
+/** Follows what either version of an edited piece writes. Without `isReached`, no request can run it. */
+export function followEditedWrites(edited: Piece, isReached: boolean, search: Search): void {
+  const { runs, references } = search.evidence;
+  const scope = scopeOf(edited);
+  const isAtStart = (one: Piece): boolean => scopeOf(one).kind === "file" || runs.ranIn(scopeOf(one), "start");
+  const pieces = new Set(piecesIn(edited).filter((one) => isReached || isAtStart(one)));
+  for (const one of pieces) {
+    followWrites(one, "user", search);
+    for (const reader of readersAfterCalls([one], search.evidence))
+      search.follow(reader, { step: isAtStart(reader) && reader.kind === "statement" ? "user" : "further" });
+    if (one.parent && /^(member|item|list)$/.test(one.kind) && !one.defines && !one.parent.defines)
+      pieces.add(one.parent);
+    if (one.kind === "definition" && !one.defines && scope.kind === "function")
+      for (const user of references.usersOf(one)) pieces.add(user);
+  }
+  // An edit may also decide whether the other writes of its function happen.
+  if (isReached && !isAtStart(edited)) for (const one of piecesIn(scope)) followWrites(one, "further", search);
+}
+
+export function followWrites(writer: Piece, step: Trail["step"], search: Search): void {
+  for (const write of writer.writes) {
+    const { readers, isGlobal } = new SharedValues(write, writer, [], search.evidence);
+    if (isGlobal && step !== "further") search.addAll(writer, "changes a global value");
+    // A new reader is an edit of its own.
+    for (const one of readers)
+      if (one !== writer) search.follow(one, { step: search.evidence.code.isNew(one) ? "further" : step });
+  }
+}
+
+/** The readers of what the functions write that the last of these pieces calls. */
+export function readersAfterCalls(calls: readonly Piece[], evidence: Evidence): readonly Piece[] {
+  const call = calls.at(-1);
+  if (call === undefined || calls.length > CALLS_MAX) return [];
+  return call.passes
+    .flatMap(({ callee }) => functionsCalled(callee, call, evidence))
+    .flatMap((called) =>
+      piecesRunWith(called)
+        .flatMap((one) => [
+          ...one.writes
+            .filter((write) => !isRoutine(write, called, evidence))
+            .flatMap((write) => [...new SharedValues(write, one, calls, evidence).readers]),
+          ...readersAfterCalls([...calls, one], evidence),
+        ])
+        // A function that reads its own writes keeps a cache or a pool, and one more call changes neither.
+        .filter((reader) => reader !== call && !piecesAround(reader).includes(called)),
+    );
+}
+
+/** Entries that several routes add and drop through one function are data, as the rows of a table are. */
+function isRoutine({ path }: Write, called: Piece, { runs }: Evidence): boolean {
+  const isGiven = called.names.some((name) => name === path[0] && !SELF.test(name));
+  return path.at(-1) === ANY && !isGiven && new Set(runs.requestsOf(called).map(({ route }) => route)).size > 1;
+}
