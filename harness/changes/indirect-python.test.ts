@@ -79,6 +79,13 @@ test.each([
     "pass",
     "join pay",
   ],
+  ["a task, beside other users of its queue", decorated("db.task(bind=True)"), "audit.delay()", "join pay"],
+  [
+    "a method with `error` in its name",
+    "class Rows:\n    @classmethod  #@join\n    def get_or_error(cls):\n        return «1|2»",
+    "Rows.get_or_error()",
+    "join pay",
+  ],
   ["a listener", `${AUDIT}bus.on("x", audit)`, 'bus.emit("x")', "join pay"],
   ["a decorated listener", decorated('bus.on("x")'), 'bus.emit("x")', "join pay"],
   ["the receiver of a signal", `undone = Signal()\n${decorated("receiver(undone)")}`, "undone.send()", "join pay"],

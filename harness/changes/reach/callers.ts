@@ -17,23 +17,21 @@ export function untakenCallsAbove(ran: Piece, evidence: Evidence): readonly Piec
   const { runs } = evidence;
   const own = runs.requestsOf(ran);
   const [stack, untaken] = [new Set([ran]), new Set<Piece>()];
-  for (const called of stack)
+  for (const called of stack) {
+    // Many classes have a method of one name, so only a unique name shows the way.
+    const isCertain =
+      called.parent?.kind !== "member" || runs.named(called.parent.names[0] ?? "").every((one) => one === called);
     for (const call of callersOf(called, evidence)) {
-      const [caller, { parent }] = [scopeOf(call), called];
-      const isOnStack = runs.requestsOf(caller).some((one) => own.includes(one));
-      if (isOnStack) stack.add(caller);
-      // Many classes have a method of one name, so only a unique name shows the way.
-      const isCertain = parent?.kind === "definition" || runs.named(parent?.names[0] ?? "").length === 1;
-      const isRegistration = call.kind === "statement" && !declaredRoutesOf(call);
-      if (
-        called === ran ||
-        (runs.requestsOf(caller).length === 0 &&
-          (caller.kind === "file" || runs.ranIn(caller, "start")) &&
-          !isRegistration)
-      )
-        continue;
-      if (isOnErrorPath(call) || (!isOnStack && (isCertain || call === parent))) untaken.add(call);
+      const caller = scopeOf(call);
+      const requests = runs.requestsOf(caller);
+      const isOnStack = requests.some((one) => own.includes(one));
+      const hasRun = caller.kind === "file" || runs.windowsOf(caller).size > 0;
+      if (isOnStack || (!hasRun && isCertain && (caller.parent?.kind !== "member" || caller.file === called.file)))
+        stack.add(caller);
+      const mayLead = requests.length > 0 || (hasRun && call.kind === "statement" && !declaredRoutesOf(call));
+      if (called !== ran && mayLead && (isOnErrorPath(call) || (isCertain && !isOnStack))) untaken.add(call);
     }
+  }
   return [...untaken];
 }
 

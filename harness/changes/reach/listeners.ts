@@ -22,18 +22,19 @@ export function followListener(piece: Piece, search: Search): void {
   if (PLAIN_EVENT.test(event ?? "")) return;
   const callOf = (verbs: RegExp) =>
     piece.passes.find(({ callee, given }) => verbs.test(callee.at(-1) ?? "") && (given.length > 0 || piece.defines));
-  const call = callOf(LISTENS) ?? callOf(TAKES_JOBS);
+  // Code starts a decorated task by its function, or by a name such as `orders.undo`.
+  const call = callOf(LISTENS) ?? (piece.defines && !/[.:]/.test(event ?? "") ? undefined : callOf(TAKES_JOBS));
   const firing = [...readersAfterCalls([piece], evidence)];
   const given = call ? piece.passes.flatMap((one) => one.given.flat()) : [];
   const tables = given
     .flatMap((path) => bindingsOf(path, piece, evidence))
     .flatMap((one) => tablesDefinedBy(one.piece, evidence.tables));
-  if (call) {
+  if (call && (!piece.defines || callOf(LISTENS))) {
     const mayFire = ({ strings: [other] }: Piece): boolean => !event || !other || !/^[\w.:-]*\w$/.test(other);
     firing.push(...usersOfValue(call.callee.slice(0, -1), piece, evidence).filter(mayFire));
     firing.push(...given.flatMap((path) => usersOfValue(path, piece, evidence)));
   }
-  if (event && (call || firing.length > 0)) firing.push(...piecesNaming(event, piece, evidence));
+  if (event && (call || (firing.length > 0 && !piece.defines))) firing.push(...piecesNaming(event, piece, evidence));
   const later = firing.filter(
     (one) => one !== piece && (scopeOf(one).kind !== "file" || (one.kind !== "statement" && !one.defines)),
   );

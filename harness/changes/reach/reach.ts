@@ -7,7 +7,7 @@
  */
 import type { CoveredRequest } from "../../model/target/selection.ts";
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
-import { functionsIn, type Piece, scopeOf } from "../syntax/piece.ts";
+import { functionsIn, isClass, ownerOf, type Piece, scopeOf } from "../syntax/piece.ts";
 import { callersOf, callsNamesake, isDispatch, untakenCallsAbove } from "./callers.ts";
 import { declaredRequests } from "./declared-requests.ts";
 import type { Evidence } from "./evidence.ts";
@@ -15,7 +15,7 @@ import { requestsWithJobs } from "./jobs.ts";
 import { followListener } from "./listeners.ts";
 import { followDefinition, followImport, followMember } from "./named-pieces.ts";
 import { onlyAddsNewCode } from "./new-code.ts";
-import { mayHandleErrors, onlyLogs } from "./roles.ts";
+import { isRegistered, mayHandleErrors, onlyLogs } from "./roles.ts";
 import type { Search, Trail } from "./search.ts";
 import { followWrites } from "./shared-memory.ts";
 import { followStored } from "./stored-functions.ts";
@@ -75,12 +75,17 @@ export class Reach implements Search {
     if (requests === undefined) this.addAll(ran, "runs without a request");
     if (!this.#isFirst(ran, "callers")) return;
     const callers = callersOf(ran, evidence);
-    const isCalledByName = callers.some((one) => this.#hasRunAfterStart(scopeOf(one)));
+    const isCalledByName = callers.some(
+      (one) => !one.calls.some(([root]) => root === "super") && this.#hasRunAfterStart(scopeOf(one)),
+    );
     for (const call of callers) {
       const caller = scopeOf(call);
       const isAtStart =
         caller.kind === "file" || (evidence.runs.ranIn(caller, "start") && !this.#hasRunAfterStart(caller));
       if (isAtStart) followStored(call, ran, isCalledByName, this);
+      // A method that the project calls itself is no hook of a framework, whatever its name.
+      if (isAtStart && call === ran.parent && isClass(ownerOf(call)) && isCalledByName && call.names[0] !== "catch")
+        continue;
       if (isAtStart) this.#addRegistered(call);
       else if (isDispatch(call, ran, callers, evidence)) continue;
       else if (call === ran.parent && this.#hasRunAfterStart(caller)) this.#addRuns(caller, { step });
@@ -88,7 +93,7 @@ export class Reach implements Search {
         this.follow(call, { step: "further" });
     }
     for (const call of untakenCallsAbove(ran, evidence)) this.follow(call, { step: "further" });
-    if (ran.parent?.decorators.length) this.#addRegistered(ran.parent);
+    if (ran.parent && isRegistered(ran.parent)) this.#addRegistered(ran.parent);
   }
 
   /** One refusal in the test runs an error handler, but each route needs it. */
