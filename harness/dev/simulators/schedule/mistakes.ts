@@ -79,7 +79,11 @@ export const overtaken: Mistakes = ({ log }) => {
   const stageOf = ({ phase, isOfOpening }: WorldTrial): number =>
     phase.title === REPEATS ? 0 : isOfOpening ? 1 : phase.restarts || phase.title.includes("states") ? 3 : 2;
   return plays.flatMap((one, at) => {
-    const earlier = plays.slice(0, at).find((other) => stageOf(other) > stageOf(one));
+    // Later turns of the opening races compete with the rest.
+    const isLaterRace =
+      one.phase.situation === "races" &&
+      plays.slice(0, at).some(({ phase, route }) => phase === one.phase && route === one.route);
+    const earlier = plays.slice(0, at).find((other) => stageOf(other) > Math.max(stageOf(one), isLaterRace ? 2 : 0));
     return earlier ? `${earlier.id} ran before ${one.id}` : [];
   });
 };
