@@ -79,6 +79,7 @@ test.each([
   ["const hooks = { undo: [audit] };", "run(hooks[kind])", "join pay"],
   ["let hook; function later(one) { /*@start*/ hook = one; } later(audit);", "hook()", "join pay"],
   ["const safely = retrying(audit);", "safely()", "join pay"],
+  ['function poll() { /*@start,idle*/ query("select 1 from payments"); audit().catch(log); }', "", "join pay"],
   ['boss.work("undo", audit);', 'boss.send("undo")', "join pay"],
   ['app.addHook("onTimeout", audit);', "", "all"],
   ['process.on("SIGTERM", audit);', "", "join"],

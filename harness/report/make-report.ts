@@ -140,7 +140,7 @@ function withoutSummary(
     ...objectsIn(routeGroupsIn(history.scenarios)),
     ...searchIn(judgement),
     ...(since && { since }),
-    ...(run?.resume && isUnfinished(history) && { resume: run.resume }),
+    ...(run?.resume && isUnfinished(history) && !hasNothingSelected(history) && { resume: run.resume }),
     ...(run?.shard && { shard: run.shard }),
     ...(causes.length > 0 && { causes }),
     ...(orders.length > 0 && { orders }),
@@ -187,4 +187,9 @@ function isUnfinished({ ending, scenarios }: Judgement["history"]): boolean {
   return (
     ending === "interrupted" || ending === "cut" || scenarios.some(({ scenario }) => scenario.skipKind === "no-time")
   );
+}
+
+/** Whether `--since` has left no trial with which a run could go on. */
+function hasNothingSelected({ selections = [] }: Judgement["history"]): boolean {
+  return selections.length > 0 && selections.every(({ selection }) => selection.changed.length === 0);
 }

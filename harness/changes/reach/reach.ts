@@ -98,6 +98,8 @@ export class Reach implements Search {
 
   /** One refusal in the test runs an error handler, but each route needs it. */
   #addRegistered(piece: Piece): void {
+    // A job that first runs at the start registers nothing with `settle().catch(…)`.
+    if (this.#hasRunAfterStart(scopeOf(piece)) && piece.calls[0]?.join(".") === ".catch") return;
     const declared = declaredRoutesOf(piece);
     if (declared) this.add(piece.defines ? [] : declaredRequests(piece, declared, this.evidence));
     else if (
