@@ -96,8 +96,8 @@ async function measure(
   };
   const readings: RateReading[] = [];
   const afterRate = async (rate: number): Promise<void> => {
-    const wrong = await wrongSoFar(ready, counts, readings.at(-1)?.wrong).catch(() => undefined);
-    if (wrong) readings.push({ rate, wrong });
+    const sums = await wrongSoFar(ready, counts, readings.at(-1)?.wrong).catch(() => undefined);
+    if (sums) readings.push({ rate, ...sums });
   };
   const traffic = { stop, judge: JUDGE, usualMs: idle.latencyMs, progress };
   const { stillDown, gap } = await runTraffic({ ...load, afterRate, beforeOverload }, traffic);

@@ -5,6 +5,8 @@ import { rateText } from "../report/load-words.ts";
 export interface RateReading {
   readonly rate: number;
   readonly wrong: readonly string[];
+  /** Those of them that would have failed a load of this length for lost updates. */
+  readonly overwritten?: readonly string[];
 }
 
 interface Onset {
@@ -28,4 +30,11 @@ export function onsetOf(names: readonly string[], readings: readonly RateReading
     };
   const before = clean.length > 0 ? `and did not show before at up to ${highest}` : "the first rate that was checked";
   return { rate: first.rate, text: `It began at ${rateText(first.rate)} journeys/s, ${before}` };
+}
+
+/** The sums that had lost only some updates when they were first wrong. A timer that sweeps a sum takes most at once. */
+export function overwrittenEarly(readings: readonly RateReading[] = []): readonly string[] {
+  return readings.flatMap(({ overwritten = [] }, at) =>
+    overwritten.filter((name) => readings.findIndex(({ wrong }) => wrong.includes(name)) === at),
+  );
 }

@@ -18,6 +18,8 @@ export interface Counted {
   readonly sites: readonly Site[];
   readonly late: ReadonlySet<string>;
   readonly hasFaults: boolean;
+  /** The sums that had lost some updates at a lower rate. */
+  readonly overwrittenEarly?: readonly string[];
 }
 
 export interface SumFinding {
@@ -132,7 +134,9 @@ function excuseOf(
   const users = journeys.reduce((sum, one) => sum + books.finished(one), 0);
   const isUnexplained = (one: SumFinding): boolean => one.count > books.sum("repeats", own) + failed;
   const isPurged = all.some((one) => one.site.name === site.place && one.harm === "lost" && isUnexplained(one));
-  if ((count > users / 2 && isUnexplained(finding)) || (isPurged && site.kind !== "calls"))
+  // In an overload, two routes that move a sum both ways can overwrite most updates.
+  const isRace = harm === undefined && counted.overwrittenEarly?.includes(site.name);
+  if ((count > users / 2 && isUnexplained(finding) && !isRace) || (isPurged && site.kind !== "calls"))
     return gap(`No repeat explains so many, so a timer may change it. ${ignore}`);
   if (harm !== "twice" && books.stopped >= count && (harm === undefined || site.kind === "state"))
     return gap("The service may have undone the work of users who stopped halfway: use a lower rate");

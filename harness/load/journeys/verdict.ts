@@ -13,9 +13,9 @@ import type { LoadViolation } from "../report/load-report.ts";
 import type { Books } from "./books.ts";
 import { QUIET_MS } from "./clean-plays.ts";
 import { isRead, type JourneyStep, routesOf } from "./journey.ts";
-import { onsetOf, type RateReading } from "./onset.ts";
+import { onsetOf, overwrittenEarly, type RateReading } from "./onset.ts";
 import type { ReadyJourneys } from "./ready-journeys.ts";
-import { findingText, mayStillHide, type SumFinding, sumFindings } from "./sum-findings.ts";
+import { type Counted, findingText, mayStillHide, type SumFinding, sumFindings } from "./sum-findings.ts";
 import { growth, type Site, type Sums } from "./sums.ts";
 
 /** The default wait for late work after faults. A job that a fault hit may wait for its lease to expire. */
@@ -24,7 +24,7 @@ const AFTER_FAULT_MS = 65_000;
 const BETWEEN_STEPS_MS = 10_000;
 const SHOWN_MAX = 4;
 
-export interface Counts {
+export interface Counts extends Pick<Counted, "overwrittenEarly"> {
   readonly books: Books;
   readonly before: Sums;
   readonly hasFaults: boolean;
@@ -59,13 +59,16 @@ export async function wrongSoFar(
   ready: ReadyJourneys,
   counts: Counts,
   known: readonly string[] = [],
-): Promise<readonly string[] | undefined> {
+): Promise<Omit<RateReading, "rate"> | undefined> {
   const { late, quietMs } = ready.plays;
   const sites = judgedSites(ready).filter(({ name }) => !late.has(name));
   let end = await settledSums(ready, counts, sites, 0, 0);
   if (end.found.some(({ site }) => !known.includes(site.name)))
     end = await settledSums(ready, counts, sites, quietMs, BETWEEN_STEPS_MS);
-  return end.isQuiet ? end.found.map(({ site }) => site.name) : undefined;
+  const overwritten = end.found.flatMap(({ site, isOverwritten, excuse }) =>
+    isOverwritten && !excuse ? site.name : [],
+  );
+  return end.isQuiet ? { wrong: end.found.map(({ site }) => site.name), overwritten } : undefined;
 }
 
 async function settledSums(
@@ -87,7 +90,8 @@ export async function verdictOf(ready: ReadyJourneys, ended: Ended): Promise<Ver
   const { books, hasFaults, leftMs, earlier } = ended;
   const { file } = stage.target;
   const sites = judgedSites(ready);
-  const look = (quietMs: number) => settledSums(ready, ended, sites, quietMs, leftMs());
+  const counts = { ...ended, overwrittenEarly: overwrittenEarly(ended.readings) };
+  const look = (quietMs: number) => settledSums(ready, counts, sites, quietMs, leftMs());
   let end = await look(plays.quietMs);
   const isCut = (file.work?.comesBackMs ?? 0) > leftMs();
   const patienceEnd =
