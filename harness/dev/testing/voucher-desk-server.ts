@@ -1,5 +1,5 @@
 /** A test service whose repeats run again, and whose used keys get a 200. With `BROKEN`, that 200 is a plain replay. */
-import { query, serve, transaction } from "./studio-kit.ts";
+import { query, refusal, serve, transaction } from "./studio-kit.ts";
 
 await query(`select pg_advisory_xact_lock(1);
   create table if not exists vouchers (id int primary key, status text);
@@ -18,6 +18,7 @@ serve(
     "POST /deposits": () => query("update wallets set balance = balance + 70"),
     "POST /fees": () => query("update wallets set balance = balance - 30"),
     async "POST /notes"({ key, body: { topic } }) {
+      if (key === "undefined") throw refusal(400);
       const isNew = await query("insert into notes values ($1, $2) on conflict do nothing returning 1", key, topic);
       const [stored] = (await query("select topic from notes where key = $1", key)) ?? [];
       return { outcome: stored === topic || process.env["BROKEN"] ? "saved" : "other-topic", isReplay: !isNew };

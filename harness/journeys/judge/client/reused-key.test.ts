@@ -27,6 +27,7 @@ test.each([
     answered("clean", ["A", "A"], ["first", "replay"]),
     answered("clean", [OTHER], ["echo"]),
     answered("clean", ["A", OTHER], ["first", wording]),
+    answered("clean", ["A", "A with an invalid topic"], ["first", wording]),
     answered("variation", ["A", OTHER], ["first", wording]),
   ]);
   expect(trialResults(route).map(([, result]) => result.state)).toEqual([state]);

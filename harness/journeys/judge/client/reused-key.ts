@@ -31,14 +31,17 @@ export function reusedKeyQuestion({ facts }: RouteGroup, { words, end }: RouteTr
 
 function usualResponses(group: RouteGroup, trial: RouteTrial, last: ReadResponse): readonly ReadResponse[] {
   const { responses, earlier = [], repeat = [], otherRepeats = [] } = trial.end;
+  const own = [responses, earlier, repeat, otherRepeats].flat().filter(({ member }) => member !== last.member);
+  // Other baselines may reuse a key too, and so have the same refusal.
+  const owners = [group.name, ...own.map(({ member }) => member)];
   const baselines = group.trials.filter(({ kind }) => kind === "clean");
-  const all = [responses, earlier, repeat, otherRepeats, ...baselines.map(({ end }) => end.responses)].flat();
   // A replay may echo the new payload. It then looks like the success that this request gets under an unused key.
   const withUnusedKey = baselines.filter(
     ({ sent, story }) => responses.length > 1 && story === trial.story && sent[0] === last.member,
   );
   return [
-    ...all.filter(({ member }) => !keyUseIn(group, { kind: "variation", sent: [member] })),
+    ...own,
+    ...baselines.flatMap(({ sent, end }) => (sent.every((member) => owners.includes(member)) ? end.responses : [])),
     ...withUnusedKey.flatMap(({ end }) => end.responses.slice(0, 1)),
   ];
 }
