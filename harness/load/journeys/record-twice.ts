@@ -56,7 +56,7 @@ export async function recordTwice(
   };
   const start = await target.checkpoint();
   const others = grouped(await record(), ({ route }) => route);
-  await target.restore(withSkippedIds(start));
+  await target.restore(file.fixedIds ? start : withSkippedIds(start));
   // If the test fails, retries with the original ids and a restart. It may rely on its ids, or the service may keep
   // state in memory.
   const requests = await record().catch(async (error: unknown) => {

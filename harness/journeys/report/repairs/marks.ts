@@ -25,6 +25,8 @@ export function markRepair(
     guard && note(guard.step, () => "this changes no row, but the request goes on"),
     effect && mark(effect.step, () => "the repeat has its effect again"),
   ].flatMap((one) => one ?? []);
+  const isAtomic =
+    first?.end !== undefined && writesOf(again, deeds).some((one) => isStatement(one) && one.end === first.end);
   const work =
     again.change.kind === "call"
       ? "Queue the call in the same transaction, or give it a key that names this row."
@@ -32,7 +34,11 @@ export function markRepair(
   const check = guard
     ? "Check the row count of that update before the work. If it is 0, respond without the work."
     : `Begin with an update that requires ${site} to be ${valueInWords(marked.expected)}. If it changes no row, respond without the work.`;
-  return { title: `do the work only if this request has changed ${site}`, text: `${check} ${work}`, notes };
+  return {
+    title: `do the work only if this request has changed ${site}`,
+    text: isAtomic ? check : `${check} ${work}`,
+    notes,
+  };
 }
 
 /** Prefers the statements that name the column. */

@@ -175,6 +175,7 @@ td.fail { color: var(--harm); }
 .after { margin-top: 14px; }
 #checked > div { margin-top: 20px; }
 .lead { font-size: 16px; line-height: 24px; color: var(--soft); margin-top: 6px; }
+#questions > li + li { margin-top: 16px; }
 .reasons { margin-top: 16px; padding: 10px 14px; background: var(--fault-tint); border-radius: 4px; }
 .facts { margin-top: 8px; }
 .facts li { padding-block: 5px; border-bottom: 1px solid var(--line); overflow-wrap: anywhere; }
