@@ -71,7 +71,7 @@ export async function saveSnapshots(
         : []),
       ...new Set(
         objects.flatMap(({ object, hasLostGuard }) =>
-          hasLostGuard ? `a step of ${object} had no effect and now books, so the lines of its states stay` : [],
+          hasLostGuard ? `a step of ${object} had no effect and now has one, so the lines of its states stay` : [],
         ),
       ),
       ...[...unsafe].map(

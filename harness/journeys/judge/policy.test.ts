@@ -12,7 +12,9 @@ import { assess, levelOf } from "./assessment.ts";
 import { routeQuestions } from "./repeat-question.ts";
 import { isProved } from "./route-defects.ts";
 import { reviewTrial } from "./route-judge.ts";
+import { routeNotes } from "./route-notes.ts";
 import { rolesIn } from "./route-roles.ts";
+import { routeTallies } from "./route-tallies.ts";
 
 type Changes = readonly StateChange[];
 
@@ -221,4 +223,32 @@ test("a route is proved only if a planted defect would fail it, and its records 
   const [session, both] = [tried([row("sessions")]), tried([row("sessions"), order()])];
   expect([isProved(session), isProved(both)]).toEqual([false, true]);
   expect(rolesIn(both)).toEqual([{ name: "sessions", kind: "log", source: "name" }]);
+});
+
+describe("a status that a kill leaves", () => {
+  const KILL = { kind: "fault", fault: { id: "kill", member: "A", place: "bookings" } } as const;
+  const run = (tila: string) => row("sync_history", { tila });
+  const withStatus = (status: string, unread: string[] = []) => {
+    const trial = played("A500 A201", [state(), run(status), run("done")], KILL, { isSecondPlay: true });
+    const judged = route([state(), run("done")], { ...listing("sync_history"), unread }, undefined, [trial]);
+    return `${ruling(judged, trial)} ${JSON.stringify([routeTallies(judged), routeNotes(judged)])}`;
+  };
+
+  test("is asked about by name, also in a log that the service reads", () => {
+    expect(withStatus("running")).toMatch(/^question .*sync_history.tila.*running.*no finished request/);
+  });
+
+  test("is named in a note if nothing reads the log", () => {
+    expect(withStatus("running", ["sync_history"])).toMatch(/^note log .*running.*no finished request/);
+  });
+
+  test.each(["failed", "interrupted", "done"])("is right if a recovery has made it %s", (status) => {
+    expect(withStatus(status)).toMatch(/^note log (?!.*no finished)/);
+  });
+});
+
+test("a failed request that keeps its price must not lose its row, even an unread one", () => {
+  const debit = () => set("credits", "50", "20", "users");
+  const judged = route([debit(), row("adverts")], { ...REFUSES, unread: ["adverts"] });
+  expect(ruling(judged, played("A500 A409", [debit()], FAULT))).toMatch(/^failure/);
 });

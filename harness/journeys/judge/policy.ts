@@ -18,6 +18,7 @@ import { isFailedTry, looksLikeFailedTry } from "./roles/failed-tries.ts";
 import { likenessOf } from "./roles/likeness.ts";
 import { hasClearQuantity, mayHaveQuantity } from "./roles/quantities.ts";
 import { isCounted, promisesOnce, type Role, roleOf } from "./roles/roles.ts";
+import { strandedStatusAt } from "./roles/stranded-status.ts";
 import { isLeftLock, isMarkOfRetry, isReversed, isWrongQuantity, mayBeLostOrRepeated } from "./signs.ts";
 import type { Comparison } from "./violation.ts";
 
@@ -129,7 +130,7 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "log",
     level: "note",
-    when: 'The table is a log without a quantity, and no request of the trial promises "once"',
+    when: 'The table is a log without a quantity, and no request of the trial promises "once". This does not excuse a status that only a kill leaves, if the service reads the table',
     because: "it counts as a log",
     applies: ({ role }) => role?.kind === "log",
   },
@@ -275,7 +276,21 @@ function caseOf(difference: StateDifference, comparison: Comparison): Case {
   const { group, trial } = comparison;
   const isOnce = promisesOnce(group) || trial.sent.some((member) => member in group.facts.onceBy);
   const likeness = doubtAboutCall(group, difference) ?? likenessOf(difference, comparison);
-  return { ...comparison, difference, isOnce, role: roleOf(group, difference, isOnce), likeness };
+  const role = roleOf(group, difference, isOnce);
+  if (role?.kind === "log" && isStrandedInUse(difference, comparison))
+    return {
+      ...comparison,
+      difference,
+      isOnce,
+      role: undefined,
+      likeness: "it may be a log, but the service reads it",
+    };
+  return { ...comparison, difference, isOnce, role, likeness };
+}
+
+function isStrandedInUse(difference: StateDifference, { group, trial }: Comparison): boolean {
+  const isRead = !group.facts.unread.includes(difference.change.place);
+  return trial.fault?.id === "kill" && isRead && strandedStatusAt(group, trial, difference) !== undefined;
 }
 
 /**

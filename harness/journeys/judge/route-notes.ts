@@ -9,6 +9,7 @@ import { isWrong } from "./assessment.ts";
 import { isExtraRow, isListedIn } from "./differences.ts";
 import { cleanOf, writesOfRepeat, writesOfRequest } from "./right-ends.ts";
 import { isInbox, roleOf } from "./roles/roles.ts";
+import { strandedStatusIn } from "./roles/stranded-status.ts";
 import { assessmentsOf } from "./route-tallies.ts";
 
 export function routeFootprints(group: RouteGroup): WatchedTables["footprints"] {
@@ -51,13 +52,33 @@ export function routeNotes(group: RouteGroup): Record<"notes" | "serverErrors", 
   const distinct = [...grouped(all, ({ topic }) => topic).values()].map(([first]) => first);
   const remarks = (group.facts.remarks ?? []).map((text) => `${group.facts.route}: ${text}`);
   return {
-    notes: [...unsaved(group), ...distinct.map(({ text }) => text), ...halfDone(group), ...remarks].map(plainPlaces),
+    notes: [
+      ...unsaved(group),
+      ...distinct.map(({ text }) => text),
+      ...halfDone(group),
+      ...strandedByKill(group),
+      ...remarks,
+    ].map(plainPlaces),
     serverErrors: distinct.flatMap(({ topic, text }) => (topic === "server-error" ? plainPlaces(text) : [])),
   };
 }
 
 function unsaved({ facts: { isUnsaved, route } }: RouteGroup): readonly string[] {
   return isUnsaved ? [`${route} is new or has changed. To save what its repeat does, run with --update-routes`] : [];
+}
+
+/** Names a status that a kill leaves in a trial that passes. A client with a key retries, so its claim is no such status. */
+function strandedByKill(group: RouteGroup): readonly string[] {
+  const all = [...assessmentsOf(group)].flatMap(([{ fault, end, words }, assessment]) => {
+    if (fault?.id !== "kill" || isWrong(assessment) || group.name in group.facts.onceBy) return [];
+    const tolerated = assessment.differences.map(({ difference }) => difference.change);
+    return [...tolerated, ...(end.beforeRetry ?? [])].flatMap((change) => {
+      const status = !isListedIn(group.rules.ignore, { change, side: "extra" }) && strandedStatusIn(group, change);
+      const when = tolerated.includes(change) ? "" : " and before a retry";
+      return status ? { ...status, text: `after ${words}${when}, ${status.what} is ${status.found}` } : [];
+    });
+  });
+  return [...grouped(all, ({ what }) => what).values()].map(([{ text }]) => text);
 }
 
 /**

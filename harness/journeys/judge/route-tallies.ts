@@ -20,6 +20,9 @@ import { isSurplus } from "./differences.ts";
 import { callRuleLine, fallbackChoices } from "./fallbacks.ts";
 import { FORMER_NOTES, OF_WHOLE_ROUTE } from "./policy.ts";
 import { doubtAboutCall, moneyIn } from "./roles/calls.ts";
+import { strandedStatusAt } from "./roles/stranded-status.ts";
+
+const SWEEP = { when: "if a sweep ends it within a time, such as 60 s", line: "work: { comesBackMs: 60000 }" };
 
 /** Judges every trial of a route except the baselines, and caches the results. */
 export const assessmentsOf = onceFor((group: RouteGroup): ReadonlyMap<RouteTrial, Assessment> => {
@@ -140,6 +143,7 @@ function tallyOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment, w
   const isOfRoute = OF_WHOLE_ROUTE.includes(rule);
   // If the closest baseline sent no request, extra rows after a fault are a partial execution, and not a duplicate.
   const isPart = trial.fault !== undefined && clean.sent.length === 0;
+  const stranded = level === "question" ? strandedStatusAt(group, trial, difference) : undefined;
   return {
     source: difference.change.kind === "call" ? "call" : "table",
     site: isOfRoute ? group.facts.route : siteOfDifference(difference),
@@ -147,7 +151,7 @@ function tallyOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment, w
     isProof: level === "failure",
     isMain: false,
     amounts: {
-      ...amountsOf(difference, assessment),
+      ...(stranded ?? amountsOf(difference, assessment)),
       sent: plainPlaces(wordsOf(trial, assessment)),
       after: clean.words,
     },
@@ -155,7 +159,10 @@ function tallyOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment, w
       ? routeChoices(group, because)
       : rule === "fallback"
         ? fallbackChoices(group, trial)
-        : choicesAt(group, difference, trial.fault !== undefined),
+        : [
+            ...choicesAt(group, difference, trial.fault !== undefined),
+            ...(stranded && !group.hasWaited ? [SWEEP] : []),
+          ],
   };
 }
 

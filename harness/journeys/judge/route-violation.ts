@@ -13,6 +13,7 @@ import type { Assessment } from "./assessment.ts";
 import { brokenRulesText } from "./broken-rules.ts";
 import { byHarm } from "./roles/rank.ts";
 import { isOfState, mainDifference, withStatisticsLast } from "./roles/shown-difference.ts";
+import { strandedStatusAt } from "./roles/stranded-status.ts";
 import { amountsOf, routeLineOf, wordsOf } from "./route-tallies.ts";
 
 const OTHERS_NAMED_MAX = 3;
@@ -41,7 +42,11 @@ export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment:
   const [last] = Object.values(trial.refused);
   const kept =
     response && !worst && clean.sent.length === 0 ? differences.map((one) => one.difference.change.place) : [];
+  const [stranded] = differences.flatMap(
+    ({ difference: one }) => (one.side === "extra" && strandedStatusAt(group, trial, one)) || [],
+  );
   const details = [
+    stranded && `A row stays in which ${stranded.what} is ${stranded.found}`,
     also.length > 0 && `Also wrong: ${also.join(", ")}`,
     brokenRules && !response?.ownerRules && `Also, ${brokenRulesText(brokenRules)}`,
     kept.length > 0 && `The failed try has left a write in ${[...new Set(kept)].join(", ")}`,

@@ -26,9 +26,11 @@ import { redacted } from "../../model/target/secrets.ts";
 import { candidateIdOf, type PlannedTrial } from "../plans/planned-trial.ts";
 import { CandidateLog, type CandidateName } from "./candidate-log.ts";
 import type { CleanPlays } from "./clean/clean-plays.ts";
+import { probeCalls } from "./clean/doubled-calls.ts";
 import { learnKeptTimes } from "./clean/kept-times.ts";
 import { isWrong } from "./ending/ending.ts";
 import type { Findings, NamedPlan } from "./findings.ts";
+import { judgeDoubledCall } from "./follow-up/doubled-call.ts";
 import { explainFailure } from "./follow-up/explain-failure.ts";
 import type { Healer } from "./follow-up/healing.ts";
 import { isMinorLoss } from "./follow-up/minor-loss.ts";
@@ -38,6 +40,9 @@ import { OPTIONAL_STEP, reachedPlay } from "./reached-play.ts";
 import { type Facts, groupOf, trialsApart } from "./recorded-group.ts";
 import { type Played, TrialPlayer } from "./trial-player.ts";
 import { Turn } from "./turn.ts";
+
+/** The columns that earn no tick while a call is not compared. */
+const COMPARING = ["retry", "at-once", "races", "errors", "crash"] as const;
 
 interface Controlling {
   readonly hasTrials?: boolean;
@@ -63,6 +68,7 @@ export class RouteRun {
   #provenIn = 0;
   /** The last play of the latest phase, unless that play or a control run has shown the request to work as recorded. */
   #unproven: Play | undefined;
+  #hasProbedCalls = false;
   readonly player = new TrialPlayer(this);
 
   constructor(plays: CleanPlays, facts: Facts, findings: Findings) {
@@ -146,6 +152,7 @@ export class RouteRun {
   /** Checks that the request still behaves as recorded without a fault. Throws `ControlLost` otherwise. */
   async control(): Promise<void> {
     await this.player.control();
+    await this.#judgeDoubledCalls();
     [this.#unproven, this.needsControl] = [undefined, false];
   }
 
@@ -171,9 +178,10 @@ export class RouteRun {
     if (this.needsControl && (target.hasMemory || !mayWait?.())) await this.control();
   }
 
-  /** Makes a trial of each clean sequence that has seemed to break one of the target file's `rules`. */
+  /** Makes a trial of each clean sequence that has doubled a call, or has seemed to break one of the target file's `rules`. */
   async tryCleanBreaches(): Promise<void> {
     const { plays } = this;
+    await this.#judgeDoubledCalls();
     for (const plan of plays.breaches.plans((sequence) => plays.rulesBrokenBy(sequence))) {
       const { play } = (await this.#try(plan)) ?? {};
       if (!play?.end.isSecondPlay) continue;
@@ -278,19 +286,42 @@ export class RouteRun {
     findings.add(trial, second.review);
     if (isWrong(second.review) || second.play.end.healedBy) findings.add(trial, review);
     // Unfinished work that may still complete is not recorded as a failure, so later trials are still confirmed.
-    if (second.review.level === "failure" && !second.play.end.storedIn) {
-      const stillFails = (): boolean => this.player.review(second.play).level === "failure";
-      const situation = this.player.situationOf(plan);
-      findings.addFailure({
-        ...trial,
-        situation,
-        wrong: second.review.wrong,
-        isSlow: second.play.isHanging,
-        stillFails,
-      });
-      this.plays.tools.stage.trialWatch?.fail(this.record());
-    }
+    if (second.review.level === "failure" && !second.play.end.storedIn) this.#noteFailure(trial, second);
     return second;
+  }
+
+  #noteFailure(trial: NamedPlan, { play, review }: Played): void {
+    const stillFails = (): boolean => this.player.review(play).level === "failure";
+    const situation = this.player.situationOf(trial.plan);
+    this.findings.addFailure({ ...trial, situation, wrong: review.wrong, isSlow: play.isHanging, stillFails });
+    this.plays.tools.stage.trialWatch?.fail(this.record());
+  }
+
+  async #judgeDoubledCalls(): Promise<void> {
+    for (const doubled of this.plays.target.noise.doubledCallsOf(this.name).values()) {
+      if (!doubled.isOpen) continue;
+      const found = await judgeDoubledCall(this.player, doubled);
+      doubled.isOpen = false;
+      const id = doubled.call.place;
+      for (const situation of doubled.recurs ? COMPARING : [])
+        this.candidates.leaveOpen(
+          { situation, id },
+          `the calls to ${id} were not compared, because clean plays differ in them`,
+        );
+      if (found && "play" in found) {
+        this.trials.push(found.play.record());
+        this.#noteFailure(this.player.named(found.play.trial.plan), found);
+      } else if (found) this.gaps.push(found);
+    }
+  }
+
+  /** Checks once whether a call at one of these places also varies without a disturbance. */
+  async probeCalls(places: readonly string[]): Promise<void> {
+    const { changes } = (await this.plays.of([this.name])).trial.end;
+    const isAboutCall = changes.some(({ kind, place }) => kind === "call" && places.includes(place));
+    if (!isAboutCall || this.#hasProbedCalls || this.plays.restoring.restarts) return;
+    this.#hasProbedCalls = true;
+    await probeCalls(this.plays, changes);
   }
 
   /** Whether earlier trials have already shown this result, so that confirming it would add nothing. */
@@ -320,6 +351,7 @@ export class RouteRun {
   /** Reruns a suspicious trial after a control run, with all waits. Only this confirmation can fail a route. */
   async confirm(plan: TrialPlan, first?: Played): Promise<Played | null> {
     await this.control();
+    if (first) await this.probeCalls(first.review.places);
     const second = await secondPlay(this.player, plan, first);
     if (second === null) {
       this.noteMissed(plan);

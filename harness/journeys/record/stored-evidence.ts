@@ -14,6 +14,7 @@ import { SMALL_NUMBER_MAX } from "../../model/run/tolerances.ts";
 import { type ChangedRow, changedRows, tablesIn } from "../play/state/checkpoint.ts";
 import { cellsOf } from "../play/state/row-cells.ts";
 import { isSpreadId } from "../play/state/spread-ids.ts";
+import { isUnixTime } from "../play/state/unix-times.ts";
 import { amountsAmong, runningSumsOf, stepOf } from "./booked-numbers.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
@@ -50,7 +51,7 @@ export function storedEvidence(
   };
 }
 
-function isMessage({ table, after = {} }: ChangedRow): boolean {
+export function isMessage({ table, after = {} }: ChangedRow): boolean {
   return table.dependency !== undefined && Object.values(cellsOf(after)).some((one) => FOR_A_PERSON.test(one ?? ""));
 }
 
@@ -117,7 +118,7 @@ function numbersOf(changed: ChangedRow, one: JourneyRequest) {
   const isId = (value: string): boolean =>
     request.path.split(/[/?]/).includes(value) || [...tablesIn(settled).values()].some(({ rows }) => rows.has(value));
   return Object.entries(cellsOf(row)).flatMap(([column, value]) => {
-    if (value === null || !isNumeric(value)) return [];
+    if (value === null || !isNumeric(value) || isUnixTime(changed, column, value, one.before)) return [];
     const type = table.key.includes(column) || isSpreadId(settled, value) ? "id" : table.types?.[column];
     const same = fields.flatMap(([pointer, other]) =>
       isNumeric(other) && Number(other) === Number(value) ? pointer : [],

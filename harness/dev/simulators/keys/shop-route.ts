@@ -135,6 +135,7 @@ export function shopRoute(setting: Setting) {
       repeat: { effect: "changes-nothing", status: 200 },
       ...setting.facts,
     },
+    probeCalls: async () => undefined,
     record: () => ({ facts: {}, rules: { ignore: [] } }),
     judge: { hasOtherEffect: differs, runsAgain: differs, sideTablesOf: () => [] },
     player: { play, reviewInFull: () => review },

@@ -4,6 +4,7 @@ import type { Random } from "../../../core/random.ts";
 import { LATE_WRITE_MS, StrayWrites } from "../../../journeys/play/background/stray-writes.ts";
 import type { CleanPlays } from "../../../journeys/play/clean/clean-plays.ts";
 import { ControlLost } from "../../../journeys/play/clean/control.ts";
+import { Noise } from "../../../journeys/play/clean/noise.ts";
 import type { Findings } from "../../../journeys/play/findings.ts";
 import type { Facts } from "../../../journeys/play/recorded-group.ts";
 import { RouteRun } from "../../../journeys/play/route-run.ts";
@@ -33,6 +34,7 @@ export function environmentOf(index: number) {
     trialPlans: new Set<object>(),
     signIns: { mayHelp: () => false, mayHelpRetry: () => false },
     strays: new StrayWrites(),
+    noise: new Noise([]),
     settle: () => undefined,
   };
 }

@@ -35,7 +35,7 @@ export function walkerOn(machine: Machine, { actions = ACTIONS, saved = [], fact
       step,
       from,
       to: { ...from, path, next: new Map() },
-      sent: { route: site, response: { status: next ? 200 : 409 } } as Passage["sent"],
+      sent: { changes: [], route: site, response: { status: next ? 200 : 409 } } as unknown as Passage["sent"],
       outcome: next ? "books" : "refused",
       changes: [],
       moves: next ? [{ site, amount: 5, pattern: { place: site } }] : [],

@@ -13,7 +13,7 @@ import {
 } from "../../../model/run/state-changes.ts";
 import { isNamedAsQuantity, isState, senseOfColumn, senseOfTable } from "../../../model/run/usual-names.ts";
 import { differencesFrom, isExtraRow } from "../differences.ts";
-import { isOfEachTry, playsFor, writesOfRepeat, writesOfRequest, writesOnce } from "../right-ends.ts";
+import { hasSuccess, isOfEachTry, playsFor, writesOfRepeat, writesOfRequest, writesOnce } from "../right-ends.ts";
 import type { Comparison } from "../violation.ts";
 import {
   isBookkeeping,
@@ -210,7 +210,13 @@ function likeBestEffort(difference: StateDifference, { group, trial, clean }: Co
   }
   const isCaught = trial.fault.id === "write-refused" && trial.end.responses[0]?.reading === "success";
   if (isCaught && !trial.end.isInJob) return "the service goes on without this row";
-  return unread.includes(change.place) ? "the journey never reads the row" : undefined;
+  // A request that has failed for good must not keep the price of the missing row.
+  const hasPaid = trial.end.changes.some(({ cells, was = {} }) =>
+    Object.keys(was).some((column) => isNamedAsQuantity(column) && isNumeric(cells[column])),
+  );
+  return unread.includes(change.place) && (hasSuccess(trial) || !hasPaid)
+    ? "the journey never reads the row"
+    : undefined;
 }
 
 /** Recognizes "last writer wins": two requests overwrite a text, and running them in another order leaves the actual value. */

@@ -34,7 +34,7 @@ export class StrayWrites {
   readonly traced = new Map<string, boolean>();
   /** Checks for writes since the previous trial ended, before the next restore erases them. */
   lastLook: (() => Promise<void>) | undefined;
-  readonly #ended: (EndedTrial & { readonly endedAtMs: number })[] = [];
+  readonly #ended: (EndedTrial & { endedAtMs: number })[] = [];
 
   noteTrial(trial: EndedTrial): void {
     this.#ended.push({ ...trial, endedAtMs: Date.now() });
@@ -44,6 +44,14 @@ export class StrayWrites {
   noteObservation(seen: Omit<Observation, "suspects">, fromMs: number): void {
     const suspects = this.#ended.filter(({ endedAtMs }) => endedAtMs > fromMs - SUSPECT_MS);
     if (seen.wrong.length > 0 && suspects.length > 0) this.observations.push({ ...seen, suspects });
+  }
+
+  /** Keeps the trials that are suspects now, for a write that is noted only after `work`. */
+  async keepingSuspects<Result>(work: () => Promise<Result>): Promise<Result> {
+    const fromMs = Date.now();
+    const result = await work();
+    for (const trial of this.#ended) trial.endedAtMs += Date.now() - fromMs;
+    return result;
   }
 
   async beforeRestore(): Promise<void> {

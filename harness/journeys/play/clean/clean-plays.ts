@@ -28,6 +28,7 @@ import { sendBeforeJob } from "../steps/delayed-job.ts";
 import { takeSteps } from "../steps/play-steps.ts";
 import type { UnseenWrite } from "./blind-spots.ts";
 import { CleanBreaches } from "./clean-breaches.ts";
+import { learnDoubledCalls } from "./doubled-calls.ts";
 import { isSlight, shardedCountersIn } from "./noise.ts";
 import { SharedBaselines } from "./shared-baselines.ts";
 
@@ -367,6 +368,7 @@ export class CleanPlays implements PlaySetting {
     const { noise } = this.target;
     const differences = () => this.differences(play.end.changes, changes);
     this.learnCounters(play.end.changes, changes);
+    await learnDoubledCalls(this, play.end.changes, changes, true);
     // A varying value may have matched by chance in the first two runs, as a connection id or the current minute can.
     if (differences().every(isSlight)) this.learnNoise(play.end.changes, changes);
     // Ignore no further differences for another replica, which may differ only because its cache is cold.

@@ -11,6 +11,7 @@ import { isSamePoint } from "../gate/point-names.ts";
 import { POLL_MS_MAX, QUIET_MS } from "../service/restorable-target.ts";
 import { type Reading, sharesOneProxy, unseenWritesIn } from "./blind-spots.ts";
 import type { CleanPlays } from "./clean-plays.ts";
+import { learnDoubledCalls } from "./doubled-calls.ts";
 import { isSlight } from "./noise.ts";
 import { changesInWords, likelyCause, refusalInWords } from "./play-difference.ts";
 
@@ -57,6 +58,9 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs, steps }: Reco
   const second = await playUntil(plays, [main.name], changes, lateMs, { skipsIds: true });
   if (second.play.open.length > 0) return refused(second);
   plays.learnNoise(second.play.end.changes, changes);
+  await learnDoubledCalls(plays, second.play.end.changes, changes);
+  // The end of the recording may have the late call of an earlier request.
+  await learnDoubledCalls(plays, whole, changes, !plays.isEqual(ends[0] ?? [], whole));
   plays.learnCounters(changes, whole);
   target.noise.leaveOutFilled(main, plays.differences(changes, whole), changes);
   plays.results.learn(first.play, second.play, main.volatile);

@@ -13,6 +13,17 @@ import { RivalWaits } from "../steps/rival-waits.ts";
 
 type Growing = Record<string, Varying[string]>;
 
+/** A call that some clean plays of a request make more often than others. */
+export interface DoubledCall {
+  readonly call: StateChange;
+  /** How often the other plays make it. */
+  readonly usual: number;
+  /** Further clean plays have shown it again, so the trials of its route do not compare the call. */
+  readonly recurs: boolean;
+  /** It still has to be judged. */
+  isOpen: boolean;
+}
+
 /** Whether a difference is only another value in an inserted row, or concerns an expiring Redis key. */
 export function isSlight({ side, change }: StateDifference): boolean {
   return change.expires === true || (side === "other" && change.kind === "insert");
@@ -49,6 +60,7 @@ export class Noise {
   readonly #expiring = new Map<string, Set<string>>();
   /** For each page: the tables that it wrote in the recording, and in no replay. */
   readonly filledOnce = new Map<string, readonly string[]>();
+  readonly #doubledCalls = new Map<string, Map<string, DoubledCall>>();
   readonly #ofRequests = new Set<string>();
   readonly #ignored: readonly string[];
 
@@ -65,6 +77,13 @@ export class Noise {
     const id = JSON.stringify([route, other]);
     const own = this.#ofRoutes.get(id) ?? {};
     this.#ofRoutes.set(id, own);
+    return own;
+  }
+
+  /** The doubled calls of a recorded request, by their places. */
+  doubledCallsOf(request: string): Map<string, DoubledCall> {
+    const own = this.#doubledCalls.get(request) ?? new Map();
+    this.#doubledCalls.set(request, own);
     return own;
   }
 

@@ -8,6 +8,7 @@ import { type Deadline, FINEST_SECONDS } from "../../../model/run/deadline.ts";
 import { isInRedis } from "../../../model/run/writes.ts";
 import type { ChangedRow, Checkpoint } from "./checkpoint.ts";
 import { cellsOf } from "./row-cells.ts";
+import { isMoney } from "./unix-times.ts";
 
 /** A timestamp less far in the future is a creation time or a short lease, and not a deadline. */
 const AHEAD_SECONDS_MIN = 30;
@@ -71,6 +72,8 @@ function timesIn({ place, id, before = {}, after = {} }: ChangedRow) {
   return Object.entries(cellsOf(after)).flatMap(([column, value]) => {
     const at =
       value === old[column] || (column === "expires" && isInRedis({ table: place })) ? Number.NaN : secondsOf(value);
-    return Number.isNaN(at) ? [] : { column, id: JSON.stringify([place, id, column]), at, was: secondsOf(old[column]) };
+    return Number.isNaN(at) || isMoney(column, value ?? "")
+      ? []
+      : { column, id: JSON.stringify([place, id, column]), at, was: secondsOf(old[column]) };
   });
 }

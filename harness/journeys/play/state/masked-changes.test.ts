@@ -59,3 +59,16 @@ test.each([
   };
   expect(withShiftedTimes(stateOf({ id: "1", at }), shift)).toMatchObject(stateOf({ id: "1", at: older }));
 });
+
+const NOW = String(beganMs / 1000);
+test.each([
+  ["julkaisu", NOW, "2061622800", "<2035-05-01T09:00:00Z>"],
+  ["julkaisu", `${NOW}000`, "2061622800000", "<2035-05-01T09:00:00Z>"],
+  ["creditExpiresAt", null, "2061622800", "<2035-05-01T09:00:00Z>"],
+  ["saldo", "1500000000", "2061622800", "2061622800"],
+  ["balance", NOW, "2061622800", "2061622800"],
+  ["balance", "0", NOW, NOW],
+])("%s from %s to %s is read as %s", (column, was, is, read) => {
+  const at = (value: string | null) => ({ atMs: beganMs, states: [stateOf({ id: "1", [column]: value })] });
+  expect(maskedChanges(at(was), at(is), { beganMs, secrets: [] })[0]?.cells).toEqual({ [column]: read });
+});

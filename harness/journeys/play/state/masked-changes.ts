@@ -14,13 +14,14 @@ import { type ChangedRow, type Checkpoint, changedRows, holds } from "./checkpoi
 import type { Deadlines } from "./deadlines.ts";
 import { referencesAmong } from "./references.ts";
 import { cellsOf, RANDOM_ID } from "./row-cells.ts";
+import { isMoney, isUnixTime, unixTimeInWords } from "./unix-times.ts";
 
 /** The values that are shown unhashed: a single word, a recent date, or a placeholder. Other text may be personal data. */
 const READABLE = /^([a-z_.-]{0,24}|[A-Z_]{1,24}|<[\w ]+>|20[2-9]\d-\d\d-\d\d)$/;
 const STATE = /(status|state)=[a-z_ -]{1,32}$/i;
 /** Timestamps are rounded to days. This odd fraction keeps the rounding boundary away from usual periods and simulated delays. */
 const DAY_OFFSET = 0.31;
-/** A number is read as a Unix timestamp only if it is within this many days of now. */
+/** A number within this many days of now is read as a Unix time. For any other, its column must show that. */
 const DAYS_MAX = 400;
 
 export interface Masks {
@@ -41,16 +42,17 @@ export function maskedChanges(
   to: Checkpoint,
   { beganMs, secrets, deadlines, isLeftOut }: Masks,
 ): readonly StateChange[] {
-  const mask = (column: string, value: string): string => {
+  const mask = (column: string, value: string, row: ChangedRow): string => {
     if (isLargeCell(value)) return hashOfFile(value);
     const text = value
       .replace(RANDOM_ID, (id) => (holds(from, id) ? id : "<new id>"))
-      .replace(TIME, (time) => dayOf(time, beganMs));
+      .replace(TIME, (time) => (isMoney(column, value) ? time : dayOf(time, beganMs)));
     const isToken = isTokenField(column) && /^[a-z_.-]+$/i.test(text);
     const isSecret =
       isSecretOrCardField(column) || isToken || isShortSecret(column, text) || redacted(text, secrets) !== text;
     const isReadable = READABLE.test(text) || STATE.test(`${column}=${text}`) || isNumeric(text);
-    return isReadable && !isSecret ? text : hashed(text);
+    if (isSecret || !isReadable) return hashed(text);
+    return isUnixTime(row, column, text, from) ? unixTimeInWords(text) : text;
   };
   const rows = changedRows(from, to);
   const referencesOf = referencesAmong(rows);
@@ -61,7 +63,7 @@ export function maskedChanges(
       ([, one]) => one.ahead < DAYS_MAX * (DAY_MS / 1000),
     );
     const times = Object.fromEntries(ahead.filter(([column]) => !isSecretOrCardField(column)));
-    const change = changeOf(row, mask, Object.keys(times));
+    const change = changeOf(row, (column, value) => mask(column, value, row), Object.keys(times));
     const expires = isInRedis({ table: row.place }) && Boolean((row.after ?? row.before)?.["expires"]);
     const refs = referencesOf(row);
     return change === null

@@ -1,8 +1,10 @@
 /** Parses and shifts the timestamps in stored values. Backdating a lease makes it expire without a real wait. */
+
 import { DATE_AND_SECONDS, epochMsOf, SECONDS_DIGITS, TIME, WHOLE_TIME } from "../../../core/timestamps.ts";
 import { differingIds, withEdits } from "../../../model/run/layered-rows.ts";
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
 import { withRowMap } from "../../../model/run/table-state.ts";
+import { isMoney } from "./unix-times.ts";
 
 export const WHOLE_DATE = /^\d{4}-\d\d-\d\d$/;
 const TIME_IN_JSON = new RegExp(`(?<=":\\s?"?)(?:${TIME.source})(?="?\\s*[,}])`, "g");
@@ -36,7 +38,8 @@ function shiftedTable(name: string, table: TableState, old: TableState | undefin
       if (value === null || value === old?.rows.get(id)?.[column] || isIdentity(table, column)) return [];
       const pattern = shift.isDeep && value.startsWith("{") ? TIME_IN_JSON : WHOLE_TIME;
       const moved = value.replace(pattern, (time, at: number) => {
-        const moves = !isEdgeOfPeriod(time) && shift.moves(epochMsOf(time), `${name}.${column}${fieldAt(value, at)}`);
+        const site = `${name}.${column}${fieldAt(value, at)}`;
+        const moves = !isEdgeOfPeriod(time) && !isMoney(site, time) && shift.moves(epochMsOf(time), site);
         return moves ? shifted(time, shift.seconds) : time;
       });
       return moved === value ? [] : [[column, moved] as const];

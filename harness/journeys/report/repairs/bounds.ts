@@ -1,6 +1,7 @@
 /** Suggests fixes for defects that need neither a race nor a fault. */
 
 import type { EffectBound } from "../../../model/run/effect-bound.ts";
+import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { isAt, isLasting, note } from "../../../report/trace/timeline.ts";
 import type { Repair, Seen } from "./seen.ts";
@@ -54,6 +55,12 @@ const OF_TWO_STEPS = {
   text: "An earlier request has already done this work. Remove it from one of the two handlers, or mark it on the object, and let both check that mark.",
 };
 
+const OF_RETRY = {
+  ...REPAIRS.equalEffects,
+  title: "send each try of this call with the same provider key",
+  text: "Only some requests call twice, so look for a retry after a timeout, or two workers that take one job. Derive the provider key from the operation, outside the retry.",
+};
+
 export function boundRepair(seen: Seen, { kind, effects, repeatsStep }: EffectBound): Repair {
   const places = effects.map(({ place }) => place);
   if (kind === "staleRead") return staleReadRepair(seen, places);
@@ -65,8 +72,9 @@ export function boundRepair(seen: Seen, { kind, effects, repeatsStep }: EffectBo
     (isOfGuard ? first : undefined) ??
     deeds.findLast((one) => isLasting(one) && isAt(one, places)) ??
     statements.find(({ step }) => step.hasKey);
+  const isOfRetry = kind === "equalEffects" && (seen.trial as ConfirmedTrial).plan?.isIntermittent;
   return {
-    ...(repeatsStep ? OF_TWO_STEPS : REPAIRS[kind]),
+    ...(repeatsStep ? OF_TWO_STEPS : isOfRetry ? OF_RETRY : REPAIRS[kind]),
     about: deed?.step,
     facts: ["It needs no race and no error."],
   };

@@ -69,6 +69,11 @@ export function recordOf(
   const filled = journey.target.noise.filledOnce.get(run.facts.route);
   if (filled)
     timed.push(`not compared, because only the first view of ${run.facts.route} writes them: ${filled.join(", ")}`);
+  for (const [place, { isOpen, recurs }] of journey.target.noise.doubledCallsOf(run.name)) {
+    const fact = `${run.facts.route} sometimes repeats its call to ${place} without a fault`;
+    if (isOpen) obstacles.add(fact);
+    else if (recurs) timed.push(redacted(`${fact}, so its trials did not compare that call`, secrets));
+  }
   const envelope = refusalNotes(journey.tools.stage);
   const [first] = journey.routes.keys();
   const sent = journey.gaps?.reached ?? all.map(({ request }) => `${request.method} ${request.path}`);

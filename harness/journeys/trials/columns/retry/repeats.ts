@@ -17,6 +17,8 @@ export async function learnRepeat(run: RouteRun): Promise<void> {
   await plays.of([]);
   const [once, twice] = [await plays.of([name]), await plays.of([name, name])];
   plays.results.learnFromRepeat(twice.play.outcomes, run.judge.sideTablesOf(run.record()));
+  const added = plays.differences(twice.trial.end.changes, once.trial.end.changes).map(({ change }) => change);
+  if (added.every(({ kind }) => kind === "call")) await run.probeCalls(added.map(({ place }) => place));
   const effect = effectOf(run, await withLateStates(run, once, twice));
   run.facts.repeat = { effect, status: twice.trial.end.responses[1]?.status ?? 0 };
   const again = plays.differences(twice.trial.end.changes, once.trial.end.changes);

@@ -5,15 +5,18 @@
  *
  * 1. object-kinds.ts sees that the three requests act on one order.
  * 2. search.ts sends each of them as a new operation, in each state that it reaches.
- * 3. saved-guards.ts finds the steps that the snapshot saw refused, and that now book. They fail.
+ * 3. saved-guards.ts finds the steps that the snapshot saw refused, and that now book. They fail. One that only adds a
+ *    row or sends a message is a question.
  * 4. second-bookings.ts and swallowed-steps.ts find the steps that look harmful without a snapshot. The run asks about
  *    them, unless the owner has answered.
  *
  * The search only points at a step. A trial with a bound then plays that step twice, and decides.
  */
 
-import { breachOf, EFFECT } from "../../../../model/run/effect-bound.ts";
+import { BOUND_NAMES, breachOf, EFFECT } from "../../../../model/run/effect-bound.ts";
+import type { Question } from "../../../../model/run/footprint.ts";
 import { stateName } from "../../../../model/run/object-states.ts";
+import { isListed, lineFor } from "../../../../model/run/writes.ts";
 import { isSameScope, scopeOf } from "../../../../model/target/route-answer.ts";
 import { inTurn, trialOf } from "../../../../plan/trials/trial-steps.ts";
 import { answerOf, customerPartOf, isStrict, mustRun } from "../../experiments/bounds/answers.ts";
@@ -22,6 +25,7 @@ import { tryBound } from "../../experiments/bounds/bound-trials.ts";
 import { effectsOf } from "../../experiments/bounds/step-effects.ts";
 import type { Explored } from "../../experiments/states/explore.ts";
 import { explore, noteStates } from "../../experiments/states/explore.ts";
+import { falseRefusalsOf } from "../../experiments/states/false-refusals.ts";
 import { joinWalk, sequenceInWords } from "../../experiments/states/join-walk.ts";
 import { noteUnplayedLines, noteUnreached } from "../../experiments/states/open-states.ts";
 import { linesInWords, savedSuppliesOf } from "../../experiments/states/saved-lines.ts";
@@ -30,12 +34,15 @@ import type { Marks } from "../../experiments/states/state-graph.ts";
 import { swallowedIn } from "../../experiments/states/swallowed-steps.ts";
 import type { Passage, Walker } from "../../experiments/states/walker.ts";
 import { isNatural } from "../../experiments/states/walker.ts";
+import { ask, wrongPlayOf } from "../../experiments/unpromised.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
 import { forbiddenBooking, tryAnswer, withoutBooking } from "./answer-trials.ts";
 
 interface Suspect extends Pick<BoundPlan, "bound" | "byDefault" | "answers"> {
   readonly walker: Walker;
   readonly passage: Passage;
+  /** Replaces the question about a setting of the route. */
+  readonly question?: Question;
 }
 
 export const tryStates: Phase = async (route, _, routes) => {
@@ -46,6 +53,7 @@ export const tryStates: Phase = async (route, _, routes) => {
   noteUnplayedLines(route, all, routes);
   if (run.plays.losesMemory) return noteMemory(route);
   noteUnreached(route, all, "retry");
+  for (const one of all) noteFalseRefusal(route, one);
   for (const { walker, own } of all)
     for (const passage of own.filter((one) => one.to.path.find(({ breaksRule }) => breaksRule) === one)) {
       const { members, start } = joinWalk(route, walker, passage.from, [passage]);
@@ -65,7 +73,7 @@ export const tryStates: Phase = async (route, _, routes) => {
   if (![...marks.values()].includes("failed")) await tryAnswer(route, all);
 };
 
-async function isConfirmed(route: JourneyRoute, { walker, passage, ...rest }: Suspect): Promise<boolean> {
+async function isConfirmed(route: JourneyRoute, { walker, passage, question, ...rest }: Suspect): Promise<boolean> {
   const { members, start } = joinWalk(route, walker, passage.from, [passage]);
   const plan = trialOf("variation", inTurn(members), { ...start, phrases: sequenceInWords(passage.to), expects: [[]] });
   // A job of an earlier step may have been too slow for the search.
@@ -75,7 +83,20 @@ async function isConfirmed(route: JourneyRoute, { walker, passage, ...rest }: Su
     route.run.candidates.leaveOpen(route.run.candidateOf({ ...plan, ...rest }), reason);
     return false;
   }
-  return tryBound(route, { ...plan, ...rest });
+  if (question === undefined) return tryBound(route, { ...plan, ...rest });
+  const isWrong = (await wrongPlayOf(route, { ...plan, bound: rest.bound })) !== undefined;
+  if (isWrong) ask(route, "retry", question);
+  return isWrong;
+}
+
+function noteFalseRefusal({ run }: JourneyRoute, { walker, own }: Explored): void {
+  const [first] = falseRefusalsOf(walker);
+  if (first === undefined || !own.includes(first)) return;
+  const step = `\`${first.step.name}\` ${stateName(first.from.path.map(({ step }) => step.name))}`;
+  run.candidates.leaveOpen(
+    { situation: "retry", id: step },
+    `${step} works in the test, but Idemproof's copy of it gets ${first.sent.response.status}, so the states after it were not explored`,
+  );
 }
 
 function noteMemory(route: JourneyRoute): void {
@@ -91,21 +112,31 @@ function lostGuards({ run }: JourneyRoute, { walker, check, own }: Explored): re
   if (run.facts.wasSafe) return [];
   const lost = own.flatMap((passage) => check.lost.filter((one) => one.passage === passage));
   const where = `${linesInWords(lost.map(({ line }) => line))} of ${run.facts.snapshot?.name}`;
-  return lost.map(({ passage, line, was, opening }) => {
+  return lost.map(({ passage, line, was, opening, work }): Suspect => {
     const [move] = passage.moves;
-    const now = move?.isCall
-      ? `calls ${EFFECT}`
-      : `books ${move?.amount === undefined ? "" : `${move.amount} `}at ${EFFECT}`;
+    const { rules } = run.record();
+    const counted = work?.find(({ place }) => isListed(rules.count, { table: place }));
+    const added = counted ?? work?.[0];
+    const now =
+      move?.isCall || added?.kind === "call"
+        ? `calls ${EFFECT}`
+        : added
+          ? `adds a row to ${EFFECT}`
+          : `books ${move?.amount === undefined ? "" : `${move.amount} `}at ${EFFECT}`;
     const words = `${line.after.length > 0 ? stateName(line.after) : "as the first step"}, \`${passage.step.name}\` ${was === "refused" ? "was refused" : "changed nothing"}, and now ${now}${opening ? ` again, because \`${opening.step.name}\` takes effect` : ""}`;
     const { action } = passage.step;
     const mayBeData = walker.supplies.get(action)?.sure.length && savedSuppliesOf(walker, action).length === 0;
     const advice = `If you intend that${mayBeData ? ", or the test only has more stock or funds" : ""}, delete ${where}, and run with --update-routes`;
-    return {
-      walker,
-      passage,
-      byDefault: "failure",
-      bound: { ...withoutBooking(passage.moves, words), kind: "savedState", advice },
+    const effects = added ? [{ place: added.place }] : passage.moves.map(({ pattern }) => pattern);
+    const bound = { kind: "savedState", effects, most: 0, words, advice } as const;
+    if (added === undefined || counted) return { walker, passage, bound, byDefault: "failure" };
+    const question: Question = {
+      name: `${run.facts.route} with ${BOUND_NAMES.savedState}`,
+      harms: ["twice"],
+      message: `${run.facts.route}: ${breachOf(bound, [added])}. ${advice}`,
+      choices: [{ when: "if that is wrong", line: lineFor("count", rules, added.place) }],
     };
+    return { walker, passage, bound, question, byDefault: "question" };
   });
 }
 
@@ -115,7 +146,7 @@ function secondUses(route: JourneyRoute, { walker, search, check, own }: Explore
   if (run.facts.repeat?.effect === "runs-again" || answerOf(route, "secondUse") === "allowed") return [];
   return own.flatMap((passage): Suspect | [] => {
     // After a lost guard, the numbers of the object mean nothing.
-    if (check.lost.some((one) => passage.from.path.includes(one.passage))) return [];
+    if (check.lost.some((one) => !one.work && passage.from.path.includes(one.passage))) return [];
     if (!isNatural(passage.to)) return [];
     const forbidden = forbiddenBooking(route, walker, passage);
     if (forbidden) return { walker, passage, byDefault: "failure", bound: forbidden };

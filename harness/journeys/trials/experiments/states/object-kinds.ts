@@ -11,6 +11,7 @@ import { onceFor } from "../../../../core/once-for.ts";
 import { meantStatus } from "../../../../model/target/inner-error.ts";
 import { withoutEnvironment } from "../../../../model/target/secrets.ts";
 import { type Cut, cutOf } from "../../../play/candidate-log.ts";
+import { setsFarTime } from "../../../play/state/unix-times.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { isPage } from "../../../record/journey-requests.ts";
@@ -68,10 +69,12 @@ export function objectKindsOf(route: JourneyRoute): readonly ObjectKind[] {
 /** The route's request as the only action of its own object. It serves if no shared object accepts the request. */
 export const ownKindOf = onceFor((route: JourneyRoute): ObjectKind | undefined => {
   const { request, all } = route;
-  if (!isAction(route, request) || effectsOf(route, request).moves.length === 0) return undefined;
+  // An older snapshot may have taken a Unix time for an amount. Its lines are still played.
+  const isSaved = withoutEnvironment(request.route) in (settingsOf(route).states ?? {}) && setsFarTime(request);
+  if (!isAction(route, request) || (effectsOf(route, request).moves.length === 0 && !isSaved)) return undefined;
   // A plain repeat already shows all that such a request can do.
   const hasAmount = effectsOf(route, request).moves.some(({ amount }) => amount !== undefined);
-  if (!hasAmount && request.key === undefined && subjectsOf(route, request).length === 0) return undefined;
+  if (!hasAmount && !isSaved && request.key === undefined && subjectsOf(route, request).length === 0) return undefined;
   const samples = all.filter((one) => one.route === request.route && isAction(route, one)).slice(0, ALIKE_MAX);
   const sample = { request, object: subjectsOf(route, request)[0] };
   const labels = labelsOf(route, request, [...samples, request]);

@@ -1,9 +1,11 @@
-/** Plays the lines of the snapshot again, and finds the steps that had no effect there and now book. */
+/** Plays the lines of the snapshot again, and finds the steps that had no effect there and now book, add rows, or send messages. */
 
 import { hasEffect } from "../../../../model/run/object-states.ts";
+import type { StateChange } from "../../../../model/run/state-changes.ts";
 import type { SavedState, StepOutcome } from "../../../../model/target/saved-state.ts";
 import { atEndOfRoom, atLimitOf, atOlderLimitOf } from "../limits/step-limits.ts";
 import { mayHaveRunOut, wasNoGuard } from "./false-guards.ts";
+import { newWorkOf } from "./new-work.ts";
 import type { ObjectAction } from "./object-kinds.ts";
 import { savedSuppliesOf } from "./saved-lines.ts";
 import type { Step } from "./steps.ts";
@@ -16,6 +18,8 @@ export interface LostGuard {
   readonly was: StepOutcome;
   /** The step without an effect in the line, if the booking only follows it. */
   readonly opening?: Passage;
+  /** The new rows and messages of a step that books nothing. */
+  readonly work?: readonly StateChange[];
 }
 
 export interface UnplayedLine {
@@ -47,12 +51,18 @@ export async function checkSaved(walker: Walker): Promise<SavedCheck> {
     for (const [name, was] of guards) {
       const step = stepNamed(walker.kind, name);
       const passage = step && (await walker.take(visit, step));
+      const work = passage ? newWorkOf(walker, passage, was) : [];
       if (passage === undefined) unchecked.push({ line, cause: whyUnsent(name, step), actions: actionsIn([name]) });
-      else if (!hasEffect(passage.outcome) || (await wasNoGuard(walker, line, name, passage))) continue;
+      else if (!hasEffect(passage.outcome) && work.length === 0) continue;
+      else if (await wasNoGuard(walker, line, name, passage)) continue;
       else if (passage.outcome === "books" && (await mayHaveRunOut(walker, line, passage)))
         unchecked.push({ line, cause: `\`${name}\` now books: ${MORE_STOCK}`, actions: actionsIn([name]) });
       else if (passage.outcome === "books") lost.push({ passage, line, was });
-      else lost.push(...(await reopenedBy(walker, passage, line)));
+      else
+        lost.push(
+          ...(await reopenedBy(walker, passage, line)),
+          ...(work.length > 0 ? [{ passage, line, was, work }] : []),
+        );
     }
   }
   return { lost, unchecked };

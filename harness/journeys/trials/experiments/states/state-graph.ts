@@ -2,6 +2,7 @@
 
 import type { ObjectState, ObjectStates, StateStep } from "../../../../model/run/object-states.ts";
 import { hasEffect, stateName } from "../../../../model/run/object-states.ts";
+import { falseRefusalsOf } from "./false-refusals.ts";
 import type { SavedCheck } from "./saved-guards.ts";
 import type { Search, State } from "./search.ts";
 import { valuesOf } from "./state-values.ts";
@@ -21,6 +22,7 @@ export function graphOf(walker: Walker, { states, bound }: Search, check: SavedC
   // If an action from another object works in no state, it may not fit this one, and its refusals say nothing.
   const working = new Set(passages.flatMap(({ step, outcome }) => (hasEffect(outcome) ? step.action : [])));
   for (const action of kind.actions) if (isSameSubject(action.object, kind.first.object)) working.add(action);
+  const doubted = falseRefusalsOf(walker);
   const shown = (state: State): ObjectState => {
     const { after, visit, targets } = state;
     const line = saved.find((one) => String(one.after) === String(after));
@@ -36,7 +38,7 @@ export function graphOf(walker: Walker, { states, bound }: Search, check: SavedC
         to: next && states.indexOf(next),
         was: was === outcome ? undefined : was,
         mark: isNew ? "new" : undefined,
-        isExtra: passage.mayLackRoom || undefined,
+        isExtra: passage.mayLackRoom || doubted.includes(passage) || undefined,
       };
     };
     const own = state.passages.filter(({ step }) => working.has(step.action)).map((one) => stepOf(one));

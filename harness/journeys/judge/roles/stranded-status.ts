@@ -1,0 +1,48 @@
+/** Finds a status that an interrupted request has left, such as `running` where each finished request leaves `done`. */
+
+import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
+import { isNumeric, type StateChange, type StateDifference, valueInWords } from "../../../model/run/state-changes.ts";
+import { isState } from "../../../model/run/usual-names.ts";
+import { saysFailed } from "./failed-tries.ts";
+
+const WORD = /^(?!true$|false$)\p{L}[\p{L} _.-]*$/u;
+/** A recovery job may end the work with such a status. */
+const GIVEN_UP = /abort|interrupt|timed?.?out|crash|dead|lost|orphan|revers|refund|rolled|released/i;
+
+export interface StrandedStatus {
+  /** The column, such as `exports.status`. */
+  readonly what: string;
+  readonly found: string;
+  readonly expected: string;
+}
+
+export function strandedStatusAt(
+  group: RouteGroup,
+  trial: RouteTrial,
+  difference: StateDifference,
+): StrandedStatus | undefined {
+  const { change, column } = difference;
+  // A difference of a write that is missing has the change of the baseline.
+  if (trial.fault === undefined || !trial.end.changes.includes(change)) return undefined;
+  return strandedStatusIn(group, change, column === undefined ? undefined : [column]);
+}
+
+export function strandedStatusIn(
+  { trials, facts }: RouteGroup,
+  { place, kind, cells, expires }: StateChange,
+  columns = Object.keys(cells),
+): StrandedStatus | undefined {
+  if (kind === "call" || expires || saysFailed({ cells })) return undefined;
+  const finished = trials
+    .flatMap((one) => (one.kind === "clean" ? one.end.changes : []))
+    .filter((one) => one.place === place);
+  return columns.flatMap((column) => {
+    const [what, value] = [`${place}.${column}`, cells[column] ?? ""];
+    const isStatus = (one: string): boolean => WORD.test(one) || (isState(column) && isNumeric(one));
+    if (!isStatus(value) || GIVEN_UP.test(value) || what in facts.varying) return [];
+    const usual = finished.flatMap((one) => [one.cells[column] ?? [], one.was?.[column] ?? []].flat());
+    if (usual[0] === undefined || !usual.every(isStatus) || usual.includes(value)) return [];
+    const found = `${valueInWords(value)}, which no finished request leaves behind`;
+    return { what, found, expected: valueInWords(usual[0]) };
+  })[0];
+}

@@ -1,0 +1,90 @@
+/**
+ * Finds a call that some clean plays of a request make twice, as after a timeout with a new provider key.
+ * Each comparison of that call would pass or fail by chance, so it gets a finding of its own.
+ */
+
+import { setTimeout as sleep } from "node:timers/promises";
+import { differencesBetween, type StateChange, type Varying } from "../../../model/run/state-changes.ts";
+import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
+import { LATE_WRITE_MS } from "../background/stray-writes.ts";
+import type { Play, PlaySetting } from "../play.ts";
+import { POLL_MS_MAX } from "../service/restorable-target.ts";
+import type { DoubledCall } from "./noise.ts";
+
+/** The limits of a series of clean plays: after one has doubled a call, and after only a trial has. */
+const SERIES = { confirming: { plays: 30, ms: 20_000 }, probing: { plays: 6, ms: 600 } };
+
+type Changes = readonly StateChange[];
+
+interface Plays extends Pick<PlaySetting, "target" | "main" | "tools" | "quietMs"> {
+  readonly varying: Varying;
+  send(plan: TrialPlan, work: (play: Play) => Promise<unknown>): Promise<Play>;
+}
+
+/** The calls that both plays make, but not equally often. A call that one of them lacks may be a sample, or fill a cache. */
+export function doubledCallsIn(
+  one: Changes,
+  other: Changes,
+  varying: Varying,
+): readonly Pick<DoubledCall, "call" | "usual">[] {
+  return differencesBetween(one.filter(isCall), other.filter(isCall), varying).flatMap(({ change: call, side }) => {
+    const usual = Math.min(countOf(call, one, varying), countOf(call, other, varying));
+    return side !== "other" && usual > 0 ? { call, usual } : [];
+  });
+}
+
+/** Call this with two clean plays of the request. `mayBeStray`: a timer of an earlier trial may have made the call. */
+export async function learnDoubledCalls(plays: Plays, one: Changes, other: Changes, mayBeStray = false): Promise<void> {
+  const { main, target, varying } = plays;
+  const known = target.noise.doubledCallsOf(main.name);
+  for (const { call, usual } of doubledCallsIn(one, other, varying)) {
+    const { place } = call;
+    const earlier = known.get(place);
+    if (target.noise.isIgnored(place) || earlier?.recurs) continue;
+    // As its last resort, the run would take the call for noise.
+    const recurs = earlier
+      ? target.isLastResort
+      : await target.strays.keepingSuspects(() => comesAgain(plays, call, usual));
+    if (recurs) target.noise.ofRoute(main.route)[place] = "write";
+    if (recurs || !earlier) known.set(place, { call, usual, recurs, isOpen: recurs || !mayBeStray });
+  }
+}
+
+/** A trial has another number of calls. A few clean plays show whether it needs its disturbance for that. */
+export async function probeCalls(plays: Plays, baseline: Changes): Promise<void> {
+  for await (const changes of seriesOf(plays, SERIES.probing)) await learnDoubledCalls(plays, changes, baseline, true);
+}
+
+async function comesAgain(plays: Plays, call: StateChange, usual: number): Promise<boolean> {
+  await sleep(LATE_WRITE_MS, undefined, { signal: plays.tools.stage.signal });
+  const counts = new Set<number>();
+  for await (const changes of seriesOf(plays, SERIES.confirming, POLL_MS_MAX)) {
+    const count = countOf(call, changes, plays.varying);
+    // A call that comes too late for one play would count in the next one.
+    if (count < usual) return false;
+    if (counts.add(count).size > 1) return true;
+  }
+  return false;
+}
+
+async function* seriesOf(plays: Plays, most: typeof SERIES.probing, pollMs?: number): AsyncIterable<Changes> {
+  const { main, target, quietMs } = plays;
+  const endsAt = performance.now() + most.ms;
+  for (let left = most.plays; left > 0 && performance.now() < endsAt; left -= 1) {
+    const play = await plays.send(sequenceTrial("clean", [main.name]), (one) => one.send([main.name], 0));
+    if (play.open.length > 0) return;
+    await target.drain(quietMs);
+    await target.settle(quietMs, pollMs);
+    yield await play.look();
+  }
+}
+
+function countOf(call: StateChange, changes: Changes, varying: Varying): number {
+  return changes.filter((one) => one.place === call.place && differencesBetween([one], [call], varying).length === 0)
+    .length;
+}
+
+function isCall({ kind }: StateChange): boolean {
+  return kind === "call";
+}

@@ -1,0 +1,43 @@
+/** Tells a Unix time from a large amount. Both may have ten or thirteen digits, so their column decides. */
+
+import { DAY_MS } from "../../../core/duration.ts";
+import { epochMsOf, WHOLE_TIME } from "../../../core/timestamps.ts";
+import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
+import { isNamedAsQuantity } from "../../../model/run/usual-names.ts";
+import { snakeCased } from "../../../model/target/secret-names.ts";
+import { type ChangedRow, type Checkpoint, tablesIn } from "./checkpoint.ts";
+
+const OF_TIME =
+  /(^|[_/.])(at|ts|until|since|epoch|expires|expiry|deadline|(pub)?date|(date|unix)?time|timestamp)(_(ms|millis|utc|unix))?$/;
+const OF_MONEY = /(^|[_/.])(amount|balance|total|price|cents)$/;
+/** So many stored rows are searched for a reading of the clock. */
+const ROWS_MAX = 20;
+
+/** Whether the number is an amount even if it equals the present Unix time. */
+export function isMoney(column: string, value: string): boolean {
+  return isNumeric(value) && OF_MONEY.test(snakeCased(column));
+}
+
+/** Whether the column of this number is named as a time, or also holds the time of `before`, to the day. */
+export function isUnixTime(row: ChangedRow, column: string, value: string, before: Checkpoint): boolean {
+  if (!hasTimeForm(value) || isMoney(column, value)) return false;
+  if (OF_TIME.test(snakeCased(column))) return true;
+  if (isNamedAsQuantity(column)) return false;
+  const rows = [row.before, row.after];
+  for (const one of tablesIn(before).get(row.place)?.rows.values() ?? []) if (rows.push(one) > ROWS_MAX) break;
+  const isNow = (one: string): boolean => hasTimeForm(one) && Math.abs(epochMsOf(one) - before.atMs) < DAY_MS;
+  return rows.some((one) => isNow(one?.[column] ?? ""));
+}
+
+/** Keeps the seconds, so that a period which was extended twice still differs. */
+export function unixTimeInWords(value: string): string {
+  return `<${new Date(epochMsOf(value)).toISOString().replace(".000", "")}>`;
+}
+
+export function setsFarTime({ changes }: { readonly changes: readonly StateChange[] }): boolean {
+  return changes.some(({ cells }) => Object.values(cells).some((one) => /^<\d{4}-.*Z>$/.test(one ?? "")));
+}
+
+function hasTimeForm(value: string): boolean {
+  return isNumeric(value) && WHOLE_TIME.test(value);
+}

@@ -1,0 +1,26 @@
+import { expect, test } from "vitest";
+import { row } from "../../../../dev/testing/trial-sketch.ts";
+import { tableOf } from "../../../../model/run/table-state.ts";
+import { newWorkOf } from "./new-work.ts";
+import type { Passage, Walker } from "./walker.ts";
+
+const run = { facts: {}, record: () => ({ rules: { count: [], ignore: [] } }) };
+const walker = { sender: { route: { run } } } as unknown as Walker;
+const step = { action: { request: { changes: [row("seats"), row("events")] } } };
+
+test.each([
+  ["refused", "runs", "seats", 1],
+  ["ignored", "runs", "seats", 1],
+  ["ignored", "runs", "outbox", 1],
+  ["ignored", "runs", "denials", 0],
+  ["ignored", "runs", "events", 0],
+  ["ignored", "refused", "seats", 0],
+  ["refused", "ignored", "/mails to ann@example.com", 1],
+  ["refused", "ignored", "/metrics", 0],
+] as const)("from %s to %s, a write of %s is new work %i times", (was, outcome, place, count) => {
+  const isCall = place.startsWith("/");
+  const changes = [{ ...row(place), ...(isCall && { kind: "call" }) }];
+  const table = { ...tableOf([{ text: place }], []), ...(isCall && { dependency: "mail" }) };
+  const sent = { changes, before: { states: [] }, settled: { states: [{ tables: new Map([[place, table]]) }] } };
+  expect(newWorkOf(walker, { outcome, changes, sent, step } as unknown as Passage, was)).toHaveLength(count);
+});
