@@ -56,6 +56,7 @@ export function scriptedService(serve: Serve) {
     jobs: { untilDone: nothing },
     restarts: { all: gate.asking },
     aliases: { toService: Object, fromService: Object },
+    signIns: { renewFor: nothing, toService: Object, fromService: Object },
     origin: { lastLateSteps: new Map() },
     noise: { outwaited: new Map(), doubts: { note: () => false }, guesses: { between: () => [] } },
     changesOfPlay: () => changesOf(now.last),
