@@ -57,12 +57,12 @@ export class Commands {
   }
 
   /** The command starts when the exchange is released. It is killed after an abort or a timeout. */
-  exchange(command: string, replica: number, timeoutMs: number): Exchange {
+  exchange(command: string, replica: number, timeoutMs: number, hasLineHook = false): Exchange {
     const stop = new AbortController();
     const settlement = new Settlement(() => stop.abort());
     const start = (): void => {
       if (stop.signal.aborted) return;
-      this.#lastRun = this.#run(command, replica, stop.signal)
+      this.#lastRun = this.#run(command, replica, stop.signal, hasLineHook)
         .catch((error: Error): Outcome => ({ kind: "refused", reason: error.message }))
         .then((outcome) => settlement.settle(outcome));
     };
@@ -100,11 +100,12 @@ export class Commands {
     return gist === "" ? "it wrote nothing" : `it wrote "${excerpt(gist)}" (its output is in ${this.#log})`;
   }
 
-  async #run(command: string, replica: number, stop: AbortSignal): Promise<Outcome> {
+  async #run(command: string, replica: number, stop: AbortSignal, hasLineHook: boolean): Promise<Outcome> {
     const [number, from] = [++this.#count, performance.now()];
     // Each run gets its own log, because concurrent runs would mix their lines.
     const log = join(this.#options.logs, `command-${number}.log`);
-    const process = await this.#reaper.start(targetCommand(this.#options, command, this.#names[replica] ?? {}, log));
+    const start = targetCommand(this.#options, command, this.#names[replica] ?? {}, log);
+    const process = await this.#reaper.start({ ...start, ...(hasLineHook && { sender: {} }) });
     const run = { replica, process };
     this.#runs.add(run);
     // Ignore a failed signal. It fails only if the reaper has ended, which is reported elsewhere.

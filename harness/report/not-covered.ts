@@ -1,6 +1,7 @@
 /** Names what a run has not tried in full, so that no report says "none found" about it. */
 
 import { SITUATION_IDS, SITUATIONS, type SituationId } from "../model/run/scorecard.ts";
+import { isJobName } from "../model/run/timed-job.ts";
 import type { Harm } from "../model/target/harm.ts";
 import { splitId } from "./parts/report-parts.ts";
 import type { Report } from "./report.ts";
@@ -44,4 +45,10 @@ export function mayHideWrongAnswers(report: Report): boolean {
 function openColumns({ routes = [] }: Report, columns: readonly SituationId[]): readonly string[] {
   const open = routes.flatMap(({ cells = [] }) => cells).filter(({ state }) => ["limit", "undecided"].includes(state));
   return columns.filter((id) => open.some(({ situation }) => situation === id)).map((id) => SITUATIONS[id].title);
+}
+
+export function untestedJobsIn({ routes = [] }: Report) {
+  return routes
+    .filter(({ route, result, repeat }) => isJobName(route) && result === "skip" && !repeat)
+    .map(({ route, reason = "" }) => ({ route, reason }));
 }

@@ -43,8 +43,8 @@ export function routesIn(
   const untested = (run?.untested ?? []).map(
     (route): ReportedRoute => ({ route, result: "skip", reason, operations: [] }),
   );
-  const ofSuites = groups.flatMap(({ facts }) => facts.suiteGaps ?? []).map(gapRowOf);
-  const routes = joinedRoutes([...rows, ...untested, ...ofSuites, ...unreachedRows(groups, run?.untested ?? [])]);
+  const gaps = groups.flatMap(({ facts }) => [...(facts.suiteGaps ?? []), ...(facts.untestedJobs ?? [])]).map(gapRowOf);
+  const routes = joinedRoutes([...rows, ...untested, ...gaps, ...unreachedRows(groups, run?.untested ?? [])]);
   const hasSuite = groups.some(({ facts }) => facts.suiteGaps);
   return routes.length === 0 ? {} : { routes, ...(hasSuite && { testedRoutes: testedAmong(routes) }) };
 }

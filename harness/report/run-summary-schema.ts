@@ -73,6 +73,15 @@ export const runSummarySchema = z.object({
     .array(z.string())
     .optional()
     .describe("The columns with a dash or a `?`, and `some routes` if a route got no request. A defect may hide there"),
+  untestedJobs: z
+    .array(
+      z.object({
+        route: z.string().describe("The name of the job"),
+        reason: z.string().describe("Why, and what to change"),
+      }),
+    )
+    .optional()
+    .describe("The timed jobs that got no trials"),
   since: selectionSchema
     .optional()
     .describe("Only with `--since`: the selected routes with their reasons, and the unchanged ones"),

@@ -17,6 +17,7 @@ import { sayOnce } from "../sandbox/say-once.ts";
 import { blamesServiceVariable } from "../start/blamed-variables.ts";
 import { CoverageLog } from "./coverage-log.ts";
 import { type LineNote, notesIn, senderName } from "./line-notes.ts";
+import { TimerSockets } from "./timer-sockets.ts";
 
 const PREFIX = "idemproof-lines-";
 /** The size limit of the hook's output file, so that a service that polls in a tight loop cannot fill the disk. */
@@ -32,6 +33,7 @@ export class LineHook implements Disposable {
   readonly root: string;
   /** Set by `addCoverage`. */
   coverage: CoverageLog | undefined;
+  readonly timers: TimerSockets;
   readonly #reaper: Reaper;
   readonly #directory: string;
   readonly #roots: readonly string[];
@@ -48,6 +50,7 @@ export class LineHook implements Disposable {
     const directory = await reaper.makeDirectory(PREFIX);
     const own = join(import.meta.dirname, "node");
     await mkdir(join(directory, "loaded"));
+    await mkdir(join(directory, "timers"));
     await copyPythonHook(join(import.meta.dirname, "idemproof_lines"), directory);
     for (const file of await readdir(own))
       if (file.endsWith(".cjs")) await copyFile(join(own, file), join(directory, file));
@@ -60,6 +63,7 @@ export class LineHook implements Disposable {
     const base = copyBaseOf(project);
     const original = withoutLinks(project.slice(base.length));
     this.root = repositoryOf(original) ?? original;
+    this.timers = new TimerSockets(join(directory, "timers"));
     this.#reaper = reaper;
     this.#directory = directory;
     this.#roots = [join(base, this.root, "/"), join(this.root, "/")];
@@ -143,7 +147,11 @@ export class LineHook implements Disposable {
     const settings = { notes: this.#notes, bytesMax: NOTES_BYTES_MAX, loaded, sender: name, roots: this.#roots };
     const preload = `--require ${JSON.stringify(join(this.#directory, "hook.cjs"))}`;
     return {
-      IDEMPROOF_LINES: JSON.stringify({ ...settings, coverage: this.coverage?.folder }),
+      IDEMPROOF_LINES: JSON.stringify({
+        ...settings,
+        coverage: this.coverage?.folder,
+        timers: name === "" ? undefined : this.timers.folder,
+      }),
       NODE_OPTIONS: `${env["NODE_OPTIONS"] ?? ""} ${preload}`.trim(),
       PYTHONPATH: [this.#directory, env["PYTHONPATH"]].filter(Boolean).join(delimiter),
     };

@@ -21,6 +21,7 @@ import { hasTables, lookedDatabase } from "../start/database.ts";
 import { singleStart } from "../start/single-start.ts";
 import { NOTHING_SEEN, type Summary } from "../summary.ts";
 import { withGuessedCall } from "./guessed-call.ts";
+import { jobProposals } from "./job-commands.ts";
 import { initSnapshots, withSnapshotNames } from "./snapshots.ts";
 import { provedEitherWay, withLikelyKind } from "./suites.ts";
 import { type Look, type Proof, provedForRun } from "./test-for-run.ts";
@@ -53,7 +54,8 @@ export async function initJourneys(
     requests += proof.requests;
     notes.push(...proof.notes);
   }
-  const textOf = (given: Given) => journeysText(given, known, { on: proof.on, untested }, output.ownText);
+  const jobs = output.ownText ? "" : jobProposals(session.files, proof.given);
+  const textOf = (given: Given) => journeysText(given, known, { on: proof.on, untested }, output.ownText) + jobs;
   const text = textOf(withSnapshotNames(proof.given));
   // The file names its snapshots only after they exist, because the run that creates them may be interrupted.
   await output.save(textOf(proof.given));

@@ -3,6 +3,7 @@
 import { isGenerated } from "../../model/run/generated-plan.ts";
 import type { MemberFacts, OnceBy, ReadResponse, TrialEnd } from "../../model/run/route-facts.ts";
 import type { RouteTrial } from "../../model/run/route-group.ts";
+import type { TimedJob } from "../../model/run/timed-job.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { Attempt, HttpRequest, Outcome, Responded } from "../../model/target/operation.ts";
 import type { Member } from "../../runner/trials/group.ts";
@@ -45,6 +46,10 @@ export interface FixedRequest extends MemberFacts, Caller {
   readonly sign?: (copy: HttpRequest) => HttpRequest;
   /** For a request about an object that another member creates: makes it from that member's response in this play. */
   readonly follows?: { readonly member: string; after(response: Responded): HttpRequest };
+  /** Set if this is no request, but one run of a timed job. */
+  readonly job?: TimedJob;
+  /** The other jobs that use its tables, and have no work unless it fails. They run whenever a trial lets time pass. */
+  readonly rescuers?: readonly TimedJob[];
   /** Extra fields to store in the history with each attempt. Used only by the checks of an idempotency contract. */
   readonly attempt?: Partial<Attempt>;
 }
@@ -123,6 +128,8 @@ export class Play {
   rows: readonly ChangedRow[] = [];
   /** Gets each reading of `look`, with the time at which it began. */
   onLook: ((at: number, checkpoint: Checkpoint) => void) | undefined;
+  /** A job could not be woken, so its missing work proves nothing. */
+  #hasMissedJob = false;
   readonly #members = new Map<string, Member>();
   readonly #successes = new Map<string, Responded>();
   /** The successes whose ids no call of `look` has found in the stores yet. */
@@ -154,7 +161,7 @@ export class Play {
     const workOf = (name: string) => (isGenerated(this.trial.plan) && this.setting.requestOf(name).key) || name;
     const isDone = (name: string) =>
       this.end.responses.some(({ member, reading }) => workOf(member) === workOf(name) && reading === "success");
-    return [...this.#members.keys()].filter((name) => !isDone(name));
+    return [...this.#members.keys()].filter((name) => !isDone(name) && name !== this.trial.plan.cleanup);
   }
 
   /** Whether the request succeeded, and the stores changed. */
@@ -206,10 +213,11 @@ export class Play {
     const members = names.map((name) => this.memberOf(name));
     const built = members.map((member, at) => {
       const one = this.trial.build(member, (replica + (isOneReplica ? 0 : at)) % replicas);
-      const [{ attempt }, tookMs] = [this.setting.requestOf(member.name), this.setting.cleanMsOf(member.name)];
+      const [{ attempt, job }, tookMs] = [this.setting.requestOf(member.name), this.setting.cleanMsOf(member.name)];
       const abortAfterMs = GIVES_UP.ms + GIVES_UP.times * tookMs + delayMs + 2 * this.rivalPatienceMs;
       const abort = hangsUp ? { abortAfterMs: 0, abortSince: hangsUp } : { abortAfterMs };
-      return { ...one, attempt: { ...one.attempt, ...attempt }, ...abort, isThroughLink };
+      const open = job && (() => target.jobClock.exchange(job, one.attempt.replica, abortAfterMs));
+      return { ...one, attempt: { ...one.attempt, ...attempt }, ...abort, isThroughLink, ...(open && { open }) };
     });
     const [from, follows] = [performance.now(), this.end.responses.length];
     const received = await target.gate.asking(() => this.trial.sendBuilt(members, built));
@@ -222,8 +230,9 @@ export class Play {
     }
     this.tookMs = performance.now() - from;
     this.isHanging = this.tookMs >= GIVES_UP.ms && outcomes.some(({ kind }) => kind !== "responded");
+    this.#hasMissedJob ||= outcomes.some(({ kind }, at) => kind === "refused" && built[at]?.open);
     this.outcomes.push(...outcomes);
-    this.end.responses = [...this.end.responses, ...read];
+    this.end.responses = [...this.end.responses, ...read.filter(({ member }) => member !== this.trial.plan.cleanup)];
     return read;
   }
 
@@ -254,6 +263,7 @@ export class Play {
       return [...this.agedTimes.keys()];
     };
     await (this.rules ? this.rules.across(backdate) : backdate());
+    for (const job of this.setting.main.rescuers ?? []) await this.setting.target.jobClock.runAside(job);
     this.end.agedMs = ms;
     this.hasAgedSuccess ||= ms > this.retentionMs && this.end.responses.some(({ reading }) => reading === "success");
     if (this.end.isSecondPlay) this.end.ageings = [...(this.end.ageings ?? []), { at, ms }];
@@ -265,7 +275,7 @@ export class Play {
     const [startedAt, now] = [performance.now(), await target.checkpoint()];
     this.onLook?.(startedAt, now);
     const members = [...this.#members.keys()].map((name) => this.setting.requestOf(name));
-    this.isDoubtful = target.noise.doubts.note(this.base, now, main, members);
+    this.isDoubtful = target.noise.doubts.note(this.base, now, main, members) || this.#hasMissedJob;
     this.guesses = target.noise.guesses.between(this.base, now);
     for (const kind of ["mergedCalls", "mismatchedCalls"] as const) {
       const calls = now.states.flatMap((state, at) => state[kind]?.slice(this.base.states[at]?.[kind]?.length) ?? []);

@@ -39,6 +39,7 @@ export function stretchesOf(target: RestorableTarget, all: readonly JourneyReque
       way !== "" && changedRows(before, settled).some((row) => row.table.isOwnQueue && !row.before);
     const hasWritten = changes.length > 0 && (!target.isEqual(target.changes(before, responded), []) || hasAddedJob());
     const isLeader =
+      one.job !== undefined ||
       one.inSuite?.sequence !== stretches.at(-1)?.[0]?.inSuite?.sequence ||
       (hasWritten && one.request.method !== "GET");
     if (isLeader || stretches.length === 0) stretches.push([]);
@@ -79,6 +80,10 @@ export async function findWriters(
       continue;
     }
     const { writer, first } = await playWriter(tools, target, request, {}, open?.end);
+    if (request.job) {
+      writers.push(writer);
+      continue;
+    }
     if (first.result === "writes-nothing" || (first.result === "differs" && changes.length === 0)) {
       open ??= { end: after, suspects: [] };
       if (changes.length > 0) open.suspects.push(writer);

@@ -1,5 +1,6 @@
 /** Gives each recorded request a name that is stable across runs, and collects what the request changed. */
 
+import { onceFor } from "../../core/once-for.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { isVolatileField } from "../../model/run/trace-ids.ts";
 import type { Contract } from "../../model/target/contract.ts";
@@ -32,6 +33,8 @@ export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence, T
   readonly changes: readonly StateChange[];
   /** A fingerprint that is equal for requests with the same route, status, and kinds of writes. */
   readonly shape: string;
+  /** For a timed job: the request, and the time after it, that gave it work. */
+  readonly dueAfter?: { readonly request: string; readonly words: string };
   /** The secrets with which `sign` signs. */
   readonly signingSecrets?: readonly string[];
 }
@@ -54,7 +57,6 @@ export function requestsOf(
     const evidence = onceEvidenceOf(one, route, contract);
     const all = target.changes(one.before, one.settled);
     const changes = all.filter((change) => !target.isEqual([change], []));
-    const writes = changes.map(({ kind, place, was = {} }) => `${kind} ${place} ${Object.keys(was)}`);
     const response = one.outcome?.kind === "responded" ? one.outcome : NO_RESPONSE;
     return withEvidence(
       {
@@ -67,12 +69,27 @@ export function requestsOf(
         ...(isPage({ ...one, response }) && { isPage: true }),
         after: one.inSuite?.sequence === next?.inSuite?.sequence ? (next?.before ?? end) : one.settled,
         changes,
-        shape: JSON.stringify([withItem, response.status, one.way, [...new Set(writes)].sort()]),
+        shape: JSON.stringify([withItem, response.status, one.way, writesIn(changes)]),
       },
       journey,
     );
   });
 }
+
+export function writesIn(changes: readonly StateChange[]): readonly string[] {
+  return [...new Set(changes.map(({ kind, place, was = {} }) => `${kind} ${place} ${Object.keys(was)}`))].sort();
+}
+
+/** The recording as one request sees it. A job stands after the request that gave it work, and no other request sees it. */
+export function recordingFor(request: JourneyRequest, all: readonly JourneyRequest[]): readonly JourneyRequest[] {
+  const sent = withoutJobs(all);
+  const at = sent.findIndex(({ name }) => name === request.dueAfter?.request);
+  return at < 0 ? sent : sent.toSpliced(at + 1, 0, request);
+}
+
+export const withoutJobs = onceFor((all: readonly JourneyRequest[]) =>
+  all.some(({ job }) => job) ? all.filter(({ job }) => !job) : all,
+);
 
 /** Completes a request whose key or promise has just become known. The owner's answer overrides that promise. */
 export function withEvidence(one: JourneyRequest, { volatile = [], sentBy }: JourneyFile): JourneyRequest {

@@ -200,10 +200,6 @@ export function withCheckpoints(
   const { gate } = target;
   /** The routes that did no work after their response. The recorder skips the pause for their later requests. */
   const prompt = new Set<string>();
-  const wayNow = () =>
-    [...new Set(gate.observed.flatMap(({ at }) => (at.kind === "read" || at.isLate ? [] : at.statement?.name)))]
-      .sort()
-      .join();
   return async (request, send) => {
     const message = { headers: request.headers, url: request.path, body: bodyTextOf(request) };
     for await (const body of allTextsOf(request)) {
@@ -229,7 +225,7 @@ export function withCheckpoints(
     if (outcome?.kind === "responded")
       tokens.learnFrom({ ...outcome, body: outcome.body.text, requested: request.path });
     const responded = await target.checkpoint();
-    const way = wayNow();
+    const way = wayOf(gate.observed);
     const reads = gate.observed.flatMap(({ at, tables }) => (at.kind === "read" ? tables : []));
     const ofJob = await lineHook?.coverage?.enter("job");
     const route = `${pauseMs} ${request.method} ${withoutIds(request.path)} ${way}`;
@@ -266,6 +262,12 @@ export function withCheckpoints(
       ...(ofRequest && ofJob && { windows: [ofRequest, ofJob] }),
     });
   };
+}
+
+export function wayOf(steps: readonly ObservedStep[]): string {
+  return [...new Set(steps.flatMap(({ at }) => (at.kind === "read" || at.isLate ? [] : at.statement?.name)))]
+    .sort()
+    .join();
 }
 
 /** The requests that ran on the same stores as this one. For a smoke test, those are all of its requests. */

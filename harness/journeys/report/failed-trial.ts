@@ -58,7 +58,9 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
   ];
   const { route: name, formerRoute } = group.facts;
   const sent = trial.sent.map((member) => group.facts.requests?.[member] ?? olderMemberFacts(member));
-  const partners = [...new Set(sent.map(({ route }) => route))].filter((other) => other !== name && !trial.plan?.flow);
+  const partners = [...new Set(sent.map(({ route }) => route))].filter(
+    (other) => other !== name && !trial.plan?.flow && !trial.plan?.cleanup,
+  );
   const keyUse = keyUseIn(group, trial);
   const outcome = { group, trial, assessment, kind: violation.kind, worst: wrong[0], partner: partners[0], keyUse };
   const words = wordsOf(trial, assessment);
@@ -76,7 +78,7 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
     damage: damageOfTrial(outcome),
     problem: `${regression.length > 0 ? "was safe, now runs again: " : ""}${problemOf(outcome)}`,
     trial: words,
-    trigger: `${triggerInWords(outcome)}${words.slice(trial.words.length)}`,
+    trigger: `${group.facts.dueAfter ? `${group.facts.dueAfter}: ` : ""}${triggerInWords(outcome)}${words.slice(trial.words.length)}`,
     got,
     expected: state
       ? `${state.expected}, as after ${assessment.clean.words.replace(/ with new key \d+/g, "")}`

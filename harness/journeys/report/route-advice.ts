@@ -13,6 +13,7 @@ import {
   unstableProviderKey,
 } from "./repairs/calls.ts";
 import { storedError, sweptClaim } from "./repairs/claims.ts";
+import { eagerCleanup } from "./repairs/eager-cleanup.ts";
 import { earlyEvent, lateEvent } from "./repairs/events.ts";
 import {
   earlyAcknowledgement,
@@ -139,6 +140,7 @@ export function repairOf(seen: Seen): Repair | undefined {
   // Only the owner knows which write a rule is about.
   if (seen.violation.rule) return undefined;
   if (seen.trial.end.bound) return boundRepair(seen, seen.trial.end.bound);
+  if (seen.trial.plan?.cleanup) return eagerCleanup(seen);
   if (seen.trial.plan?.batch) return batchRepair(seen, seen.trial.plan.batch);
   if (history.trace === undefined || history.trace.isCut) return undefined;
   const matched = rulesFor(seen).reduce<Repair | undefined>((earlier, rule) => earlier ?? rule(seen), undefined);

@@ -187,6 +187,7 @@ function askedOnce({ group: { name, facts }, assessment, trial }: Outcome): stri
 function despiteSuccess(outcome: Outcome): string {
   const { name, facts } = outcome.group;
   if (!hasSuccess(outcome)) return "";
+  if (facts.dueAfter) return "the job ran to its end, but ";
   return facts.onceBy[name] === "event" ? "the event was acknowledged, but " : "the user got a success, but ";
 }
 

@@ -1,6 +1,8 @@
 /** Drafts the scripts for a cause: the trials that plain requests may show, each with the checks that see its harm. */
+
 import { grouped } from "../../core/grouped.ts";
 import { type NoScript, responseFields, type TrialScript } from "../../model/run/script-plan.ts";
+import { isJobName } from "../../model/run/timed-job.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { routeHeadline } from "../../report/reported-route.ts";
 import { NEEDS_DELAY, NEEDS_FAULT } from "../../report/reported-script.ts";
@@ -82,6 +84,7 @@ function obstacleOf({ trial, violation }: FailedTrial): NoScript | undefined {
   const [start = {}, steps = []] = [plan?.start, plan?.steps];
   if (end.bound?.kind === "savedState" || plan?.walk)
     return { whyNot: "a script cannot lead an object through its states. Send the requests of the trigger by hand" };
+  if (trial.sent.some(isJobName)) return { whyNot: "this failure needs time to pass" };
   if (plan?.flow) return { whyNot: "a script cannot interleave two flows. Send the requests of the trigger by hand" };
   if (end.bound || plan?.batch || violation.rule)
     return { whyNot: "a script cannot check a rule, a batch, or a bound on effects" };

@@ -7,6 +7,7 @@ import type { Start } from "../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../play/play.ts";
 import type { RouteRun } from "../play/route-run.ts";
 import { isSealed } from "../record/identity/signers.ts";
+import type { FoundJobs } from "../record/jobs/timed-jobs.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
 
 export interface JourneyRoute {
@@ -21,6 +22,7 @@ export interface JourneyRoute {
    * for example because a link has expired.
    */
   readonly isRefused: boolean;
+  readonly jobs?: FoundJobs["known"];
   /** Whether `--route` has chosen the routes of this run. */
   readonly isNamed?: boolean;
   /** The idempotency contract that the service promises. Absent if the target file names none. */
@@ -99,7 +101,7 @@ export function isInstallerOrSignIn(request: JourneyRequest, all: readonly Journ
   const hasCredentials = (one: JourneyRequest): boolean => Object.keys(one.request.headers).some(isSecretHeader);
   const writers = all.filter((one) => one.changes.length > 0 && one.request.method !== "GET");
   const isFirst = request === writers[0] && writers.length > 1;
-  return !request.onceBy && (isFirst || (!hasCredentials(request) && writers.some(hasCredentials)));
+  return !request.onceBy && !request.job && (isFirst || (!hasCredentials(request) && writers.some(hasCredentials)));
 }
 
 /**

@@ -104,6 +104,10 @@ export interface RouteFacts {
   readonly notReplayed?: readonly RouteGap[];
   /** The routes in the snapshot or the target file that can no longer be tested. Stored only with the journey's first route. */
   readonly lostRoutes?: readonly RouteGap[];
+  /** The timed jobs that got no trials. Only the first route of a journey has them. */
+  readonly untestedJobs?: readonly RouteGap[];
+  /** For a timed job: when it had work, such as `an hour after POST /orders`. */
+  readonly dueAfter?: string;
   /** The source location that a duplicate executes again. Set if the report asks the user whether that is intended. */
   readonly source?: Source;
   /** Why the route was not tested, or not completely. */

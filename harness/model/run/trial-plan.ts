@@ -37,6 +37,8 @@ export interface TrialPlan {
   readonly setup?: RivalSetup;
   /** Journeys only: the steps that bring an object into the starting state, and those that make the requests. */
   readonly walk?: Walk;
+  /** Journeys only: the timed job that runs between a request and its repeat. */
+  readonly cleanup?: string;
   /** Journeys only: the two flows whose requests the steps name. */
   readonly flow?: FlowPlan;
   /** Journeys only: the tables that both rivals read and then change in one row. A failure names those first. */

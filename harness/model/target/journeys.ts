@@ -168,6 +168,12 @@ export const journey = z.strictObject({
     .describe(
       "For each route: what must happen if the webhook about its call never arrives. `recovers`: the service must ask the provider, or end the wait, within four hours. `waits`: it may keep waiting. Default: it may, and a full run says so",
     ),
+  jobs: z
+    .array(z.string().trim().min(1))
+    .optional()
+    .describe(
+      "The commands that a scheduler runs, such as `python manage.py expire_orders`. Each runs after an hour, a day, and 40 days have passed in the rows of the test, and gets trials if it then writes",
+    ),
   staleRead: z
     .record(z.string(), z.enum(["refused", "allowed"]))
     .optional()

@@ -1,6 +1,6 @@
 /** Makes `summary.json`, from a report or from the error that prevented one. */
 
-import { notCovered } from "../not-covered.ts";
+import { notCovered, untestedJobsIn } from "../not-covered.ts";
 import type { Report } from "../report.ts";
 import type { RunSummary } from "../run-summary-schema.ts";
 import { resultOf } from "./failures/known-text.ts";
@@ -17,12 +17,14 @@ export function runSummaryOf(report: Report): RunSummary {
   const questions = questionsOf(report).map((one) => questionOf(one, report));
   const reasons = result === "pass" ? [] : reasonsOf(report);
   const open = notCovered(report);
+  const untestedJobs = untestedJobsIn(report);
   return summaryWith(result, {
     findings: findingsOf(report),
     questions,
     reasons: [...new Set(reasons)].filter((reason) => questions.every(({ text }) => text !== reason)),
     ...(report.since && { since: report.since }),
     ...(open.length > 0 && { notCovered: [...open] }),
+    ...(untestedJobs.length > 0 && { untestedJobs }),
     ...(report.resume && { resume: report.resume }),
   });
 }
@@ -30,7 +32,10 @@ export function runSummaryOf(report: Report): RunSummary {
 export function summaryWith(
   given: Report["verdict"] | "error",
   content: Partial<
-    Pick<RunSummary, "findings" | "questions" | "reasons" | "notCovered" | "since" | "resume" | "error">
+    Pick<
+      RunSummary,
+      "findings" | "questions" | "reasons" | "notCovered" | "untestedJobs" | "since" | "resume" | "error"
+    >
   >,
 ): RunSummary {
   const result = given === "skip" ? "inconclusive" : given;

@@ -1,5 +1,6 @@
 /** Builds the HTTP request for a planned attempt, with a key and an `${operation}` value that are unique to the run. */
 
+import type { Exchange } from "../../burst/exchange.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { type Contract, fittedKey } from "../../model/target/contract.ts";
 import type { Attempt, Headers, HttpRequest } from "../../model/target/operation.ts";
@@ -19,6 +20,8 @@ import { namesFor, type OperationNames, uniqueText } from "./operation-names.ts"
 import { SentNames } from "./sent-names.ts";
 
 export interface BuiltAttempt {
+  /** Replaces the connection to a replica. */
+  readonly open?: () => Exchange;
   /** The attempt as the history records it, without secrets. */
   readonly attempt: Attempt;
   /** The request as it is sent, with secrets. */

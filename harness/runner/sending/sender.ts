@@ -121,6 +121,7 @@ export class Sender {
         ...(abortSince && { abortSince }),
         ...messages[index]?.way,
         ...(isCommand(request) && commandWay(running, request, attempt.replica)),
+        ...(built[index]?.open && { open: built[index].open }),
         ...(waitsUntilFired ? { abortSince: this.#placedFaults.untilFired(attempt.operation) } : {}),
         ...(isThroughLink ? { url: linkUrl(running, attempt.replica) } : {}),
       })),

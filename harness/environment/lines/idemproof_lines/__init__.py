@@ -2,7 +2,7 @@
 
 import contextlib
 
-from . import drivers, orms, sqlite
+from . import drivers, orms, sqlite, timers
 from .coverage import Coverage
 from .settings import SETTINGS
 
@@ -11,6 +11,7 @@ PATCHES = {
     "aiomysql.connection": drivers.patch_mysql,
     "aiosqlite.core": sqlite.patch_aiosqlite,
     "asgiref.sync": orms.patch_asgiref,
+    "asyncio": timers.patch_asyncio,
     "asyncpg": drivers.patch_asyncpg,
     "http.client": drivers.patch_http_client,
     "httpx": drivers.patch_httpx,
@@ -24,6 +25,7 @@ PATCHES = {
     "sqlalchemy.orm.persistence": orms.patch_sqlalchemy_flush,
     "sqlalchemy.orm.state": orms.patch_sqlalchemy_state,
     "sqlite3.dbapi2": sqlite.patch_sqlite,
+    "threading": timers.patch_threading,
 }
 
 
@@ -31,5 +33,7 @@ def start() -> None:
     """Tell Idemproof that this process has loaded the hook, and report coverage if it asks for that."""
     with contextlib.suppress(Exception):
         open(SETTINGS["loaded"], "w").close()
+        if "timers" in SETTINGS:
+            timers.start()
         if "coverage" in SETTINGS:
             Coverage(SETTINGS["coverage"]).start()

@@ -19,6 +19,8 @@ if TYPE_CHECKING:
         loaded: str
         # The folder for the logs of coverage. Only `run --since` has one.
         coverage: str
+        # The folder for the sockets that wake timed jobs. Only replicas and workers have one.
+        timers: str
         # The name of the replica or the worker.
         sender: str
         # The folders of the project, each with a slash at its end.

@@ -12,9 +12,11 @@ const { after, safely, textOf }: import("./patch.cts").Exports = require("./patc
 const { patchClassOf }: import("./postgres-js.cts").Exports = require("./postgres-js.cjs");
 const { followTicks }: import("./prisma.cts").Exports = require("./prisma.cjs");
 const { keepSourceMaps, settings }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
+const schedulers: import("./schedulers.cts").Exports = require("./schedulers.cjs");
 const sqlite: import("./sqlite.cts").Exports = require("./sqlite.cjs");
+const { keepTimers }: import("./timers.cts").Exports = require("./timers.cjs");
 
-const PATCHES = [...DRIVERS, ...sqlite.DRIVERS];
+const PATCHES = [...DRIVERS, ...sqlite.DRIVERS, ...(settings.timers ? schedulers.DRIVERS : [])];
 
 keepSourceMaps();
 after(modules.prototype, "load", ([file], _, { exports }) => {
@@ -27,6 +29,7 @@ watchPromises((promise, origin) => {
 });
 for (const client of [require("node:http"), require("node:https")])
   for (const method of ["request", "get"]) after(client, method, (_, request) => noteCall(request));
+safely(() => settings.timers && keepTimers());
 modules.syncBuiltinESMExports();
 const listeners: Record<string, (message: unknown) => void> = {
   "undici:request:create": (message) => noteCall((message as { request: unknown }).request),

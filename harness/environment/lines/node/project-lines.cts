@@ -32,6 +32,7 @@ const settings = JSON.parse(process.env["IDEMPROOF_LINES"] ?? '{"roots":[]}') as
   readonly bytesMax: number;
   readonly loaded: string;
   readonly coverage?: string;
+  readonly timers?: string;
   readonly sender: string;
   readonly roots: readonly string[];
 };

@@ -8,6 +8,8 @@ import { polledListOf } from "../../../stores/list.ts";
 import { Heartbeats } from "./heartbeats.ts";
 import { noteGap, type Pace, PERIOD_MS_MIN, PollLanes } from "./poll-lanes.ts";
 
+/** The longest polling interval that trials wait for. Waiting longer would make every trial too slow. */
+export const POLL_MS_MAX = 3_000;
 /** After the first request, a statement must recur for this long to count as polling, because a job may repeat one too. */
 const RECURS_MS_MIN = 400;
 /** A poll that is this much later than usual has stopped. */
@@ -58,6 +60,8 @@ interface Poll extends Pace {
 
 export class Polls {
   readonly heartbeats = new Heartbeats();
+  /** Set while trials wake the slow jobs. A statement that such a job sent at its start is then a step like any other. */
+  skipsSlowOnes = false;
   readonly #polls = new Map<string, Poll>();
   /** The polls that have found work. */
   readonly #fruitful = new Set<Poll>();
@@ -92,7 +96,8 @@ export class Polls {
   }
 
   has(name: string): boolean {
-    return this.#polls.has(name);
+    const poll = this.#polls.get(name);
+    return poll !== undefined && !(this.skipsSlowOnes && poll.periodMs > POLL_MS_MAX && !poll.isOfQueue);
   }
 
   /** Whether the gate may hold this poll. The gaps of held polls do not show their interval, so that is learned first. */
@@ -105,6 +110,14 @@ export class Polls {
 
   reads(table: string): boolean {
     return [...this.#polls.values()].some(({ tables, isChore }) => tables.includes(table) && !isChore);
+  }
+
+  /** The tables in which a quick poll compares values, as it would to find rows that are due. */
+  get timedTables(): readonly string[] {
+    const compares = (name: string): boolean => /(?<![-<>@#])[<>](?![>@])|\bbetween\b/.test(name);
+    return [...this.#polls].flatMap(([name, { tables, periodMs }]) =>
+      periodMs <= POLL_MS_MAX && compares(name) ? tables : [],
+    );
   }
 
   /** The statements of the polls that name this table. */
@@ -148,6 +161,7 @@ export class Polls {
 
   note(name: string, statement: Statement, seen: Seen): void {
     const { process, at, result, isUnasked, isOfQueue = false, isChore = false } = seen;
+    if (this.#polls.has(name) && !this.has(name)) return;
     const byProcess = this.#last.get(name) ?? new Map<unknown, Observation>();
     const last = byProcess.get(process);
     const since = last?.result === result && last.epoch === this.#epoch ? last.since : at;
@@ -156,7 +170,7 @@ export class Polls {
     const leastMs = this.has(name) ? PERIOD_MS_MIN : RECURS_MS_MIN;
     const recurs = gapMs >= PERIOD_MS_MIN && at - since >= leastMs;
     const isIdle = isUnasked || recurs || isChore;
-    if (isIdle && !this.has(name))
+    if (isIdle && !this.#polls.has(name))
       this.#polls.set(name, {
         // PUBLISH and PING cannot pick up work, so trials do not wait for them.
         tables: /^(publish|ping)\b/.test(statement.text) ? [] : tablesOf(statement),

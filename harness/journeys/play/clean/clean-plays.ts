@@ -204,7 +204,10 @@ export class CleanPlays implements PlaySetting {
   async learnStartWrites(): Promise<boolean> {
     if (this.#hasTriedStart) return false;
     this.#hasTriedStart = true;
-    const { base } = await this.begin(sequenceTrial("clean", []));
+    const play = await this.begin(sequenceTrial("clean", []));
+    // A timed job may run at each start. Its work is no routine write, so it must be done before.
+    if (this.main.job) await play.send([this.main.name], 0).then(() => this.target.settle(this.quietMs, POLL_MS_MAX));
+    const base = this.main.job ? await this.target.checkpoint() : play.base;
     await this.target.restartSpare(true);
     return this.target.startWrites.learn(base, await this.target.checkpoint());
   }

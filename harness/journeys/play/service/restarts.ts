@@ -62,6 +62,7 @@ export class Restarts {
       ]);
       this.#signIns.noteRestart();
       await meanwhile();
+      this.#gate.releasePolls();
       // Start all processes in parallel, since the migrations have already run.
       // A process that fails in a collision is started again.
       await settleAll([
@@ -72,6 +73,8 @@ export class Restarts {
   }
 
   async #starting(work: () => Promise<void>): Promise<void> {
+    // A process may poll once before it is ready.
+    this.#gate.releasePolls();
     await this.#rights.setStarting(true);
     await this.#gate.asking(work);
     this.#polls.noteStart();

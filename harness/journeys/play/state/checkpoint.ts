@@ -1,7 +1,9 @@
 /** The state of all stores of a run at one moment, and the rows in which two such states differ. */
+
 import { differingIds, withEdits } from "../../../model/run/layered-rows.ts";
 import { hasText } from "../../../model/run/row-search.ts";
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
+import type { TimedJob } from "../../../model/run/timed-job.ts";
 
 /** How spread-ids.ts has moved the counters. */
 export interface IdSpread {
@@ -15,6 +17,8 @@ export interface Checkpoint {
   readonly spread?: IdSpread;
   /** Idemproof has written a value itself, so that the service may be unable to reach this state. */
   readonly isEdited?: true;
+  /** Set if time has passed in the rows. These jobs then start only when a trial wakes them. */
+  readonly waitingJobs?: readonly TimedJob[];
   /** When the checkpoint was taken, as a `Date.now()` value. */
   readonly atMs: number;
   /** One state for each store, in the order in which the stores were opened. */

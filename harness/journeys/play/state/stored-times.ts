@@ -18,6 +18,8 @@ export interface TimeShift {
   readonly since: StoreState | undefined;
   /** Whether timestamps inside JSON values are shifted too. */
   readonly isDeep: boolean;
+  /** Whether dates and round times are shifted too, such as the day on which a bill is due. */
+  readonly movesDates?: boolean;
   /** Decides whether to shift a timestamp. `site` is its column, such as `jobs.run_at`, or `jobs.data/until` inside JSON. */
   moves(epochMs: number, site: string): boolean;
 }
@@ -36,10 +38,13 @@ function shiftedTable(name: string, table: TableState, old: TableState | undefin
     const row = table.rows.get(id) ?? {};
     const cells = Object.entries(row).flatMap(([column, value]) => {
       if (value === null || value === old?.rows.get(id)?.[column] || isIdentity(table, column)) return [];
+      if (shift.movesDates && WHOLE_DATE.test(value) && shift.moves(Date.parse(value), `${name}.${column}`))
+        return [[column, shifted(`${value}T12:00:00`, shift.seconds).slice(0, value.length)] as const];
       const pattern = shift.isDeep && value.startsWith("{") ? TIME_IN_JSON : WHOLE_TIME;
       const moved = value.replace(pattern, (time, at: number) => {
         const site = `${name}.${column}${fieldAt(value, at)}`;
-        const moves = !isEdgeOfPeriod(time) && !isMoney(site, time) && shift.moves(epochMsOf(time), site);
+        const moves =
+          (shift.movesDates || !isEdgeOfPeriod(time)) && !isMoney(site, time) && shift.moves(epochMsOf(time), site);
         return moves ? shifted(time, shift.seconds) : time;
       });
       return moved === value ? [] : [[column, moved] as const];

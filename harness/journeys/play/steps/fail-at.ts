@@ -34,7 +34,8 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
   const send = () =>
     play.send([member], 0, { isThroughLink: id === "response-lost", isFaulted: !at.isLate, delayMs: holdsMs });
   if (at.verb !== undefined) return underFault(tools, { trial, member: play.memberOf(member), fault, send });
-  const step = faultStepOf(fault, names.operation);
+  const killsCommand = id === "kill" && !at.isLate && play.setting.requestOf(member).job?.kind === "command";
+  const step = killsCommand ? ({ fault: "kill-command" } as const) : faultStepOf(fault, names.operation);
   if (id === "response-lost") return tools.faults.around(step, names, send);
   const rival = new Rival(play, member);
   using _ = at.isLate || id === "kill" ? watchClaims(play) : undefined;
@@ -65,11 +66,11 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
     await rival.ended;
     if (!hasDuplicate && !form && play.open.length > 0 && effects() === effectsBefore)
       play.stoppedAfter = effectsBefore;
-    if (id === "kill") await target.beforeStart();
+    if (id === "kill" && !killsCommand) await target.beforeStart();
   };
   // `asking` keeps the startup statements of a restarted process from being mistaken for polling.
   await target.gate.asking(() => tools.faults.around(step, names, work, arm));
-  if (id === "kill") await target.afterStart();
+  if (id === "kill" && !killsCommand) await target.afterStart();
   if (isReached && fault.thenKills) {
     await target.settle(BEFORE_KILL_MS);
     let killed: Promise<unknown> = Promise.resolve();

@@ -17,6 +17,7 @@ import { AT_ONCE } from "./at-once/phases.ts";
 import { CRASH } from "./crash/phases.ts";
 import { ERRORS } from "./errors/phases.ts";
 import { EXPIRY } from "./expiry/phases.ts";
+import { forJobsToo } from "./job-phases.ts";
 import { LEASE } from "./lease/phases.ts";
 import type { CellList, ListedPhase } from "./listed-phase.ts";
 import { PAYLOAD } from "./payload/phases.ts";
@@ -42,5 +43,5 @@ export const CELLS: Readonly<Record<SituationId, CellList>> = {
 
 /** All phases, cell by cell. */
 export const PHASES: readonly ListedPhase[] = Object.entries(CELLS).flatMap(([situation, { phases }]) =>
-  phases.map((one) => ({ ...one, situation: situation as SituationId })),
+  phases.map((one) => forJobsToo({ ...one, situation: situation as SituationId })),
 );

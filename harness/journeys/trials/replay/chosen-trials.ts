@@ -11,6 +11,7 @@ import type { RelatedStep } from "../../../runner/trials/related/group-run.ts";
 import { hasKill, isInJob } from "../../play/findings.ts";
 import { afterCrash } from "../columns/crash/database-crash.ts";
 import { agedAnew } from "../columns/expiry/aged-key.ts";
+import { cleanupPlans } from "../columns/expiry/cleanup-trials.ts";
 import { prepareFlows } from "../columns/races/flow-trials.ts";
 import { playBeforeJob } from "../columns/races/race.ts";
 import { answerPlans } from "../columns/retry/answer-trials.ts";
@@ -70,6 +71,7 @@ export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]):
     const { start, story, steps, expects = [] } = plan;
     if (plan.setup) await prepareRival(route, plan.setup, story);
     if (plan.walk) await prepareWalk(route, story ?? "", plan.walk);
+    else if (plan.cleanup) await cleanupPlans(route);
     else if (plan.flow) await prepareFlows(route, plan.flow);
     else if (plan.batch) await prepareBatch(route, plan);
     else if (plan.bound) {

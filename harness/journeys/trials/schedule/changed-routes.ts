@@ -1,7 +1,7 @@
 /** Applies `--since` to one journey, and writes its selection to the history. */
 import type { Selection } from "../../../model/target/selection.ts";
 import { coveredRecording } from "../../record/covered-recording.ts";
-import type { JourneyRequest } from "../../record/journey-requests.ts";
+import { type JourneyRequest, withoutJobs } from "../../record/journey-requests.ts";
 import type { JourneyRun } from "./journey-run.ts";
 
 export class ChangedRoutes {
@@ -19,7 +19,9 @@ export class ChangedRoutes {
   }
 
   /** Does nothing without `--since`. */
-  selectAmong(all: readonly JourneyRequest[]): void {
+  selectAmong(withJobs: readonly JourneyRequest[]): void {
+    // A timed job plays its own races with the changed routes, so it always runs.
+    const all = withoutJobs(withJobs);
     const { target, running } = this.#journey.tools.stage;
     const found = target.since?.selectRoutes?.(coveredRecording(all, running.lineHook?.coverage?.read()));
     if (found === undefined) return;

@@ -6,6 +6,7 @@ import { grouped } from "../../../core/grouped.ts";
 import { suggestion } from "../../../core/nearest-name.ts";
 import { until } from "../../../environment/until.ts";
 import type { RouteGap } from "../../../model/run/route-facts.ts";
+import { isJobName } from "../../../model/run/timed-job.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import { contractOfJourney, type JourneyFile, plainRoute } from "../../../model/target/journeys.ts";
 import { plainAnswerOf } from "../../../model/target/route-answer.ts";
@@ -18,7 +19,9 @@ import { findWriters, latestWorkMs, type Stretch, stretchesOf, type Writer } fro
 import type { FirstRecording } from "../../record/idle-service.ts";
 import { withPlayedLinks } from "../../record/ids/played-links.ts";
 import { recordWithSpreadIds } from "../../record/ids/spread-recording.ts";
-import { type JourneyRequest, requestsOf } from "../../record/journey-requests.ts";
+import { timersOf } from "../../record/jobs/service-jobs.ts";
+import { type FoundJobs, findTimedJobs } from "../../record/jobs/timed-jobs.ts";
+import { type JourneyRequest, recordingFor, requestsOf, withoutJobs } from "../../record/journey-requests.ts";
 import { withRefusalsAndKeys } from "../../record/learn-refusals.ts";
 import { keyAt } from "../../record/once-evidence.ts";
 import { type Pauses, type RecordedTest, recordTest, sequenceOf, TestFailure } from "../../record/record-test.ts";
@@ -51,6 +54,7 @@ export class JourneyRun {
   readonly obstacles = new Set<string>();
   readonly agenda: Agenda;
   lostRoutes: readonly RouteGap[] = [];
+  untestedJobs: readonly RouteGap[] = [];
   hasNamedRoutes = false;
   /** Tracks the routes of an in-process test suite that could not be tested. Undefined for other kinds of recordings. */
   gaps: SuiteGaps | undefined;
@@ -68,6 +72,7 @@ export class JourneyRun {
    * It is gathered once, from the first recording.
    */
   #roles: JourneyRoles | undefined;
+  #jobs: FoundJobs["known"] = [];
   #pauses: Pauses = "short";
   /** The choice of the first recording, which all later ones follow. */
   #fixedIds: boolean | undefined;
@@ -112,7 +117,7 @@ export class JourneyRun {
         return this.#madeOf({ request, plays, problem: NOT_BEGUN }, all);
       }),
     );
-    this.#roles = await rolesIn(this.tools, this.target, all);
+    this.#roles = await rolesIn(this.tools, this.target, withoutJobs(all));
     // Wait for background work from the experiments on table roles, so that it does not end up in the first baseline.
     await this.target.settle(latestWorkMs(this.target, all));
     const survey = new Survey(stretchesOf(this.target, all));
@@ -174,6 +179,7 @@ export class JourneyRun {
     this.#pauses = first.#pauses;
     this.#fixedIds = first.#fixedIds;
     this.#roles = first.#roles;
+    this.#jobs = first.#jobs;
     target.promptRoutes = first.target.promptRoutes;
     const addRoute = async (writer: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> => {
       const route = await this.#madeOf(writer, all);
@@ -194,16 +200,21 @@ export class JourneyRun {
     await stage.running.lineHook?.coverage?.end();
     const prefix = Object.keys(stage.target.file.journeys ?? {})[0] === this.name ? "" : `${this.name}: `;
     const named = requestsOf(recorded, this.file, this.target, prefix, this.#contract);
+    // The experiments may restart the service, whose timers are then younger than the requests.
+    const ofStart = await timersOf(this, named[0]?.before.atMs ?? 0);
     for (const one of named) this.target.aliases.learn(one);
     this.target.signIns.learn(named);
     const all = await withPlayedLinks(this, await withRefusalsAndKeys(this, this.file, named));
+    const { runs, known, untested } = await findTimedJobs(this, this.file, all, { prefix, ofStart });
+    this.#jobs = known;
+    this.untestedJobs = untested;
     this.#noteGaps(recorded, all);
     for (const { after } of all) this.target.noise.guesses.noteRecorded(after);
     stage.trialWatch?.tell(
       `${counted(all.length, "request")} recorded. Clean plays show which of them write`,
       "clean plays",
     );
-    return all;
+    return [...all, ...runs];
   }
 
   async #routesAmong(
@@ -217,7 +228,7 @@ export class JourneyRun {
     const writers = await (this.gaps
       ? this.gaps.cleanWriters(this.tools, this.target, all, isWanted, stretch)
       : findWriters(this.tools, this.target, all, isWanted, stretch));
-    this.#roles ??= await rolesIn(this.tools, this.target, all);
+    this.#roles ??= await rolesIn(this.tools, this.target, withoutJobs(all));
     for (const writer of writers) {
       const { request } = writer;
       // Keep the existing route if this request was already analysed while tracing a delayed write,
@@ -281,14 +292,15 @@ export class JourneyRun {
     const known = [...new Set(all.map(({ route }) => route))];
     const sent = [...known, ...all.map((one) => one.formerRoute)].map(plainRoute);
     for (const [route, answer] of Object.entries(this.file.routes ?? {}))
-      if (plainAnswerOf(answer) !== "once" && !sent.includes(plainRoute(route)))
+      if (plainAnswerOf(answer) !== "once" && !isJobName(route) && !sent.includes(plainRoute(route)))
         this.omitted.add(
           `found \`${route}: ${answer}\`, but the journey ${this.name} did not send that route${suggestion(route, known)}`,
         );
   }
 
-  async #madeOf(writer: Writer, recorded: readonly JourneyRequest[]): Promise<JourneyRoute> {
+  async #madeOf(writer: Writer, withJobs: readonly JourneyRequest[]): Promise<JourneyRoute> {
     const { request, plays, isRefused = false } = writer;
+    const recorded = recordingFor(request, withJobs);
     const all = sequenceOf(request, recorded);
     const facts = await factsOf(writer, all, this.name, this.#roles);
     const run = new RouteRun(plays, facts, this.agenda.findingsOf(request.name));
@@ -298,6 +310,7 @@ export class JourneyRun {
       all,
       recorded,
       isRefused,
+      jobs: this.#jobs,
       isNamed: this.hasNamedRoutes,
       contract: this.#contract,
       keyChecks: this.agenda.keyChecks,

@@ -2,6 +2,7 @@
 
 import { suggestion } from "../../../core/nearest-name.ts";
 import type { RouteGap } from "../../../model/run/route-facts.ts";
+import { isJobName } from "../../../model/run/timed-job.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 import { plainRoute } from "../../../model/target/journeys.ts";
 import { plainAnswerOf } from "../../../model/target/route-answer.ts";
@@ -30,12 +31,14 @@ export function lostRoutesOf(
     const gap = unreplayed.find((one) => plainRoute(one.route) === plainRoute(route));
     const cause = gap
       ? gap.reason
-      : sent
-        ? `its request got ${sent.response.status} and wrote nothing that the run watches`
-        : `the test did not send that route${suggestion(
-            route,
-            all.map((one) => one.route),
-          )}`;
+      : !sent && isJobName(route)
+        ? "that job was not found, or got no work"
+        : sent
+          ? `its request got ${sent.response.status} and wrote nothing that the run watches`
+          : `the test did not send that route${suggestion(
+              route,
+              all.map((one) => one.route),
+            )}`;
     const reason = isPromised
       ? `its answer is \`once\`, but ${cause}. If you intend that, remove the answer`
       : `the snapshot has it, but ${cause}. If you intend that, remove its line there`;

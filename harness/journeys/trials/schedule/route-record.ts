@@ -89,6 +89,13 @@ export function recordOf(
       ],
       ...(isWhole && run.name === first && journey.lostRoutes.length > 0 && { lostRoutes: journey.lostRoutes }),
       ...(run.name === first && journey.gaps && { notReplayed: journey.gaps.unreplayed }),
+      ...(run.name === first &&
+        journey.untestedJobs.length > 0 && {
+          untestedJobs: journey.untestedJobs.map(({ route, reason }) => ({ route, reason: redacted(reason, secrets) })),
+        }),
+      ...(route.request.dueAfter && {
+        dueAfter: `${route.request.dueAfter.words} after ${route.request.dueAfter.request}`,
+      }),
       ...(key && { key }),
       ...(unreached && { unreached }),
       ...(unreached && journey.gaps && { suiteGaps: journey.gaps.ofRoutesBeside(tested) }),

@@ -1,12 +1,14 @@
-/** Simulates an old idempotency key: moves its stored timestamps back, and waits for the service's cleanup job. */
+/** Simulates an old idempotency key: moves its stored timestamps back, and wakes or awaits the service's cleanup job. */
 
 import { until } from "../../../../environment/until.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { Sweep } from "../../../play/background/sweeps.ts";
+import { Play } from "../../../play/play.ts";
 import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";
-import type { JourneyRoute } from "../../journey-route.ts";
+import { requestOfJob } from "../../../record/jobs/job-run.ts";
+import { type JourneyRoute, join } from "../../journey-route.ts";
 import { deletesOldRows } from "./cleanup-in-code.ts";
 
 /** How long to wait for the next run of the service's cleanup job, with and without `--quick`. */
@@ -25,11 +27,12 @@ export async function aged(route: JourneyRoute, from: Checkpoint, ms: number, wa
   const { plays } = route.run;
   const { target } = plays;
   const places = placesOfKey(route);
-  await target.restore(from, plays.restoring);
+  const play = new Play(plays, sequenceTrial("clean", []), await target.restore(from, plays.restoring));
   // Move only the timestamps in tables that may hold the key, so that the user's session does not expire.
   const mayMove = (_: number, site: string): boolean =>
     !plays.keptTimes.has(site) && places.some((place) => site.startsWith(`${place}.`));
   if (ms > 0) await target.age(target.first, ms, false, mayMove);
+  for (const { job } of cleanupsOf(route)) await play.send([join(route, requestOfJob(job))], 0);
   const sweeps = waitMs > 0 ? (await sweepsOf(route)).filter(({ isOverdue }) => !isOverdue) : [];
   const since = performance.now();
   const untilSent = async (sweep: Sweep): Promise<void> => {
@@ -61,17 +64,29 @@ export async function justCompleted({ run: { plays, name } }: JourneyRoute): Pro
  * The service has only started, so this first waits to observe its cleanup job.
  */
 export async function agedAnew(route: JourneyRoute, ms: number): Promise<Checkpoint> {
-  await until(async () => (await sweepsOf(route)).length > 0, CLEANUP_MS_MAX.quick, AFTER_SWEEP_MS);
+  if (cleanupsOf(route).length === 0)
+    await until(async () => (await sweepsOf(route)).length > 0, CLEANUP_MS_MAX.quick, AFTER_SWEEP_MS);
   return aged(route, await justCompleted(route), ms, CLEANUP_MS_MAX.whole);
 }
 
-/** Lists the background statements that may delete or release the route's idempotency key. */
+/** Lists the background statements that may delete or release the route's idempotency key, and that no trial can wake. */
 export async function sweepsOf(route: JourneyRoute): Promise<readonly Sweep[]> {
   const { plays, name } = route.run;
   const { gate, polls } = plays.target;
   const { points } = await plays.of([name]);
   const isStep = (sweep: Sweep): boolean => points.some(({ at }) => at.statement?.name === sweep.name);
-  return gate.sweeps.on(tablesOfKey(route)).filter((one) => polls.has(one.name) || (one.deletes && !isStep(one)));
+  const woken = cleanupsOf(route).flatMap(({ statements }) => statements);
+  return gate.sweeps
+    .on(tablesOfKey(route))
+    .filter((one) => !woken.includes(one.name))
+    .filter((one) => polls.has(one.name) || (one.deletes && !isStep(one)));
+}
+
+/** The timed jobs that may delete the route's key. */
+export function cleanupsOf(route: JourneyRoute): NonNullable<JourneyRoute["jobs"]> {
+  return (route.jobs ?? []).filter(({ deletesFrom }) =>
+    deletesFrom.some((table) => tablesOfKey(route).includes(table)),
+  );
 }
 
 /** Whether the service's source code deletes old idempotency keys. */

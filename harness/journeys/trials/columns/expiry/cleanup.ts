@@ -2,7 +2,8 @@
 
 import { type CandidateRule, impossible } from "../../../../model/run/candidates.ts";
 
-export const SLOW_CLEANUP = "the cleanup of keys runs too seldom. Let it run every few seconds in tests";
+export const SLOW_CLEANUP =
+  "the cleanup of keys runs too seldom. Name its command in the `jobs` of the journey, or let it run every few seconds in tests";
 
 const NO_CLEANUP = impossible("no-cleanup", "neither a poll nor the source shows a cleanup of keys");
 

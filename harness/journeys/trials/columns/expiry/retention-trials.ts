@@ -13,8 +13,9 @@ import { noteCheck, noteLife, noteQuestion, promisesOf, settingsOf } from "../..
 import { type Bounds, LONGEST_MS, narrowed } from "../../experiments/life/usual-times.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
 import { noteUnplayed, type Unplayed } from "../../keys/unplayed.ts";
-import { aged, CLEANUP_MS_MAX, hasCleanupInSource, justCompleted, sweepsOf } from "./aged-key.ts";
+import { aged, CLEANUP_MS_MAX, cleanupsOf, hasCleanupInSource, justCompleted, sweepsOf } from "./aged-key.ts";
 import { SLOW_CLEANUP, unplayedCleanup } from "./cleanup.ts";
+import { failsBesideCleanup } from "./cleanup-trials.ts";
 
 /** Margins around the expiry of a key. Stores count whole seconds, and a busy machine needs a few more to send the retry. */
 const MARGIN_MS = { measured: 1_000, promised: 4_000 };
@@ -36,16 +37,23 @@ export const tryRetention: Phase = async (route, { isQuick }, routes) => {
   const { run } = route;
   const obstacle = whyNoOldKey(route);
   if (obstacle !== undefined) return leaveOut(route, obstacle);
+  if (await failsBesideCleanup(route)) return;
   const waitMs = CLEANUP_MS_MAX[isQuick ? "quick" : "whole"];
   const likely = routes.map((one) => one.run.facts.keyLife?.forgotten).find(Boolean);
   const bounds = run.facts.keyLife?.forgotten ?? (await measured(route, waitMs, likely));
   const isUnswept = (await sweepsOf(route)).some(({ deletes, isOverdue }) => deletes && isOverdue);
   if (bounds === undefined && isUnswept) return leaveOut(route, SLOW_CLEANUP);
-  noteCheck(route, "expired-retention", { got: bounds ? `≤ ${spanText(bounds.withinMs)}` : "no cleanup seen" });
+  noteCheck(route, "expired-retention", {
+    got: bounds
+      ? `≤ ${spanText(bounds.withinMs)}`
+      : cleanupsOf(route).length > 0
+        ? `> ${spanText(LONGEST_MS)}`
+        : "no cleanup seen",
+  });
   const { points } = await run.plays.of([run.name]);
   const unplayed = unplayedCleanup({
-    isPolled: (await sweepsOf(route)).some(({ deletes }) => deletes),
-    isInSource: hasCleanupInSource(route),
+    isPolled: cleanupsOf(route).length > 0 || (await sweepsOf(route)).some(({ deletes }) => deletes),
+    isInSource: cleanupsOf(route).length === 0 && hasCleanupInSource(route),
     forgetsKeys: bounds !== undefined,
     requestDeletes: points.some(({ at }) => at.statement?.name.startsWith("delete")),
   });

@@ -1,0 +1,88 @@
+/** The timed jobs of this process, and the socket that wakes them. `../timer-sockets.ts` has the protocol. */
+const fs: typeof import("node:fs") = require("node:fs");
+const net: typeof import("node:net") = require("node:net");
+const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
+const { settings, frameOf }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
+
+export interface Job {
+  readonly name: string;
+  readonly sinceMs: number;
+  readonly startedBy: string | undefined;
+  mayOverlap?: boolean;
+  isSet(): boolean;
+  /** Resolves to true if the job has certainly ended. */
+  wake(): Promise<boolean>;
+}
+
+/** Requests may set any number of timers. The jobs of the start come before those. */
+const JOBS_MAX = 500;
+const FRAMES = 30;
+
+const jobs: Job[] = [];
+
+/** The callers, without those of Node.js and of this hook. */
+function callSites(): readonly NodeJS.CallSite[] {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  Object.assign(Error, { prepareStackTrace: (_: Error, sites: unknown) => sites, stackTraceLimit: FRAMES });
+  try {
+    return (new Error().stack as unknown as NodeJS.CallSite[]).filter((site) => {
+      const file = site.getFileName();
+      return file && !file.startsWith("node:") && !file.startsWith(__dirname);
+    });
+  } finally {
+    Object.assign(Error, { prepareStackTrace, stackTraceLimit });
+  }
+}
+
+function addJob(title: string, sites: readonly NodeJS.CallSite[], starter?: Job): Job | undefined {
+  if (jobs.length >= JOBS_MAX) return undefined;
+  const [frame] = sites.flatMap(frameOf);
+  const base = frame ? `${title} in ${frame.file}` : title;
+  const { length } = jobs.filter(({ name }) => name === base || name.startsWith(`${base} (`));
+  const job: Job = {
+    name: length > 0 ? `${base} (${length + 1})` : base,
+    sinceMs: starter?.sinceMs ?? Date.now(),
+    startedBy: starter?.name,
+    isSet: () => false,
+    wake: async () => true,
+  };
+  if (jobs.push(job) === 1) listen();
+  return job;
+}
+
+/** The name of the last named function, because a wrapper comes before the job that it runs. */
+function titleAmong(values: readonly unknown[]): string | undefined {
+  return values.flatMap((one) => (typeof one === "function" && /^(?:bound )?(\w+)$/.exec(one.name)?.[1]) || []).pop();
+}
+
+/** While a trial wakes the jobs, none may also run by itself. */
+function isHeld({ name }: Job): boolean {
+  return safely(() => fs.readFileSync(`${settings.timers}/held`, "utf8").split("\n").includes(name)) ?? false;
+}
+
+function listen(): void {
+  const server = net.createServer({ allowHalfOpen: true }, (socket) => {
+    socket.on("error", () => undefined).unref();
+    socket.once("data", async (data) => {
+      const reply = await replyTo(String(data)).catch((error) => ({ error: String(error) }));
+      socket.end(JSON.stringify(reply));
+    });
+  });
+  // In a sandbox, two processes may have the same id.
+  const path = `${settings.timers}/${encodeURIComponent(settings.sender)}.${Math.floor(Math.random() * 1e9)}`;
+  server
+    .on("error", () => undefined)
+    .listen({ path, exclusive: true })
+    .unref();
+}
+
+async function replyTo(message: string): Promise<object> {
+  const { wake } = JSON.parse(message);
+  const set = jobs.filter((job) => safely(job.isSet));
+  if (wake === undefined) return { jobs: set };
+  return { hasEnded: await set.find(({ name }) => name === wake)?.wake() };
+}
+
+const exported = { addJob, callSites, isHeld, titleAmong };
+export type Exports = typeof exported;
+module.exports = exported;

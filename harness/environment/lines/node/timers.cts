@@ -1,0 +1,108 @@
+/** Keeps the long timers of the project, so that they can fire early. */
+const timers: typeof import("node:timers") = require("node:timers");
+const promised: typeof import("node:timers/promises") = require("node:timers/promises");
+const { addJob, callSites, isHeld, titleAmong }: import("./job-list.cts").Exports = require("./job-list.cjs");
+const { safely, wrap }: import("./patch.cts").Exports = require("./patch.cjs");
+const { frameOf }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
+const { noteTimer }: import("./schedulers.cts").Exports = require("./schedulers.cjs");
+
+type Callback = (...values: unknown[]) => unknown;
+
+interface Loop {
+  readonly job: import("./job-list.cts").Job;
+  /** The call that sets its timer. A job sets its next timer there too, or with the same callback. */
+  readonly site: string;
+  readonly callback: Callback;
+  firedAt: number;
+}
+
+/** Trials wait for a shorter timer in real time. */
+const LONG_MS = 3_001;
+/** A slow run may outlast such an interval. */
+const OVERLAPS_MS_MAX = 60_000;
+/** A short callback that only gives up is a deadline. To fire it would cost a restart. */
+const DEADLINE = /^(?!.*\b(await|catch|then)\b)(?=.{0,200}$).*\b(exit|kill|abort|reject)\(/s;
+
+const loops: Loop[] = [];
+/** The job whose one-shot timer is firing now. */
+let starter: Loop["job"] | undefined;
+
+function keepTimers(): void {
+  for (const owner of [globalThis, timers])
+    for (const method of ["setTimeout", "setInterval"])
+      wrap(owner, method, (original) => (callback, ...rest) => {
+        const set = (run: unknown) => (original as Callback)(run, ...rest) as NodeJS.Timeout;
+        if (typeof callback !== "function") return set(callback);
+        const [ms, values, isOnce] = [Number(rest[0]), rest.slice(1), method === "setTimeout"];
+        const loop = ms >= LONG_MS && safely(() => loopFor(callback as Callback, values));
+        const timer = loop ? arm(loop, set, isOnce, (self) => callback.apply(self, values)) : set(callback);
+        if (loop) loop.job.mayOverlap = !isOnce && ms <= OVERLAPS_MS_MAX;
+        else safely(() => noteTimer(callback as Callback, timer));
+        return timer;
+      });
+  wrap(promised, "setTimeout", (original) => (ms, value, options) => {
+    const own = (original as Callback)(ms, value, options);
+    if (!(Number(ms) >= LONG_MS)) return own;
+    let timer: NodeJS.Timeout | undefined;
+    // The original still rejects on an abort, and decides whether the process stays alive.
+    return new Promise((resolve, reject) => {
+      timer = setTimeout(resolve, Number(ms), value).unref();
+      (own as Promise<unknown>).then(() => timer?.ref(), reject);
+    }).finally(() => clearTimeout(timer));
+  });
+}
+
+function arm(loop: Loop, set: (run: unknown) => NodeJS.Timeout, isOnce: boolean, call: Callback): NodeJS.Timeout {
+  const { job } = loop;
+  const run = (): unknown => {
+    loop.firedAt = performance.now();
+    if (isOnce) [job.isSet, starter] = [() => false, job];
+    try {
+      return call(timer);
+    } finally {
+      starter = undefined;
+    }
+  };
+  const timer: NodeJS.Timeout = set(() => {
+    if (!isHeld(job)) run();
+    else if (isOnce) timer.refresh();
+  });
+  job.isSet = () => !Reflect.get(timer, "_destroyed");
+  job.wake = async () => {
+    if (isOnce) clearTimeout(timer);
+    try {
+      const result = run();
+      await result;
+      return result instanceof Promise;
+    } catch (error) {
+      // The error has ended the loop. It must reach the process as usual, whose restart sets the timer again.
+      if (!job.isSet()) void Promise.reject(error);
+      throw error;
+    }
+  };
+  return timer;
+}
+
+/** Undefined for the timer of a library, and for a deadline. */
+function loopFor(callback: Callback, values: readonly unknown[]): Loop | undefined {
+  const sites = callSites();
+  const [caller] = sites;
+  const isOwn = caller && (frameOf(caller).length > 0 || caller.getFileName()?.includes("/@nestjs/schedule/"));
+  if (!isOwn || DEADLINE.test(String(callback))) return undefined;
+  // A helper such as `sleep` serves several loops.
+  const isSleep = callback.name === "" && String(callback).includes("[native code]");
+  const frames = sites.flatMap(frameOf).slice(0, isSleep ? 3 : 1);
+  const site = frames.map(({ file, line }) => `${file}:${line},`).join("");
+  const isSame = (one: Loop) => one.callback === callback || one.site.startsWith(site) || site.startsWith(one.site);
+  const [idle] = loops
+    .filter((one) => !one.job.isSet() && isSame(one))
+    .sort((one, other) => other.firedAt - one.firedAt);
+  if (idle) return idle;
+  const job = addJob(titleAmong([callback, ...values]) ?? "timer", sites, starter);
+  if (job) loops.push({ job, site, callback, firedAt: 0 });
+  return job && loops.at(-1);
+}
+
+const exported = { keepTimers };
+export type Exports = typeof exported;
+module.exports = exported;

@@ -1,0 +1,73 @@
+/**
+ * Lists and wakes the long timers in the service's processes. A process with such a timer listens on a socket in one
+ * folder, named `<sender>.<number>`. It gets one JSON message for each connection, and sends one back.
+ * The timers whose names are in the file `held` do not fire by themselves.
+ */
+
+import { readdirSync, rmSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { parseJson } from "../../core/json.ts";
+import { senderOf } from "./line-notes.ts";
+
+export interface LongTimer {
+  /** Such as `expireOrders in server.mjs`. It has no line number, so that it survives edits. */
+  readonly name: string;
+  /** The one-shot timer that has set this one, as a delayed start does. */
+  readonly startedBy?: string;
+  /** Its interval is so short that a slow run may meet the next one. */
+  readonly mayOverlap?: boolean;
+  /** When it was first set, as a `Date.now()` value. */
+  readonly sinceMs: number;
+  /** The number of a replica, or the name of a worker. */
+  readonly process: number | string;
+  readonly socket: string;
+}
+
+interface Woken {
+  /** The process knows that the job has ended. Otherwise it may go on. */
+  readonly hasEnded?: boolean;
+  readonly error?: string;
+}
+
+/** A paused or blocked process lists nothing. */
+const LIST_MS = 2_000;
+
+export class TimerSockets {
+  readonly folder: string;
+
+  constructor(folder: string) {
+    this.folder = folder;
+  }
+
+  /** The timers that are set now. */
+  async list(): Promise<readonly LongTimer[]> {
+    const sockets = readdirSync(this.folder).filter((name) => /\.\d+$/.test(name));
+    const lists = sockets.sort().map(async (socket) => {
+      const { replica = 0, worker } = senderOf(decodeURIComponent(socket.replace(/\.\d+$/, "")));
+      const reply = await this.#ask<{ jobs: LongTimer[] }>(socket, {}, AbortSignal.timeout(LIST_MS));
+      return (reply?.jobs ?? []).map((one) => ({ ...one, socket, process: worker ?? replica }));
+    });
+    return (await Promise.all(lists)).flat();
+  }
+
+  /** Undefined if the process has ended. */
+  wake({ socket, name }: LongTimer, signal: AbortSignal): Promise<Woken | undefined> {
+    return this.#ask(socket, { wake: name }, signal);
+  }
+
+  hold(names: readonly string[]): void {
+    writeFileSync(join(this.folder, "held"), names.join("\n"));
+  }
+
+  async #ask<Reply>(socket: string, message: object, signal: AbortSignal): Promise<Reply | undefined> {
+    const path = join(this.folder, socket);
+    const reply = await text(connect({ path, signal }).end(JSON.stringify(message))).catch((error) => {
+      // A killed process leaves its socket behind.
+      if (error.code === "ECONNREFUSED") rmSync(path, { force: true });
+      return "";
+    });
+    return parseJson(reply) as Reply | undefined;
+  }
+}

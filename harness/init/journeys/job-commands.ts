@@ -1,0 +1,84 @@
+/** Proposes the commands that a scheduler may run. They stay comments, because a command may do anything. */
+
+import { parseAllDocuments } from "yaml";
+import { parseJson } from "../../core/json.ts";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import type { Given } from "../proposal/proposal.ts";
+
+interface Found {
+  readonly command: string;
+  readonly path: string;
+}
+
+const NAMED_AS_JOB =
+  /cron|job|expir|prune|purge|clean.?up|remind|bill|invoice|renew|reconcil|payout|settle|sweep|digest|^send|hourly|daily|nightly|weekly|monthly/i;
+const OF_DEVELOPERS = /(^|[\W_])(test|lint|build|dev|watch|seed|docker)/i;
+const CRON_LINE = /^[ \t]*(?:@(?!reboot)\w+|[\d*]\S*(?:[ \t]+\S+){4})[ \t]+(.+)$/gm;
+
+/** The comment lines for the end of a new target file. Empty if there is no such command. */
+export function jobProposals(files: ProjectFiles, { journeys = {}, place }: Pick<Given, "journeys" | "place">): string {
+  const start = JSON.stringify(valueIn(place, ["start"]) ?? "");
+  const python = /[\w./-]*python[\d.]*(?= \S*manage\.py)/.exec(start)?.[0] ?? "python3";
+  const found = [...ofDjango(files, python), ...ofPackage(files), ...ofCrontabs(files), ...ofKubernetes(files)];
+  const lines = [...new Map(found.map(({ command, path }) => [command, path]))].map(
+    ([command, path]) => `#   - ${JSON.stringify(command)} # ${path.replace(/\s/g, " ")}\n`,
+  );
+  const head = `# These may be timed jobs. init ran none. To test one that ends by itself, add it to journeys.${Object.keys(journeys)[0]}:`;
+  return lines.length === 0 ? "" : `\n${head}\n# jobs:\n${lines.join("")}`;
+}
+
+function isJob(name: string): boolean {
+  return /^[\w:.-]+$/.test(name) && NAMED_AS_JOB.test(name) && !OF_DEVELOPERS.test(name);
+}
+
+function ofDjango({ paths }: ProjectFiles, python: string): readonly Found[] {
+  const manage = paths.find((path) => /^([\w-]+\/)*manage\.py$/.test(path));
+  return paths.flatMap((path) => {
+    const name = /management\/commands\/([a-z]\w*)\.py$/.exec(path)?.[1] ?? "";
+    return manage && isJob(name) ? { command: `${python} ${manage} ${name}`, path } : [];
+  });
+}
+
+function ofPackage(files: ProjectFiles): readonly Found[] {
+  const path = "package.json";
+  const names = Object.keys(mapIn(parseJson(files.text(path)), ["scripts"]));
+  return names.filter(isJob).map((name) => ({ command: `npm run ${name}`, path }));
+}
+
+function ofCrontabs(files: ProjectFiles): readonly Found[] {
+  return files.paths
+    .filter((path) => /crontab(\.txt)?$|\.cron$|cron\.d\//.test(path))
+    .flatMap((path) => {
+      const user = /cron\.d\/|etc\/crontab/.test(path) ? /^\S+\s+/ : /^root\s+/;
+      const lines = [...files.text(path).matchAll(CRON_LINE)];
+      return lines.map(([, line = ""]) => ({
+        command: line.replace(user, "").replace(/( [\d&]?>>? ?\S+)+$/, ""),
+        path,
+      }));
+    });
+}
+
+function ofKubernetes(files: ProjectFiles): readonly Found[] {
+  const quoted = (word: string): string => (/^[\w./:=@-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
+  return files.paths
+    .filter((path) => /\.ya?ml$/.test(path) && files.text(path).includes("CronJob"))
+    .flatMap((path) =>
+      containersIn(files.text(path)).flatMap((container) => {
+        const words = ["command", "args"].flatMap((key) => valueIn(container, [key]) ?? []);
+        const isPlain = words.length > 0 && words.every((word) => typeof word !== "object");
+        return isPlain ? { command: words.map(String).map(quoted).join(" "), path } : [];
+      }),
+    );
+}
+
+function containersIn(text: string) {
+  try {
+    return parseAllDocuments(text, { logLevel: "silent" }).flatMap(
+      (one) => valueIn(one.toJS(), ["spec", "jobTemplate", "spec", "template", "spec", "containers"]) ?? [],
+    );
+  } catch {
+    // A template need not be valid YAML.
+    return [];
+  }
+}

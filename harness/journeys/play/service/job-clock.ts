@@ -1,0 +1,152 @@
+/** Starts timed jobs when a trial says so, and keeps them from starting by themselves on aged rows. */
+
+import { type Exchange, exchangeOf } from "../../../burst/exchange.ts";
+import { Settlement } from "../../../burst/settlement.ts";
+import { deferred } from "../../../environment/deferred.ts";
+import type { LongTimer } from "../../../environment/lines/timer-sockets.ts";
+import type { RunningTarget } from "../../../environment/running-target.ts";
+import { until } from "../../../environment/until.ts";
+import type { TimedJob } from "../../../model/run/timed-job.ts";
+import { outcomeOfExit } from "../../../model/target/command.ts";
+import type { Outcome } from "../../../model/target/operation.ts";
+import { ANY_TABLE, type Polls } from "../background/polls.ts";
+import type { Gate } from "../gate/gate.ts";
+import type { Checkpoint } from "../state/checkpoint.ts";
+
+/** A job that returns no promise has ended when its process has been silent for so long. */
+const SILENT_MS = 150;
+/** A process that has just started, or whose job still runs, sets its timer within this time. */
+const UNTIL_SET_MS = 5_000;
+/** A loop sets its next timer within this time after its last statement. */
+const SET_AGAIN_MS = 1_000;
+/** A process that has crashed may need a poll to start again. */
+const POLLS_HELD_MS_MAX = 10_000;
+/** A job that is no member of a trial has no baseline from which to take its timeout. */
+const ASIDE_MS_MAX = 10_000;
+const LOOK_EVERY_MS = 10;
+
+const DONE = outcomeOfExit(0, "");
+const KILLED: Outcome = { kind: "indeterminate", reason: "killed", detail: "its process has ended" };
+
+export class JobClock {
+  readonly #running: () => RunningTarget;
+  readonly #gate: Gate;
+  readonly #polls: Polls;
+  #held: Checkpoint["waitingJobs"];
+  #lastWoken: LongTimer | undefined;
+  readonly #awake = new Set<LongTimer>();
+
+  constructor(running: () => RunningTarget, gate: Gate, polls: Polls) {
+    this.#running = running;
+    this.#gate = gate;
+    this.#polls = polls;
+  }
+
+  get held(): Checkpoint["waitingJobs"] {
+    return this.#held;
+  }
+
+  /** Call this with each restore, while the gate is paused. */
+  hold(jobs: Checkpoint["waitingJobs"]): void {
+    if (jobs === undefined && this.#held === undefined) return;
+    this.#held = jobs;
+    this.#running().lineHook?.timers.hold(jobs?.map(({ name }) => name) ?? []);
+    this.#polls.skipsSlowOnes = jobs !== undefined;
+    this.#gate.releasePolls();
+    if (!jobs?.some(({ kind }) => kind === "polls")) return;
+    const held = deferred();
+    this.#gate.heldPolls = held;
+    setTimeout(() => this.#gate.heldPolls === held && this.#gate.releasePolls(), POLLS_HELD_MS_MAX).unref();
+  }
+
+  /** Whether the timer that was woken last belongs to a loop. */
+  async isSetAgain(): Promise<boolean> {
+    const isSet = async () => (await this.#timers()).some((one) => isSame(one, this.#lastWoken));
+    await until(isSet, SET_AGAIN_MS, LOOK_EVERY_MS);
+    return isSet();
+  }
+
+  /** Runs a job that is no member of the trial. */
+  async runAside(job: TimedJob): Promise<void> {
+    const exchange = this.exchange(job, 0, ASIDE_MS_MAX);
+    await this.#gate.asking(() => {
+      exchange.release();
+      return exchange.outcome;
+    });
+  }
+
+  /** The job starts when the exchange is released. Its outcome looks like that of a command. */
+  exchange(job: TimedJob, replica: number, timeoutMs: number): Exchange {
+    const { commands } = this.#running();
+    if (job.kind === "command" && commands) return commands.exchange(job.name, replica, timeoutMs, true);
+    const stop = new AbortController();
+    const settlement = new Settlement(() => stop.abort());
+    const start = () =>
+      void this.#run(job, replica, stop.signal)
+        .catch((error: Error): Outcome => ({ kind: "refused", reason: error.message }))
+        .then((outcome) => settlement.settle(outcome));
+    return exchangeOf(
+      settlement,
+      { timeoutMs },
+      { atBarrier: Promise.resolve(), wake: () => undefined, sendRest: start },
+    );
+  }
+
+  async #run(job: TimedJob, replica: number, signal: AbortSignal): Promise<Outcome> {
+    if (job.kind === "polls") {
+      this.#polls.wrote([ANY_TABLE]);
+      this.#gate.releasePolls();
+      return DONE;
+    }
+    const timer = await this.#timerOf(job, replica, signal);
+    if (timer === undefined) return { kind: "refused", reason: "its timer is not set" };
+    // An hourly job cannot meet itself in one process.
+    if (!timer.mayOverlap && [...this.#awake].some((one) => isSame(one, timer))) return DONE;
+    const { length } = this.#gate.observed;
+    this.#lastWoken = { ...timer, name: job.name };
+    this.#awake.add(timer);
+    const outcome = await this.#wake(timer, signal).finally(() => this.#awake.delete(timer));
+    const hasOnlySetTimer = timer.name !== job.name && this.#gate.observed.length === length;
+    return hasOnlySetTimer ? this.#run({ ...job, startedBy: undefined }, replica, signal) : outcome;
+  }
+
+  async #wake(timer: LongTimer, signal: AbortSignal): Promise<Outcome> {
+    const { open } = this.#gate;
+    const ofOthers = new Set(open.flights.values());
+    const woken = await this.#running().lineHook?.timers.wake(timer, signal);
+    if (woken === undefined) return KILLED;
+    if (woken.error !== undefined) return outcomeOfExit(1, woken.error);
+    if (woken.hasEnded) return DONE;
+    this.#gate.touch();
+    const isAtWork = () =>
+      [...open.flights.values()].some((one) => one.process === timer.process && !ofOthers.has(one));
+    await until(() => signal.aborted || (this.#gate.isQuiet(SILENT_MS) && !isAtWork()), Infinity, LOOK_EVERY_MS);
+    return DONE;
+  }
+
+  async #timerOf(job: TimedJob, replica: number, signal: AbortSignal): Promise<LongTimer | undefined> {
+    let own: LongTimer | undefined;
+    const isFound = async (): Promise<boolean> => {
+      // A loop has no timer while it runs.
+      const timers = [...this.#awake, ...(await this.#timers())].filter(
+        ({ name }) => name === job.name || name === job.startedBy,
+      );
+      const sockets = [...new Set(timers.map(({ socket }) => socket))].sort();
+      const found = timers.find(({ socket, process }) =>
+        job.isOfFewProcesses ? socket === sockets[replica % sockets.length] : process === replica,
+      );
+      own = found && { ...found };
+      return own !== undefined || signal.aborted;
+    };
+    await until(isFound, UNTIL_SET_MS, LOOK_EVERY_MS);
+    return own;
+  }
+
+  async #timers(): Promise<readonly LongTimer[]> {
+    return (await this.#running().lineHook?.timers.list()) ?? [];
+  }
+}
+
+function isSame(one: LongTimer, other: LongTimer | undefined): boolean {
+  return one.socket === other?.socket && one.name === other.name;
+}

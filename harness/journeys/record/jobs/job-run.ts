@@ -1,0 +1,67 @@
+/** Records one run of a timed job, as if the test had sent it as a request. */
+
+import { routeOfJob, type TimedJob } from "../../../model/run/timed-job.ts";
+import { outcomeOfExit, RUN } from "../../../model/target/command.ts";
+import type { TrialTools } from "../../../runner/trials/trial.ts";
+import { sequenceTrial } from "../../plans/route-plans.ts";
+import { CleanPlays } from "../../play/clean/clean-plays.ts";
+import type { FixedRequest } from "../../play/play.ts";
+import { POLL_MS_MAX, QUIET_MS, type RestorableTarget } from "../../play/service/restorable-target.ts";
+import { type Checkpoint, changedRows } from "../../play/state/checkpoint.ts";
+import { type Exchanged, PAUSES_MS, wayOf } from "../record-test.ts";
+
+export interface Service {
+  readonly tools: TrialTools;
+  readonly target: RestorableTarget;
+}
+
+export function requestOfJob(job: TimedJob): FixedRequest {
+  const [route, request] = [routeOfJob(job), { method: RUN, path: job.name, headers: {}, body: "" }];
+  return {
+    job,
+    route,
+    name: route,
+    request,
+    response: outcomeOfExit(0, ""),
+    tookMs: 0,
+    dependencies: [],
+    onceBy: undefined,
+    key: undefined,
+  };
+}
+
+export async function runJob(
+  { tools, target }: Service,
+  job: TimedJob,
+  from: Checkpoint,
+  replica = 0,
+): Promise<Exchanged> {
+  const own = requestOfJob(job);
+  const calls = tools.stage.running.dependencies?.log.calls ?? [];
+  const play = await new CleanPlays(tools, target, own, from).begin(
+    sequenceTrial("clean", [own.name], { crossesReplicas: true }),
+  );
+  const earlierCalls = calls.length;
+  await play.send([own.name], replica);
+  const responded = job.kind === "polls" ? play.base : await target.checkpoint();
+  if (job.kind === "polls") await target.settle(QUIET_MS, POLL_MS_MAX);
+  if (changedRows(play.base, await target.checkpoint()).length > 0) {
+    await target.drain(PAUSES_MS.short);
+    await target.settle(PAUSES_MS.short, POLL_MS_MAX);
+    target.gate.job.noteEnd();
+  }
+  const steps = [...target.gate.observed];
+  return {
+    request: own.request,
+    pathTokens: [],
+    outcome: play.outcomes[0] ?? null,
+    tookMs: play.tookMs,
+    before: play.base,
+    responded,
+    settled: await target.checkpoint(),
+    way: wayOf(steps),
+    reads: steps.flatMap(({ at, tables }) => (at.kind === "read" && !at.isLate ? tables : [])),
+    steps,
+    dependencies: [...new Set(calls.slice(earlierCalls).map(({ dependency }) => dependency))],
+  };
+}

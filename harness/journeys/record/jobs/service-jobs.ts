@@ -1,0 +1,63 @@
+/** Lists the timed jobs of a service. Each long timer fires once, which shows whether it belongs to a job. */
+
+import { grouped } from "../../../core/grouped.ts";
+import type { RouteGap } from "../../../model/run/route-facts.ts";
+import { routeOfJob, type TimedJob } from "../../../model/run/timed-job.ts";
+import { type JourneyFile, valueFor } from "../../../model/target/journeys.ts";
+import type { JourneyRequest } from "../journey-requests.ts";
+import { runJob, type Service } from "./job-run.ts";
+import { unwokenJobs } from "./unwoken-jobs.ts";
+
+export const POLLS: TimedJob = { kind: "polls", name: "polls" };
+
+/** `timers` also has those that get no trials, because they must not run on aged rows either. */
+export async function jobsOf(service: Service, file: JourneyFile, first: JourneyRequest, ofStart: readonly TimedJob[]) {
+  const { target } = service;
+  const [jobs, gaps]: [TimedJob[], RouteGap[]] = [[], []];
+  const timers = [...ofStart];
+  const commands = [...new Set(file.jobs)].map((name): TimedJob => ({ kind: "command", name }));
+  const queue = [...timers, ...commands, ...(target.polls.timedTables.length > 0 ? [POLLS] : [])];
+  for (const job of queue) {
+    const route = routeOfJob(job);
+    if (valueFor(route, file.routes) === "untested") gaps.push({ route, reason: "the target file leaves it out" });
+    else if (job.kind !== "timer") jobs.push(job);
+    else {
+      // The first replica may hold sessions, so the last one takes the risk.
+      const spare = service.tools.stage.running.urls.length - 1;
+      const { steps } = await runJob(service, job, { ...first.before, waitingJobs: [...timers] }, spare);
+      const started = (await timersOf(service, Infinity)).filter(
+        ({ name, startedBy }) => startedBy === job.name && timers.every((one) => one.name !== name),
+      );
+      for (const list of [timers, queue])
+        list.push(...started.map((one) => ({ ...job, name: one.name, startedBy: job.name })));
+      // No proxy sees the reads of SQLite.
+      const mayUseStore = steps.length > 0 || (await target.sqliteFiles()).length > 0;
+      if (await target.jobClock.isSetAgain()) jobs.push(...(mayUseStore ? [job] : []));
+      else if (started.length === 0) {
+        if (steps.length > 0)
+          gaps.push({ route, reason: "its timer fires only once. Name a command for it in `jobs`" });
+        // The timer may have begun a shutdown.
+        await target.untilUp();
+        if (job.isOfFewProcesses) await target.restore(first.before, { restarts: true });
+        else await target.restartSpare(true);
+      }
+    }
+  }
+  if (file.jobs === undefined) gaps.push(...unwokenJobs(service.tools.stage.target.texts?.() ?? []));
+  return { jobs, timers, gaps };
+}
+
+/** The timers that were first set before `untilMs`. One that a request sets, such as its timeout, is no job. */
+export async function timersOf({ tools }: Service, untilMs: number): Promise<readonly TimedJob[]> {
+  const { lineHook, urls } = tools.stage.running;
+  const all = [...grouped((await lineHook?.timers.list()) ?? [], ({ name }) => name)];
+  return all
+    .filter(([, same]) => same.some(({ sinceMs }) => sinceMs < untilMs))
+    .map(([name, same]) => ({
+      kind: "timer",
+      name,
+      startedBy: same[0].startedBy,
+      isAlone: same.length === 1 && !same[0].mayOverlap,
+      isOfFewProcesses: urls.some((_, replica) => same.every(({ process }) => process !== replica)),
+    }));
+}

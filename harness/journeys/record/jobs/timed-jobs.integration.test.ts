@@ -1,0 +1,31 @@
+// @module-tag toxiproxy
+import { expect, test } from "vitest";
+import { idemproof } from "../../../dev/testing/command.ts";
+import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
+import { timedJobsProject } from "../../../dev/testing/timed-jobs-project.ts";
+import type { Report } from "../../../report/report.ts";
+import { runSummaryOf } from "../../../report/reporters/run-summary.ts";
+
+const SCHEDULE = `for (const job of [jobs.release, jobs.cleanUp, jobs.archive]) setInterval(job, 3_600_000);
+setTimeout(() => server.close(), 86_400_000);`;
+
+async function run(isFixed: boolean) {
+  const directory = await temporaryFiles(timedJobsProject({ isFixed, paths: "/holds /gifts", schedule: SCHEDULE }));
+  const flags = "--quick --json --no-minimise --only race --only expired-retention --route JOB --route /gifts";
+  const { stdout } = await idemproof(["run", "target.yaml", ...flags.split(" ")], { directory });
+  const report: Report = JSON.parse(stdout);
+  return { report, stdout, violations: report.invariants.flatMap((one) => one.violations) };
+}
+
+test("an hourly job that races with a request fails, and so does a cleanup of keys in progress", async () => {
+  const { violations } = await run(false);
+  const ofJob = violations.find(({ route }) => route?.name === "JOB release in main.mjs");
+  expect(ofJob?.route?.trigger).toMatch(/^an hour after POST \/holds: /);
+  expect(violations.map(({ advice }) => advice?.id)).toContain("clean-up-only-old-keys");
+});
+
+test("correct jobs pass beside a timer that stops the server, and a job without work is listed", async () => {
+  const { violations, report } = await run(true);
+  expect(violations).toEqual([]);
+  expect(runSummaryOf(report)).toMatchObject({ result: "pass", untestedJobs: [{ route: "JOB archive in main.mjs" }] });
+});

@@ -1,0 +1,153 @@
+import { grouped } from "../../../core/grouped.ts";
+import { stateColumnsOf } from "../../../model/run/state-changes.ts";
+import { routeOfJob, type TimedJob } from "../../../model/run/timed-job.ts";
+import { isNamedAsBookkeeping } from "../../../model/run/usual-names.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
+import { gistOf } from "../../../model/target/command.ts";
+import { type JourneyFile, valueFor } from "../../../model/target/journeys.ts";
+import { describe, excerpt } from "../../../model/target/operation.ts";
+import { plainAnswerOf } from "../../../model/target/route-answer.ts";
+import { ANY_TABLE } from "../../play/background/polls.ts";
+import { type Checkpoint, changedRows } from "../../play/state/checkpoint.ts";
+import { writtenRows } from "../journey-actions.ts";
+import { type JourneyRequest, withEvidence, writesIn } from "../journey-requests.ts";
+import { requestOfJob, runJob, type Service } from "./job-run.ts";
+import { AGES, afterTime } from "./passed-time.ts";
+import { POLLS } from "./service-jobs.ts";
+
+/** A weekly bill needs six runs to catch up with 40 days. */
+const PERIODS_MAX = 6;
+
+export class WorkSearch {
+  readonly runs: JourneyRequest[] = [];
+  readonly tables = new Set<string>();
+  readonly deletesFrom = new Set<string>();
+  readonly statements = new Set<string>();
+  failure: string | undefined;
+  readonly #service: Service;
+  readonly #file: JourneyFile;
+  readonly job: TimedJob;
+  readonly #waiting: readonly TimedJob[];
+  #cleansUp = false;
+
+  constructor(service: Service, file: JourneyFile, job: TimedJob, waiting: readonly TimedJob[]) {
+    this.#service = service;
+    this.#file = file;
+    this.job = job;
+    this.#waiting = waiting;
+    if (job.kind === "polls") for (const table of service.target.polls.timedTables) this.tables.add(table);
+  }
+
+  /** Why the job is not tested. Polls get their work from requests too, and a timer that uses no store is no job. */
+  get lack(): string | undefined {
+    if (this.runs.length > 0 || this.#cleansUp || this.job.kind === "polls") return undefined;
+    if (this.job.kind === "timer" && this.tables.size === 0) return undefined;
+    return (
+      this.failure ??
+      "it found no work in any state of the test, even 40 days later. Let the test leave a row that becomes due"
+    );
+  }
+
+  async among(all: readonly JourneyRequest[]): Promise<void> {
+    this.#service.tools.stage.trialWatch?.tell(`time passes: ${routeOfJob(this.job)}`, "clean plays");
+    const stateOf = (one: JourneyRequest) =>
+      `${one.shape} ${one.changes.flatMap((change) => stateColumnsOf(change).map((column) => change.cells[column]))}`;
+    const writers = all.filter((one) => writtenRows(one).length > 0);
+    const keys = all.flatMap(({ key }) => key ?? []);
+    for (const [state] of grouped(writers, stateOf).values()) {
+      const uses = ({ place }: { place: string }): boolean => this.tables.has(baseNameOf(place));
+      if (this.tables.size > 0 && !this.tables.has(ANY_TABLE) && !writtenRows(state).some(uses)) continue;
+      // A poll costs a wait, so it gets the shorter times only where the longest one gives it work.
+      if (this.job.kind === "polls" && !(await this.#workAfter(state, AGES[2], keys))) continue;
+      for (const age of AGES) {
+        const run = await this.#workAfter(state, age, keys);
+        if (this.failure) return;
+        if (run) this.runs.push(await this.#lastPeriodOf(run));
+      }
+    }
+  }
+
+  /**
+   * Lets the other jobs do their work first, unless that takes away the work of this one. A restart may then run them
+   * without an effect, and so may a trial that needs their help.
+   */
+  async beside(all: readonly WorkSearch[], run: JourneyRequest): Promise<JourneyRequest> {
+    const rescuers: TimedJob[] = [];
+    let own = run;
+    for (const { job, tables, runs } of all.filter((one) => one !== this)) {
+      const sharesTable = [...tables].some((table) => this.tables.has(table));
+      if (runs.length > 0 && (sharesTable || job.kind === "timer")) {
+        const { before, settled } = await runJob(this.#service, job, own.before);
+        const next = changedRows(before, settled).length > 0 ? await this.#run(settled) : own;
+        if (next.shape !== run.shape) continue;
+        own = { ...own, ...next };
+      }
+      if (!sharesTable) continue;
+      const { before, settled } = await runJob(this.#service, job, own.settled);
+      if (this.#changes(before, settled).length === 0) rescuers.push(job);
+    }
+    return { ...own, rescuers };
+  }
+
+  #changes(before: Checkpoint, settled: Checkpoint): JourneyRequest["changes"] {
+    const { target } = this.#service;
+    return target.changes(before, settled).filter((change) => !target.isEqual([change], []));
+  }
+
+  /** Returns the run if it has written in a new way. To delete old keys or logs is no effect, and `expiry` tests that. */
+  async #workAfter(state: JourneyRequest, { ms, words }: (typeof AGES)[number], keys: readonly string[]) {
+    const from = { ...afterTime(state.after, this.#service.target.first, ms), waitingJobs: this.#waiting };
+    let ran = await this.#run(from);
+    // Quick polls find the aged rows too, and would have done their part long ago.
+    if (this.job !== POLLS && ran.changes.length > 0 && this.#service.target.polls.timedTables.length > 0)
+      ran = await this.#run((await runJob(this.#service, POLLS, from)).settled);
+    const run = {
+      ...ran,
+      ...(state.inSuite && { inSuite: state.inSuite }),
+      dueAfter: { request: state.name, words },
+    };
+    const rows = writtenRows(run).filter(({ place }) => run.changes.some((one) => one.place === place));
+    const isCleanup = rows.every(({ place, before = {}, after }) => {
+      const holdsKey = Object.values(before).some((cell) => keys.some((key) => cell?.includes(key)));
+      return isNamedAsBookkeeping(place) || (!after && holdsKey);
+    });
+    this.#cleansUp ||= isCleanup && rows.length > 0;
+    const known = this.runs.flatMap(({ changes }) => writesIn(changes));
+    return isCleanup || writesIn(run.changes).every((one) => known.includes(one)) ? undefined : run;
+  }
+
+  /** Two periods may rightly bill twice. So the trials get the state in which only one is still due. */
+  async #lastPeriodOf(first: JourneyRequest): Promise<JourneyRequest> {
+    let run = first;
+    for (let period = 0; period < PERIODS_MAX; period += 1) {
+      const next = await this.#run(run.settled);
+      if (next.shape !== first.shape) return { ...first, ...run };
+      run = next;
+    }
+    return first;
+  }
+
+  async #run(from: Checkpoint): Promise<JourneyRequest> {
+    const own = requestOfJob(this.job);
+    const ran = await runJob(this.#service, this.job, from);
+    const { outcome, before, settled, steps } = ran;
+    for (const { tables, unnamed = [] } of steps) for (const table of [...tables, ...unnamed]) this.tables.add(table);
+    for (const { at, tables } of steps.filter((one) => !one.at.isLate)) {
+      const { name = "" } = at.statement ?? {};
+      this.statements.add(name);
+      if (/\b(delete|truncate)\b/.test(name)) for (const table of tables) this.deletesFrom.add(table);
+    }
+    for (const { place, after } of changedRows(before, settled)) if (!after) this.deletesFrom.add(baseNameOf(place));
+    if (outcome?.kind !== "responded") this.failure = "it did not end";
+    else if (outcome.status >= 400)
+      this.failure = `it ended with ${describe(outcome)} (${excerpt(gistOf(outcome.body.text))})`;
+    const changes = this.#changes(before, settled);
+    const names = { formerRoute: own.route, formerName: own.route };
+    const answer = plainAnswerOf(valueFor(own.route, this.#file.routes));
+    const shape = JSON.stringify([own.route, writesIn(changes)]);
+    return withEvidence(
+      { ...own, ...ran, ...names, answer, changes, shape, after: settled, isScheduled: true, isSigned: false },
+      this.#file,
+    );
+  }
+}
