@@ -8,6 +8,7 @@ import { checkSaved } from "../../../journeys/trials/experiments/states/saved-gu
 import { searchOf } from "../../../journeys/trials/experiments/states/search.ts";
 import type { Step } from "../../../journeys/trials/experiments/states/steps.ts";
 import type { Passage, Visit } from "../../../journeys/trials/experiments/states/walker.ts";
+import { tableOf } from "../../../model/run/table-state.ts";
 import { ACTIONS, chain, linesOf, type Machine, refusing, stateOf, walkerOn } from "./machine.ts";
 
 const STATES = ["new", "paid", "sent", "gone"];
@@ -150,4 +151,18 @@ test("the search tests each supply once with too little room", async () => {
   walker.supplies.set(walker.kind.actions[0] as ObjectAction, { sure: [{ site: "a.b" } as Supply], possible: [] });
   await searchOf(walker);
   expect(walker.passages.filter(({ step }) => step.name === "pay with too little a.b")).toHaveLength(1);
+});
+
+test.for([
+  ["id=10713", 0],
+  ["id=10713&cents=5", 1],
+] as const)("a saved huge amount that ?%s cannot carry leaves %i lines unchecked", async ([query, count]) => {
+  const walker = walkerOn(ORDER, { actions: ["pay"], saved: [refusing([], "pay with a huge amount")] });
+  const states = [{ tables: new Map([["orders", tableOf([{ id: "10713" }], ["id"])]]) }];
+  Object.assign(walker.kind.actions[0]?.request ?? {}, {
+    request: { method: "POST", path: `/pay?${query}`, headers: {}, body: "" },
+    before: { states, spread: { floor: 10_000, usualFirsts: new Map([["orders", 1]]) } },
+  });
+  walker.take = async () => undefined;
+  expect((await checkSaved(walker)).unchecked).toHaveLength(count);
 });

@@ -1,8 +1,10 @@
 /** Plays the lines of the snapshot again, and finds the steps that had no effect there and now book, add rows, or send messages. */
 
+import { slotsIn } from "../../../../actions/templates.ts";
 import { hasEffect } from "../../../../model/run/object-states.ts";
-import type { StateChange } from "../../../../model/run/state-changes.ts";
+import { isNumeric, type StateChange } from "../../../../model/run/state-changes.ts";
 import type { SavedState, StepOutcome } from "../../../../model/target/saved-state.ts";
+import { isSpreadId } from "../../../play/state/spread-ids.ts";
 import { atEndOfRoom, atLimitOf, atOlderLimitOf } from "../limits/step-limits.ts";
 import { mayHaveRunOut, wasNoGuard } from "./false-guards.ts";
 import { newWorkOf } from "./new-work.ts";
@@ -51,6 +53,7 @@ export async function checkSaved(walker: Walker): Promise<SavedCheck> {
     for (const [name, was] of guards) {
       const step = stepNamed(walker.kind, name);
       const passage = step && (await walker.take(visit, step));
+      if (step && !passage && raisedAnId(step)) continue;
       const work = passage ? newWorkOf(walker, passage, was) : [];
       if (passage === undefined) unchecked.push({ line, cause: whyUnsent(name, step), actions: actionsIn([name]) });
       else if (!hasEffect(passage.outcome) && work.length === 0) continue;
@@ -79,6 +82,15 @@ async function reach(walker: Walker, names: readonly string[]): Promise<Visit | 
     visit = next;
   }
   return visit;
+}
+
+/** An older snapshot may have taken the id 2 for an amount. The refusal of a larger id was no guard. */
+function raisedAnId({ way, action: { request } }: Step): boolean {
+  if (way !== "huge" && way !== "above") return false;
+  const numbers = slotsIn(request.request).filter(
+    ({ kind, value }) => (kind === "field" || kind === "query") && isNumeric(value),
+  );
+  return numbers.length > 0 && numbers.every(({ value }) => isSpreadId(request.before, value));
 }
 
 function whyUnsent(name: string, step: Step | undefined): string {
