@@ -112,3 +112,17 @@ test("`accepted` keeps the user's comments, the answers, and the guard of a safe
   expect(updatedSnapshot(text, [{ route: "POST /a", effects: ["runs-again"] }], false)).toBe(text);
   expect(updatedSnapshot(text, [{ route: "POST /a", effects: ["refused"] }], false)).toContain("POST /a: refused");
 });
+
+test.each(["JOB bill in src/jobs.mjs (2)", "JOB sh -c 'a: b # c'"])(
+  "the line of %s can be read again",
+  async (route) => {
+    const text = updatedSnapshot(undefined, [{ route, effects: [SAFE] }], true);
+    expect((await read(text))?.saved).toEqual({ [route.toLowerCase()]: [SAFE] });
+  },
+);
+
+test("the answer about a job can be pasted into both files", async () => {
+  const line = "journeys.a.routes.JOB bill in jobs.mjs: once\n";
+  for (const journey of [await read(line), await read("", line)])
+    expect(journey?.routes).toEqual({ "JOB bill in jobs.mjs": "once" });
+});

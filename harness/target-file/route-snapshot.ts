@@ -8,6 +8,7 @@ import { resolve } from "node:path";
 import { messageOf } from "../core/fail.ts";
 import { isMap } from "../core/json.ts";
 import { suggestion } from "../core/nearest-name.ts";
+import { isJobName } from "../model/run/timed-job.ts";
 import {
   type JourneyFile,
   plainRoute,
@@ -129,7 +130,7 @@ function addNotReplayed(snapshot: Snapshot, value: unknown): string | undefined 
 /** Adds one route's line to the snapshot. Returns an error message if the line is invalid. */
 function addLine(snapshot: Snapshot, route: string, value: unknown): string | undefined {
   const { answers, saved } = snapshot;
-  if (!ROUTE.test(route))
+  if (!ROUTE.test(route) && !isJobName(route))
     return `found ${JSON.stringify(route)}, expected \`logs\`, \`states\`, or a method and a path, ${EXAMPLE}`;
   const words = [value].flat().map((one) =>
     (typeof one === "string" ? one : "")

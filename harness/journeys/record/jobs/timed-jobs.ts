@@ -28,6 +28,8 @@ export interface FoundJobs {
   }[];
   /** The jobs that get no trials. */
   readonly untested: readonly RouteGap[];
+  /** A named command that fails by itself prevents a pass. */
+  readonly obstacles: readonly string[];
 }
 
 export async function findTimedJobs(
@@ -36,7 +38,7 @@ export async function findTimedJobs(
   all: readonly JourneyRequest[],
   { prefix, ofStart }: { readonly prefix: string; readonly ofStart: readonly TimedJob[] },
 ): Promise<FoundJobs> {
-  if (all[0] === undefined) return { runs: [], known: [], untested: [] };
+  if (all[0] === undefined) return { runs: [], known: [], untested: [], obstacles: [] };
   const { jobs, timers, gaps } = await jobsOf(service, file, all[0], ofStart);
   const searches = jobs.map((job) => new WorkSearch(service, file, job, [...new Set([job, ...timers])]));
   for (const search of searches) await search.among(all);
@@ -49,6 +51,11 @@ export async function findTimedJobs(
   if (service.target.jobClock.held) await service.target.restore((all.at(-1) as JourneyRequest).after);
   return {
     runs,
+    obstacles: searches.flatMap(({ job, failure }) =>
+      job.kind === "command" && failure
+        ? `${routeOfJob(job)}: ${failure}. Correct that command, or remove it from \`jobs\``
+        : [],
+    ),
     known: woken.map((one) => ({ job: one.job, deletesFrom: [...one.deletesFrom], statements: [...one.statements] })),
     untested: [...gaps, ...searches.flatMap(({ job, lack }) => (lack ? { route: routeOfJob(job), reason: lack } : []))],
   };

@@ -205,9 +205,10 @@ export class JourneyRun {
     for (const one of named) this.target.aliases.learn(one);
     this.target.signIns.learn(named);
     const all = await withPlayedLinks(this, await withRefusalsAndKeys(this, this.file, named));
-    const { runs, known, untested } = await findTimedJobs(this, this.file, all, { prefix, ofStart });
+    const { runs, known, untested, obstacles } = await findTimedJobs(this, this.file, all, { prefix, ofStart });
     this.#jobs = known;
     this.untestedJobs = untested;
+    for (const one of obstacles) this.obstacles.add(one);
     this.#noteGaps(recorded, all);
     for (const { after } of all) this.target.noise.guesses.noteRecorded(after);
     stage.trialWatch?.tell(
