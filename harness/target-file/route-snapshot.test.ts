@@ -117,7 +117,7 @@ test.each(["JOB bill in src/jobs.mjs (2)", "JOB sh -c 'a: b # c'"])(
   "the line of %s can be read again",
   async (route) => {
     const text = updatedSnapshot(undefined, [{ route, effects: [SAFE] }], true);
-    expect((await read(text))?.saved).toEqual({ [route.toLowerCase()]: [SAFE] });
+    expect(parseSnapshot(text).saved).toEqual({ [route.toLowerCase()]: [SAFE] });
   },
 );
 
