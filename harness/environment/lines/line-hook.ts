@@ -139,7 +139,7 @@ export class LineHook implements Disposable {
     const name = senderName(sender);
     const loaded = join(this.#directory, "loaded", encodeURIComponent(name || "other"));
     const isAgain = sender?.worker !== undefined && this.#started.has(name);
-    this.#started.add(name);
+    if (name !== "") this.#started.add(name);
     // A worker has no readiness check, so its failure is detected here, when its supervisor restarts it.
     const hasFailed = isAgain && NAMES_HOOK.test(textAt(log));
     if (hasFailed) sayLeftOut(`the ${name}`);
