@@ -53,7 +53,8 @@ export class JobClock {
     this.#running().lineHook?.timers.hold(jobs?.map(({ name }) => name) ?? []);
     this.#polls.skipsSlowOnes = jobs !== undefined;
     this.#gate.releasePolls();
-    if (!jobs?.some(({ kind }) => kind === "polls")) return;
+    this.#gate.pollsGoSingly = jobs?.some(({ kind }) => kind === "polls") ?? false;
+    if (!this.#gate.pollsGoSingly) return;
     const held = deferred();
     this.#gate.heldPolls = held;
     setTimeout(() => this.#gate.heldPolls === held && this.#gate.releasePolls(), POLLS_HELD_MS_MAX).unref();
