@@ -168,7 +168,7 @@ async function survey(journey: JourneyRun): Promise<void> {
   const routes = [...journey.routes.values()];
   compareWithSnapshot(routes, journey.file);
   const endsAt = performance.now() + SEARCH_MS_MAX;
-  const tested = routes.filter(({ run }) => !run.facts.notTested && !run.plays.losesMemory);
+  const tested = routes.filter(({ run, request }) => !request.job && !run.facts.notTested && !run.plays.losesMemory);
   for (const route of tested) {
     const slice = { title: "the states of objects", isOver: () => performance.now() > endsAt };
     journey.tools.stage.trialWatch?.tell(`${slice.title}: ${route.run.name}`, slice.title);

@@ -55,7 +55,8 @@ export async function saveSnapshots(
     const gaps = own.flatMap(({ facts }) => facts.notReplayed ?? []);
     const objects = own.flatMap(({ facts }) => facts.objects ?? []);
     const ofRoutes = updatedSnapshot(old, seen, isComplete, logs);
-    const hasAllObjects = isComplete && own.every(({ facts }) => facts.objects || facts.answer === "untested");
+    const hasAllObjects =
+      isComplete && own.every(({ facts }) => facts.objects || facts.dueAfter || facts.answer === "untested");
     const updated = withStates(ofRoutes, parseSnapshot(ofRoutes).states ?? {}, objects, hasAllObjects);
     const text = acceptsUnreplayed ? withUnreplayed(updated, gaps, isComplete) : updated;
     if (text !== old) await writeSnapshot(path, text);

@@ -31,7 +31,9 @@ const AS_RECORDED = implied(
 export const tryRacesInStates: Phase = async (route, extent, routes) => {
   const all = await explore(route, routes);
   noteUnreached(route, all, "races");
-  const tested = routes.filter(({ run }) => !run.facts.notTested && !run.writesOnlyRecords && !run.plays.isCostly);
+  const tested = routes.filter(
+    ({ run, request }) => !request.job && !run.facts.notTested && !run.writesOnlyRecords && !run.plays.isCostly,
+  );
   for (const { walker, search, own } of all)
     for (const [one, other] of orderedPairsIn(search)) {
       // The route of the first step plays the race, which counts for both, unless the run leaves that route out.
