@@ -8,11 +8,11 @@ import { grouped } from "../../core/grouped.ts";
 import { leavesIn } from "../../detect/sample.ts";
 import type { RestorableTarget } from "../../journeys/play/service/restorable-target.ts";
 import { type Checkpoint, holds } from "../../journeys/play/state/checkpoint.ts";
-import { timersOf } from "../../journeys/record/jobs/service-jobs.ts";
 import { type JourneyRequest, requestsOf } from "../../journeys/record/journey-requests.ts";
 import { withRefusalsAndKeys } from "../../journeys/record/learn-refusals.ts";
 import { recordTest, TestFailure } from "../../journeys/record/record-test.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
+import { isJobName } from "../../model/run/timed-job.ts";
 import { isState } from "../../model/run/usual-names.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
@@ -56,9 +56,8 @@ export async function recordTwice(
     return withoutPolls(all.filter(({ outcome }) => outcome !== null));
   };
   const start = await target.checkpoint();
-  const timers = await timersOf({ tools, target }, start.atMs);
-  for (const job of [...timers.map((one) => one.name), ...(file.jobs ?? [])])
-    notes.add(`the timed job ${job} was not woken: only \`run\` and \`fuzz\` let time pass`);
+  if (file.jobs?.length || Object.keys(file.saved ?? {}).some(isJobName))
+    notes.add(`the timed jobs of ${name} were not woken: \`idemproof run\` does that`);
   const others = grouped(await record(), ({ route }) => route);
   await target.restore(file.fixedIds ? start : withSkippedIds(start));
   // If the test fails, retries with the original ids and a restart. It may rely on its ids, or the service may keep
