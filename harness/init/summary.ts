@@ -32,6 +32,8 @@ export interface Summary {
   readonly variables?: readonly string[];
   /** True if the file is a draft with only `start`, so the user must still name a request. */
   readonly needsRequest?: true;
+  /** True if the service is too slow for `init`, so the first run has to fill the snapshots. */
+  readonly lacksSnapshots?: true;
 }
 
 export const NOTHING_SEEN = { requests: 0, operations: [], findings: [], notes: [], questions: [], additions: [] };
@@ -60,6 +62,7 @@ export function summaryText(summary: Summary, options: InitOptions, isStarted: b
   const words = [
     file,
     "--quick",
+    ...(summary.lacksSnapshots ? ["--update-routes"] : []),
     ...environment,
     ...(options.allowHost ?? []).flatMap((host) => ["--allow-host", host]),
   ];

@@ -44,6 +44,16 @@ test("a test becomes a journey without guessed switches, and a second init chang
   expect(await init()).toBe(`${text}#   my note\n`);
 });
 
+test("a slow service starts once, and the advised run fills its snapshot", { timeout: 120_000 }, async () => {
+  const counting = `require("node:fs").appendFileSync(process.env.STARTS, "x");`;
+  const directory = await temporaryFiles({ ...PROJECT, "server.js": counting + PROJECT["server.js"] });
+  const starts = join(await temporaryFiles({ starts: "" }), "starts");
+  const words = ["--env", `STARTS=${starts}`, "--allow", starts, "--record-command", "sleep 20; node client.mjs"];
+  const { code, stdout, stderr } = await idemproof([...INIT, ...words], { directory });
+  expect([code, await readFile(starts, "utf8")], stderr).toEqual([0, "x"]);
+  expect(stdout).toMatch(/leaves the snapshot of the routes to the first run.*--quick --update-routes/s);
+});
+
 test.each([
   ["fails", "curl -s $IDEMPROOF_URL; exit 7", "ended with exit code 7, expected 0"],
   ["hangs", "sleep 100", "hangs"],

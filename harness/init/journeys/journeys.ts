@@ -39,7 +39,7 @@ export async function initJourneys(
   const journeys = Object.keys(first.journeys ?? {});
   const notes = [...known];
   let proof: Proof = { given: first, requests: 0, notes: [] };
-  let requests = 0;
+  let [requests, tookMs] = [0, 0];
   // Start the service again for each journey, because each test expects a fresh database.
   for (const name of journeys) {
     proof = await provedEitherWay(proof.given, name, session, { asTest: proved, lookAt }).catch(
@@ -52,6 +52,7 @@ export async function initJourneys(
       },
     );
     requests += proof.requests;
+    tookMs += proof.tookMs ?? 0;
     notes.push(...proof.notes);
   }
   const jobs = output.ownText ? "" : jobProposals(session.files, proof.given);
@@ -63,7 +64,7 @@ export async function initJourneys(
     await saveSnapshots(journeyTarget(proof.given), [], "some");
     handOver.lacksSnapshots = true;
   }
-  const survey = handOver ? { notes: [] } : await initSnapshots(text, proof.given, session.options);
+  const survey = handOver ? { notes: [] } : await initSnapshots(text, proof.given, session.options, tookMs);
   await output.save(text);
   return { ...NOTHING_SEEN, file: output.path, journeys, requests, ...survey, notes: [...notes, ...survey.notes] };
 }
@@ -105,6 +106,7 @@ function lookAt(given: Given, session: Session): Look {
       unchecked.map((url) => readyRequest(trafficTo([url], signal), "/", readyPathsIn(files))),
     );
     const calls = running.dependencies?.log.calls ?? [];
+    const testFrom = performance.now();
     const requests = await withAnsweredCalls(given, calls, test(), () => true).catch((error: unknown) => {
       throw error instanceof Failure && error.refusal?.status === 429 ? new LimitedTest(error, found, files) : error;
     });
@@ -123,6 +125,7 @@ function lookAt(given: Given, session: Session): Look {
     return {
       ...keyed,
       requests: requests.length,
+      tookMs: (running.folder?.startMs ?? 0) + performance.now() - testFrom,
       ...(await withDatabase(keyed.given, { running, sinceMs, signal }, session)),
     };
   };

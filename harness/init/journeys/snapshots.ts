@@ -8,6 +8,7 @@ import { Failure } from "../../core/fail.ts";
 import { routeQuestions } from "../../journeys/judge/repeat-question.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { snapshotNameOf } from "../../model/target/journeys.ts";
+import { manyListeners } from "../../runner/running-order.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { YamlSource } from "../../target-file/text/yaml-source.ts";
@@ -18,7 +19,11 @@ import { journeyTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
 import type { Summary } from "../summary.ts";
 
-type Survey = Pick<Summary, "notes" | "refusal" | "advice">;
+type Survey = Pick<Summary, "notes" | "refusal" | "advice" | "lacksSnapshots">;
+
+/** A snapshot needs another start, and several plays of each request. So it takes some times as long as the test. */
+const TEST_MS_MAX = 20_000;
+const SURVEY_MS_MAX = 60_000;
 
 /**
  * Adds `snapshot` to new journeys. The user's own journeys stay unchanged, and a run finds their snapshots by the
@@ -32,9 +37,15 @@ export function withSnapshotNames(given: Given): Given {
   return { ...given, journeys: Object.fromEntries(journeys) };
 }
 
-/** `text` is the target file. The result has a `refusal` if no route can be tested. */
-export async function initSnapshots(text: string, given: Given, options: InitOptions): Promise<Survey> {
-  const signal = interruption();
+/**
+ * `text` is the target file, and `testMs` the time that the start and the test have taken. The result has a `refusal`
+ * if no route can be tested.
+ */
+export async function initSnapshots(text: string, given: Given, options: InitOptions, testMs: number): Promise<Survey> {
+  if (testMs > TEST_MS_MAX) return leftToRun(given, `the start and the test took ${Math.round(testMs / 1000)} s`);
+  const [interrupted, late] = [interruption(), AbortSignal.timeout(SURVEY_MS_MAX)];
+  const signal = manyListeners(AbortSignal.any([interrupted, late]));
+  const giveUp = () => leftToRun(given, `the repeats take more than ${SURVEY_MS_MAX / 1000} s`);
   const started = mapIn(asStarted(new YamlSource(text).value, valueIn(given.place, ["start", "sandbox"])), []);
   // Uses one replica. Baseline runs go only to the first, and a second would double the cost of each start.
   const file = { ...started, start: { ...mapIn(started, ["start"]), replicas: 1 } };
@@ -43,7 +54,9 @@ export async function initSnapshots(text: string, given: Given, options: InitOpt
     const target = parseTarget(file, given.directory ?? ".", notATarget, "journeys");
     const choices = { database: databaseOf(options, true), allowHost: options.allowHost ?? [] };
     const groups = routeGroupsOf(await judged(target, choices, signal, scenarios, ONLY_PROGRESS));
-    signal.throwIfAborted();
+    interrupted.throwIfAborted();
+    const hasAllRepeats = groups.length > 0 && groups.every(({ facts }) => facts.repeat || !facts.isUnfinished);
+    if (late.aborted && !hasAllRepeats) return await giveUp();
     const notes = [...new Set(groups.flatMap(notesOf)), ...(await saveSnapshots(target, groups, "all"))];
     if (groups.some(({ facts }) => facts.repeat !== undefined || facts.notTested === undefined)) return { notes };
     const [first] = groups;
@@ -53,10 +66,16 @@ export async function initSnapshots(text: string, given: Given, options: InitOpt
       "no recorded request changed a store of the run or called a mock. Let the test send a request that writes",
     );
   } catch (error) {
+    if (late.aborted && !interrupted.aborted) return giveUp();
     if (!(error instanceof Failure)) throw error;
     await saveSnapshots(journeyTarget(given), [], "some");
     return refused([], error.message);
   }
+}
+
+async function leftToRun(given: Given, reason: string): Promise<Survey> {
+  await saveSnapshots(journeyTarget(given), [], "some");
+  return { notes: [`${reason}, so init leaves the snapshot of the routes to the first run`], lacksSnapshots: true };
 }
 
 function refused(notes: readonly string[], reason: string): Survey {

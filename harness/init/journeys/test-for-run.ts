@@ -27,6 +27,8 @@ export interface Proof {
   readonly notes: readonly string[];
   /** The SQLite file of the service. */
   readonly on?: string;
+  /** How long the service took to start and to serve the test, without its install and migration. */
+  readonly tookMs?: number;
 }
 
 /** Inspects the running service during its test. `test` runs the test, and resolves to its requests. */
