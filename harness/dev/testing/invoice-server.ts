@@ -14,7 +14,7 @@ const pool = new pg.Pool({ connectionString: process.env["DATABASE_URL"] });
 pool.on("error", () => undefined).on("connect", (client) => client.on("error", () => undefined));
 await pool.query(`select pg_advisory_xact_lock(1);
   create table if not exists request_keys (key text primary key, response json);
-  create table if not exists invoices (id serial primary key, phase int, worth int);
+  create table if not exists invoices (id serial primary key, phase int, worth int, memo text);
   create table if not exists moves (id serial primary key, invoice int references invoices, amount int);
   create table if not exists loans (id int primary key, worth int, rate int, repaid int default 0);
   create table if not exists vouchers (code text primary key, worth int);
@@ -26,6 +26,7 @@ await pool.query(`select pg_advisory_xact_lock(1);
 const ROUTES: Readonly<Record<string, Route>> = {
   "/invoices": (sql) => sql("insert into invoices (phase, worth) values ($1, $2) returning id", OPEN, PRICE),
   async "/invoices/:id/pay"(sql, { id }) {
+    if (has("memo") && !(await sql("select 1 from invoices where id = $1 and memo is not null", id))) return undefined;
     const from = has("void") ? [OPEN, VOID] : [OPEN];
     const paid = await sql(
       "update invoices set phase = $2 where id = $1 and phase = any($3) returning worth",
@@ -35,6 +36,8 @@ const ROUTES: Readonly<Record<string, Route>> = {
     );
     return paid && sql("insert into moves (invoice, amount) values ($1, $2) returning id", id, paid["worth"]);
   },
+  "/invoices/:id/memo": (sql, { id, code }) =>
+    sql("update invoices set memo = $2 where id = $1 returning id", id, code),
   async "/invoices/:id/void"(sql, { id }) {
     const unlocked = has("lock") && (await sql("select phase from invoices where id = $1 and phase = $2", id, PAID));
     const { phase } = unlocked || (await sql("select phase from invoices where id = $1 for update", id)) || {};

@@ -4,12 +4,14 @@
  * Two sequences reach one state if they take the same steps and leave the same values. The search also ends at a sequence
  * that has the values of a state on its own way, and the same outcome for each step, as "pause, resume" has. If a step has
  * no effect there, that sequence still gets a line, because its guard may be other code.
+ *
+ * A text of the client, such as a memo, makes a state only where it changes the outcome of another step.
  */
 
 import { hasEffect } from "../../../../model/run/object-states.ts";
 import { atEndOfRoom, atLimitOf } from "../limits/step-limits.ts";
 import type { ObjectAction } from "./object-kinds.ts";
-import { fingerprintOf } from "./state-values.ts";
+import { fingerprintOf, isMemo } from "./state-values.ts";
 import type { Step } from "./steps.ts";
 import { isProbe, MORE_ROOM, stepOf, TO_LIMIT } from "./steps.ts";
 import type { Passage, Visit, Walker } from "./walker.ts";
@@ -40,13 +42,20 @@ const searches = new WeakMap<Walker, Search>();
  * `onStates` gets the states so far, because the run may end at any time.
  */
 export async function searchOf(walker: Walker, onStates?: (states: readonly State[]) => void): Promise<Search> {
-  const search = searches.get(walker) ?? (await new StateSearch(walker).run(onStates));
+  let search = searches.get(walker);
+  if (search) return search;
+  search = await new StateSearch(walker, false).run(onStates);
+  // A text may matter only some steps later, as a carrier does for the shipment.
+  const working = walker.passages.filter(({ outcome }) => hasEffect(outcome));
+  const isStuck = walker.kind.actions.some((action) => working.every(({ step }) => step.action !== action));
+  if (isStuck && working.some(isMemo)) search = await new StateSearch(walker, true).run(onStates);
   searches.set(walker, search);
   return search;
 }
 
 class StateSearch {
   readonly #walker: Walker;
+  readonly #countsText: boolean;
   readonly #states: State[] = [];
   readonly #byFingerprint = new Map<string, State>();
   /** The steps that were seen to lead from a state to itself. */
@@ -56,7 +65,8 @@ class StateSearch {
   readonly #servesOthers = new Map<ObjectAction, boolean>();
   #bound: string | undefined;
 
-  constructor(walker: Walker) {
+  constructor(walker: Walker, countsText: boolean) {
+    this.#countsText = countsText;
     this.#walker = walker;
   }
 
@@ -70,7 +80,8 @@ class StateSearch {
         const isLoop = this.#loops.has(step.name) && this.#fingerprintOf(to) === this.#fingerprintOf(state.visit);
         const target = isLoop ? state : await this.#stateAt(to, [...state.after, step.name], state);
         if (target) state.targets.set(step.name, target);
-        if ((target?.like ?? target) === state && !state.after.includes(step.name)) this.#loops.add(step.name);
+        const isNeutral = (target?.like ?? target) === state && !this.#isMemo(passage);
+        if (isNeutral && !state.after.includes(step.name)) this.#loops.add(step.name);
         if (target && outcome === "books") await this.#repeat(state, passage);
       }
     return { states: this.#states, bound: this.#bound };
@@ -97,10 +108,15 @@ class StateSearch {
     let same = parent;
     while (same && this.#behaviourOf(same) !== this.#behaviourOf(state)) same = same.parent;
     const hasGuard = state.passages.some(({ step, outcome }) => !hasEffect(outcome) && !isProbe(step));
-    const found = same ? (hasGuard ? { ...state, like: same, targets: same.targets } : same) : state;
+    const needsLine = hasGuard && !visit.path.slice(-1).some((one) => this.#isMemo(one));
+    const found = same ? (needsLine ? { ...state, like: same, targets: same.targets } : same) : state;
     this.#byFingerprint.set(id, found);
     if (found !== same) this.#states.push(found);
     return found;
+  }
+
+  #isMemo(passage: Passage): boolean {
+    return !this.#countsText && isMemo(passage);
   }
 
   get #isFull(): boolean {
@@ -174,7 +190,7 @@ class StateSearch {
 
   #fingerprintOf(visit: Visit): string {
     const supplies = [...this.#walker.supplies.values()].flatMap(({ sure }) => sure.map(({ site }) => site));
-    return fingerprintOf(visit, supplies);
+    return fingerprintOf(visit, supplies, this.#countsText);
   }
 
   #behaviourOf({ visit, passages }: State): string {
@@ -182,6 +198,10 @@ class StateSearch {
     const telling = passages.filter(
       ({ step: { way }, outcome }) => (hasEffect(outcome) && way !== "short") || way === "plain",
     );
-    return `${this.#fingerprintOf(visit)} ${telling.map(({ step, outcome }) => `${step.name} ${outcome}`)}`;
+    // A memo that is sent again changes nothing.
+    const isRewrite = ({ step, outcome }: Passage): boolean =>
+      outcome === "ignored" && visit.path.some((one) => one.step.name === step.name && this.#isMemo(one));
+    const outcomes = telling.map((one) => `${one.step.name} ${isRewrite(one) ? "runs" : one.outcome}`);
+    return `${this.#fingerprintOf(visit)} ${outcomes}`;
   }
 }

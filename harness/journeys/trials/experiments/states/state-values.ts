@@ -1,9 +1,11 @@
 /** Reduces an object to what may decide its next step, without a look at the names of its columns. */
 
+import { fieldsOf } from "../../../../actions/request/exact-request.ts";
 import { grouped } from "../../../../core/grouped.ts";
 import { rounded } from "../../../../core/rounded.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { isSpreadId } from "../../../play/state/spread-ids.ts";
+import type { Transition } from "../bounds/step-effects.ts";
 import type { Passage, Visit } from "./walker.ts";
 
 /**
@@ -11,8 +13,10 @@ import type { Passage, Visit } from "./walker.ts";
  * may be a state or a version, so it counts by the action that wrote it. The test data decides when one of the `supplies`
  * runs out, so that counts only after a step that takes all of it.
  */
-export function fingerprintOf({ path, object }: Visit, supplies: readonly string[]): string {
-  const states = changedStates(path).map(({ site, to, by }) => `${site} ${isNumeric(to) ? by : to}`);
+export function fingerprintOf({ path, object }: Visit, supplies: readonly string[], countsText: boolean): string {
+  const states = changedStates(path).flatMap(({ site, to, by, isText }) =>
+    isText && !countsText ? [] : `${site} ${isNumeric(to) ? by : to}`,
+  );
   const sums = path
     .flatMap(({ moves }) => moves)
     .filter(({ pattern, now }) => pattern.place === object?.place && now !== undefined);
@@ -32,9 +36,30 @@ export function valuesOf({ path, object, checkpoint }: Visit): readonly string[]
   );
 }
 
+/**
+ * Whether the step has only stored a text of the client. A text of several words is no transition, but the same step
+ * then has nothing left to change. Ask after the steps from its end were tried.
+ */
+export function isMemo({ step, outcome, changes, transitions, sent, to }: Passage): boolean {
+  if (outcome !== "runs" || changes.some(({ kind }) => kind !== "update")) return false;
+  if (transitions.length === 0) return to.next.get(step.name)?.outcome === "ignored";
+  return transitions.every((one) => isFreeText(one, sent));
+}
+
+/** A word that replaces another one is a state, even if the client has chosen it. */
+function isFreeText({ from, to }: Transition, { request }: Passage["sent"]): boolean {
+  if (from !== null || to === null || isNumeric(to) || to === "true" || to === "false") return false;
+  return [...fieldsOf(request).values()].includes(to);
+}
+
 function changedStates(path: readonly Passage[]) {
-  const all = path.flatMap(({ transitions, step }) =>
-    transitions.map((one) => ({ ...one, site: `${one.place}.${one.column}`, by: step.action.name })),
+  const all = path.flatMap(({ transitions, step, sent }) =>
+    transitions.map((one) => ({
+      ...one,
+      site: `${one.place}.${one.column}`,
+      by: step.action.name,
+      isText: isFreeText(one, sent),
+    })),
   );
   return [...grouped(all, ({ site }) => site).values()].flatMap((same) =>
     same.slice(-1).filter(({ to }) => to !== same[0].from),

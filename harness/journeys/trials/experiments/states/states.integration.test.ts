@@ -86,6 +86,16 @@ test("without a snapshot, the owner's answer decides", { timeout: 400_000 }, asy
   expect(correct.code, correct.output).toBe(0);
 });
 
+test.each([
+  ["adds no state", "", ["after pay", "after void", "after pay, void"]],
+  ["that a payment needs is a state", "memo", expect.arrayContaining(["after memo", "after memo, pay"])],
+])("a memo %s", { timeout: 200_000 }, async (_, defects, states) => {
+  const { run, snapshot } = await project(`const path = "/invoices/" + (await post("/invoices")).id;
+await post(path + "/memo", { code: "call first" }); await post(path + "/pay"); await post(path + "/void");`);
+  const { output } = await run(defects, [...STATES, "--route", "/memo", "--update-routes"]);
+  expect((await snapshot()).match(/after [^:]*(?=: \{)/g), output).toEqual(states);
+});
+
 test("a race and a late retry start in states that the test never reaches", { timeout: 400_000 }, async () => {
   const { run } = await project(PAY + VOID);
   const raced = await run("lock", ["--only", "race", "--route", "/void"]);
