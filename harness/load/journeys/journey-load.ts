@@ -203,7 +203,7 @@ function sharesOf(journeys: readonly Journey[], weights: Weights): Record<string
 
 function notesOf(load: JourneyLoad): readonly string[] {
   const {
-    clients: { books, refused },
+    clients: { books, refused, signedOut },
     plan,
     faults,
     stage,
@@ -215,6 +215,9 @@ function notesOf(load: JourneyLoad): readonly string[] {
     ),
     stopped > 0 &&
       `${counted(stopped, "user")} stopped halfway. Each may hide a duplicate of its last request, or of a job`,
+    signedOut > 0 &&
+      Boolean(stage.running.restarts?.length) &&
+      `${counted(signedOut, "user")} may have lost their session in a restart. A load does not sign in again, so it did not test their retries: \`idemproof run\` does`,
     plan.mix.mismatches > 0 && "a journey sends no other payload under a used key: `idemproof run` does",
     Object.values(stage.target.file.journeys ?? {}).some((one) => contractOfJourney(stage.target, one)) &&
       "a load of a journey does not check `contract`: `idemproof run` does",

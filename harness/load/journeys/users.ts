@@ -23,6 +23,8 @@ import { type Answer, answerText, polled, statusOf, User } from "./user.ts";
 const TRIES = 6;
 /** Statuses that may only mean that the key's first request is still in progress. */
 const BUSY = [409, 423, 425];
+/** The responses to a lost session. A page redirects to its login form. */
+const SIGNED_OUT = [302, 303, 401, 403];
 /** Limits for the final retries. They skip older keys, which the service may have forgotten. */
 const LAST_RETRIES = { count: 1_000, ageMicros: 180_000_000, withinMicros: 15_000_000 };
 
@@ -60,6 +62,8 @@ export class Users implements LoadClients {
   readonly refused = new Map<JourneyStep, Stop & { count: number }>();
   /** Set if the service refused the latest user of `sendPlain`, probably because its seed data has run out. */
   ranOut: Stop | undefined;
+  /** How many users stopped because the service no longer knew their credentials. */
+  signedOut = 0;
   abandonedAt = Infinity;
   usualMs = Infinity;
   readonly #parts: Parts;
@@ -165,6 +169,7 @@ export class Users implements LoadClients {
     const second = extra === "duplicate" ? await this.#send(step, visit, 1) : undefined;
     const own = await first;
     const answer = second?.is === "recorded" ? second : own;
+    if (tally && answer.is === "refused" && SIGNED_OUT.includes(statusOf(answer))) this.signedOut += 1;
     if (answer.is === "recorded") {
       const present = meter.steps.at(-1);
       if (tally && present && now() <= present.until) present.partOf(step.route).completed += 1;
