@@ -9,7 +9,7 @@ import type { HttpRequest, Responded } from "../model/target/operation.ts";
 import { snakeCased } from "../model/target/secret-names.ts";
 import { replyOf, type Taken, takenText } from "./action.ts";
 import { type Offer, offersIn } from "./offers.ts";
-import { bestOrigin, fitOf, isEcho, isId } from "./origins.ts";
+import { bestOrigin, isEcho, isId } from "./origins.ts";
 import { pageOffers } from "./page-offers.ts";
 import type { Slot } from "./slots.ts";
 
@@ -100,10 +100,7 @@ export class ValueSources {
     if (!certain && isAmountSlot(slot)) return undefined;
     // Names only choose among the rows that have this id.
     const scoreOf = ({ table, isChanged, createdIn }: StoredRow): number =>
-      100 * likenessOf(slot.name, table) +
-      10 * likenessOf(exchange.route, table) +
-      Number(isChanged) +
-      Number(createdIn !== undefined) / 2;
+      100 * likenessOf(slot.name, table) + Number(isChanged) + Number(createdIn !== undefined) / 2;
     const row = certain ?? rows.toSorted((one, other) => scoreOf(other) - scoreOf(one))[0];
     if (row === undefined) return this.#byName(slot, step);
     const { createdIn } = row;
@@ -111,11 +108,7 @@ export class ValueSources {
     const rankOf = ({ name }: Offer): number =>
       likenessOf(`${slot.name} ${row.table}`, name) - stemsOf(name).length / 10 + Number(/id$/i.test(name));
     const [offer] = this.#firstOffers(slot, createdIn, step).toSorted((one, other) => rankOf(other) - rankOf(one));
-    const source = offer && this.#all[offer.step];
-    const isNamed =
-      isId(slot.name) ||
-      likenessOf(slot.name, row.table) > 0 ||
-      (source && fitOf(slot, { step: source, offer }) !== null);
+    const isNamed = isId(slot.name) || likenessOf(slot.name, row.table) > 0;
     return certain || slot.kind === "path" || /\D/.test(slot.value) || isNamed ? offer : undefined;
   }
 
