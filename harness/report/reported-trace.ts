@@ -7,6 +7,7 @@ export const reportedSource = z
       file: z.string(),
       line: z.int(),
       isHandler: z.literal(true).optional().describe("The line declares the handler of the route"),
+      subclass: z.string().optional().describe("The line declares this class, which has inherited the code that ran"),
     }),
   )
   .describe("The line of code that sent the step, and then its callers. Paths start at the root of the repository");

@@ -12,7 +12,14 @@ const origin = {
   /** The time of the record in microseconds, on the machine's monotonic clock. */
   at: z.number(),
 };
-const sent = { ...origin, frames: z.array(z.object({ file: z.string(), line: z.int() })) };
+const frame = z.object({
+  file: z.string(),
+  line: z.int(),
+  subclass: z.string().optional(),
+  /** The name of the class of `this`. */
+  receiver: z.string().optional(),
+});
+const sent = { ...origin, frames: z.array(frame) };
 
 const lineNote = z.discriminatedUnion("kind", [
   // `text` is the SQL of a statement, or the method and URL of an HTTP call.

@@ -1,5 +1,5 @@
 /** The table that the plain repeats share in each format, and the command that accepts them. */
-import { sourceText } from "../../core/source-line.ts";
+import { ownLineOf, sourceText } from "../../core/source-line.ts";
 import type { Report } from "../report.ts";
 
 type Warning = NonNullable<Report["weakEvidence"]>[number];
@@ -9,7 +9,7 @@ export const ACCEPT_LABEL = "to accept the plain repeats as they are today";
 /** The first row has the titles. Empty for any other question. */
 export function repeatTable({ joins = [] }: Warning): readonly (readonly string[])[] {
   const rows = joins.flatMap(({ name = "", repeat }) =>
-    repeat ? [[name, repeat.effect, repeat.source ? sourceText(repeat.source.slice(0, 1)) : ""]] : [],
+    repeat ? [[name, repeat.effect, repeat.source ? sourceText(ownLineOf(repeat.source)) : ""]] : [],
   );
   const columns = rows.some(([, , code]) => code) ? 3 : 2;
   return rows.length === 0 ? [] : [["route", "after a repeat", "code"], ...rows].map((row) => row.slice(0, columns));

@@ -4,6 +4,7 @@
 import { settleAll } from "../../core/settle-all.ts";
 import type { Stage } from "../stage.ts";
 import type { Sent } from "./noted-texts.ts";
+import { textsOf } from "./searched-lines.ts";
 import { SentLines } from "./sent-lines.ts";
 
 /** Resolves to the statements and outgoing calls that the service has sent since this function was last called. */
@@ -18,7 +19,7 @@ export async function withLineHook(stage: Stage, replay: (newlySent: NewlySent) 
     hook.switchOn();
     await restartAll(stage);
     if (!hook.isLoaded) return;
-    const lines = new SentLines(hook.root, secrets);
+    const lines = new SentLines(hook.root, secrets, () => textsOf(stage.target));
     lines.read(hook.newNotes());
     await replay(async () => lines.read(hook.newNotes()));
   } catch {

@@ -6,6 +6,7 @@ import type { LineHook } from "../../environment/lines/line-hook.ts";
 import type { LineNote } from "../../environment/lines/line-notes.ts";
 import type { Stage } from "../stage.ts";
 import type { NotedSent } from "./noted-texts.ts";
+import { textsOf } from "./searched-lines.ts";
 import { SentLines } from "./sent-lines.ts";
 
 /** The two clocks are compared several times, because a pause between their readings distorts one comparison. */
@@ -30,9 +31,9 @@ export class PlayLines {
     return all.get(stage.state);
   }
 
-  private constructor({ now, secrets }: Stage, hook: LineHook) {
+  private constructor({ now, secrets, target }: Stage, hook: LineHook) {
     this.#hook = hook;
-    this.#lines = new SentLines(hook.root, secrets);
+    this.#lines = new SentLines(hook.root, secrets, () => textsOf(target));
     const offsets = Array.from({ length: CLOCK_READINGS }, () => now() - Number(process.hrtime.bigint() / 1000n));
     this.#offsetMicros = Math.max(...offsets);
   }

@@ -10,7 +10,7 @@ import { repositoryOf } from "../../environment/lines/line-hook.ts";
 import type { Trace, TracedStep } from "../../model/run/trace.ts";
 import type { Target } from "../../model/target/target.ts";
 
-interface Text {
+export interface Text {
   readonly path: string;
   readonly text: string;
 }
@@ -26,7 +26,7 @@ const OMITTED = '(?:[^;"`]|"\\s*\\+\\s*"|\\\\"){0,2000}?';
 const [START, END] = ["(?<=[\"'`;]\\s{0,80}|^)", '\\s*(?:;|["\'`](?!\\s*\\+\\s*"))'];
 const COMMENT = /^[ \t]*(\/\/|--|#|\/?\*).*/gm;
 
-const textsOf = onceFor(({ directory, file, texts }: Target): readonly Text[] => {
+export const textsOf = onceFor(({ directory, file, texts }: Target): readonly Text[] => {
   const project = resolve(directory, file.start?.directory ?? ".");
   const folder = relative(repositoryOf(project) ?? project, project);
   return (texts?.() ?? []).map(({ path, text }) => ({ path: join(folder, path), text }));

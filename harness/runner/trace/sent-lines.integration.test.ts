@@ -7,6 +7,7 @@ import { LineHook } from "../../environment/lines/line-hook.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import { startPostgres } from "../../stores/postgres/postgres.ts";
 import { startRedis } from "../../stores/redis/redis.ts";
+import type { Text } from "./searched-lines.ts";
 import { SentLines } from "./sent-lines.ts";
 
 const NODE_PATH = join(import.meta.dirname, "../../../../node_modules");
@@ -32,7 +33,13 @@ def charge():
 charge()`,
 };
 
-async function sentBy(reaper: Reaper, directory: string, command: string, own: Record<string, string>) {
+async function sentBy(
+  reaper: Reaper,
+  directory: string,
+  command: string,
+  own: Record<string, string>,
+  texts: readonly Text[] = [],
+) {
   using hook = await LineHook.add(reaper, directory, "all");
   hook.switchOn();
   const [env, log] = [{ PATH: process.env["PATH"] ?? "", ...own }, join(directory, "log")];
@@ -46,7 +53,7 @@ async function sentBy(reaper: Reaper, directory: string, command: string, own: R
     stopSignal: "SIGTERM",
   });
   expect((await exited).code).toBe(0);
-  const sent = new SentLines(hook.root, []).read(hook.newNotes());
+  const sent = new SentLines(hook.root, [], () => texts).read(hook.newNotes());
   return [...new Set(sent.map(({ text, source }) => `${text}: ${sourceText(source.slice(0, 2))}`))].sort();
 }
 
@@ -70,6 +77,59 @@ test("Python names its line, and still runs the sitecustomize of the project", a
     "POST /charges: app.py:3",
   ]);
   expect(await readFile(join(directory, "out"), "utf8")).toBe("own settings\n");
+});
+
+test("Python names the class that has inherited a handler from the project or from a package", async () => {
+  const base = `import http.client
+class Base:
+    def handle(self):
+        self.save()
+    def save(self):
+        http.client.HTTPConnection("127.0.0.1").putrequest("POST", self.path)`;
+  const directory = await temporaryFiles({
+    "base.py": base,
+    "site-packages/views.py": base,
+    "app.py": `import base, views
+class Cards(base.Base):
+    path = "/cards"
+class Tags(views.Base):
+    path = "/tags"
+class Orders(base.Base):
+    path = "/orders"
+    def save(self):
+        super().save()
+for one in Cards, Tags, Orders: one().handle()`,
+  });
+  await using reaper = new Reaper();
+  const sent = await sentBy(reaper, directory, "python3 app.py", { PYTHONPATH: join(directory, "site-packages") });
+  expect(sent).toEqual([
+    "POST /cards: app.py:2 (class Cards), called from base.py:4",
+    "POST /orders: app.py:9, called from base.py:4",
+    "POST /tags: app.py:4 (class Tags)",
+  ]);
+});
+
+test("Node.js names the class that has inherited a handler", async () => {
+  const files = {
+    "base.cjs": `module.exports = class Base {
+      create() { require("http").get({ socketPath: "none", path: this.path }).on("error", () => {}); }
+    };`,
+    "app.cjs": `const Base = require("./base.cjs");
+class Cards extends Base {
+  path = "/cards";
+}
+class Orders extends Base {
+  path = "/orders";
+  create() { super.create(); }
+}
+for (const one of [new Cards(), new Orders()]) setImmediate(one.create.bind(one));`,
+  };
+  const texts = Object.entries(files).map(([path, text]) => ({ path, text }));
+  await using reaper = new Reaper();
+  expect(await sentBy(reaper, await temporaryFiles(files), "node app.cjs", {}, texts)).toEqual([
+    "GET /cards: base.cjs:2, called from app.cjs:2 (class Cards)",
+    "GET /orders: app.cjs:7",
+  ]);
 });
 
 test("generated code, a middleware, a compiled await, and the start of a library's poll are not blamed", async () => {

@@ -6,6 +6,8 @@ import { CALLERS_MAX, lineText, type Source, type SourceLine } from "../../core/
 import type { LineNote } from "../../environment/lines/line-notes.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { type NotedSent, notedTexts, type Sent } from "./noted-texts.ts";
+import type { Text } from "./searched-lines.ts";
+import { subclassesIn, withShownSubclass, withSubclass } from "./subclass-lines.ts";
 
 /** How far from its call a statement's text may be in the source. */
 const NEAR_LINES = { before: 1, after: 3 };
@@ -26,21 +28,35 @@ export class SentLines {
   readonly #callers = new Map<string, Set<string>>();
   /** For each frame so far, the distinct statements that have passed through it. */
   readonly #uses = new Map<string, number>();
+  readonly #texts: () => readonly Text[];
+  #subclasses: ReturnType<typeof subclassesIn> | undefined;
 
-  constructor(root: string, secrets: readonly string[]) {
+  /** `texts` reads the project's files. It is called only for a stack with a method. */
+  constructor(root: string, secrets: readonly string[], texts: () => readonly Text[] = () => []) {
     this.#root = root;
+    this.#texts = texts;
     this.#secrets = secrets;
   }
 
   read(notes: readonly LineNote[]): readonly NotedSent[] {
-    const all = notedTexts(notes, (text) => redacted(text, this.#secrets));
+    const all = notedTexts(notes, (text) => redacted(text, this.#secrets)).map((one) => ({
+      ...one,
+      source: withSubclass(one.note.frames, (name) => this.#subclassNamed(name)),
+    }));
+    const called = (one: Sent): Sent => ({ ...one, source: one.source.filter(({ subclass }) => !subclass) });
     const nameOf = ({ text, source }: Sent): string => JSON.stringify([text, source]);
-    for (const one of all) this.#note(nameOf(one), one);
-    const sources = new Map([...grouped(all, nameOf)].map(([name, [one]]) => [name, this.#sourceOf(one)]));
+    for (const one of all) this.#note(nameOf(one), called(one));
+    const shownOf = (one: Sent): Source => withShownSubclass(this.#sourceOf(called(one)), one.source);
+    const sources = new Map([...grouped(all, nameOf)].map(([name, [one]]) => [name, shownOf(one)]));
     // Packages get lines only if the project sends nothing itself. Otherwise its own nearest line says more.
     const hasOwn = [...sources.values()].some(([line]) => line && !isInstalled(line));
     const isShown = (line: SourceLine): boolean => !hasOwn || !isInstalled(line);
     return all.map((one) => ({ ...one, source: sources.get(nameOf(one))?.filter(isShown) ?? [] }));
+  }
+
+  #subclassNamed(name: string) {
+    this.#subclasses ??= subclassesIn(this.#texts());
+    return this.#subclasses.get(name);
   }
 
   #note(name: string, sent: Sent): void {

@@ -12,6 +12,7 @@ from types import FrameType
 from typing import Any, Dict, Iterator, Sequence
 
 from .settings import SETTINGS
+from .subclasses import Method, class_of, file_of, lines_of
 
 # Each has a `file` and a `line`. The innermost comes first.
 Frames = Sequence[Dict[str, object]]
@@ -27,6 +28,7 @@ CARRIERS = re.compile(
     r"|django(?!/contrib)|asgiref|anyio|httpx|httpcore|requests|urllib3|gevent|gunicorn|uvicorn|starlette|fastapi"
     r"|flask|werkzeug|sentry_sdk|opentelemetry)[/.]"
 )
+GENERIC_VIEWS = "-packages/django/views/"
 
 # The lines that wait for the work of a library in another thread or task.
 carried: ContextVar[Frames] = ContextVar("idemproof_lines", default=())
@@ -38,6 +40,7 @@ def origin() -> Frames:
     """Return the project's lines on the stack, or else the carried ones. A flush gets the lines of its changes."""
     found: list[dict[str, object]] = []
     installed: list[dict[str, object]] = []
+    methods: list[Method] = []
     with contextlib.suppress(Exception):
         for frame in stack():
             name = frame.f_code.co_filename
@@ -48,10 +51,31 @@ def origin() -> Frames:
                 found.append({"file": path, "line": frame.f_lineno})
             elif not found and path_in_package(name):
                 installed.append({"file": path_in_package(name), "line": frame.f_lineno})
+            owner = class_of(frame) if path or path_in_package(name) or GENERIC_VIEWS in name else None
+            if owner is not None:
+                methods.append(Method(owner, name, frame.f_lineno, len(found)))
+    frames: Frames = found[:FRAMES_MAX]
+    if found or not carried.get():
+        with contextlib.suppress(Exception):
+            frames = with_subclass(frames, methods)
     # An application may itself be an installed package.
-    frames = found[:FRAMES_MAX] or carried.get() or installed[:FRAMES_MAX]
+    frames = frames or carried.get() or installed[:FRAMES_MAX]
     flush, change = flushed.get()
     return change if frames == flush else frames
+
+
+def with_subclass(frames: Frames, methods: Sequence[Method]) -> Frames:
+    """Add the outermost class with an inherited frame, unless it has its own too. It follows the innermost such frame."""
+    for owner in dict.fromkeys(one.owner for one in reversed(methods)):
+        file = file_of(owner)
+        lines = lines_of(file, owner.__name__) if file and path_in_project(file) else range(0)
+        calls = [one for one in methods if one.owner is owner]
+        own = [one for one in calls if one.file == file and one.line in lines]
+        if not lines or own == calls:
+            continue
+        declaration = {"file": path_in_project(file), "line": lines[0], "subclass": owner.__name__}
+        return frames if own else [*frames[: calls[0].depth], declaration, *frames[calls[0].depth :]]
+    return frames
 
 
 def stack() -> Iterator[FrameType]:

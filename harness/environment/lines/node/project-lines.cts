@@ -10,6 +10,8 @@ export interface Frame {
   readonly line: number;
   /** Identifies the enclosing function. */
   readonly within: string;
+  /** The name of the class of `this`. */
+  readonly receiver?: string | undefined;
   /** It is in an installed package. */
   readonly isInstalled?: true;
 }
@@ -73,12 +75,13 @@ function frameOf(site: NodeJS.CallSite): readonly Frame[] {
   if (own === undefined) return [];
   const line = site.getLineNumber() ?? 0;
   const within = `${name}:${site.getEnclosingLineNumber()}:${site.getEnclosingColumnNumber()}`;
+  const receiver = site.getTypeName() ?? undefined;
   const entry = mapOf(name)?.findEntry(line - 1, (site.getColumnNumber() ?? 1) - 1);
-  if (entry === undefined) return hasMovedLines(name) ? [] : [{ file: own, line, within }];
+  if (entry === undefined) return hasMovedLines(name) ? [] : [{ file: own, line, within, receiver }];
   // Skip lines without a source map entry, such as helpers that the compiler generated.
   if (!("originalSource" in entry) || entry.generatedLine !== line - 1) return [];
   const file = inProject(entry.originalSource);
-  return file === undefined ? [] : [{ file, line: entry.originalLine + 1, within }];
+  return file === undefined ? [] : [{ file, line: entry.originalLine + 1, within, receiver }];
 }
 
 /** A frame of an installed package, for an application that is one. The line is that of the installed file. */

@@ -1,0 +1,46 @@
+"""Finds the class of the project that has inherited a handler, because no line of that class is on the stack."""
+
+from __future__ import annotations
+
+import functools
+import linecache
+import re
+import sys
+from types import FrameType
+from typing import NamedTuple
+
+
+class Method(NamedTuple):
+    """A frame that runs for a class. `depth` counts the project's lines up to here, from the innermost one."""
+
+    owner: type
+    file: str
+    line: int
+    depth: int
+
+
+def class_of(frame: FrameType) -> type | None:
+    """Return the class whose method the frame runs. `__call__` is left out, because a middleware runs in it."""
+    code = frame.f_code
+    if code.co_argcount == 0 or code.co_varnames[0] not in ("self", "cls") or code.co_name == "__call__":
+        return None
+    # `isinstance` would make a lazy object load itself.
+    receiver = frame.f_locals.get(code.co_varnames[0])
+    return receiver if issubclass(type(receiver), type) else type(receiver)
+
+
+def file_of(owner: type) -> str:
+    """Return the file of the class's module, or an empty text."""
+    return getattr(sys.modules.get(owner.__module__), "__file__", None) or ""
+
+
+@functools.lru_cache(None)
+def lines_of(file: str, name: str) -> range:
+    """Return the numbers of the lines of a class. The range is empty unless the file declares the class once."""
+    lines = linecache.getlines(file)
+    starts = [at for at, text in enumerate(lines) if re.match(rf"\s*class {re.escape(name)}\b", text)]
+    if len(starts) != 1:
+        return range(0)
+    outside = re.compile(rf"[ \t]{{0,{lines[starts[0]].index('class')}}}[\w@]")
+    end = next((at for at in range(starts[0] + 1, len(lines)) if outside.match(lines[at])), len(lines))
+    return range(starts[0] + 1, end + 1)
