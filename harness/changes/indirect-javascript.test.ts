@@ -94,6 +94,8 @@ test.each([
   ['function due() { /*@idle*/ query("select 1 from payments"); }', "due()", "join pay"],
   ['const TABLE = process.env.TABLE ?? "payments";', "query(`select 1 from ${TABLE} join users`)", "all"],
   ["", 'query("select 1 from some_view")', "all"],
+  ["", "Payment.findAll()", "join pay"],
+  ["", "this.paymentRepository.find()", "join pay"],
 ])("a job with `%s` and `%s` selects %s", (top, query, expected) => {
   expect(
     selected(`${top} setInterval(() => { /*@idle*/ ${query}; query("update users set n = «1|2»"); });`, "", ""),

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Edits, selectedAfter } from "../dev/testing/marked-project.ts";
+import { type Edits, selectedAfter, selectionAfter } from "../dev/testing/marked-project.ts";
 
 const routes = {
   join: ["users"],
@@ -135,6 +135,12 @@ test.each([
   expect(selectedAfter({ ...project, coverage }, { "tools/report.ts": ["write(1)", "write(2)"] })).toBe("all");
 });
 
+test("the reason names a missing source map, also for a file that the start command names", () => {
+  const coverage = { unmappedFiles: new Set(["tools/seed.ts"]) };
+  const selection = selectionAfter({ ...project, coverage }, { "tools/seed.ts": ["1", "2"] });
+  expect(selection?.changed[0]?.reasons[0]).toContain("runs it without a source map. Let the compiler");
+});
+
 test("a route that ran no function of the project counts as changed", () => {
   expect(selectedAfter({ ...project, routes: { ...routes, proxy: ["x"] } }, app('"joined"', "1"))).toBe("join proxy");
 });
@@ -180,7 +186,7 @@ test.each<[string, Edits, string]>([
   ["a decorator of a route", { "shop.ts": ["@UseInterceptors(Once)", ""] }, "pay"],
   ["a route that the test does not send", { "shop.ts": ["return 1", "return 2"] }, ""],
   ["the input of a route", { "payments.ts": ["@Min(1)", "@Min(0)"] }, "pay"],
-  ["an entity", { "payments.ts": ["unique: true", ""] }, "pay refund"],
+  ["an entity that a controller may use", { "payments.ts": ["unique: true", ""] }, "pay ship refund"],
   ["a constructor", { "payments.ts": ["store: Store", "store: Cache"] }, "pay ship"],
   ["a method for errors", { "payments.ts": ['"undone"', "1"] }, "pay"],
   ["a new method", { "payments.ts": ["undo() {", "list() {} undo() {"] }, ""],

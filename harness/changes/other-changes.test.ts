@@ -19,7 +19,7 @@ assert.equal(user.id, 1);
   "worker.go": "package main\n// Sends mails.\nvar tries = 1\n",
   "web/package.json": '{ "name": "web" }',
 };
-const project = { files, routes, unloaded: /smoke|web|migrations/ };
+const project = { files, routes, unloaded: /smoke|web|migrations|steps/ };
 
 test.each<[string, Edits, string]>([
   ["documents", { "README.md": "new", "docs/a.png": "new", ".github/workflows/ci.yml": "on: push" }, "no start"],
@@ -53,6 +53,17 @@ test.each<[string, Edits, string]>([
     },
     "ship",
   ],
+  ["a migration in any folder", { "db/steps/2.js": 'exports.up = (db) => db.alterTable("parcels");' }, "ship"],
+  [
+    "a migration of Alembic in any folder",
+    { "db/steps/a1.py": 'def upgrade():\n    op.drop("one", "parcels")' },
+    "ship",
+  ],
+  [
+    "a migration with a table in a constant",
+    { "migrations/2.js": 'exports.up = (db) => { db.alterTable("users"); db.alterTable(PARCELS); };' },
+    "all",
+  ],
   ["a model of Prisma", { "schema.prisma": [" @unique", ""] }, "ship"],
   ["a request whose rows a later one reads", { "smoke.js": ["5", "6"] }, "pay refund"],
   ["a request whose response a later one sends", { "smoke.js": ["ann", "bob"] }, "join ship"],
@@ -68,6 +79,17 @@ test.each<[string, Edits, string]>([
   ["a comment in the target file", { "target.yaml": ["start", "# Ours.\nstart"] }, "no start"],
 ])("a change of %s selects the routes that depend on it", (_, edits, selected) => {
   expect(selectedAfter(project, edits)).toBe(selected);
+});
+
+test.each<[string, Edits, string]>([
+  ['query("insert into unused values (1)")', { "2.sql": "alter table unused drop constraint one;" }, "pay"],
+  ['db("parcels").insert(row)', { "schema.sql": ["int unique", "int"] }, "pay ship"],
+  ["db.parcel.create(row)", { "schema.prisma": [" @unique", ""] }, "pay ship"],
+  ['query(read("./undo.sql"))', { "undo.sql": "delete from parcels;" }, "pay ship"],
+  ['log("parcels are late")', { "schema.sql": ["int unique", "int"] }, "ship"],
+])("if a route runs `%s` only after an error, %j selects %s", (code, edits, selected) => {
+  const handler = `function undo() { ${code}; } app.post("/pay", () => { /*@pay*/ try {} catch { undo(); } });`;
+  expect(selectedAfter({ ...project, files: { ...files, "pay.js": handler } }, edits)).toBe(selected);
 });
 
 test("a script that Git ignores does not make the unit tests the journey", () => {

@@ -137,6 +137,29 @@ test.each<[string, Edits, string]>([
   expect(selectedAfter(project, edits)).toBe(selected);
 });
 
+test.each<[string, string, Edits, string]>([
+  ["a model", "money.Payment.objects.create()", money("unique=True", ""), "join pay refund"],
+  ["a command", 'call_command("undo")', { "lib/management/commands/undo.py": "refund()" }, "join"],
+])("a change of %s selects a route that uses it only after an error", (_, code, edits, selected) => {
+  const views = files["shop/views.py"].replace(
+    'return "joined"',
+    `try:\n        join()\n    except Busy:\n        ${code}`,
+  );
+  expect(selectedAfter({ ...project, files: { ...files, "shop/views.py": views } }, edits)).toBe(selected);
+});
+
+test.each([
+  ["Shared, View", "refund"],
+  ["Shared", ""],
+])("a new attribute of a parent in `Refund(%s)` selects %j", (parents, selected) => {
+  const views = files["shop/views.py"].replace(
+    "class Refund(View)",
+    `class Shared:\n    size = 1\nclass Refund(${parents})`,
+  );
+  const edits: Edits = { "shop/views.py": ["size = 1", "size = 1\n    atomic = False"] };
+  expect(selectedAfter({ ...project, files: { ...files, "shop/views.py": views } }, edits)).toBe(selected);
+});
+
 test("a package of the repository selects all routes if the service runs an installed copy of it", () => {
   const edits: Edits = { "lib/retry/__init__.py": ["1", "2"] };
   expect(selectedAfter(project, edits)).toBe("");

@@ -10,7 +10,7 @@
 import type { Coverage, CoveredRecording, Selection, SelectRoutes } from "../model/target/selection.ts";
 import { concernOfAnswers } from "./files/answers.ts";
 import { isInert } from "./files/inert-files.ts";
-import { concernOfMigration, isMigration, onlyListsMigrations } from "./files/migrations.ts";
+import { concernOfMigration, isMigration, looksLikeMigration, onlyListsMigrations } from "./files/migrations.ts";
 import { isOfOtherProject } from "./files/other-projects.ts";
 import { concernsOfCode } from "./files/service-code.ts";
 import { concernsOfTest } from "./files/tests.ts";
@@ -76,13 +76,14 @@ function concernsOf(file: string, evidence: Evidence, run: RunFiles, tests: Read
   const { code, runs, startScripts } = evidence;
   if (run.answers.includes(file)) return [concernOfAnswers(file, code.changes, evidence)];
   if (onlyListsMigrations(file, code)) return [];
-  if (isMigration(file)) return [concernOfMigration(file, code, evidence)];
+  if (isMigration(file)) return [concernOfMigration(file, evidence)];
   if (isCode(file) && (runs.loadedFiles.has(file) || startScripts.has(file))) return concernsOfCode(file, evidence);
   if (tests.has(file)) {
     // A test may import code that the service loads only on an error path.
     const isShared = isCode(file) && evidence.references.usersOfFile(file).some((one) => !tests.has(one.file));
     return [...concernsOfTest(file, tests, code, evidence), ...(isShared ? concernsOfCode(file, evidence) : [])];
   }
+  if (looksLikeMigration(file, evidence)) return [concernOfMigration(file, evidence)];
   if (isOfOtherProject(file, run.startText, evidence)) return [{ change: file, requests: [] }];
   if (!isCode(file) || TOOL_SETTINGS.test(file)) return [inDoubt(file, "coverage cannot show what uses it")];
   const isOtherTest = looksLikeTest(file) && evidence.references.usersOfFile(file).length === 0;

@@ -1,10 +1,11 @@
 /** A migration concerns the routes that use its tables. */
 import { orElse } from "../../core/or-else.ts";
-import type { CoveredRecording } from "../../model/target/selection.ts";
 import { statementsIn } from "../../stores/sql-loader/script.ts";
 import type { ProjectCode } from "../project-code.ts";
-import { type Concern, inDoubt } from "../reach/evidence.ts";
-import { requestsUsing, tablesInSql, tablesOfModel } from "../reach/tables.ts";
+import { type Concern, type Evidence, inDoubt } from "../reach/evidence.ts";
+import { Reach } from "../reach/reach.ts";
+import { followTables } from "../reach/table-users.ts";
+import { tablesInSql, tablesOfModel } from "../reach/tables.ts";
 import { isCode } from "../syntax/languages.ts";
 import { type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
 
@@ -21,7 +22,21 @@ const ON_TABLES =
 const HARMLESS = /^(begin|commit|start\s+transaction)\s*;?$|^comment\s+on\b/i;
 
 export function isMigration(file: string): boolean {
-  return /\.(sql|prisma)$/.test(file) || (FOLDER.test(file) && isCode(file) && /\d/.test(file.replace(/.*\//, "")));
+  return /\.(sql|prisma)$/.test(file) || (FOLDER.test(file) && isNumberedCode(file));
+}
+
+/** A migration tool can take its files from any folder. It calls their `up` or `upgrade`. */
+export function looksLikeMigration(file: string, { code, references }: Evidence): boolean {
+  const isStep = ({ names, defines }: Piece): boolean => defines === "function" && /^up(grade)?$/.test(names[0] ?? "");
+  return (
+    isNumberedCode(file) &&
+    [code.oldTreeOf(file), code.treeOf(file)].flatMap(piecesIn).some(isStep) &&
+    references.usersOfFile(file).length === 0
+  );
+}
+
+function isNumberedCode(file: string): boolean {
+  return isCode(file) && /\d/.test(file.replace(/.*\//, ""));
 }
 
 /** Drizzle keeps these lists beside its migrations. A longer list changes no more than the new migration does. */
@@ -36,8 +51,8 @@ export function onlyListsMigrations(file: string, { changes }: ProjectCode): boo
   );
 }
 
-export function concernOfMigration(file: string, code: ProjectCode, recording: CoveredRecording): Concern {
-  const touched = touchedBy(file, code, recording.tables);
+export function concernOfMigration(file: string, evidence: Evidence): Concern {
+  const touched = touchedBy(file, evidence.code, evidence.tables);
   if (touched === undefined) return inDoubt(file, "its statements were not understood");
   const unclear = touched.find(({ tables }) => tables.length === 0)?.statement;
   if (unclear !== undefined)
@@ -46,9 +61,14 @@ export function concernOfMigration(file: string, code: ProjectCode, recording: C
       `the tables of \`${unclear.slice(0, SHOWN_LENGTH)}${unclear.length > SHOWN_LENGTH ? "…" : ""}\` are unknown`,
     );
   const tables = [...new Set(touched.flatMap((one) => one.tables))];
+  const reach = new Reach(evidence);
+  followTables(tables, reach);
+  // A file of SQL may also hold a query that the service reads.
+  for (const one of evidence.references.usersOfFile(file)) reach.follow(one, { step: "further" });
   return {
     change: tables.length > 0 ? `${file} (${tables.join(", ")})` : file,
-    requests: requestsUsing(tables, recording),
+    requests: [...reach.requests],
+    doubt: reach.doubt,
   };
 }
 
@@ -84,7 +104,9 @@ function touchedByCode(versions: readonly Piece[], tables: readonly string[]): T
   const touched = pieces.flatMap((piece): Touched => {
     const queries = piece.strings.filter((text) => IS_SQL.test(text));
     const named = piece.strings.flatMap((text) => tablesOfModel(text, tables));
-    const unclear = piece.calls.find((chain) => /^(execute|query|raw|RunSQL|drop_index)$/.test(chain.at(-1) ?? ""));
+    const hidesTables = (name: string): boolean =>
+      /^(execute|query|raw|RunSQL|drop_index)$/.test(name) || (/table$/i.test(name) && piece.strings.length === 0);
+    const unclear = piece.calls.find((chain) => hidesTables(chain.at(-1) ?? ""));
     if (queries.length > 0)
       return queries.flatMap((sql) => touchedBySql("", sql, tables) ?? { statement: spaced(sql), tables: [] });
     return named.length > 0 || unclear

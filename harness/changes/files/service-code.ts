@@ -10,6 +10,9 @@ import type { Edit } from "../syntax/edits.ts";
 import { type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
 import { isInstalledCopy } from "./other-projects.ts";
 
+/** A loader may keep any other map in its own memory. */
+const MAP_ADVICE = "Let the compiler inline one, as `inlineSourceMap` in tsconfig.json does";
+
 export function concernsOfCode(file: string, evidence: Evidence): readonly Concern[] {
   const { code, runs } = evidence;
   const doubt = doubtAbout(file, evidence);
@@ -29,8 +32,8 @@ function doubtAbout(file: string, evidence: Evidence): string | undefined {
   const [silent] = coverage?.silentProcesses ?? [];
   if (silent !== undefined) return `the ${silent} reports no coverage`;
   if (runs.loadedFiles.has(file)) return code.isUnderstood(file) ? undefined : "its syntax was not understood";
+  if (runs.outputOf(file)) return `the service runs ${runs.outputOf(file)} without a source map. ${MAP_ADVICE}`;
   if (startScripts.has(file)) return "it runs before the start";
-  if (runs.outputOf(file)) return `the service runs ${runs.outputOf(file)} without a source map`;
   if (isInstalledCopy(file, evidence)) return "the service runs an installed copy of it";
   if (references.usersOfFile(file).length > 0)
     return code.isUnderstood(file) ? undefined : "its syntax was not understood";

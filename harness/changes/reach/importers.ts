@@ -15,11 +15,12 @@ export class Importers {
     this.#hasRun = hasRun;
   }
 
-  /** The pieces that import a file, or name it in a text, as `new Worker("./job.js")` does. */
+  /** The pieces that import a file, or name it in a text, as `new Worker("./job.js")` and `call_command("job")` do. */
   readonly of = onceForFile((file): readonly Piece[] => {
     const [name, module] = [file.replace(/.*\//, ""), moduleNameOf(file)];
     const names = (text: string): boolean =>
       `/${text}`.endsWith(`/${name}`) ||
+      (text === module && file.includes("management/commands/")) ||
       (isPython(file) && !this.#hasRun(file) && /^\w+([.:]\w+)+$/.test(text) && text.split(/[.:]/).includes(module));
     const loads = (one: Piece): boolean =>
       one.modules.length > 0 ? this.#code.importsOf(one).files.includes(file) : one.strings.some(names);

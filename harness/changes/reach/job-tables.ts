@@ -1,8 +1,8 @@
-/** Finds the tables in the SQL of a job, with the constants and the functions that it uses. */
+/** Finds the tables in the SQL and the ORM calls of a job, with the constants and the functions that it uses. */
 import { type Piece, piecesIn } from "../syntax/piece.ts";
 import { bindingsOf, functionsCalled } from "./bindings.ts";
 import type { Evidence } from "./evidence.ts";
-import { stringsIn, tablesInSql } from "./tables.ts";
+import { stringsIn, tablesInCallsOf, tablesInSql } from "./tables.ts";
 
 const QUERY = /\b(from|into|update|join)\s/i;
 const STATEMENT = /\b(select\s[\s\S]*\bfrom|delete\s+from|insert\s+into)\s|^\s*update\s/i;
@@ -31,7 +31,8 @@ export function tablesOfJob(job: Piece, evidence: Evidence): readonly string[] |
       return undefined;
     for (const one of own) tables.add(one);
   }
-  return [...tables];
+  // Without SQL, names alone are too weak a sign that these are all tables.
+  return tables.size === 0 ? [] : [...tables, ...[...pieces].flatMap((one) => tablesInCallsOf(one, evidence.tables))];
 }
 
 function namesTable(constant: Piece, tables: readonly string[]): boolean {

@@ -4,7 +4,7 @@ import { type Piece, scopeOf } from "../syntax/piece.ts";
 import { callersOf } from "./callers.ts";
 import type { Evidence } from "./evidence.ts";
 import { tablesOfJob } from "./job-tables.ts";
-import { requestsUsing, tablesInQueriesOf } from "./tables.ts";
+import { requestsUsing, stringsIn, tablesInQueries } from "./tables.ts";
 
 const TIMER = /interval|cron|schedul|every|periodic|^setTimeout$/i;
 
@@ -21,7 +21,7 @@ export function requestsWithJobs(ran: Piece, evidence: Evidence): readonly Cover
   const earlier = own
     .filter(({ hasJob }) => hasJob)
     .flatMap((one) => requests.slice(0, requests.indexOf(one)).findLast(({ writes }) => writes.length > 0) ?? []);
-  return [...own, ...earlier, ...requestsUsing(tablesInQueriesOf(ran, tables), evidence)];
+  return [...own, ...earlier, ...requestsUsing(tablesInQueries(stringsIn(ran), tables), evidence)];
 }
 
 /** Whether a function runs without a request: it polls, or it recovers. */

@@ -1,7 +1,8 @@
 /** Some statements outlast their request: they change the schema, or a connection that the pool gives to other routes. */
 import { type Piece, piecesIn } from "../syntax/piece.ts";
 import type { Search } from "./search.ts";
-import { requestsUsing, tablesInSql } from "./tables.ts";
+import { followTables } from "./table-users.ts";
+import { tablesInSql } from "./tables.ts";
 
 const ON_CONNECTION =
   /^\s*(set\s+(session\s|global\s|role\s|(?!local\s)[\w.@]+\s*(=|to\s)\s*\S+\s*$)|pragma\s+\w+\s*=)/i;
@@ -14,7 +15,7 @@ export function followLastingSql(edited: Piece, search: Search): void {
     for (const sql of piece.strings.filter((text) => ON_SCHEMA.test(text))) {
       const tables = tablesInSql(sql, search.evidence.tables);
       if (tables.length === 0) search.addAll(piece, "changes the schema");
-      search.add(requestsUsing(tables, search.evidence));
+      followTables(tables, search);
     }
   }
 }

@@ -1,12 +1,14 @@
 /** Follows a changed import, definition, or member to the code that uses its name. */
 
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
+import { isPython } from "../syntax/languages.ts";
 import { functionsIn, isClass, isRemoved, ownerOf, type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
 import { callsNamesake } from "./callers.ts";
 import { followListener } from "./listeners.ts";
 import { isUsedElsewhere } from "./outside-use.ts";
 import { isCalledImplicitly, isRegistered, mayHandleErrors, tablesDefinedBy } from "./roles.ts";
 import type { Search, Trail } from "./search.ts";
+import { followTables } from "./table-users.ts";
 import { requestsUsing } from "./tables.ts";
 
 const UNKNOWN_USE = "may be used by a framework";
@@ -37,7 +39,8 @@ export function followDefinition(piece: Piece, { step, member }: Trail, search: 
   const tables = tablesDefinedBy(piece, evidence.tables);
   const users = evidence.references.usersOf(piece, member);
   if (member === undefined) search.followFunctionsIn(piece, { step: isClass(piece) ? "further" : step });
-  search.add(requestsUsing(tables, evidence));
+  if (step === "further") search.add(requestsUsing(tables, evidence));
+  else followTables(tables, search);
   if (tables.length > 0) return;
   const isSeen = isClass(piece) && functionsIn(piece).some((one) => evidence.runs.requestsOf(one).length > 0);
   for (const one of users) search.follow(one, { step: isSeen ? "further" : afterUse(step) });
@@ -91,7 +94,7 @@ function followMethod(method: Piece, owner: Piece, step: Trail["step"], search: 
   if (step === "edit" || owner.defines !== "class") search.follow(owner, { step, member });
 }
 
-/** A new member of a plain class overrides nothing, and its users are edits of their own. */
+/** A new member of a plain class overrides nothing, unless the class is a mixin. Its users are edits of their own. */
 function isOnlyAdded(member: Piece, owner: Piece, { evidence }: Search): boolean {
   const isPlain = owner.defines === "class" && owner.kind === "definition" && !isRegistered(member);
   const isAtStart = functionsIn(member).some((one) => evidence.runs.ranIn(one, "start"));
@@ -99,8 +102,13 @@ function isOnlyAdded(member: Piece, owner: Piece, { evidence }: Search): boolean
     isPlain &&
     !isAtStart &&
     (member.defines !== undefined || member.decorators.length === 0) &&
-    evidence.code.isNew(member)
+    evidence.code.isNew(member) &&
+    !evidence.references.usersOf(owner).some(hasSeveralParents)
   );
+}
+
+function hasSeveralParents({ file, defines, uses, names }: Piece): boolean {
+  return isPython(file) && defines === "subclass" && uses.filter(([root]) => root !== names[0]).length > 1;
 }
 
 function isInModel(piece: Piece, { evidence }: Search): boolean {

@@ -8,19 +8,30 @@ export function tablesInSql(sql: string, tables: readonly string[]): readonly st
   return tables.filter((table) => words.has(plainName(table)));
 }
 
-export function tablesInQueriesOf(piece: Piece, tables: readonly string[]): readonly string[] {
-  const queries = stringsIn(piece).filter((text) => /\b(from|into|update)\s/i.test(text));
+export function tablesInQueries(strings: readonly string[], tables: readonly string[]): readonly string[] {
+  const queries = strings.filter((text) => /\b(from|into|update)\s/i.test(text));
   return tablesInSql(queries.join(" "), tables);
+}
+
+/** The tables that a piece itself may use through an ORM: `Order.find()`, `db.order.create()`, or `knex("orders")`. */
+export function tablesInCallsOf({ uses, calls, strings }: Piece, tables: readonly string[]): readonly string[] {
+  const models = [...uses.flat().filter((word) => /^[A-Z]/.test(word)), ...calls.map((chain) => chain.at(-2) ?? "")];
+  return [
+    ...models.flatMap((name) =>
+      tablesOfModel(name.replace(/_?(repo(sitory)?|model|entity|table)$/i, "") || name, tables),
+    ),
+    ...tables.filter((table) => calls.length > 0 && strings.includes(plainName(table))),
+  ];
+}
+
+/** Whether a text may name a table or its model. This spares the parsing of most files. */
+export function mayName(text: string, tables: readonly string[]): boolean {
+  const words = text.toLowerCase();
+  return tables.some((table) => words.includes(stemOf(plainName(table).replace(/.*_/, ""))));
 }
 
 /** The tables that an ORM may have named after this model: `OrderLine` gives `order_lines` or `shop_orderline`. */
 export function tablesOfModel(model: string, tables: readonly string[]): readonly string[] {
-  const stemOf = (name: string): string =>
-    name
-      .toLowerCase()
-      .replaceAll("_", "")
-      .replace(/(ies|y|e?s|e)$/, "")
-      .replace(/s+$/, "");
   const endsOf = (name: string): readonly string[] =>
     name.split("_").map((_, index, words) => words.slice(index).join(""));
   return stemOf(model) === ""
@@ -44,6 +55,14 @@ export function requestsUsing(
 
 export function stringsIn(piece: Piece): readonly string[] {
   return piecesIn(piece).flatMap(({ strings }) => strings);
+}
+
+function stemOf(name: string): string {
+  return name
+    .toLowerCase()
+    .replaceAll("_", "")
+    .replace(/(ies|y|e?s|e)$/, "")
+    .replace(/s+$/, "");
 }
 
 /** Without its database, its schema, and its quotes. */

@@ -1,0 +1,13 @@
+/** A route may use a table only in a replay or after an error, so the recording shows too few of its users. */
+import type { Search } from "./search.ts";
+import { mayName, requestsUsing, tablesInCallsOf, tablesInQueries } from "./tables.ts";
+
+/** Follows changed tables to the requests that used them, and to the code that names them. */
+export function followTables(tables: readonly string[], search: Search): void {
+  const { code, runs } = search.evidence;
+  search.add(requestsUsing(tables, search.evidence));
+  const files = [...runs.loadedFiles].filter((file) => mayName(code.textOf(file), tables));
+  for (const piece of files.flatMap((file) => code.piecesOf(file)))
+    if (tablesInQueries(piece.strings, tables).length + tablesInCallsOf(piece, tables).length > 0)
+      search.follow(piece, { step: "further" });
+}
