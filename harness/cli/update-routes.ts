@@ -34,10 +34,11 @@ export async function updateRoutes(
   { route, since, bail, budgetMs }: RunChoices,
 ): Promise<void> {
   const groups = whole.parts.flatMap(({ judgement }) => routeGroupsOf(judgement));
+  const [routeList] = whole.parts.flatMap(({ judgement }) => judgement.history.routeList ?? []);
   if (groups.length === 0) return;
   const isComplete =
     !route && !since && !bail && !budgetMs && whole.parts.every(({ report }) => report.ending === "done");
   for (const { target } of parts)
-    for (const line of await saveSnapshots(target, groups, isComplete ? "only" : "some"))
+    for (const line of await saveSnapshots(target, groups, isComplete ? "only" : "some", routeList))
       process.stderr.write(`${line}\n`);
 }

@@ -41,6 +41,7 @@ export class HistoryBuilder {
   #end: Extract<Event, { type: "ended" }> | null = null;
   #busy: History["busy"] = [];
   #spending: RunHistory["spending"];
+  #routeList: RunHistory["routeList"];
   readonly #scripts: ScriptTry[] = [];
   readonly #selections = new Map<string, JourneySelection>();
   readonly #deals = new Map<string, RouteDeal>();
@@ -82,6 +83,9 @@ export class HistoryBuilder {
         break;
       case "dealt":
         this.#deals.set(event.deal.journey, event.deal);
+        return;
+      case "routes":
+        this.#routeList = event.list;
         return;
       case "scenario":
         this.#draft(event.id).addState(event);
@@ -189,6 +193,7 @@ export class HistoryBuilder {
       ...(this.#scripts.length > 0 && { scripts: [...this.#scripts] }),
       ...(this.#selections.size > 0 && { selections: [...this.#selections.values()] }),
       ...(this.#deals.size > 0 && { deals: [...this.#deals.values()] }),
+      ...(this.#routeList && { routeList: this.#routeList }),
       ...(this.#spending && { spending: this.#spending }),
       durationMs: Math.round(this.#lastAt / 1000),
       attempts: scenarios.reduce((sum, { attemptCount }) => sum + attemptCount, 0),

@@ -15,6 +15,7 @@ import { type FirstRecording, observeIdleService } from "./record/idle-service.t
 import type { JourneyRequest } from "./record/journey-requests.ts";
 import { TestFailure } from "./record/record-test.ts";
 import { withFailingRoutes } from "./record/request-names.ts";
+import { RouteCensus } from "./record/routes/route-census.ts";
 import { withQuestionedLines } from "./trials/columns/retry/journey-lines.ts";
 import { explore, noteStates } from "./trials/experiments/states/explore.ts";
 import { replaySequence } from "./trials/fuzz/replay-sequence.ts";
@@ -68,6 +69,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   const failed = again?.failures.flat().flatMap(({ route, partners }) => [route, ...partners]) ?? [];
   const failing = [...failed, ...(again?.checkedRoutes ?? []), ...(stage.target.knownRoutes ?? [])];
   const selections: ChangedRoutes[] = [];
+  const census = new RouteCensus(stage, target);
   let isUsed = false;
   const runOne = async ([name, file]: (typeof journeys)[number], spare?: string) => {
     if (isUsed) await coverage?.enter("start");
@@ -85,13 +87,16 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
       spare === undefined ? choice.wants(one) && changed.wants(one) : one.route === spare;
     if (first?.recorded && !isUsed) journey.adopt(first);
     isUsed = true;
-    journey.onRequests = (all) => {
+    journey.onRequests = async (all) => {
       changed.selectAmong(all);
       const deal = spare === undefined && choice.deal(name, all, (one) => changed.wants(one));
       if (deal) stage.journal.record({ type: "dealt", at: stage.now(), deal });
+      await census.add(name, all, journey.gaps?.reached);
     };
     for (const text of unchosenInWords(phases)) journey.omitted.add(text);
     if (chosen?.routes) journey.omitted.add(`--route left out all routes but ${chosen.routes.join(", ")}`);
+    if (journey.file.unreached && !stage.target.routesInCode && !only && !again)
+      journey.omitted.add("only `run` without --route asks about new routes that no test sends");
     if (restless.length > 0)
       journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);
     const further = new FurtherEnvironments(journey, isQuick, capacity);
@@ -120,7 +125,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
     // On an interrupt, save the results at once, without waiting for a slow trial or shutdown.
     using _ = addAbortListener(stage.signal, () => save(records()));
     try {
-      if (chosen?.isSurvey) await survey(journey);
+      if (chosen?.isSurvey) await survey(journey, census);
       else if (only && sequence) await replaySequence(journey, only.group, sequence, stage);
       else if (only) await playRecipe(journey, only, stage);
       else if (again) await new Recheck(journey, again, isQuick).playAll();
@@ -163,9 +168,10 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
 }
 
 /** Learns what each route does when its request is sent twice, and in each state of its objects, without races or faults. */
-async function survey(journey: JourneyRun): Promise<void> {
+async function survey(journey: JourneyRun, census: RouteCensus): Promise<void> {
   await recoverByRestarts(journey, await journey.record(() => true));
   const routes = [...journey.routes.values()];
+  await census.add(journey.name, routes[0]?.recorded ?? [], journey.gaps?.reached);
   compareWithSnapshot(routes, journey.file);
   const endsAt = performance.now() + SEARCH_MS_MAX;
   const tested = routes.filter(({ run, request }) => !request.job && !run.facts.notTested && !run.plays.losesMemory);

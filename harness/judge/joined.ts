@@ -78,6 +78,8 @@ function joinedHistory(histories: readonly RunHistory[], verdicts: readonly Scen
     ...(histories.some(({ selections }) => selections) && {
       selections: histories.flatMap(({ selections = [] }) => selections),
     }),
+    // Each shard records all journeys, so their lists are equal.
+    routeList: histories.find(({ routeList }) => routeList)?.routeList,
     ...joinedExperiments(histories),
     scripts: histories.flatMap(({ scripts = [] }) => scripts),
     // Uses the longest duration, because shards run in parallel.

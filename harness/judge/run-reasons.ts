@@ -5,6 +5,7 @@ import type { RunHistory } from "../model/run/history.ts";
 import type { Result } from "../model/run/invariant.ts";
 import { olderSkipExplores } from "../model/run/older-files.ts";
 import { undecidedReasons } from "./ledger/questions.ts";
+import { newRouteReasons } from "./new-routes.ts";
 import { undeclaredCallReasons } from "./undeclared-calls.ts";
 import { type JudgedWork, workReasons } from "./work-questions.ts";
 
@@ -21,6 +22,7 @@ export function selectsNoRoute({ selections, ending, damage }: RunHistory): bool
 
 export function runReasons(history: RunHistory, scenarios: readonly Judged[]): string[] {
   const reasons = (history.selections ?? []).flatMap(({ withoutRoute = [] }) => withoutRoute);
+  reasons.push(...newRouteReasons(history));
   if (selectsNoRoute(history)) return reasons;
   if (history.run === null) reasons.push("the history does not say which run it belongs to");
   if (history.attempts === 0) reasons.push("nothing was checked: the history contains no request");

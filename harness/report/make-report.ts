@@ -138,6 +138,7 @@ function withoutSummary(
     ),
     ...(history.spending && { spent: history.spending }),
     ...objectsIn(routeGroupsIn(history.scenarios)),
+    ...(history.routeList && { routeList: history.routeList }),
     ...searchIn(judgement),
     ...(since && { since }),
     ...(run?.resume && isUnfinished(history) && !hasNothingSelected(history) && { resume: run.resume }),

@@ -4,6 +4,7 @@ import { z } from "zod";
 import type { KeyClass } from "../judge/reconciliation.ts";
 import { INTERLEAVING_STARTS } from "../model/run/interleaving.ts";
 import { replaySettingsSchema } from "../model/run/replay-settings.ts";
+import { routeListSchema } from "../model/run/route-list.ts";
 import { shardStartSchema } from "../model/run/shard.ts";
 import { SKIP_KINDS } from "../model/run/skip-kind.ts";
 import { spendingSchema } from "../model/run/spending.ts";
@@ -111,6 +112,8 @@ export const reportSchema = z.strictObject({
   routes: z.array(reportedRoute).optional(),
   /** The number of `routes` that had trials. Set only if the run recorded a test suite. */
   testedRoutes: z.int().optional(),
+  /** The writing routes of the service that no test reaches. Only for a whole run of journeys. */
+  routeList: routeListSchema.optional(),
   /** The states of each object on which a journey acts. Absent if the run searched for none. */
   objects: z.array(reportedObject).optional(),
   /** How the run ended. `cut` means that the history is truncated. Absent in older reports, and for clients. */

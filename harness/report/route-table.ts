@@ -4,6 +4,7 @@ import { grouped } from "../core/grouped.ts";
 import type { Judgement } from "../judge/judge.ts";
 import type { RouteGap } from "../model/run/route-facts.ts";
 import { type RouteGroup, routeGroupsIn } from "../model/run/route-group.ts";
+import type { RouteList } from "../model/run/route-list.ts";
 import { joinedCells } from "../model/run/scorecard.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { isSafeRepeat, plainRoute } from "../model/target/journeys.ts";
@@ -33,7 +34,7 @@ export function routesIn(
   report: Report,
   journeys: JourneyReport,
 ): Pick<Report, "routes" | "testedRoutes"> {
-  const { run, scenarios } = judgement.history;
+  const { run, scenarios, routeList } = judgement.history;
   if (scenarios.some(({ scenario }) => isUnderLoad(scenario))) return {};
   const groups = routeGroupsIn(scenarios);
   const rows = run?.groupKinds?.includes("journey")
@@ -44,7 +45,8 @@ export function routesIn(
     (route): ReportedRoute => ({ route, result: "skip", reason, operations: [] }),
   );
   const gaps = groups.flatMap(({ facts }) => [...(facts.suiteGaps ?? []), ...(facts.untestedJobs ?? [])]).map(gapRowOf);
-  const routes = joinedRoutes([...rows, ...untested, ...gaps, ...unreachedRows(groups, run?.untested ?? [])]);
+  const unreached = unreachedRows(routeList?.unreached ?? olderUnreachedIn(groups), run?.untested ?? []);
+  const routes = joinedRoutes([...rows, ...untested, ...gaps, ...unreached]);
   const hasSuite = groups.some(({ facts }) => facts.suiteGaps);
   return routes.length === 0 ? {} : { routes, ...(hasSuite && { testedRoutes: testedAmong(routes) }) };
 }
@@ -53,13 +55,22 @@ function gapRowOf({ route, reason }: RouteGap): ReportedRoute {
   return { route, result: "skip", reason: `not tested: ${reason}`, operations: [] };
 }
 
-function unreachedRows(groups: readonly RouteGroup[], listed: readonly string[]): readonly ReportedRoute[] {
+function unreachedRows(unreached: RouteList["unreached"], listed: readonly string[]): readonly ReportedRoute[] {
+  return unreached
+    .filter(({ route }) => !listed.map(plainRoute).includes(plainRoute(route)))
+    .map(({ route, isNew }) => ({
+      route,
+      result: isNew ? "inconclusive" : "skip",
+      reason: isNew ? "it is new, and no journey reaches it" : UNREACHED,
+      isUnreached: true,
+      operations: [],
+    }));
+}
+
+/** Earlier releases stored a list with the first route of each journey. */
+function olderUnreachedIn(groups: readonly RouteGroup[]): RouteList["unreached"] {
   const [first = [], ...others] = groups.flatMap(({ facts: { unreached } }) => (unreached ? [unreached] : []));
-  return first
-    .filter(
-      (route) => others.every((one) => one.includes(route)) && !listed.map(plainRoute).includes(plainRoute(route)),
-    )
-    .map((route) => ({ route, result: "skip", reason: UNREACHED, isUnreached: true, operations: [] }));
+  return first.filter((route) => others.every((one) => one.includes(route))).map((route) => ({ route, isNew: false }));
 }
 
 /**
@@ -87,8 +98,10 @@ export function withSharedTicks(rows: readonly ReportedRoute[]): readonly Report
 export function joinedRoutes(rows: readonly ReportedRoute[]): ReportedRoute[] {
   const withBraces = (route: string): string => route.replace(/\/:(\w+)/g, "/{$1}");
   const reached = rows.flatMap(({ route, operations }) => (operations.length > 0 ? withBraces(route) : []));
-  const isListed = ({ route, operations }: ReportedRoute): boolean =>
-    operations.length > 0 || routesBeside(reached, [withBraces(route)]).length > 0;
+  const isListed = ({ route, operations, isUnreached, result }: ReportedRoute): boolean =>
+    operations.length > 0 ||
+    (isUnreached && result === "inconclusive") ||
+    routesBeside(reached, [withBraces(route)]).length > 0;
   const rankOf = ({ result, repeat }: ReportedRoute): number =>
     2 * WORST_FIRST.indexOf(result === "skip" && repeat ? "without-tick" : result) + Number(isSafeRepeat(repeat));
   const isUntested = ({ result, repeat }: ReportedRoute): number => Number(result === "skip" && !repeat);

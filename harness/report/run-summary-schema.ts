@@ -1,6 +1,7 @@
 /** The format of `summary.json`: all that a program needs to repair a service. A field that is added must be optional. */
 
 import { z } from "zod";
+import { routeListSchema } from "../model/run/route-list.ts";
 import { HARM_IDS } from "../model/target/harm.ts";
 import { selectionSchema } from "../model/target/selection.ts";
 import { stepAtFault } from "./reported-route.ts";
@@ -82,6 +83,7 @@ export const runSummarySchema = z.object({
     )
     .optional()
     .describe("The timed jobs that got no trials"),
+  routeList: routeListSchema.optional().describe("Only for journeys: the writing routes that no test sends"),
   since: selectionSchema
     .optional()
     .describe("Only with `--since`: the selected routes with their reasons, and the unchanged ones"),

@@ -19,9 +19,11 @@ import {
 } from "../model/target/journeys.ts";
 import { ROUTE_ANSWERS, SCOPED_EXAMPLES, scopeOf } from "../model/target/route-answer.ts";
 import type { SavedState } from "../model/target/saved-state.ts";
+import type { SavedUnreached } from "../model/target/service-routes.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import type { Mistake } from "./mistake.ts";
 import { readStates, STATES_KEY } from "./saved-states.ts";
+import { readUnreached, UNREACHED_KEY } from "./saved-unreached.ts";
 import { ROUTE_KEY } from "./schema/dotted-keys.ts";
 import { withoutHiddenMarks } from "./text/file-text.ts";
 import { decodedText } from "./text/text-encoding.ts";
@@ -45,6 +47,7 @@ interface Snapshot {
   states?: Record<string, readonly SavedState[]>;
   /** For a recorded test suite: the routes with a request that cannot be replayed. */
   notReplayed?: readonly string[];
+  unreached?: SavedUnreached;
   /** Each problem begins with its line number. */
   readonly problems: string[];
 }
@@ -93,14 +96,21 @@ export function parseSnapshot(text: string): Snapshot {
       problems.push(...read.problems);
       continue;
     }
-    const problem = LOGS_KEY.test(key)
-      ? addLogs(snapshot, value)
-      : NOT_REPLAYED_KEY.test(key)
-        ? addNotReplayed(snapshot, value)
-        : addLine(snapshot, ROUTE_KEY.exec(key)?.[2] ?? key, value);
+    const problem = addPart(snapshot, key, value);
     if (problem) problems.push(`${source.positionOf([key], true).line}: ${problem}`);
   }
   return snapshot;
+}
+
+/** Returns the problem, if any. */
+function addPart(snapshot: Snapshot, key: string, value: unknown): string | undefined {
+  if (LOGS_KEY.test(key)) return addLogs(snapshot, value);
+  if (NOT_REPLAYED_KEY.test(key)) return addNotReplayed(snapshot, value);
+  if (!UNREACHED_KEY.test(key)) return addLine(snapshot, ROUTE_KEY.exec(key)?.[2] ?? key, value);
+  const read = readUnreached(value);
+  if (typeof read === "string") return read;
+  snapshot.unreached = read;
+  return undefined;
 }
 
 /** Accepts a list, one name, comma-separated names, or nothing. Returns the problem, if any. */

@@ -11,7 +11,7 @@ import { type Contract, extendContract } from "../model/target/contract.ts";
 import { secretsOfRow, withRow } from "../model/target/rows.ts";
 import { isLongEnough, keepSecret } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
-import { withoutTestedRoutes } from "../model/target/untested.ts";
+import { requestsIn, withoutTestedRoutes } from "../model/target/untested.ts";
 import { withAnyRequests, withCommandsAsRequests, withScheduledCommands } from "./commands.ts";
 import { envFileSecrets } from "./env-secrets.ts";
 import { withEnvironment } from "./environment-values.ts";
@@ -124,6 +124,7 @@ function check(
     directory,
     contract: contractIn(file),
     ...(file.journeys && isMap(value) && "contract" in value && { namesContract: true }),
+    ...(file.journeys && { otherRequests: requestsIn(whole) }),
     ...ofPart,
     ...(setsUpAsClient && { setupContract: contractIn(parsed.data) }),
     ...(rows && {

@@ -12,11 +12,13 @@ import { rolesIn } from "../../journeys/judge/route-roles.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { repeatOf } from "../../model/run/route-facts.ts";
 import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
+import { newRoutesIn, type RouteList } from "../../model/run/route-list.ts";
 import { type JourneyFile, plainRoute, snapshotNameOf } from "../../model/target/journeys.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
 import { parseSnapshot, snapshotTextAt } from "../../target-file/route-snapshot.ts";
 import { withStates } from "../../target-file/saved-states.ts";
+import { withUnreached } from "../../target-file/saved-unreached.ts";
 import { withUnreplayed } from "../../target-file/unreplayed-routes.ts";
 import { NEEDS_ANSWER, type SeenRoute, updatedSnapshot } from "../../target-file/updated-snapshot.ts";
 import { shownPath } from "./shown-path.ts";
@@ -35,6 +37,7 @@ export async function saveSnapshots(
   { file, directory, acceptsUnreplayed }: Target,
   groups: readonly RouteGroup[],
   extent: "some" | "all" | "only",
+  routeList?: RouteList,
 ): Promise<readonly string[]> {
   const lines: string[] = [];
   for (const [name, journey] of Object.entries<JourneyFile>(file.journeys ?? {})) {
@@ -58,7 +61,9 @@ export async function saveSnapshots(
     const hasAllObjects =
       isComplete && own.every(({ facts }) => facts.objects || facts.dueAfter || facts.answer === "untested");
     const updated = withStates(ofRoutes, parseSnapshot(ofRoutes).states ?? {}, objects, hasAllObjects);
-    const text = acceptsUnreplayed ? withUnreplayed(updated, gaps, isComplete) : updated;
+    const withGaps = acceptsUnreplayed ? withUnreplayed(updated, gaps, isComplete) : updated;
+    const list = routeList?.journey === name ? routeList : undefined;
+    const text = list ? withUnreached(withGaps, list) : withGaps;
     if (text !== old) await writeSnapshot(path, text);
     const { length } = seen.filter(({ effects }) => effects.length > 0);
     const unsafe = new Set(own.flatMap(({ facts }) => (facts.wasSafe ? facts.route : [])));
@@ -67,6 +72,7 @@ export async function saveSnapshots(
         ? `${shownPath(path)} is unchanged`
         : `wrote ${shownPath(path)} with what a repeat does on ${counted(length, "route")}: review and commit it`,
       ...(gaps.length > 0 ? [unreplayedLine(counted(gaps.length, "route"), acceptsUnreplayed)] : []),
+      ...(list ? unreachedLines(list, journey) : []),
       ...(logs?.length
         ? [`it lists ${logs.join(", ")} as logs, by their names: remove each that holds an effect`]
         : []),
@@ -82,6 +88,17 @@ export async function saveSnapshots(
     );
   }
   return lines;
+}
+
+function unreachedLines(list: RouteList, { unreached: saved }: JourneyFile): readonly string[] {
+  const fresh = newRoutesIn(list).map(({ route }) => route);
+  const { length } = list.unreached.filter(({ isNew, isMarked }) => !isNew && !isMarked);
+  return [
+    ...(length > 0 && saved?.from !== list.from
+      ? [`it lists ${counted(length, "writing route")} that no test sends under \`unreached\``]
+      : []),
+    ...(fresh.length > 0 ? [`no test sends ${fresh.join(", ")}. An update accepts no such new route`] : []),
+  ];
 }
 
 function unreplayedLine(routes: string, isAccepted = false): string {

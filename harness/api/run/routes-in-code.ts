@@ -1,5 +1,8 @@
-/** Finds the routes in the service's source code, so that a journey run can list the routes that no test reaches. */
-import { resolve } from "node:path";
+/** Gives a run the service's source code, and the routes that a search finds in it. */
+import { join, relative, resolve } from "node:path";
+import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { repositoryOf } from "../../environment/lines/line-hook.ts";
+import type { RoutesInCode } from "../../model/target/service-routes.ts";
 import type { Target } from "../../model/target/target.ts";
 
 /**
@@ -9,15 +12,37 @@ import type { Target } from "../../model/target/target.ts";
 export async function withRoutesInCode(target: Target, isWhole = true): Promise<Target> {
   const { journeys, start } = target.file;
   if (!start) return target;
-  const { ProjectFiles } = await import("../../detect/source/project-files.ts");
-  const { writingRoutesIn } = await import("../../detect/source/writing-routes.ts");
-  const files = new ProjectFiles(resolve(target.directory, start.directory ?? "."));
+  const files = await filesOf(target);
   // Operations need the code only to search for statements, in the languages that give no stack.
   if (!journeys) return { ...target, texts: () => files.texts.filter(({ path }) => !/\.([cm]?[jt]s|py)$/.test(path)) };
   return {
     ...target,
-    ...(isWhole && { routesInCode: writingRoutesIn(files) }),
+    ...(isWhole && { routesInCode: await routeSearchOf(target, files) }),
     sources: () => files.sources,
     texts: () => files.texts,
   };
+}
+
+/** The search runs at the first call, because a service whose router lists its routes may need none. */
+export async function routeSearchOf(target: Target, given?: ProjectFiles): Promise<() => RoutesInCode> {
+  const { documentPaths, mentionsDocument } = await import("../../detect/source/document-paths.ts");
+  const { writingRoutesIn } = await import("../../detect/source/writing-routes.ts");
+  const files = given ?? (await filesOf(target));
+  const folder = relative(repositoryOf(files.directory) ?? files.directory, files.directory);
+  let found: RoutesInCode | undefined;
+  return () => {
+    found ??= {
+      routes: writingRoutesIn(files).map(({ code, ...rest }) => ({
+        ...rest,
+        code: { ...code, file: join(folder, code.file) },
+      })),
+      documentPaths: mentionsDocument(files) ? documentPaths(files) : undefined,
+    };
+    return found;
+  };
+}
+
+async function filesOf({ directory, file }: Target): Promise<ProjectFiles> {
+  const { ProjectFiles } = await import("../../detect/source/project-files.ts");
+  return new ProjectFiles(resolve(directory, file.start?.directory ?? "."));
 }

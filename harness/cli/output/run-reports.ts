@@ -14,6 +14,7 @@ import { idleShardLine, isIdleShard } from "../../report/parts/shard-report.ts";
 import type { Report } from "../../report/report.ts";
 import { jsonReport } from "../../report/reporters/json.ts";
 import { markdownSummary } from "../../report/reporters/markdown/markdown.ts";
+import { routeListLines } from "../../report/reporters/route-list-lines.ts";
 import { isUnchanged, selectionLines, unchangedText } from "../../report/reporters/selection-lines.ts";
 import { type TerminalOptions, terminalReport } from "../../report/reporters/terminal/terminal.ts";
 import { briefReport } from "../../report/reporters/terminal/terminal-brief.ts";
@@ -44,7 +45,14 @@ export function readableReport(report: Report, options: Printing & TerminalOptio
   const { directory, notice, exitCode = exitCodes.pass } = options;
   if (isIdleShard(report) && exitCode === exitCodes.pass) return idleShardLine(report.shard);
   if (isUnchanged(report) && exitCode === exitCodes.pass)
-    return [...selectionLines(report, isVerbose()), `SKIP  ${unchangedText(report.since)}`, ""].map(escaped).join("\n");
+    return [
+      ...selectionLines(report, isVerbose()),
+      ...routeListLines(report),
+      `SKIP  ${unchangedText(report.since)}`,
+      "",
+    ]
+      .map(escaped)
+      .join("\n");
   // Only verbose output needs this line, because the brief report already shows the path of report.html.
   const folder = isVerbose() && directory !== null ? `reports in ${shownPath(directory)}` : null;
   const notices = [notice, costHint(report, options.isNarrowed), folder];

@@ -1,25 +1,37 @@
 import { expect, test } from "vitest";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
-import { unreachedRoutes } from "../../model/target/untested.ts";
 import { ProjectFiles } from "./project-files.ts";
 import { writingRoutesIn } from "./writing-routes.ts";
 
-test("routes without a request are found, and calls to other services are no routes", async () => {
+test("the search finds each declared route with its line, and calls to other services are no routes", async () => {
   const directory = await temporaryFiles({
-    "server.js": `app.post("/orders", a); app.post("/orders/bulk", b); app.post("/orders/:id", c);
-      app.delete("/coupons/:code", d); app.get("/health", e);
+    "server.js": `app.post("/orders", a); app.delete("/coupons/:code", d); app.get("/health", e);
       // app.post("/old", f);
+      app.route("/payouts").get((request) => show(request.post())).post(g)
+        .put(h);
       provider.post("/charges", {}); fetch(url + "/mails", { method: "POST" });`,
     "main.py": '@router.put("/users/{user_id}")\n@app.route("/votes/<int:id>", methods=["POST"])',
-    "main.go": 'mux.HandleFunc("PATCH /items/{id}", h)',
+    "tags.py": 'router = APIRouter(prefix="/tags")\n@router.patch("")',
+    "main.go": `mux.HandleFunc("PATCH /items/{id}", h)
+      r.Post(options.BaseURL+"/pets", wrapper.AddPet)
+      m.HandleFunc("DELETE "+options.BaseURL+"/pets/{id}", wrapper.DeletePet)`,
     "Carts.java": '@RestController\n@RequestMapping("/carts")\nclass Carts { @DeleteMapping("/{id}") }',
+    "ui/Dockerfile": "",
+    "ui/app.js": 'app.post("/forms", a)',
   });
-  const sent = ["POST /api/orders?a=1", "POST /api/orders/bulk", "DELETE /coupons/welcome"];
-  expect(unreachedRoutes(writingRoutesIn(new ProjectFiles(directory)), sent).toSorted()).toEqual([
-    "DELETE /carts/:id",
-    "PATCH /items/:id",
-    "POST /orders/:id",
-    "POST /votes/:id",
-    "PUT /users/:user_id",
+  const found = writingRoutesIn(new ProjectFiles(directory));
+  expect(found.map(({ route, code, program = "" }) => `${route} ${code.line} ${program}`.trim()).sort()).toEqual([
+    "DELETE /carts/:id 3",
+    "DELETE /coupons/:code 1",
+    "DELETE /pets/:id 3",
+    "PATCH /items/:id 1",
+    "PATCH /tags 2",
+    "POST /forms 1 ui/",
+    "POST /orders 1",
+    "POST /payouts 3",
+    "POST /pets 2",
+    "POST /votes/:id 2",
+    "PUT /payouts 3",
+    "PUT /users/:user_id 1",
   ]);
 });

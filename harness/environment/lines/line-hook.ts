@@ -17,6 +17,7 @@ import { sayOnce } from "../sandbox/say-once.ts";
 import { blamesServiceVariable } from "../start/blamed-variables.ts";
 import { CoverageLog } from "./coverage-log.ts";
 import { type LineNote, notesIn, senderName } from "./line-notes.ts";
+import { RouterLists } from "./router-lists.ts";
 import { TimerSockets } from "./timer-sockets.ts";
 
 const PREFIX = "idemproof-lines-";
@@ -34,6 +35,7 @@ export class LineHook implements Disposable {
   /** Set by `addCoverage`. */
   coverage: CoverageLog | undefined;
   readonly timers: TimerSockets;
+  readonly routers: RouterLists;
   readonly #reaper: Reaper;
   readonly #directory: string;
   readonly #roots: readonly string[];
@@ -51,6 +53,7 @@ export class LineHook implements Disposable {
     const own = join(import.meta.dirname, "node");
     await mkdir(join(directory, "loaded"));
     await mkdir(join(directory, "timers"));
+    await mkdir(join(directory, "routes"));
     await copyPythonHook(join(import.meta.dirname, "idemproof_lines"), directory);
     for (const file of await readdir(own))
       if (file.endsWith(".cjs")) await copyFile(join(own, file), join(directory, file));
@@ -64,6 +67,7 @@ export class LineHook implements Disposable {
     const original = withoutLinks(project.slice(base.length));
     this.root = repositoryOf(original) ?? original;
     this.timers = new TimerSockets(join(directory, "timers"));
+    this.routers = new RouterLists(join(directory, "routes"));
     this.#reaper = reaper;
     this.#directory = directory;
     this.#roots = [join(base, this.root, "/"), join(this.root, "/")];
@@ -151,6 +155,7 @@ export class LineHook implements Disposable {
         ...settings,
         coverage: this.coverage?.folder,
         timers: name === "" ? undefined : this.timers.folder,
+        routes: sender?.replica === undefined ? undefined : this.routers.folder,
       }),
       NODE_OPTIONS: `${env["NODE_OPTIONS"] ?? ""} ${preload}`.trim(),
       PYTHONPATH: [this.#directory, env["PYTHONPATH"]].filter(Boolean).join(delimiter),

@@ -7,6 +7,7 @@ import { join, resolve } from "node:path";
 import { checkHosts } from "../../api/target/hosts.ts";
 import { isCredentialHeader } from "../../detect/key-place.ts";
 import type { Written } from "../../detect/sample.ts";
+import { documentPaths } from "../../detect/source/document-paths.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { routesIn } from "../../detect/source/routes.ts";
 import { trafficTo } from "../../detect/traffic.ts";
@@ -116,20 +117,6 @@ function addBodies(root: Written, guessed: Written, empty: readonly string[]): v
     if (requestBody !== undefined && empty.includes(bodiesOf(write)[0] ?? ""))
       Object.assign(write.operation, { requestBody });
   }
-}
-
-/** The paths at which the code serves its OpenAPI document, for example with NestJS, FastAPI, or Django. */
-function documentPaths(files: ProjectFiles): readonly string[] {
-  const hints = [
-    [/SwaggerModule\.setup\(\s*["'`]\/?([\w/-]+)/, "-json"],
-    [/openapi_url\s*=\s*["']\/([\w/.-]+)/, ""],
-    [/path\(\s*["']([\w/.-]+)["'],\s*SpectacularAPIView/, ""],
-    [/routePrefix:\s*["']\/([\w/-]+)/, "/json"],
-  ] as const;
-  return hints.flatMap(([pattern, ending]) => {
-    const [, path] = files.find(pattern)?.match ?? [];
-    return path === undefined ? [] : `/${path}${ending}`;
-  });
 }
 
 async function inFolder(

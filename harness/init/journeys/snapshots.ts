@@ -2,6 +2,7 @@
 
 import { routeGroupsOf, saveSnapshots } from "../../api/reports/save-snapshots.ts";
 import { ONLY_PROGRESS } from "../../api/run/only-progress.ts";
+import { routeSearchOf } from "../../api/run/routes-in-code.ts";
 import { loadScenarios } from "../../api/scenarios.ts";
 import { withRouteChoice } from "../../api/target/route-selection.ts";
 import { Failure } from "../../core/fail.ts";
@@ -53,11 +54,14 @@ export async function initSnapshots(text: string, given: Given, options: InitOpt
   try {
     const target = parseTarget(file, given.directory ?? ".", notATarget, "journeys");
     const choices = { database: databaseOf(options, true), allowHost: options.allowHost ?? [] };
-    const groups = routeGroupsOf(await judged(target, choices, signal, scenarios, ONLY_PROGRESS));
+    const listing = { ...target, routesInCode: await routeSearchOf(target) };
+    const judgement = await judged(listing, choices, signal, scenarios, ONLY_PROGRESS);
+    const groups = routeGroupsOf(judgement);
     interrupted.throwIfAborted();
     const hasAllRepeats = groups.length > 0 && groups.every(({ facts }) => facts.repeat || !facts.isUnfinished);
     if (late.aborted && !hasAllRepeats) return await giveUp();
-    const notes = [...new Set(groups.flatMap(notesOf)), ...(await saveSnapshots(target, groups, "all"))];
+    const saved = await saveSnapshots(target, groups, "all", judgement.history.routeList);
+    const notes = [...new Set(groups.flatMap(notesOf)), ...saved];
     if (groups.some(({ facts }) => facts.repeat !== undefined || facts.notTested === undefined)) return { notes };
     const [first] = groups;
     if (first !== undefined) return refused(notes, `${first.facts.route}: ${first.facts.notTested}`);

@@ -7,18 +7,10 @@ import { checkHosts } from "../../api/target/hosts.ts";
 import { lossInWords, sendOnce } from "../../burst/send-once.ts";
 import { Failure } from "../../core/fail.ts";
 import { type ApiDocument, BYTES_MAX, readDocument } from "../../environment/openapi/document.ts";
+import { USUAL_PATHS } from "../../environment/openapi/usual-paths.ts";
 import type { Headers, Outcome } from "../../model/target/operation.ts";
 import { interruption } from "../../terminal/interruption.ts";
 
-/**
- * The usual document paths of FastAPI, NestJS, Fastify, springdoc, drf-spectacular, Django Ninja, swag, and
- * swagger-ui-express.
- */
-const PATHS = [
-  ...["/openapi.json", "/api-json", "/docs-json", "/api/docs-json", "/api-docs-json", "/swagger-json"],
-  ...["/documentation/json", "/docs/json", "/v3/api-docs", "/api/schema/", "/schema/", "/api/openapi.json"],
-  ...["/api/v1/openapi.json", "/swagger/doc.json", "/swagger.json", "/api-docs.json", "/openapi.yaml"],
-];
 /** The timeout is long because a service builds its document on the first request. */
 const TIMEOUT_MS = 60_000;
 
@@ -47,7 +39,7 @@ export async function servedDocument(
   headers: Headers,
   signal: AbortSignal,
 ): Promise<(ApiDocument & { readonly path: string }) | null> {
-  for (const path of new Set([...hints, ...PATHS])) {
+  for (const path of new Set([...hints, ...USUAL_PATHS])) {
     const outcome = await get(base, path, headers, signal);
     if (outcome.kind === "refused")
       throw new Failure(

@@ -23,6 +23,7 @@ import type { StoredGroup } from "./related.ts";
 import type { Remedy } from "./repeat.ts";
 import type { ReplaySettings } from "./replay-settings.ts";
 import type { RouteDeal } from "./route-deal.ts";
+import type { RouteList } from "./route-list.ts";
 import type { ScriptTry } from "./script-plan.ts";
 import type { Batch } from "./sequence.ts";
 import type { ShardStart } from "./shard.ts";
@@ -455,6 +456,8 @@ export type Event =
   | { readonly type: "dealt"; readonly at: Micros; readonly deal: RouteDeal }
   /** With `--since`. A later event of a journey replaces the earlier one. */
   | ({ readonly type: "selected"; readonly at: Micros } & JourneySelection)
+  /** Follows the recording of the last journey. A later event replaces the earlier one. */
+  | { readonly type: "routes"; readonly at: Micros; readonly list: RouteList }
   /** The latest `spent` event is the valid one, even if it follows the end of the run. */
   | { readonly type: "spent"; readonly at: Micros; readonly spending: Spending }
   /**

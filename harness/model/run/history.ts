@@ -18,6 +18,7 @@ import type { RecoveryCheck } from "./recovery.ts";
 import type { RelatedGroup } from "./related.ts";
 import type { Remedy } from "./repeat.ts";
 import type { RouteDeal } from "./route-deal.ts";
+import type { RouteList } from "./route-list.ts";
 import type { ScriptTry } from "./script-plan.ts";
 import type { Batch } from "./sequence.ts";
 import type { SkipKind } from "./skip-kind.ts";
@@ -247,6 +248,8 @@ export interface RunHistory {
   readonly deals?: readonly RouteDeal[];
   /** Only with `--since`. */
   readonly selections?: readonly JourneySelection[];
+  /** Only for a whole run of journeys. */
+  readonly routeList?: RouteList | undefined;
   readonly durationMs: number;
   readonly attempts: number;
   /** How the run ended. `cut` means that the history is truncated. */

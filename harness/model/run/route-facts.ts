@@ -93,7 +93,7 @@ export interface RouteFacts {
   readonly wasSafe?: RepeatEffect;
   /** The journey's snapshot file has no entry for what a duplicate of this request does. */
   readonly isUnsaved?: true;
-  /** The routes in the service's source that the test never called. Stored only with the journey's first route. */
+  /** Only in histories of earlier releases, with a journey's first route: the routes that its test never called. */
   readonly unreached?: readonly string[];
   /** The routes of an in-process test suite that got no trial. Stored only with the journey's first route. */
   readonly suiteGaps?: readonly RouteGap[];

@@ -5,6 +5,7 @@ import type { Contract } from "./contract.ts";
 import { ROUTE_ANSWERS, SCOPED_ANSWER, SCOPED_EXAMPLES } from "./route-answer.ts";
 import type { SavedState } from "./saved-state.ts";
 import { field, pointer, text } from "./schema-text.ts";
+import type { SavedUnreached } from "./service-routes.ts";
 import { setupRequest } from "./setup.ts";
 import { signSchema } from "./signature.ts";
 
@@ -216,6 +217,8 @@ export type JourneyFile = z.output<typeof journey> & {
   readonly logs?: readonly string[];
   /** From the snapshot file of a test suite: the routes with a recorded request that is known to fail when replayed. */
   readonly notReplayed?: readonly string[];
+  /** From the snapshot file: the writing routes that no test sends. Earlier releases did not save them. */
+  readonly unreached?: SavedUnreached;
 };
 
 /** The idempotency contract to check. Undefined if the target file names none, or turns it off for this journey. */

@@ -15,6 +15,7 @@ import type { Remote } from "./remote.ts";
 import { data, type Rows } from "./rows.ts";
 import { field, route, text } from "./schema-text.ts";
 import type { Since } from "./selection.ts";
+import type { RoutesInCode } from "./service-routes.ts";
 import { SIZE_NAMES } from "./size.ts";
 import { delivery } from "./target-delivery.ts";
 import { dependencies } from "./target-dependencies.ts";
@@ -114,7 +115,7 @@ export const targetSchema = z
       .array(route)
       .optional()
       .describe(
-        "Routes that write and that this file does not test, such as `[POST /refunds]`. Reports list them, but they do not change the verdict",
+        "Routes that write and that this file does not test, such as `[POST /refunds]`. Reports list them, and ask no question about them",
       ),
     data: data
       .optional()
@@ -214,8 +215,10 @@ export interface Target {
   readonly isRelated?: true;
   /** With `isRelated`: the operations and deliveries that no other part of the file tests. */
   readonly onlyMembers?: readonly string[];
-  /** For journeys: the routes that the code of the service declares, such as `DELETE /orders/:id`. */
-  readonly routesInCode?: readonly string[];
+  /** For journeys: searches the code of the service for routes. Absent if the command lists no unreached routes. */
+  readonly routesInCode?: () => RoutesInCode;
+  /** For journeys: the method and the path of each request that the other parts of the file test. */
+  readonly otherRequests?: readonly string[];
   /** For journeys: the routes that the known failures name. They keep those names. */
   readonly knownRoutes?: readonly string[];
   /** With `--since`. It has no `selectRoutes` if only documents and comments have changed. */

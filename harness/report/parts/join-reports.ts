@@ -62,12 +62,14 @@ export function joinedReport(planned: readonly PlannedPart[], whyUntested: strin
   const routes = joinedRoutes(withSharedTicks(reports.flatMap((one) => one.routes ?? [])));
   const since = joinedSelection(finished.flatMap(({ report }) => report.since ?? []));
   const { resume } = reports.find((one) => one.resume) ?? {};
+  const [routeList] = finished.flatMap(({ report }) => report.routeList ?? []);
   const watched = joinedWatched(reports);
   return {
     ...base,
     verdict: resultBy(({ verdict }) => verdict),
     reasons: [...textsFromParts(base, ({ reasons }) => reasons), ...notTested],
     ...(since && { since }),
+    ...(routeList && { routeList }),
     summary: joinedSummary(summaries),
     routes,
     ...(reports.some((one) => one.testedRoutes !== undefined) && { testedRoutes: testedAmong(routes) }),

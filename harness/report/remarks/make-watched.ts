@@ -2,6 +2,7 @@
 
 import type { Judgement } from "../../judge/judge.ts";
 import { claimQuestions } from "../../judge/ledger/claim-questions.ts";
+import { newRouteQuestions } from "../../judge/new-routes.ts";
 import { workQuestions } from "../../judge/work-questions.ts";
 import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
@@ -21,6 +22,7 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
   const groups = history.scenarios.flatMap(({ related = [] }) => related);
   const missed = new Set(groups.filter(isRouteGroup).flatMap(({ facts }) => facts.missedTrials ?? []));
   const warnings = [
+    ...newRouteQuestions(history),
     ...ofTables,
     ...calls.warnings,
     ...workQuestions(history, judgement.scenarios),

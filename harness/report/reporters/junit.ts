@@ -21,6 +21,7 @@ import { questionLines, questionsOf } from "./questions.ts";
 import { countsLabel, countsText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
 import { leftOutOfRoutes } from "./route-limits.ts";
+import { routeListLines } from "./route-list-lines.ts";
 import { routeRows, testedLines } from "./route-rows.ts";
 import { isUnchanged, selectionLines, unchangedText } from "./selection-lines.ts";
 import { summaryRows } from "./summary-rows.ts";
@@ -135,6 +136,7 @@ function summaryCases(report: Report): readonly Case[] {
     caseOf("what was watched", "pass", [
       ...partsLines(report),
       watchedText(report),
+      ...routeListLines(report, true),
       `${countsLabel(report)}: ${countsText(report)}`,
       ...proofLines(proofOfRun(report)),
       ...remarksOf(report).map(remarkText),

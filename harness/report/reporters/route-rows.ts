@@ -1,4 +1,5 @@
 /** The result of each route in words. The scorecard and JUnit are made from these rows. */
+
 import { counted } from "../../core/counted.ts";
 import type { Report } from "../report.ts";
 import type { ReportedRoute } from "../reported-route.ts";
@@ -6,6 +7,7 @@ import { worstOf } from "../reported-route.ts";
 import { isKnown } from "./failures/told-causes.ts";
 import { fewNames } from "./few-names.ts";
 import { leftOutOfRoutes } from "./route-limits.ts";
+import { routeListLines } from "./route-list-lines.ts";
 
 export interface RouteRow {
   readonly route: string;
@@ -92,7 +94,8 @@ export interface ShownRoutes {
 
 export function foldedRoutes(report: Report): ShownRoutes {
   const rows = routeRows(report);
-  const names = (report.routes ?? []).filter(({ isUnreached }) => isUnreached).map(({ route }) => route);
+  // A new route keeps its row, because it has a question.
+  const names = (report.routes ?? []).flatMap((one) => (one.isUnreached && one.result === "skip" ? one.route : []));
   if (names.length <= UNREACHED_ROWS_MAX) return { rows };
   return {
     rows: rows.filter(({ route }) => !names.includes(route)),
@@ -109,7 +112,7 @@ export function notesOfRoutes({ routes = [] }: Report): Record<"serverErrors" | 
 /** Server errors come first, because they may indicate a lost request. */
 export function allNotes(report: Report): readonly string[] {
   const { serverErrors, others } = notesOfRoutes(report);
-  return [...serverErrors, ...leftOutOfRoutes(report), ...report.notes, ...others];
+  return [...serverErrors, ...routeListLines(report, true), ...leftOutOfRoutes(report), ...report.notes, ...others];
 }
 
 /** Returns the route counts as one line if the run used a test suite, and no line otherwise. */

@@ -25,6 +25,7 @@ export function runSummaryOf(report: Report): RunSummary {
     ...(report.since && { since: report.since }),
     ...(open.length > 0 && { notCovered: [...open] }),
     ...(untestedJobs.length > 0 && { untestedJobs }),
+    ...(report.routeList && { routeList: report.routeList }),
     ...(report.resume && { resume: report.resume }),
   });
 }
@@ -34,7 +35,7 @@ export function summaryWith(
   content: Partial<
     Pick<
       RunSummary,
-      "findings" | "questions" | "reasons" | "notCovered" | "untestedJobs" | "since" | "resume" | "error"
+      "findings" | "questions" | "reasons" | "notCovered" | "untestedJobs" | "since" | "routeList" | "resume" | "error"
     >
   >,
 ): RunSummary {

@@ -2,7 +2,7 @@
 
 import contextlib
 
-from . import drivers, orms, sqlite, timers
+from . import django_routes, drivers, orms, routers, sqlite, timers
 from .coverage import Coverage
 from .settings import SETTINGS
 
@@ -13,6 +13,8 @@ PATCHES = {
     "asgiref.sync": orms.patch_asgiref,
     "asyncio": timers.patch_asyncio,
     "asyncpg": drivers.patch_asyncpg,
+    "django.urls.resolvers": django_routes.patch_django,
+    "flask.app": routers.patch_flask,
     "http.client": drivers.patch_http_client,
     "httpx": drivers.patch_httpx,
     "MySQLdb.connections": drivers.patch_mysql,
@@ -25,6 +27,7 @@ PATCHES = {
     "sqlalchemy.orm.persistence": orms.patch_sqlalchemy_flush,
     "sqlalchemy.orm.state": orms.patch_sqlalchemy_state,
     "sqlite3.dbapi2": sqlite.patch_sqlite,
+    "starlette.routing": routers.patch_starlette,
     "threading": timers.patch_threading,
 }
 

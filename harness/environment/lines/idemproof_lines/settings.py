@@ -21,6 +21,8 @@ if TYPE_CHECKING:
         coverage: str
         # The folder for the sockets that wake timed jobs. Only replicas and workers have one.
         timers: str
+        # The folder for the lists of routes. Only replicas have one.
+        routes: str
         # The name of the replica or the worker.
         sender: str
         # The folders of the project, each with a slash at its end.

@@ -12,11 +12,17 @@ const { after, safely, textOf }: import("./patch.cts").Exports = require("./patc
 const { patchClassOf }: import("./postgres-js.cts").Exports = require("./postgres-js.cjs");
 const { followTicks }: import("./prisma.cts").Exports = require("./prisma.cjs");
 const { keepSourceMaps, settings }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
+const routers: import("./routers.cts").Exports = require("./routers.cjs");
 const schedulers: import("./schedulers.cts").Exports = require("./schedulers.cjs");
 const sqlite: import("./sqlite.cts").Exports = require("./sqlite.cjs");
 const { keepTimers }: import("./timers.cts").Exports = require("./timers.cjs");
 
-const PATCHES = [...DRIVERS, ...sqlite.DRIVERS, ...(settings.timers ? schedulers.DRIVERS : [])];
+const PATCHES = [
+  ...DRIVERS,
+  ...sqlite.DRIVERS,
+  ...(settings.timers ? schedulers.DRIVERS : []),
+  ...(settings.routes ? routers.DRIVERS : []),
+];
 
 keepSourceMaps();
 after(modules.prototype, "load", ([file], _, { exports }) => {
@@ -30,11 +36,16 @@ watchPromises((promise, origin) => {
 for (const client of [require("node:http"), require("node:https")])
   for (const method of ["request", "get"]) after(client, method, (_, request) => noteCall(request));
 safely(() => settings.timers && keepTimers());
+safely(() => settings.routes && routers.start());
 modules.syncBuiltinESMExports();
 const listeners: Record<string, (message: unknown) => void> = {
   "undici:request:create": (message) => noteCall((message as { request: unknown }).request),
   // Check the switch when a request starts, so that its promises are tracked before its first statement.
-  "http.server.request.start": isOn,
+  "http.server.request.start": () => {
+    isOn();
+    safely(routers.noteRequest);
+  },
+  "fastify.initialization": (message) => safely(() => settings.routes && routers.noteFastify(message)),
 };
 // Export the channels, because an unreferenced channel can lose its subscribers.
 module.exports = Object.entries(listeners).map(([name, listener]) => {

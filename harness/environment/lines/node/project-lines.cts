@@ -35,6 +35,7 @@ const settings = JSON.parse(process.env["IDEMPROOF_LINES"] ?? '{"roots":[]}') as
   readonly loaded: string;
   readonly coverage?: string;
   readonly timers?: string;
+  readonly routes?: string;
   readonly sender: string;
   readonly roots: readonly string[];
 };

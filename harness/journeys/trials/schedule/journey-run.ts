@@ -59,7 +59,7 @@ export class JourneyRun {
   /** Tracks the routes of an in-process test suite that could not be tested. Undefined for other kinds of recordings. */
   gaps: SuiteGaps | undefined;
   /** Receives the requests of the first recording, before any of them is chosen. */
-  onRequests: ((all: readonly JourneyRequest[]) => void) | undefined;
+  onRequests: ((all: readonly JourneyRequest[]) => Promise<void>) | undefined;
   /** The routes that seem to write, kept until the baselines are done so that an interrupted run can still list them. */
   #waiting: readonly JourneyRoute[] = [];
   /** Schedules the baseline runs of the first recording. */
@@ -107,7 +107,7 @@ export class JourneyRun {
     onClean?: (routes: readonly JourneyRoute[]) => Promise<void>,
   ): Promise<void> {
     const all = await this.#recordRequests();
-    this.onRequests?.(all);
+    await this.onRequests?.(all);
     const writing = all.filter((one) => one.changes.length > 0 && isWanted(one));
     const distinct = [...grouped(writing, ({ shape }) => shape).values()].map(([first]) => first);
     onRecorded(distinct.length);
@@ -292,8 +292,14 @@ export class JourneyRun {
       this.obstacles.add(`the snapshot ${snapshot} is missing: restore it, or write it with --update-routes`);
     const known = [...new Set(all.map(({ route }) => route))];
     const sent = [...known, ...all.map((one) => one.formerRoute)].map(plainRoute);
+    // With a list of unreached routes, `untested` also answers the question about a new one.
+    const needsNoRequest = ["once", ...(this.file.unreached ? ["untested"] : [])];
     for (const [route, answer] of Object.entries(this.file.routes ?? {}))
-      if (plainAnswerOf(answer) !== "once" && !isJobName(route) && !sent.includes(plainRoute(route)))
+      if (
+        !needsNoRequest.includes(plainAnswerOf(answer) ?? "") &&
+        !isJobName(route) &&
+        !sent.includes(plainRoute(route))
+      )
         this.omitted.add(
           `found \`${route}: ${answer}\`, but the journey ${this.name} did not send that route${suggestion(route, known)}`,
         );

@@ -14,7 +14,7 @@ import type { JourneyRequest } from "../../record/journey-requests.ts";
  * The snapshot is ignored if this run rewrites it.
  */
 export function lostRoutesOf(
-  { saved = {}, routes = {}, notReplayed = [] }: JourneyFile,
+  { saved = {}, routes = {}, notReplayed = [], unreached }: JourneyFile,
   all: readonly JourneyRequest[],
   playing: readonly JourneyRequest[],
   { updatesSnapshots, acceptsUnreplayed }: Pick<Target, "updatesSnapshots" | "acceptsUnreplayed">,
@@ -41,7 +41,7 @@ export function lostRoutesOf(
             )}`;
     const reason = isPromised
       ? `its answer is \`once\`, but ${cause}. If you intend that, remove the answer`
-      : `the snapshot has it, but ${cause}. If you intend that, remove its line there`;
+      : `the snapshot has it, but ${cause}. If you intend that, ${unreached && !sent && !isJobName(route) ? "change its value there to `untested`" : "remove its line there"}`;
     return { route: sent?.route ?? gap?.route ?? route, reason };
   });
   const leftOut = Object.keys(routes).filter((route) => routes[route] === "untested");

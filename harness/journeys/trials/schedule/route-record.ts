@@ -5,7 +5,6 @@ import { routeLine, siteOf } from "../../../model/run/outbound.ts";
 import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
 import type { CellGap } from "../../../model/run/scorecard.ts";
 import { redacted } from "../../../model/target/secrets.ts";
-import { unreachedRoutes } from "../../../model/target/untested.ts";
 import { refusalNotes } from "../../../runner/calibration/learn-refusals.ts";
 import { trialsApart } from "../../play/recorded-group.ts";
 import { guessesBetween } from "../../play/responses/guessed-replies.ts";
@@ -76,8 +75,6 @@ export function recordOf(
   }
   const envelope = refusalNotes(journey.tools.stage);
   const [first] = journey.routes.keys();
-  const sent = journey.gaps?.reached ?? all.map(({ request }) => `${request.method} ${request.path}`);
-  const unreached = run.name === first && target.routesInCode && unreachedRoutes(target.routesInCode, sent);
   return {
     ...group,
     facts: {
@@ -97,8 +94,9 @@ export function recordOf(
         dueAfter: `${route.request.dueAfter.words} after ${route.request.dueAfter.request}`,
       }),
       ...(key && { key }),
-      ...(unreached && { unreached }),
-      ...(unreached && journey.gaps && { suiteGaps: journey.gaps.ofRoutesBeside(tested) }),
+      ...(run.name === first &&
+        target.routesInCode &&
+        journey.gaps && { suiteGaps: journey.gaps.ofRoutesBeside(tested) }),
       ...(lack !== undefined && { isUnfinished: true, leftMs: leftMsOf(journey.agenda, route) }),
       ...(notTested !== undefined && { notTested: redacted(notTested, secrets) }),
     },

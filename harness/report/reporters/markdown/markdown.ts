@@ -19,6 +19,7 @@ import { questionsOf } from "../questions.ts";
 import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
 import { resumeText } from "../resume-text.ts";
+import { routeListLines } from "../route-list-lines.ts";
 import { allNotes } from "../route-rows.ts";
 import { isSaidIn, scorecardOf } from "../scorecard.ts";
 import { isUnchanged, selectionLines, unchangedText } from "../selection-lines.ts";
@@ -95,6 +96,7 @@ function passSummary(report: Report): readonly string[] {
   const more = remarks.length - REMARKS_SHOWN_MAX;
   const above = head(report, CHANGES_SHOWN_MAX);
   const below = listed([
+    ...routeListLines(report),
     ...stateLines(report),
     watchedText(report),
     ...remarks.slice(0, REMARKS_SHOWN_MAX),

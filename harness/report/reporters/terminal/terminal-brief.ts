@@ -7,6 +7,7 @@ import { counted } from "../counted.ts";
 import { CHANGES_SHOWN_MAX, knownLines, resultOf } from "../failures/known-text.ts";
 import { sentence } from "../failures/told-causes.ts";
 import { printable } from "../printable.ts";
+import { routeListLines } from "../route-list-lines.ts";
 import { type Scorecard, withoutScorecard } from "../scorecard.ts";
 import { selectionLines } from "../selection-lines.ts";
 import { fittedLines, SUMMARY_LINES_MAX } from "../short-scorecard.ts";
@@ -54,6 +55,7 @@ export function briefReport(given: Report, options: TerminalOptions, usedLines =
     worst: { share: 36, linesIn: (lines) => (worst ? worstLines(worst, lines, options, colors) : []) },
     card: { share: 12, linesIn: (lines) => fittedLines(card, lines, (one) => cardLines(one, colors)) },
     selection: section(8, selectionLines(report)),
+    routeList: section(3, routeListLines(report)),
     states: section(2, stateLines(report)),
   });
   const lines = [
@@ -62,6 +64,7 @@ export function briefReport(given: Report, options: TerminalOptions, usedLines =
       fixed.titles,
       shown.card,
       shown.selection,
+      shown.routeList,
       shown.states,
       fixed.watched,
       shown.harms,

@@ -1,0 +1,54 @@
+/** Writes the routes of each application that gets a request. `../router-lists.ts` has the format. */
+const fs: typeof import("node:fs") = require("node:fs");
+const { callSites }: import("./job-list.cts").Exports = require("./job-list.cjs");
+const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
+const { frameOf, settings }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
+
+export type Part = string | { readonly pattern: string };
+
+export interface Declared {
+  readonly methods: readonly string[];
+  readonly parts: readonly Part[];
+  readonly site?: NodeJS.CallSite | undefined;
+}
+
+const ROUTER = /\/node_modules\/(express|router|fastify|koa-router|@koa\/router|hono)[^/]*\//;
+
+let listed = new WeakSet<object>();
+
+/** Call this when a router changes, because a service may add routes after its first request. */
+function forgetLists(): void {
+  listed = new WeakSet();
+}
+
+function listOnce(application: object, routesOf: () => readonly Declared[]): void {
+  if (listed.has(application)) return;
+  listed.add(application);
+  safely(() => {
+    const routes = routesOf().map(({ methods, parts, site }) => ({
+      methods: methods.map((one) => one.toUpperCase()),
+      parts,
+      code: site && safely(() => frameOf(site)[0]),
+    }));
+    const text = JSON.stringify({ routes });
+    // The name depends on the text, so that a restart adds no file.
+    const name = require("node:crypto").createHash("sha256").update(text).digest("hex");
+    const draft = `${settings.routes}/${name}.${Math.random()}`;
+    fs.writeFileSync(draft, text);
+    fs.renameSync(draft, `${settings.routes}/${name}.json`);
+  });
+}
+
+/** The caller of the router. It is in a library if that declares the route, as NestJS does. */
+function declaringSite(): NodeJS.CallSite | undefined {
+  return callSites().find((site) => !ROUTER.test(site.getFileName() ?? ""));
+}
+
+/** A router accepts a text, a regular expression, or a list of them. */
+function partsOf(path: unknown): readonly Part[] {
+  return [path].flat(Infinity).map((one) => (one instanceof RegExp ? { pattern: one.source } : `/${one}`));
+}
+
+const exported = { declaringSite, forgetLists, listOnce, partsOf };
+export type Exports = typeof exported;
+module.exports = exported;

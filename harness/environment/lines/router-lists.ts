@@ -1,0 +1,55 @@
+/**
+ * Reads the routes that the hooks have found in the service's routers. A process writes one JSON file for each
+ * application that gets a request, with paths in the syntax of its framework.
+ */
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { orElse } from "../../core/or-else.ts";
+import { pathOfPattern, routePath } from "../../model/target/route-path.ts";
+import { type ServiceRoute, WRITING_METHODS } from "../../model/target/service-routes.ts";
+
+interface Declared {
+  /** In upper case. `ALL` or `TRACE` means that it accepts each method. */
+  readonly methods: readonly string[];
+  /** The paths of its mounts, and then its own. */
+  readonly parts: readonly (string | { readonly pattern: string })[];
+  readonly code?: ServiceRoute["code"] | null;
+}
+
+interface RouterFile {
+  readonly routes: readonly Declared[];
+  /** Sentences about what the hook has left out. */
+  readonly uncounted?: readonly string[];
+}
+
+export class RouterLists {
+  readonly folder: string;
+
+  constructor(folder: string) {
+    this.folder = folder;
+  }
+
+  read(): { readonly routes: readonly ServiceRoute[]; readonly uncounted: readonly string[] } {
+    const names = orElse(() => readdirSync(this.folder), []).filter((name) => name.endsWith(".json"));
+    const files = names.sort().flatMap((name) =>
+      // The service can write to this folder, so a file may hold anything.
+      orElse(() => {
+        const { routes, uncounted = [] } = JSON.parse(readFileSync(join(this.folder, name), "utf8")) as RouterFile;
+        return [{ routes: routes.flatMap(writingRoutesOf), uncounted: uncounted.map(String) }];
+      }, []),
+    );
+    return {
+      routes: files.flatMap(({ routes }) => routes),
+      uncounted: [...new Set(files.flatMap(({ uncounted }) => uncounted))],
+    };
+  }
+}
+
+function writingRoutesOf({ methods, parts, code }: Declared): readonly ServiceRoute[] {
+  const path = routePath(parts.map((one) => (typeof one === "string" ? one : pathOfPattern(one.pattern))).join(""));
+  const place = code && { code: { file: String(code.file), line: Math.trunc(code.line) || 1 } };
+  if (!methods.includes("ALL") && !methods.includes("TRACE"))
+    return WRITING_METHODS.filter((one) => methods.includes(one)).map((one) => ({ route: `${one} ${path}`, ...place }));
+  // A handler of each method and of many paths is a guard, a proxy, or the 404 page.
+  return path.endsWith("*") ? [] : [{ route: `POST ${path}`, isAnyMethod: true, ...place }];
+}

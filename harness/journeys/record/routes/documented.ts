@@ -1,0 +1,82 @@
+/** Lists the writing routes in the OpenAPI document that the running service serves. */
+import { sendOnce } from "../../../burst/send-once.ts";
+import { BYTES_MAX, listOf, mapOf, pathIn, readDocument } from "../../../environment/openapi/document.ts";
+import { USUAL_PATHS } from "../../../environment/openapi/usual-paths.ts";
+import type { Written } from "../../../environment/openapi/written.ts";
+import { routeFinder } from "../../../model/target/route-match.ts";
+import { routePath } from "../../../model/target/route-path.ts";
+import { type ServiceRoute, WRITING_METHODS } from "../../../model/target/service-routes.ts";
+import type { Stage } from "../../../runner/stage.ts";
+import { QUIET_MS, type RestorableTarget } from "../../play/service/restorable-target.ts";
+import { changedRows } from "../../play/state/checkpoint.ts";
+
+/** A service may build its document at the first request. */
+const TIMEOUT_MS = 20_000;
+/** As in `/shop/api/v1`. */
+const PREFIX_SEGMENTS_MAX = 3;
+
+/**
+ * Call this between two plays. It undoes what its requests write. `sent` has the method and the path of each recorded
+ * request, which show a global prefix.
+ */
+export async function documentedRoutes(
+  { running, signal, target: { routesInCode } }: Stage,
+  target: RestorableTarget,
+  sent: readonly string[],
+): Promise<readonly ServiceRoute[] | undefined> {
+  const [[service], hints] = [running.urls, routesInCode?.().documentPaths];
+  // A bare server of Node.js or Python may crash at an unknown path.
+  if (service === undefined || (hints === undefined && running.lineHook?.isLoaded)) return undefined;
+  await target.untilUp();
+  const before = await target.checkpoint();
+  const routes = await target.gate.asking(() => routesServedBy(service, hints ?? [], sent, signal));
+  await target.settle(QUIET_MS);
+  if (changedRows(before, await target.checkpoint()).length > 0) await target.restore(before);
+  return routes;
+}
+
+export async function routesServedBy(
+  service: URL,
+  hints: readonly string[],
+  sent: readonly string[],
+  signal: AbortSignal,
+): Promise<readonly ServiceRoute[] | undefined> {
+  const prefixes = prefixesOf(sent);
+  const paths = [hints, USUAL_PATHS].flatMap((all) => prefixes.flatMap((prefix) => all.map((one) => prefix + one)));
+  for (const path of new Set(paths)) {
+    const request = { method: "GET", path, headers: { accept: "application/json, */*" }, body: "" };
+    const outcome = await sendOnce(service, request, { timeoutMs: TIMEOUT_MS, bytesMax: BYTES_MAX, signal });
+    if (outcome.kind !== "responded" || outcome.status === 429) return undefined;
+    if (outcome.status !== 200) continue;
+    // Some services return their home page for every path.
+    const document = await readDocument(path, Buffer.from(outcome.body.text)).catch(() => undefined);
+    if (document) return routesOf(document.root, prefixes, sent);
+  }
+  return undefined;
+}
+
+/** The empty prefix, and those that most requests share. */
+function prefixesOf(sent: readonly string[]): readonly string[] {
+  const paths = sent.map((line) => line.replace(/^\S+ /, "").replace(/\?.*/s, ""));
+  const starts = paths.flatMap((path) => {
+    const segments = path.split("/").slice(1, -1).slice(0, PREFIX_SEGMENTS_MAX);
+    return segments.map((_, last) => `/${segments.slice(0, last + 1).join("/")}`);
+  });
+  const isShared = (prefix: string): boolean => 2 * starts.filter((one) => one === prefix).length > paths.length;
+  return ["", ...[...new Set(starts)].filter(isShared)];
+}
+
+/** The document's `servers` may describe a proxy, so the base path that explains the most requests wins. */
+function routesOf(root: Written, prefixes: readonly string[], sent: readonly string[]): readonly ServiceRoute[] {
+  const bases = [...listOf(root["servers"]).map((one) => pathIn(mapOf(one)["url"])), ...prefixes];
+  const lists = bases.map((base) => {
+    const routes = Object.entries(mapOf(root["paths"])).flatMap(([path, item]) =>
+      WRITING_METHODS.filter((method) => method.toLowerCase() in mapOf(item)).map((method) => ({
+        route: `${method} ${routePath(`${base}/${path}`)}`,
+      })),
+    );
+    const find = routeFinder(routes);
+    return { routes, served: sent.filter((line) => find(line, "exact").length > 0).length };
+  });
+  return lists.reduce((best, one) => (one.served > best.served ? one : best)).routes;
+}

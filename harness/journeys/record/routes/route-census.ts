@@ -1,0 +1,149 @@
+/**
+ * Lists the writing routes of the service once all journeys are recorded, and writes the unreached ones to the history.
+ * It asks the router first, then the OpenAPI document, and then searches the source.
+ */
+import { grouped } from "../../../core/grouped.ts";
+import type { RouteList } from "../../../model/run/route-list.ts";
+import { isJobName } from "../../../model/run/timed-job.ts";
+import { type JourneyFile, snapshotNameOf } from "../../../model/target/journeys.ts";
+import { plainAnswerOf } from "../../../model/target/route-answer.ts";
+import { differInPrefix, shapeOf } from "../../../model/target/route-match.ts";
+import { redacted, withoutEnvironment } from "../../../model/target/secrets.ts";
+import {
+  ORIGIN_WORDS,
+  ROUTE_ORIGINS,
+  type RouteOrigin,
+  type ServiceRoute,
+} from "../../../model/target/service-routes.ts";
+import type { Stage } from "../../../runner/stage.ts";
+import type { RestorableTarget } from "../../play/service/restorable-target.ts";
+import { type JourneyRequest, withoutJobs } from "../journey-requests.ts";
+import { documentedRoutes } from "./documented.ts";
+import {
+  type Knowledge,
+  type Listed,
+  listOfSource,
+  type SentRequest,
+  unlistedAmong,
+  unreachedIn,
+} from "./unreached.ts";
+
+interface Recorded extends SentRequest {
+  readonly route: string;
+}
+
+export class RouteCensus {
+  readonly #stage: Stage;
+  readonly #target: RestorableTarget;
+  readonly #journeys: readonly (readonly [string, JourneyFile])[];
+  readonly #recordings = new Map<string, readonly Recorded[]>();
+
+  constructor(stage: Stage, target: RestorableTarget) {
+    this.#stage = stage;
+    this.#target = target;
+    this.#journeys = Object.entries(stage.target.file.journeys ?? {});
+  }
+
+  /** `unreplayed` has the routes that a suite has sent in its own process. */
+  async add(journey: string, all: readonly JourneyRequest[], unreplayed: readonly string[] = []): Promise<void> {
+    const { journal, target } = this.#stage;
+    if (target.routesInCode === undefined || this.#recordings.has(journey)) return;
+    this.#recordings.set(journey, [
+      ...withoutJobs(all).map(({ route, request: { method, path }, response: { status } }) => {
+        return { route, line: `${method} ${path}`, status };
+      }),
+      ...unreplayed.filter((one) => all.every(({ route }) => route !== one)).map((route) => ({ route, line: route })),
+    ]);
+    if (this.#recordings.size < this.#journeys.length) return;
+    const list = await this.#list([...this.#recordings.values()].flat());
+    journal.record({ type: "routes", at: this.#stage.now(), list });
+  }
+
+  async #list(sent: readonly Recorded[]): Promise<RouteList> {
+    const { target, secrets } = this.#stage;
+    const [journey = "", file] = this.#journeys.find(([, one]) => one.unreached) ?? this.#journeys[0] ?? [];
+    const saved = file?.unreached;
+    const listed = await this.#firstOf(ROUTE_ORIGINS, sent);
+    const isSame = saved === undefined || saved.from === listed.from;
+    const other = isSame ? listed : await this.#firstOf([saved.from], sent);
+    const basis = other.from === saved?.from ? other : undefined;
+    const snapshot = file && snapshotNameOf(journey, file);
+    const update = "so a new route without a test raises no question. Run with --update-routes";
+    const ofSnapshot = saved
+      ? `${snapshot} has its routes from ${ORIGIN_WORDS[saved.from]}, which this run cannot read, ${update}`
+      : `${snapshot} does not list the routes that no test reaches, ${update}`;
+    const gaps = [
+      ...(basis || target.updatesSnapshots || file?.saved === undefined ? [] : [ofSnapshot]),
+      ...gapsOf(listed, sent),
+      ...(listed.uncounted ?? []),
+    ];
+    return {
+      from: listed.from,
+      count: listed.routes.length,
+      unreached: unreachedIn(listed, basis, this.#knowledge(sent)).map((one) => this.#withCode(one)),
+      journey,
+      gaps: gaps.map((one) => redacted(one, secrets)),
+    };
+  }
+
+  /** Falls back on the source if none of these origins has a route. */
+  async #firstOf(origins: readonly RouteOrigin[], sent: readonly Recorded[]): Promise<Listed> {
+    const { running, target } = this.#stage;
+    const ofRouter = origins.includes("router") ? running.lineHook?.routers.read() : undefined;
+    if (ofRouter?.routes.length) return this.#shown({ from: "router", ...ofRouter });
+    const lines = sent.map(({ line }) => line);
+    const routes = origins.includes("openapi") ? await documentedRoutes(this.#stage, this.#target, lines) : undefined;
+    if (routes?.length) return this.#shown({ from: "openapi", routes });
+    return this.#shown(listOfSource(target.routesInCode?.().routes ?? [], sent));
+  }
+
+  /** Sorts the routes, and keeps one of each shape. A secret in a path becomes a parameter. */
+  #shown(listed: Listed): Listed {
+    const hidden = (segment: string): string =>
+      withoutEnvironment(redacted(segment, this.#stage.secrets)) === segment ? segment : ":secret";
+    const all = listed.routes.map((one) => ({ ...one, route: one.route.replaceAll(/(?<=\/)[^/]+/g, hidden) }));
+    const keyOf = ({ route }: ServiceRoute): string => route.split(" ").reverse().join(" ");
+    const routes = [...grouped(all, ({ route }) => shapeOf(route)).values()].map(([first]) => first);
+    return { ...listed, routes: routes.sort((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1)) };
+  }
+
+  /** Takes a missing line from the search of the source, if only one declaration fits. */
+  #withCode<One extends ServiceRoute>(one: One): One {
+    if (one.code) return one;
+    const similar = this.#stage.target.routesInCode?.().routes.filter(({ route }) => differInPrefix(route, one.route));
+    const same = similar?.filter(({ route }) => shapeOf(route) === shapeOf(one.route));
+    const [found, second] = (same?.length ? same : similar?.filter(({ route }) => /\/\w/.test(route))) ?? [];
+    return found?.code && !second ? { ...one, code: found.code } : one;
+  }
+
+  #knowledge(sent: readonly Recorded[]): Knowledge {
+    const { file, otherRequests = [] } = this.#stage.target;
+    const files = this.#journeys.map(([, one]) => one);
+    const answers = files.flatMap(({ routes = {} }) => Object.entries(routes));
+    const answered = (word: string) => answers.flatMap(([route, one]) => (plainAnswerOf(one) === word ? route : []));
+    const expected = [...answered("once"), ...files.flatMap(({ saved = {} }) => Object.keys(saved))];
+    return {
+      sent: [...sent, ...otherRequests.map((line) => ({ line }))],
+      marked: [...(file.untested ?? []), ...answered("untested")],
+      // The keys of `saved` are in lower case.
+      expected: expected
+        .filter((one) => !isJobName(one))
+        .map((one) => one.replace(/\S+/, (word) => word.toUpperCase())),
+      saved: files.flatMap(({ unreached }) => unreached?.routes ?? []),
+    };
+  }
+}
+
+function gapsOf(listed: Listed, sent: readonly Recorded[]): readonly string[] {
+  const pathsOf = (all: readonly Recorded[]) => [...new Set(all.map(({ route }) => route.split(" ", 2).join(" ")))];
+  const shared = pathsOf(sent.filter(({ route }) => /^\S+ \S+ \S|^POST \S*graphql/i.test(route)));
+  const unlisted = pathsOf(unlistedAmong(sent, listed)).filter((one) => !shared.includes(one));
+  return [
+    ...(shared.length > 0
+      ? [`the operations behind ${shared.join(", ")} are not counted, so a new one raises no question`]
+      : []),
+    ...(unlisted.length > 0 && listed.from !== "source"
+      ? [`${ORIGIN_WORDS[listed.from]} lacks ${unlisted.join(", ")}, so it may lack routes without a test too`]
+      : []),
+  ];
+}

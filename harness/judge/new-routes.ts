@@ -1,0 +1,23 @@
+/** Asks about each new writing route that no test sends. */
+import { lineText } from "../core/source-line.ts";
+import { answerLine } from "../model/run/answer-line.ts";
+import type { Question } from "../model/run/footprint.ts";
+import type { RunHistory } from "../model/run/history.ts";
+import { newRoutesIn } from "../model/run/route-list.ts";
+
+export function newRouteQuestions({ routeList }: RunHistory): readonly Question[] {
+  const { journey = "" } = routeList ?? {};
+  return newRoutesIn(routeList).map(({ route, code }) => ({
+    name: route,
+    harms: [],
+    message: `${route} is new, and no test sends it${code ? ` (${lineText(code)})` : ""}. Add a request to your test`,
+    choices: [{ when: "if it needs no test", line: answerLine({ journey, route }, "routes", "untested") }],
+  }));
+}
+
+/** The reason names no line of code, so that it stays the same after edits. */
+export function newRouteReasons({ routeList }: RunHistory): readonly string[] {
+  const routes = newRoutesIn(routeList).map(({ route }) => route);
+  const subject = routes.length === 1 ? "a new route" : "new routes";
+  return routes.length === 0 ? [] : [`no test sends ${subject}: ${routes.join(", ")}`];
+}

@@ -1,0 +1,63 @@
+/** Finds the route that serves a request. Both are a method and a path, such as `POST /orders/7/pay`. */
+import { orElse } from "../../core/or-else.ts";
+import type { ServiceRoute } from "./service-routes.ts";
+
+/** `exact`: the whole path. `prefixed`: the route may lack a prefix, if it has a fixed word. `any`: also if it has none. */
+export type Fit = "exact" | "prefixed" | "any";
+
+/** Beats all words of a partial match. */
+const WHOLE = 10_000;
+
+/** Returns a function that finds the routes that fit best. A fixed word beats a parameter, and that beats a `*`. */
+export function routeFinder(routes: readonly ServiceRoute[]): (request: string, fit: Fit) => readonly ServiceRoute[] {
+  const matchers = routes.map(matcherOf);
+  return (request, fit) => {
+    const [method = "", path = ""] = request.split(" ");
+    const segments = segmentsOf(path.replace(/\?.*/s, "")).map((one) => `/${one}`);
+    const plain = orElse(() => decodeURI(segments.join("")), segments.join(""));
+    const scores = matchers.map((score) => score(method, plain, fit));
+    const best = scores.reduce((most, one) => Math.max(most, one), 0);
+    return best === 0 ? [] : routes.filter((_, index) => scores[index] === best);
+  };
+}
+
+function matcherOf({ route, isAnyMethod }: ServiceRoute): (method: string, path: string, fit: Fit) => number {
+  const [own, path = ""] = route.split(" ");
+  const segments = segmentsOf(orElse(() => decodeURI(path), path));
+  const source = segments.map(patternOf).join("");
+  const [whole, end] = [new RegExp(`^${source}$`, "i"), new RegExp(`${source}$`, "i")];
+  const words = segments.filter((one) => !/^(:\w+\??|\*)$/.test(one)).length;
+  const fixed = segments.filter((one) => !/[:*]/.test(one)).length;
+  const score = 2 + segments.filter((one) => !one.includes("*")).length + words + fixed - Number(path.includes("*"));
+  return (method, sent, fit) => {
+    if (method !== own && !isAnyMethod) return 0;
+    if (whole.test(sent)) return WHOLE + score;
+    return (fit === "any" || (fit === "prefixed" && words > 0)) && end.test(sent) ? score : 0;
+  };
+}
+
+function patternOf(segment: string): string {
+  const text = segment
+    .replace(/\?$/, "")
+    .replaceAll(/[^\w:*]/g, "\\$&")
+    .replaceAll("*", ".*")
+    .replaceAll(/:\w+/g, "[^/]+");
+  return segment === "*" || segment.endsWith("?") ? `(?:/${text})?` : `/${text}`;
+}
+
+/** Equal for two names of one route. A parameter may have any name. */
+export function shapeOf(route: string): string {
+  const [method, path = ""] = route.trim().split(/\s+/);
+  const plain = path.replaceAll(/(?<=^|\W):\w+|\{\w+\}|<[\w:]+>/g, ":");
+  return `${method} /${segmentsOf(plain).join("/")}`.toLowerCase();
+}
+
+/** Whether both are one route, apart from a prefix that one of them lacks. */
+export function differInPrefix(one: string, other: string): boolean {
+  const [[method, path = ""], [otherMethod, otherPath = ""]] = [shapeOf(one).split(" "), shapeOf(other).split(" ")];
+  return method === otherMethod && (path.endsWith(otherPath) || otherPath.endsWith(path));
+}
+
+function segmentsOf(path: string): readonly string[] {
+  return path.split("/").filter(Boolean);
+}

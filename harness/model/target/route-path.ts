@@ -1,0 +1,39 @@
+/** Writes the paths of all routers in one form: `:name` is a parameter, `?` ends an optional segment, and `*` is any rest. */
+
+const IN_BRACES = String.raw`(?:[^{}]|\{[^{}]*\})*`;
+/** As in `:id(\d+)` and `:id{[0-9]+}`. */
+const CONSTRAINED = new RegExp(String.raw`(?<!\{\w+)(:\w+)(?:\((?:[^()]|\([^()]*\))*\)|\{(?![/.])${IN_BRACES}\})`, "g");
+const PARAMETER = new RegExp(String.raw`<(?:[^<>]*:)?(\w+)>|\{(\w[\w.-]*)(?::${IN_BRACES})?\}`, "g");
+const REST = /<path:\w+>|\{\w+(?::path|\.\.\.)\}|\{\*\w*\}/g;
+
+/** Converts the syntax of Express, Fastify, Koa, Hono, Django, Flask, Starlette, Spring, Go, and OpenAPI. */
+export function routePath(given: string): string {
+  const path = given
+    .replaceAll(CONSTRAINED, "$1")
+    .replaceAll(REST, "*")
+    .replaceAll(PARAMETER, (_, one, other) => `:${(one ?? other).replaceAll(/\W/g, "_")}`)
+    .replaceAll(/:\w+[*+]|\(\.\*\)|\*+\w*/g, "*")
+    .replaceAll(/\{(\/[^{}/]+)\}/g, "$1?")
+    .replaceAll(/\{[^{}]*\}/g, "")
+    .replaceAll("*?", "*");
+  return `/${path.replaceAll(/\s/g, "%20").split("/").filter(Boolean).join("/")}`;
+}
+
+const INNERMOST_GROUP = /\((?:\?P?<(\w+)>|(\?[:=!]))?([^()]*)\)(\?)?/;
+
+/** Converts a regular expression for `routePath`. Each group and each class of characters becomes a parameter. */
+export function pathOfPattern(pattern: string): string {
+  let path = pattern
+    .replaceAll(/^\^|(\$|\\Z)$|\\[()]/g, "")
+    .replaceAll(/(\[(\\.|[^\]])*\]|\\[dwS])([*+?]|\{[\d,]+\})*/g, "{id}")
+    .replaceAll(/(?<!\\)\.[*+]\??/g, "*")
+    .replaceAll("\\", "")
+    .replaceAll("/?", "/");
+  while (INNERMOST_GROUP.test(path))
+    path = path.replace(INNERMOST_GROUP, (_, name = "id", kind, inner: string, optional = "") => {
+      if (kind && kind !== "?:") return "";
+      if (inner === "*") return inner;
+      return kind && !inner.includes("|") ? inner.replaceAll(/[^/]+/g, `$&${optional}`) : `{${name}}${optional}`;
+    });
+  return path;
+}

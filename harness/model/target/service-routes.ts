@@ -1,0 +1,45 @@
+/** The writing routes that a service has, whether a test sends them or not. */
+import type { SourceLine } from "../../core/source-line.ts";
+
+/** Where a list of routes can come from. The most exact origin is first. */
+export const ROUTE_ORIGINS = ["router", "openapi", "source"] as const;
+
+export const WRITING_METHODS = ["POST", "PUT", "PATCH", "DELETE"];
+
+export type RouteOrigin = (typeof ROUTE_ORIGINS)[number];
+
+export const ORIGIN_WORDS: Readonly<Record<RouteOrigin, string>> = {
+  router: "the router",
+  openapi: "the OpenAPI document",
+  source: "a search of the source",
+};
+
+type Line = Pick<SourceLine, "file" | "line">;
+
+/** The part `unreached` of a snapshot. */
+export interface SavedUnreached {
+  readonly from: RouteOrigin;
+  readonly routes: readonly string[];
+}
+
+/** Such as `POST /orders/:id/pay`. A `*` stands for any number of segments. */
+export interface ServiceRoute {
+  readonly route: string;
+  /** It accepts each method, so each request reaches it. Its name has `POST`. */
+  readonly isAnyMethod?: true;
+  readonly code?: Line | undefined;
+}
+
+/** A route that a search has found in the source. Its path may lack a prefix. */
+export interface DeclaredRoute {
+  readonly route: string;
+  readonly code: Line;
+  /** The subfolder with a Dockerfile that holds it. That may be another program, such as a separate UI. */
+  readonly program: string | undefined;
+}
+
+export interface RoutesInCode {
+  readonly routes: readonly DeclaredRoute[];
+  /** The paths at which the code serves an OpenAPI document. Undefined if the project does not mention one. */
+  readonly documentPaths: readonly string[] | undefined;
+}
