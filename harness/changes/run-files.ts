@@ -16,9 +16,11 @@ export interface RunSetup {
   readonly answers: readonly string[];
   /** The folders of reports. */
   readonly outputs: readonly string[];
+  /** The names of the blocks that may stay untested. */
+  readonly accepted: readonly string[];
 }
 
-export interface RunFiles extends Pick<RunSetup, "answers" | "outputs"> {
+export interface RunFiles extends Pick<RunSetup, "answers" | "outputs" | "accepted"> {
   /** The commands, with the npm scripts and the shell scripts that they call. */
   readonly startText: string;
   readonly testText: string;
@@ -32,12 +34,22 @@ const TEST_FILE =
 /** Only the words of this command can name a script. In `test -d x || npm ci`, `test` does not. */
 const SCRIPT_CALL = /\b(npm|pnpm|yarn|bun|run-[sp]|node --run)\b(\\\n|[^;&|\n])*/g;
 const TEST_SETUP = /(^|\/)(conftest|[\w.-]*setup[\w.-]*)\.\w+$/i;
+/** A build or a migration tool reads such a file before the service starts. */
+const TOOL_SETTINGS =
+  /(\.config\.\w+|(^|\/)(knexfile\.\w+|setup\.py|env\.py))$|(^|\/)(migrations?|seed(er)?s)\/|(^|\/)prisma\/seed/;
+
+export function isReadByTool(file: string): boolean {
+  return TOOL_SETTINGS.test(file);
+}
 
 export function looksLikeTest(file: string): boolean {
   return TEST_FILE.test(file);
 }
 
-export function runFilesOf({ directory, start, tests, answers, outputs }: RunSetup, code: ProjectCode): RunFiles {
+export function runFilesOf(
+  { directory, start, tests, answers, outputs, accepted }: RunSetup,
+  code: ProjectCode,
+): RunFiles {
   const named = (text: string): readonly string[] => filesNamedIn(text, code.changes.files).flat();
   const scripts: Record<string, string> = orElse(
     () => JSON.parse(code.textOf(posix.join(directory, "package.json"))).scripts ?? {},
@@ -74,6 +86,7 @@ export function runFilesOf({ directory, start, tests, answers, outputs }: RunSet
   return {
     answers,
     outputs,
+    accepted,
     startText,
     testText: expanded(tests),
     startFiles: filesNamedIn(startText, code.changes.files),

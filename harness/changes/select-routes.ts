@@ -7,7 +7,7 @@
  * 4. For code, syntax/ finds the smallest pieces that differ, and reach/ follows each to the requests that depend on it.
  */
 
-import type { Coverage, CoveredRecording, Selection, SelectRoutes } from "../model/target/selection.ts";
+import type { Coverage, CoveredRecording, Selection, SelectRoutes, Since } from "../model/target/selection.ts";
 import { concernOfAnswers } from "./files/answers.ts";
 import { isInert } from "./files/inert-files.ts";
 import { concernOfMigration, isMigration, looksLikeMigration, onlyListsMigrations } from "./files/migrations.ts";
@@ -20,8 +20,9 @@ import { type Concern, type Evidence, inDoubt } from "./reach/evidence.ts";
 import { FunctionRuns } from "./reach/function-runs.ts";
 import { Importers } from "./reach/importers.ts";
 import { References } from "./reach/references.ts";
-import { looksLikeTest, type RunFiles, type RunSetup, runFilesOf } from "./run-files.ts";
+import { isReadByTool, looksLikeTest, type RunFiles, type RunSetup, runFilesOf } from "./run-files.ts";
 import { isCode } from "./syntax/languages.ts";
+import { newCallsIn } from "./unrun/new-calls.ts";
 
 type Compared = Pick<Selection, "ref" | "base">;
 
@@ -32,17 +33,14 @@ const NO_COVERAGE: Coverage = {
   unmappedFiles: new Set(),
   silentProcesses: ["service"],
 };
-/** A build or a migration tool reads such a file before the service starts. */
-const TOOL_SETTINGS =
-  /(\.config\.\w+|(^|\/)(knexfile\.\w+|setup\.py|env\.py))$|(^|\/)(migrations?|seed(er)?s)\/|(^|\/)prisma\/seed/;
 
-/** Returns undefined if no change can concern a route, whatever the recording shows. */
-export function routeSelector(since: Compared, changes: Changes, setup: RunSetup): SelectRoutes | undefined {
+/** Both parts are undefined if no change can concern a route, whatever the recording shows. */
+export function routeSelector(since: Compared, changes: Changes, setup: RunSetup): Since {
   const code = new ProjectCode(changes);
   const run = runFilesOf(setup, code);
   const files = changes.changed.filter((file) => !isInert(file, code, run));
-  if (files.length === 0) return undefined;
-  return (recording) => {
+  if (files.length === 0) return { ...since, selectRoutes: undefined, newCalls: undefined };
+  const selectRoutes: SelectRoutes = (recording) => {
     const evidence = evidenceOf(recording, code, run);
     const isUnloaded = (file: string): boolean => !evidence.runs.loadedFiles.has(file);
     const tests = code.withImports(
@@ -55,6 +53,8 @@ export function routeSelector(since: Compared, changes: Changes, setup: RunSetup
       recording,
     );
   };
+  const newCalls = newCallsIn(files, code, run, (recording) => evidenceOf(recording, code, run));
+  return { ...since, selectRoutes, newCalls };
 }
 
 function evidenceOf(recording: CoveredRecording, code: ProjectCode, run: RunFiles): Evidence {
@@ -85,7 +85,7 @@ function concernsOf(file: string, evidence: Evidence, run: RunFiles, tests: Read
   }
   if (looksLikeMigration(file, evidence)) return [concernOfMigration(file, evidence)];
   if (isOfOtherProject(file, run.startText, evidence)) return [{ change: file, requests: [] }];
-  if (!isCode(file) || TOOL_SETTINGS.test(file)) return [inDoubt(file, "coverage cannot show what uses it")];
+  if (!isCode(file) || isReadByTool(file)) return [inDoubt(file, "coverage cannot show what uses it")];
   const isOtherTest = looksLikeTest(file) && evidence.references.usersOfFile(file).length === 0;
   return isOtherTest ? [] : concernsOfCode(file, evidence);
 }

@@ -40,8 +40,8 @@ async function repository() {
   const commit = () => git("add", "-A") && git("commit", "-m", "step");
   git("init", "-b", "main");
   commit();
-  const run = () =>
-    idemproof(["run", "target.yaml", "--quick", "--no-minimise", "--only", "retry-after-answer", "--since", "main"], {
+  const run = (only = "retry-after-answer", ...flags: string[]) =>
+    idemproof(["run", "target.yaml", "--quick", "--no-minimise", "--only", only, "--since", "main", ...flags], {
       directory,
     });
   const report = (file: string) => readFileSync(join(directory, "reports/latest", file), "utf8");
@@ -76,6 +76,38 @@ test("a change that no route runs is named, and gives no pass", async () => {
   write("reports/latest/history.ndjson", report("history.ndjson").replace(/("type":"selected".*\n)[\s\S]*/, "$1"));
   const cut = await idemproof(["check", "reports/latest"], { directory });
   expect(cut).toMatchObject({ code: 3, stdout: expect.not.stringContaining("--resume") });
+});
+
+test("a new write that never runs is a question in each report, until its line accepts it", async () => {
+  const { write, run, report, directory } = await repository();
+  write("server.cjs", SERVER.replace('"gift"', `pool.query("insert into fees values ('gift', 1)")`));
+  const asked = { code: 3, stdout: expect.stringMatching(/^question: server.cjs:6 \(POST \/gifts\) is new/m) };
+  expect(await run()).toMatchObject(asked);
+  expect(await idemproof(["check", "reports/latest"], { directory })).toMatchObject(asked);
+  for (const file of ["report.md", "report.html", "junit.xml"]) expect(report(file)).toContain("no play ran it");
+  const { questions, since } = JSON.parse(report("summary.json"));
+  expect(since.unrunWrites).toMatchObject([{ file: "server.cjs", line: 6, effect: "writes fees" }]);
+  write("target.yaml", `${FILES["target.yaml"]}${questions[0].answers[0].line}\n`);
+  expect(await run()).toMatchObject({ code: 0, stdout: expect.stringContaining("accepted as untested: server.cjs:6") });
+});
+
+test("a new write that only a trial reaches raises no question, also after --resume and in shards", async () => {
+  const { write, run, directory, report } = await repository();
+  const undo = `.catch(async (error) => {
+    await pool.query("delete from fees where key = ''");
+    if (error.isGift) await pool.query("delete from tips where key = ''");
+    throw error; })`;
+  write("server.cjs", SERVER.replace('5) on conflict do nothing", [key])', `$&${undo}`));
+  const asked = () => JSON.parse(report("summary.json")).since.unrunWrites.map(({ line }: { line: number }) => line);
+  expect([(await run("each-write-refused")).code, asked()]).toEqual([3, [6]]);
+  expect(await run("each-write-refused", "--resume")).toMatchObject({ stderr: expect.stringContaining("resuming") });
+  expect(asked()).toEqual([6]);
+  for (const shard of ["1", "2"])
+    expect(
+      (await run("each-write-refused", "--seed", "1", "--shard", `${shard}/2`, "--report-dir", `reports/${shard}`))
+        .code,
+    ).toBe(0);
+  expect([(await idemproof(["merge", "reports/1", "reports/2"], { directory })).code, asked()]).toEqual([3, [6]]);
 });
 
 test("a promised route that stops writing is inconclusive", async () => {

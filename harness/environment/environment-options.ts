@@ -1,3 +1,4 @@
+import type { NewCalls } from "../model/target/selection.ts";
 import type { RunningTarget } from "./running-target.ts";
 import type { ServerOptions } from "./server-options.ts";
 import type { StartedStore } from "./store.ts";
@@ -13,6 +14,8 @@ export interface EnvironmentOptions extends ServerOptions {
   readonly hasLineHook?: boolean;
   /** That hook also reports which functions run, for `--since`. */
   readonly hasCoverage?: boolean;
+  /** The hook reports when each of these first runs. */
+  readonly newCalls?: NewCalls | undefined;
   /** The `start.env` of earlier tries of `init`, whose migration may serve again. */
   readonly triedVariables?: readonly object[] | undefined;
   /** The environment serves only for a look at the service, and no verdict rests on it. */

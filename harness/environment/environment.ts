@@ -217,6 +217,7 @@ async function startTarget(
   const project = options.sandbox?.serviceCopy?.root ?? shared.directory;
   const findsLines = stack === null && start.lines !== false;
   const lineHook = findsLines && options.hasLineHook ? await LineHook.add(reaper, project, "senders") : undefined;
+  if (options.newCalls) lineHook?.watchCalls(options.newCalls);
   if (options.hasCoverage) lineHook?.addCoverage();
   const firstPort = await freePort();
   const starting = {

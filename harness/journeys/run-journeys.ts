@@ -38,6 +38,7 @@ import { Rounds } from "./trials/schedule/rounds.ts";
 import { joinedRecords, recordOf } from "./trials/schedule/route-record.ts";
 import { compareWithSnapshot } from "./trials/schedule/saved-repeats.ts";
 import { SpareCapacity } from "./trials/schedule/spare-capacity.ts";
+import { UnrunWrites } from "./trials/schedule/unrun-writes.ts";
 
 /** `init` searches states for at most this long. A later run says which objects the snapshot lacks. */
 const SEARCH_MS_MAX = 20_000;
@@ -70,6 +71,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   const failing = [...failed, ...(again?.checkedRoutes ?? []), ...(stage.target.knownRoutes ?? [])];
   const selections: ChangedRoutes[] = [];
   const census = new RouteCensus(stage, target);
+  using unrun = new UnrunWrites(stage, journeys.length);
   let isUsed = false;
   const runOne = async ([name, file]: (typeof journeys)[number], spare?: string) => {
     if (isUsed) await coverage?.enter("start");
@@ -81,7 +83,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
       withFailingRoutes(file, failing),
       new Agenda(keyChecks, phases),
     );
-    const changed = new ChangedRoutes(journey);
+    const changed = new ChangedRoutes(journey, unrun);
     selections.push(changed);
     const isWanted = (one: JourneyRequest): boolean =>
       spare === undefined ? choice.wants(one) && changed.wants(one) : one.route === spare;
@@ -115,6 +117,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
     const save = (own: readonly RouteGroup[]): void => {
       if (isSaved) return;
       isSaved = true;
+      changed.update();
       const others = further.groups;
       const joined = own.map((one) => others.filter((other) => other.name === one.name).reduce(joinedRecords, one));
       for (const group of withEarlier(joined, isDone)) {

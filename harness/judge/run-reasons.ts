@@ -7,6 +7,7 @@ import { olderSkipExplores } from "../model/run/older-files.ts";
 import { undecidedReasons } from "./ledger/questions.ts";
 import { newRouteReasons } from "./new-routes.ts";
 import { undeclaredCallReasons } from "./undeclared-calls.ts";
+import { unrunWriteReasons } from "./unrun-writes.ts";
 import { type JudgedWork, workReasons } from "./work-questions.ts";
 
 interface Judged extends JudgedWork {
@@ -22,7 +23,7 @@ export function selectsNoRoute({ selections, ending, damage }: RunHistory): bool
 
 export function runReasons(history: RunHistory, scenarios: readonly Judged[]): string[] {
   const reasons = (history.selections ?? []).flatMap(({ withoutRoute = [] }) => withoutRoute);
-  reasons.push(...newRouteReasons(history));
+  reasons.push(...newRouteReasons(history), ...unrunWriteReasons(history));
   if (selectsNoRoute(history)) return reasons;
   if (history.run === null) reasons.push("the history does not say which run it belongs to");
   if (history.attempts === 0) reasons.push("nothing was checked: the history contains no request");

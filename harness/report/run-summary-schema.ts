@@ -86,7 +86,9 @@ export const runSummarySchema = z.object({
   routeList: routeListSchema.optional().describe("Only for journeys: the writing routes that no test sends"),
   since: selectionSchema
     .optional()
-    .describe("Only with `--since`: the selected routes with their reasons, and the unchanged ones"),
+    .describe(
+      "Only with `--since`: the selected routes with their reasons, the unchanged ones, and new writes that never ran",
+    ),
   resume: z.string().optional().describe("The command that continues an unfinished run"),
   error: z.object({ exitCode: z.int(), message: z.string() }).optional().describe("What ended the command"),
 });

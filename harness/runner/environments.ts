@@ -79,6 +79,7 @@ export async function openEnvironments(
     onStep: progress.step,
     showsChanges: target.file.tables?.watch !== false,
     hasLineHook: target.file.journeys !== undefined,
+    newCalls: target.since?.newCalls,
     linksOnlyClients: target.file.journeys !== undefined,
   };
   const { usesLinks, needsProxy, usesStoreProxy } = proxiesOf(target, scenarios, isPlain);

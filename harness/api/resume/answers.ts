@@ -56,7 +56,8 @@ export function applyAnswers(routes: Map<string, SavedRoute>, changes: readonly 
 
 function reachOf({ path, was, now }: SettingChange): Reach | undefined {
   const [section, owner = "", setting = "", name = ""] = path;
-  if (section === "updatesSnapshots" || section === "untested" || setting === "unreached") return () => false;
+  if (["updatesSnapshots", "untested", "untestedCode"].includes(section ?? "") || setting === "unreached")
+    return () => false;
   // The history may lack the writes to a table that was ignored.
   if (section === "tables") return ANSWERS.ofTables.includes(owner) && now ? writing(setting) : undefined;
   if (section === "dependencies" && ANSWERS.ofMock.includes(setting))

@@ -31,6 +31,7 @@ export interface SavedRoute {
 export class SavedRoutes {
   readonly byName = new Map<string, SavedRoute>();
   readonly #events: (readonly Event[])[] = [];
+  #ranCalls: readonly number[] = [];
   #runs = 0;
   #lastAt = 0;
 
@@ -46,6 +47,9 @@ export class SavedRoutes {
       case "reopened":
         for (const record of this.byName.get(entry.name)?.records.values() ?? [])
           record.milestones = record.milestones.filter(({ isFailure }) => isFailure);
+        return;
+      case "calls":
+        this.#ranCalls = entry.ran;
         return;
       case "events":
         this.#events.push(entry.events);
@@ -68,6 +72,7 @@ export class SavedRoutes {
       events: eventsOf(routes, events),
       lastAt: this.#lastAt,
       lastAttempt: lastAttemptIn(events),
+      ranCalls: this.#ranCalls,
     };
   }
 

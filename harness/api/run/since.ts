@@ -3,7 +3,6 @@ import { dirname, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { leavesOf } from "../../core/leaves.ts";
 import { withoutLinks } from "../../environment/sandbox/paths.ts";
-import type { Target } from "../../model/target/target.ts";
 import { knownPathsOf } from "../failures/known-reports.ts";
 import type { TargetPart, TargetParts } from "../target/target-parts.ts";
 
@@ -37,18 +36,18 @@ export async function partsSince(
   const ownFile = first.source?.kind === "file" ? [first.source.path ?? []].flat() : [];
   const reports = changes.changed.filter((one) => /\/(history\.ndjson|junit\.xml)$/.test(one)).map(dirname);
   const compared = { ref, base: changes.base };
-  const selectRoutes = routeSelector(compared, changes, {
+  const since = routeSelector(compared, changes, {
     directory: inRepository(project),
     start: leavesOf([file.start, file.work]).map(({ pointer, value }) =>
       pointer.includes("compose") ? `compose ${value}` : String(value),
     ),
     tests: journeys.flatMap((one) => one.file ?? one.suite ?? one.command),
     answers: [...ownFile, ...snapshots, ...known, ...knownPathsOf(first.target)].map(inRepository),
+    accepted: Object.keys(file.untestedCode ?? {}),
     outputs: [inRepository(reportDir), ...reports].filter(
       (folder) => !changes.files.some((one) => one.startsWith(`${folder}/`) && !changes.changed.includes(one)),
     ),
   });
-  const since: Target["since"] = { ...compared, selectRoutes };
   const marked = (part: TargetPart): TargetPart => ({ ...part, target: { ...part.target, since } });
   return [marked(first), ...others.map(marked)];
 }

@@ -16,6 +16,7 @@ export function concernOfAnswers(file: string, changes: Changes, recording: Cove
   );
   const differing = [...old.filter((one) => !now.includes(one)), ...now.filter((one) => !old.includes(one))];
   const named = differing.map((line) => {
+    if (/^untestedCode[ .]/.test(line)) return [];
     const [, table = ""] = /^states (\S+)/.exec(line) ?? [];
     if (recording.tables.includes(table)) return requestsUsing([table], recording);
     // These keys name the routes of a mock, or the readiness check.

@@ -1,6 +1,6 @@
 /** Signs that a framework uses a piece, although no code of the project does. */
 import { isPython } from "../syntax/languages.ts";
-import { isClass, ownerOf, type Piece, piecesRunWith, scopeOf } from "../syntax/piece.ts";
+import { type Chain, isClass, ownerOf, type Piece, piecesRunWith, scopeOf } from "../syntax/piece.ts";
 import { tablesOfModel } from "./tables.ts";
 
 const ERROR_WORD = /error|exception|catch|fail|teardown|rollback/i;
@@ -40,7 +40,11 @@ export function isSetting(piece: Piece): boolean {
 export function onlyLogs(piece: Piece): boolean {
   const calls = piecesRunWith(piece).flatMap((one) => one.calls);
   const isPlainCall = /^ExpressionStatement\(( expression:)?CallExpression/.test(piece.code);
-  return isPlainCall && calls.every((chain) => LOGGER.test(chain.at(-2) ?? chain[0] ?? ""));
+  return isPlainCall && calls.every(isLogger);
+}
+
+export function isLogger(callee: Chain): boolean {
+  return LOGGER.test(callee.at(-2) ?? callee[0] ?? "");
 }
 
 /** The tables that a definition describes, if it is a model of an ORM. */

@@ -12,6 +12,7 @@ import {
   spanOf,
   wordOf,
 } from "./babel-node.ts";
+import { noteJavascriptSites } from "./call-sites.ts";
 import { addImports, addRequired, isOfTypes } from "./javascript-imports.ts";
 import { noteBinding, noteHeld, noteValues } from "./javascript-values.ts";
 import { addPiece, filePiece, type Piece, piecesAround } from "./piece.ts";
@@ -113,6 +114,7 @@ function read(node: BabelNode, piece: Piece): void {
   else {
     noteFacts(node, piece);
     noteValues(node, piece);
+    noteJavascriptSites(node, piece);
     readFields(node, piece, []);
   }
 }

@@ -27,6 +27,20 @@ export interface Span {
   readonly line: number;
 }
 
+export interface CallSite extends Span {
+  readonly piece: Piece;
+  readonly chain: Chain;
+  /** The offset at which the callee ends. */
+  readonly calleeTo: number;
+}
+
+/** Code that runs only under a condition. */
+export interface Branch extends Span {
+  /** Such as `if`, `unless`, `case`, or `catch`. */
+  readonly keyword: string;
+  readonly test?: Span | undefined;
+}
+
 /** Only the parser of a language changes a piece. Its lists leave out what its children have. */
 export interface Piece extends Span, ValueFacts {
   readonly kind: PieceKind;
@@ -39,6 +53,8 @@ export interface Piece extends Span, ValueFacts {
   readonly names: string[];
   readonly uses: Chain[];
   readonly calls: Chain[];
+  readonly sites: CallSite[];
+  readonly branches: Branch[];
   readonly strings: string[];
   /** The last name of each decorator. */
   readonly decorators: string[];
@@ -67,7 +83,19 @@ export function addPiece(parent: Piece, kind: PieceKind, span: Span): Piece {
 
 function emptyPiece(kind: PieceKind, file: string, span: Span, parent: Piece | undefined): Piece {
   const lists = { children: [], names: [], uses: [], calls: [], strings: [], decorators: [], modules: [] };
-  return { kind, file, parent, code: "", ...span, ...lists, writes: [], holds: [], passes: [] };
+  return {
+    kind,
+    file,
+    parent,
+    code: "",
+    ...span,
+    ...lists,
+    sites: [],
+    branches: [],
+    writes: [],
+    holds: [],
+    passes: [],
+  };
 }
 
 /** The piece and all pieces in it, in the order of the file. */

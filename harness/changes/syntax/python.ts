@@ -1,4 +1,5 @@
 /** Splits Python into pieces. */
+import { notePythonBranches } from "./call-sites.ts";
 import { addImport } from "./imports.ts";
 import { addPiece, type Chain, filePiece, isClass, type Piece } from "./piece.ts";
 import { type PythonNode, pythonTree } from "./python-tree.ts";
@@ -69,6 +70,7 @@ function addImports({ children, span }: PythonNode, parent: Piece): void {
 function read(node: PythonNode, piece: Piece): void {
   const { name, children, span } = node;
   noteValues(node, piece);
+  notePythonBranches(node, piece);
   if (name === "FunctionDefinition" || name === "LambdaExpression") addFunction(node, piece);
   else if (name === "Body") addBody(node, addPiece(piece, "list", span));
   else if (name === "ArrayExpression") addItems(node, addPiece(piece, "list", span));
@@ -79,8 +81,10 @@ function read(node: PythonNode, piece: Piece): void {
   else readChildren(node, piece);
 }
 
-function readChildren({ name, children }: PythonNode, piece: Piece): void {
-  if (name === "CallExpression") piece.calls.push(chainOf(children[0]));
+function readChildren({ name, children, span }: PythonNode, piece: Piece): void {
+  const [callee] = name === "CallExpression" ? children : [];
+  if (callee) piece.calls.push(chainOf(callee));
+  if (callee) piece.sites.push({ ...span, piece, chain: chainOf(callee), calleeTo: callee.span.to });
   if (name === "AwaitExpression") piece.awaits = true;
   const hasArguments = name === "ArgList" || name === "ParamList";
   piece.code += `${name}(`;

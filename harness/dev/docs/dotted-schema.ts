@@ -6,8 +6,16 @@ import type { Json } from "../../target-file/file-value.ts";
 import { DOTTED_ROOTS } from "../../target-file/schema/dotted-keys.ts";
 import type { Form } from "../../target-file/schema/form.ts";
 
-/** The maps whose keys are routes, which may have any character. */
-const BY_ROUTE = ["routes", "respond", "differentRequest", "sentBy", "deliveryFields", ...Object.keys(BOUND_SETTINGS)];
+/** The maps whose keys are routes or blocks, which may have any character. */
+const BY_ROUTE = [
+  "untestedCode",
+  "routes",
+  "respond",
+  "differentRequest",
+  "sentBy",
+  "deliveryFields",
+  ...Object.keys(BOUND_SETTINGS),
+];
 
 interface Place {
   /** The regular expression for the dotted key. */
@@ -18,7 +26,7 @@ interface Place {
 
 export function withDottedKeysInSchema(root: Json): Json {
   const { properties = {} } = root as Form;
-  const places = DOTTED_ROOTS.flatMap((name) =>
+  const places = [...DOTTED_ROOTS, "untestedCode"].flatMap((name) =>
     placesBelow(properties[name] ?? {}, { pattern: name, $ref: `#/properties/${name}` }),
   );
   const keys = [...grouped(places, ({ pattern }) => pattern)].map(([pattern, same]) => [

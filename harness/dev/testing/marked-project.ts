@@ -1,9 +1,18 @@
 /**
  * Runs the selection of `--since` on files in memory. Comments give the coverage: `@pay,start` in a function says that
  * it ran for `POST /pay`, and at the start. In Python, the comment ends the first line of the function.
+ * The comments `sent reads` and `sent writes orders` say what a line has sent.
  */
 import { routeSelector } from "../../changes/select-routes.ts";
-import type { Coverage, CoverageWindow, CoveredRequest, RanFunction, Selection } from "../../model/target/selection.ts";
+import type {
+  Coverage,
+  CoverageWindow,
+  CoveredRequest,
+  RanFunction,
+  Selection,
+  SentStep,
+  WatchedCall,
+} from "../../model/target/selection.ts";
 
 type Files = Readonly<Record<string, string>>;
 /** A pair replaces a text of the file, a text replaces the file, and null deletes it. */
@@ -28,6 +37,23 @@ export function selectedAfter(project: MarkedProject, edits: Edits): string {
 }
 
 export function selectionAfter(project: MarkedProject, edits: Edits): Selection | undefined {
+  const { since, recording } = markedRun(project, edits);
+  return since.selectRoutes?.(recording).selection;
+}
+
+/** The added blocks that may write, and that never ran. A new call has run if its line has the comment `ran`. */
+export function unrunAfter(project: MarkedProject, edits: Edits, accepted: readonly string[] = []) {
+  const { since, recording, files } = markedRun(project, edits, accepted);
+  const all = since.newCalls?.all ?? [];
+  const hasRun = ({ file, from: [line] }: WatchedCall) =>
+    /(\/\*|#)ran\b/.test(files[file]?.split("\n")[line - 1] ?? "");
+  const idsOf = (isMeant: (call: WatchedCall) => boolean) =>
+    new Set(all.flatMap((call, id) => (isMeant(call) ? id : [])));
+  const runs = { ran: idsOf(hasRun), watched: idsOf(({ file }) => recording.coverage.loadedFiles.has(file)) };
+  return since.newCalls?.writesAfter(recording, runs).leftAfter(runs) ?? { unrunWrites: [], unwatched: [] };
+}
+
+function markedRun(project: MarkedProject, edits: Edits, accepted: readonly string[] = []) {
   const { files: old, routes, unloaded } = project;
   const files = edited(old, edits);
   const changes = {
@@ -42,9 +68,9 @@ export function selectionAfter(project: MarkedProject, edits: Edits): Selection 
     tests: ["node smoke.js"],
     answers: ["smoke.routes.yaml", "target.yaml"],
     outputs: ["reports"],
+    accepted,
   };
-  const select = routeSelector({ ref: "main", base: "0" }, changes, setup);
-  if (select === undefined) return undefined;
+  const since = routeSelector({ ref: "main", base: "0" }, changes, setup);
   const windows = new Map<string, CoverageWindow>([
     ["start", { kind: "start" }],
     ["idle", { kind: "idle" }],
@@ -74,7 +100,19 @@ export function selectionAfter(project: MarkedProject, edits: Edits): Selection 
     silentProcesses: [],
     ...project.coverage,
   };
-  return select({ requests, tables: [...new Set(Object.values(routes).flat()), "unused"], coverage }).selection;
+  const tables = [...new Set(Object.values(routes).flat()), "unused", "audit_logs"];
+  const sent = [...loadedFiles].flatMap((file) => markedSteps(file, files[file] ?? ""));
+  const isLog = (table: string): boolean => table === "audit_logs";
+  return { since, files, recording: { requests, tables, coverage, sent, isLog } };
+}
+
+function markedSteps(file: string, text: string): readonly SentStep[] {
+  return text.split("\n").flatMap((line, index) =>
+    [...line.matchAll(/(?:\/\*|#)sent (reads|writes \w+|calls a provider)/g)].map(([, effect]) => ({
+      source: [{ file, line: index + 1 }],
+      effect: effect === "reads" ? undefined : effect,
+    })),
+  );
 }
 
 function edited(old: Files, edits: Edits): Files {

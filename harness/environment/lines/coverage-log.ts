@@ -10,22 +10,34 @@ import { orElse } from "../../core/or-else.ts";
 import type { Coverage, CoverageWindow } from "../../model/target/selection.ts";
 import { until } from "../until.ts";
 import { type CoverageEntry, coverageOf } from "./coverage-entries.ts";
+import type { LineNote } from "./line-notes.ts";
 
 /** A blocked thread reports later, and its functions then count for all windows that it has missed. */
 const CONFIRMS_WITHIN_MS = 3_000;
 const LOOK_EVERY_MS = 2;
 const OVER = -1;
 
+interface Notes {
+  switchOn(): void;
+  switchOff(): void;
+  newNotes(): readonly LineNote[];
+}
+
 export class CoverageLog {
   readonly folder: string;
+  /** The statements and calls of all recordings so far, with their lines. */
+  readonly sent: LineNote[] = [];
+  readonly #notes: Notes | undefined;
+  #isNoting = false;
   readonly #roots: readonly string[];
   readonly #senders: ReadonlySet<string>;
   readonly #windows: CoverageWindow[] = [{ kind: "start" }];
   #current = 0;
 
   /** `senders` gets the name of each replica and worker that starts. */
-  constructor(folder: string, roots: readonly string[], senders: ReadonlySet<string>) {
+  constructor(folder: string, roots: readonly string[], senders: ReadonlySet<string>, notes?: Notes) {
     this.folder = folder;
+    this.#notes = notes;
     this.#roots = roots;
     this.#senders = senders;
     mkdirSync(folder);
@@ -35,12 +47,21 @@ export class CoverageLog {
   /** Begins a window. After `end`, only a `start` does so, and only processes that start then report. */
   async enter(kind: CoverageWindow["kind"]): Promise<CoverageWindow> {
     const window = { kind };
+    if (kind === "request" && this.#current !== OVER && !this.#isNoting) {
+      this.#isNoting = true;
+      this.#notes?.switchOn();
+    }
     if (this.#current !== OVER || kind === "start") await this.#announce(this.#windows.push(window) - 1);
     return window;
   }
 
   /** Switches the hooks off, because they slow the service down. */
   async end(): Promise<void> {
+    if (this.#isNoting) {
+      this.#isNoting = false;
+      for (const note of this.#notes?.newNotes() ?? []) this.sent.push(note);
+      this.#notes?.switchOff();
+    }
     if (this.#current !== OVER) await this.#announce(OVER);
   }
 

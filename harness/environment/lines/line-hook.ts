@@ -9,12 +9,14 @@ import { delimiter, dirname, join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { copyBaseOf } from "../../core/user-paths.ts";
 import type { Variables } from "../../model/run/controls.ts";
+import type { NewCalls } from "../../model/target/selection.ts";
 import type { Reaper } from "../process/reaper.ts";
 import type { StartCommand } from "../process/reaper-messages.ts";
 import { copyPythonHook } from "../python/python-hook.ts";
 import { withoutLinks } from "../sandbox/paths.ts";
 import { sayOnce } from "../sandbox/say-once.ts";
 import { blamesServiceVariable } from "../start/blamed-variables.ts";
+import { CallWatch } from "./call-watch.ts";
 import { CoverageLog } from "./coverage-log.ts";
 import { type LineNote, notesIn, senderName } from "./line-notes.ts";
 import { RouterLists } from "./router-lists.ts";
@@ -41,6 +43,7 @@ export class LineHook implements Disposable {
   readonly #roots: readonly string[];
   /** The names of the replicas and workers that have started at least once. Used to detect a restart. */
   readonly #started = new Set<string>();
+  #watchedCalls: Disposable | undefined;
   #linesRead = 0;
   #isLeftOut = false;
 
@@ -86,9 +89,16 @@ export class LineHook implements Disposable {
     }
   }
 
-  /** Makes the processes that start from now on report which functions they run. */
+  /** Makes the processes that start from now on report when they first run each of these calls. */
+  watchCalls(calls: NewCalls): void {
+    if (calls.all.length > 0) this.#watchedCalls = CallWatch.of(calls).addFolder(this.#callsFolder);
+  }
+
+  /** Makes the processes that start from now on report which functions they run. Call `watchCalls` first. */
   addCoverage(): void {
-    this.coverage = new CoverageLog(join(this.#directory, "coverage"), this.#roots, this.#started);
+    // Only new calls need to know which lines write.
+    const notes = this.#watchedCalls && this;
+    this.coverage = new CoverageLog(join(this.#directory, "coverage"), this.#roots, this.#started, notes);
   }
 
   /** Each process notices the switch at its next request, statement, or call. */
@@ -132,7 +142,12 @@ export class LineHook implements Disposable {
 
   [Symbol.dispose](): void {
     this.#reaper.addedVariables = undefined;
+    this.#watchedCalls?.[Symbol.dispose]();
     this.switchOff();
+  }
+
+  get #callsFolder(): string {
+    return join(this.#directory, "calls");
   }
 
   get #notes(): string {
@@ -154,6 +169,7 @@ export class LineHook implements Disposable {
       IDEMPROOF_LINES: JSON.stringify({
         ...settings,
         coverage: this.coverage?.folder,
+        newCalls: this.#watchedCalls && this.#callsFolder,
         timers: name === "" ? undefined : this.timers.folder,
         routes: sender?.replica === undefined ? undefined : this.routers.folder,
       }),

@@ -1,11 +1,40 @@
 /** Describes a recording for `run --since`. */
-import type { Coverage, CoveredRecording, CoveredRequest } from "../../model/target/selection.ts";
+import type { CoverageLog } from "../../environment/lines/coverage-log.ts";
+import { isRecordTable } from "../../model/run/usual-names.ts";
+import { isListed } from "../../model/run/writes.ts";
+import type { JourneyFile } from "../../model/target/journeys.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import type { CoveredRecording, CoveredRequest, SentStep } from "../../model/target/selection.ts";
+import type { Stage } from "../../runner/stage.ts";
+import { type NotedSent, notedTexts } from "../../runner/trace/noted-texts.ts";
 import { changedRows, tablesIn } from "../play/state/checkpoint.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
-export function coveredRecording(all: readonly JourneyRequest[], coverage: Coverage | undefined): CoveredRecording {
+export function coveredRecording(
+  all: readonly JourneyRequest[],
+  { logs }: JourneyFile,
+  stage: Stage,
+): CoveredRecording {
+  const log: CoverageLog | undefined = stage.running.lineHook?.coverage;
   const tables = new Set(all.flatMap(({ after }) => [...tablesIn(after).keys()]));
-  return { requests: all.map(coveredRequest), tables: [...tables], coverage };
+  const ignored = [...(logs ?? []), ...(stage.target.file.tables?.ignore ?? [])];
+  const isLog = (table: string): boolean =>
+    isListed(ignored, { table }) || (logs === undefined && isRecordTable(table));
+  const sent = notedTexts(log?.sent ?? [], (text) => redacted(text, stage.secrets));
+  return {
+    requests: all.map(coveredRequest),
+    tables: [...tables],
+    coverage: log?.read(),
+    sent: sent.map((one) => sentStep(one, isLog)),
+    isLog,
+  };
+}
+
+function sentStep({ note, text, writes, source }: NotedSent, isLog: (table: string) => boolean): SentStep {
+  // The path of a call may have a secret, such as the token of a webhook.
+  if (note.kind === "call") return { source, effect: /^(GET|HEAD) /.test(text) ? undefined : "calls a provider" };
+  const written = writes.filter((table) => !isLog(table));
+  return { source, effect: written.length > 0 ? `writes ${written.join(", ")}` : undefined };
 }
 
 function coveredRequest({

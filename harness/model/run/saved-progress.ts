@@ -67,6 +67,7 @@ export interface RouteEntry {
 
 export type ProgressEntry =
   | RouteEntry
+  | { readonly type: "calls"; readonly ran: readonly number[] }
   | { readonly type: "reopened"; readonly name: string }
   | { readonly type: "events"; readonly at: Micros; readonly events: readonly Event[] };
 
@@ -95,6 +96,8 @@ export interface EarlierRuns {
   /** The clock and the numbers of attempts go on from here, so that one history can hold all runs. */
   readonly lastAt: Micros;
   readonly lastAttempt: number;
+  /** With `--since`: the ids of the new calls that have run. */
+  readonly ranCalls: readonly number[];
 }
 
 export interface ProgressLog {

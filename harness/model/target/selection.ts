@@ -1,5 +1,7 @@
 /** What `run --since` knows about a recording, and which routes it selects. */
 import { z } from "zod";
+import type { Source } from "../../core/source-line.ts";
+import { type UnrunWrite, unrunWriteSchema } from "./unrun-write.ts";
 
 export const selectionSchema = z.strictObject({
   /** The value of `--since`. */
@@ -12,6 +14,14 @@ export const selectionSchema = z.strictObject({
   unchanged: z.array(z.string()),
   /** The changes that concern no writing route of the test. Documents and comments are not listed. */
   unreached: z.array(z.string()),
+  unrunWrites: z
+    .array(unrunWriteSchema)
+    .optional()
+    .describe("The added blocks that may write, and that no play ran. Each is a question, unless it is accepted"),
+  unwatched: z
+    .array(z.string())
+    .optional()
+    .describe("The changed files in which Idemproof cannot see which blocks ran"),
 });
 
 export type Selection = z.output<typeof selectionSchema>;
@@ -63,8 +73,19 @@ export interface CoveredRequest {
   readonly hasJob: boolean;
 }
 
+/** A statement or a call of a recording. */
+export interface SentStep {
+  /** The lines of the project that sent it, from the inside. */
+  readonly source: Source;
+  /** Such as `writes wallets`. Absent for a read, and for a write to a log. */
+  readonly effect?: string | undefined;
+}
+
 export interface CoveredRecording {
   readonly requests: readonly CoveredRequest[];
+  /** Empty if the changes add no call. */
+  readonly sent: readonly SentStep[];
+  readonly isLog: (table: string) => boolean;
   readonly tables: readonly string[];
   /** Absent if the service runs without the hook. */
   readonly coverage: Coverage | undefined;
@@ -76,8 +97,37 @@ export type SelectRoutes = (recording: CoveredRecording) => {
   readonly routes: ReadonlySet<string>;
 };
 
+/** The callee of a new call. Lines count from 1, and columns from 0. Its position in the list is its id. */
+export interface WatchedCall {
+  readonly file: string;
+  readonly from: readonly [line: number, column: number];
+  readonly to: readonly [line: number, column: number];
+  /** The first characters. Without a source map, they show that a loader has not moved the call. */
+  readonly start: string;
+}
+
+/** The ids of new calls. */
+export interface CallRuns {
+  readonly ran: ReadonlySet<number>;
+  /** A hook has loaded these, and would report them. */
+  readonly watched: ReadonlySet<number>;
+}
+
+export interface NewCalls {
+  readonly all: readonly WatchedCall[];
+  /** Finds the calls that may write, and that the recordings did not run. */
+  writesAfter(recording: CoveredRecording, runs: CallRuns): NewWrites;
+}
+
+export interface NewWrites {
+  readonly ids: readonly number[];
+  /** The blocks that are still left, and the changed files in which no hook can tell. */
+  leftAfter(runs: CallRuns): { readonly unrunWrites: UnrunWrite[]; readonly unwatched: string[] };
+}
+
 export interface Since extends Pick<Selection, "ref" | "base"> {
   readonly selectRoutes: SelectRoutes | undefined;
+  readonly newCalls: NewCalls | undefined;
 }
 
 /** Joins the selections of several journeys or shards. */
@@ -86,5 +136,11 @@ export function joinedSelection(all: readonly Selection[]): Selection | undefine
   const changed = new Map(all.flatMap((one) => one.changed).map((one) => [one.route, one]));
   const unchanged = [...new Set(all.flatMap((one) => one.unchanged))].filter((route) => !changed.has(route));
   const unreached = first?.unreached.filter((text) => all.every((one) => one.unreached.includes(text))) ?? [];
-  return first && { ...first, changed: [...changed.values()], unchanged, unreached };
+  // A trial of any shard may have run a block.
+  const unrunWrites = first?.unrunWrites?.filter(({ name }) =>
+    all.every((one) => one.unrunWrites?.some((other) => other.name === name) ?? true),
+  );
+  return (
+    first && { ...first, changed: [...changed.values()], unchanged, unreached, ...(unrunWrites && { unrunWrites }) }
+  );
 }

@@ -117,6 +117,12 @@ export const targetSchema = z
       .describe(
         "Routes that write and that this file does not test, such as `[POST /refunds]`. Reports list them, and ask no question about them",
       ),
+    untestedCode: z
+      .record(z.string(), z.string())
+      .optional()
+      .describe(
+        "The new blocks that `--since` need not ask about, by the name that its question gives. The value is `accepted`, or your reason",
+      ),
     data: data
       .optional()
       .describe(

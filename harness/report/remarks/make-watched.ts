@@ -11,6 +11,7 @@ import type { Report } from "../report.ts";
 import { watchedCalls } from "./call-warnings.ts";
 import { firstOperationOnly } from "./first-operation.ts";
 import { leadsIn } from "./leads.ts";
+import { unrunQuestions } from "./unrun-questions.ts";
 import { untestedTexts } from "./untested.ts";
 
 export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakEvidence"> {
@@ -28,6 +29,7 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
     ...workQuestions(history, judgement.scenarios),
     ...claimQuestions(history),
     ...(judgement.unproved ?? []),
+    ...unrunQuestions(history),
   ];
   return {
     watched: {

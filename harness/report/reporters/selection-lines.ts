@@ -10,7 +10,8 @@ const NAMED_MAX = 3;
 /** Routes with the same reasons share a line. Unless `isWhole`, long lists end with a count. */
 export function selectionLines({ since }: Pick<Report, "since">, isWhole = false): readonly string[] {
   if (since === undefined) return [];
-  const { changed, unchanged, unreached } = since;
+  const { changed, unchanged, unreached, unwatched = [], unrunWrites = [] } = since;
+  const accepted = unrunWrites.flatMap(({ file, line, isAccepted }) => (isAccepted ? `${file}:${line}` : []));
   const list = (all: readonly string[], separator = ", "): string =>
     isWhole || all.length <= NAMED_MAX
       ? all.join(separator)
@@ -23,6 +24,8 @@ export function selectionLines({ since }: Pick<Report, "since">, isWhole = false
         ]
       : []),
     ...(unreached.length > 0 ? [`changed, but in no writing route of the test: ${list(unreached)}`] : []),
+    ...(accepted.length > 0 ? [`new, never ran, and accepted as untested: ${list(accepted)}`] : []),
+    ...(unwatched.length > 0 ? [`cannot see whether the new code ran in: ${list(unwatched)}`] : []),
     ...groups.map(([reasons, all]) => `selected ${list(all.map(({ route }) => route))}: ${reasons}`),
   ];
 }

@@ -14,6 +14,9 @@ const ROUTE_SETTING_KEY = /^journeys\.(.+?)\.(\w+)\.([a-z-]+\s+\/.*)$/i;
 /** Matches the key of a mock response, as in `dependencies.bank.respond.GET /v1.2/charges: { body: [] }`. */
 const RESPONSE_KEY = /^dependencies\.(\w+)\.respond\.([A-Z]+ .+)$/;
 
+/** Matches the key that accepts a block, as in `untestedCode.src/orders.js > ship: accepted`. */
+const CODE_KEY = /^untestedCode\.(.+)$/;
+
 /** Expands dotted keys at the top level. A dotted key overrides the same key in nested form. */
 export function withDottedKeys(input: unknown): unknown {
   if (!isMap(input)) return input;
@@ -23,10 +26,12 @@ export function withDottedKeys(input: unknown): unknown {
 }
 
 export function isDottedKey(key: string): boolean {
-  return [DOTTED, ROUTE_KEY, ROUTE_SETTING_KEY, RESPONSE_KEY].some((form) => form.test(key));
+  return [DOTTED, ROUTE_KEY, ROUTE_SETTING_KEY, RESPONSE_KEY, CODE_KEY].some((form) => form.test(key));
 }
 
 function pathOf(key: string): readonly string[] {
+  const [, block] = CODE_KEY.exec(key) ?? [];
+  if (block) return ["untestedCode", block];
   const [, dependency, call] = RESPONSE_KEY.exec(key) ?? [];
   if (dependency && call) return ["dependencies", dependency, "respond", call];
   const ofRoute = ROUTE_SETTING_KEY.exec(key);

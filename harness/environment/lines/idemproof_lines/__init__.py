@@ -3,7 +3,7 @@
 import contextlib
 
 from . import django_routes, drivers, orms, routers, sqlite, timers
-from .coverage import Coverage
+from .events import Events
 from .settings import SETTINGS
 
 PATCHES = {
@@ -38,5 +38,4 @@ def start() -> None:
         open(SETTINGS["loaded"], "w").close()
         if "timers" in SETTINGS:
             timers.start()
-        if "coverage" in SETTINGS:
-            Coverage(SETTINGS["coverage"]).start()
+        Events().start()

@@ -7,16 +7,11 @@ import json
 import mmap
 import os
 import re
-import sys
-import threading
-from types import CodeType, FrameType
-from typing import Any
+from types import CodeType
 
 from .frames import path_in_project
 from .settings import SETTINGS
 
-# Debuggers, coverage tools, and profilers have the ids below this one.
-TOOL_ID = 4
 PACKAGE = re.compile(r"-packages/(\w+)")
 
 
@@ -31,31 +26,9 @@ class Coverage:
         self.packages: set[str] = set()
         self.last_windows: dict[tuple[str, int, str], int] = {}
 
-    def start(self) -> None:
-        """Prefer the events of Python 3.12, which can be switched off for the code of libraries."""
-        if self.window() < 0:
-            return
-        monitoring: Any = getattr(sys, "monitoring", None)
-        if monitoring is None:
-            threading.settrace(self.trace)
-            sys.settrace(self.trace)
-            return
-        monitoring.use_tool_id(TOOL_ID, "idemproof")
-        for event in (monitoring.events.PY_START, monitoring.events.PY_RESUME):
-            monitoring.register_callback(
-                TOOL_ID, event, lambda code, _: None if self.note(code) else monitoring.DISABLE
-            )
-        monitoring.set_events(TOOL_ID, monitoring.events.PY_START | monitoring.events.PY_RESUME)
-
     def window(self) -> int:
         """Return the number of the current window. It is negative after the recording."""
         return int.from_bytes(self.shared[:4], "little", signed=True)
-
-    def trace(self, frame: FrameType, _event: str, _argument: object) -> None:
-        """Note a call. The result None asks for no events of its lines."""
-        code = frame.f_code
-        if self.is_own.get(code.co_filename, True) and not self.note(code) and self.window() < 0:
-            sys.settrace(None)
 
     def note(self, code: CodeType) -> bool:
         """Note a call, and tell whether later calls of this code matter. No error may reach the service."""

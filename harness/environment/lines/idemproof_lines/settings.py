@@ -19,6 +19,8 @@ if TYPE_CHECKING:
         loaded: str
         # The folder for the logs of coverage. Only `run --since` has one.
         coverage: str
+        # The folder of the new calls. Only `run --since` has one.
+        newCalls: str
         # The folder for the sockets that wake timed jobs. Only replicas and workers have one.
         timers: str
         # The folder for the lists of routes. Only replicas have one.

@@ -1,11 +1,12 @@
 /** Reports which functions ran in each window of a recording, from V8's coverage. `../coverage-log.ts` has the protocol. */
 const fs: typeof import("node:fs") = require("node:fs");
 const { threadId }: typeof import("node:worker_threads") = require("node:worker_threads");
+const { openInspector }: import("./inspector.cts").Exports = require("./inspector.cjs");
 const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
 const { settings, pathOf }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
 
 type Script = import("node:inspector").Profiler.ScriptCoverage;
-type Ask = <Result>(method: string, parameters?: object) => Result | undefined;
+type Ask = import("./inspector.cts").Ask;
 
 const LOOK_EVERY_MS = 4;
 const PACKAGE = /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/;
@@ -18,7 +19,7 @@ function reportCoverage(folder: string): void {
   const windowNow = (): number => safely(() => fs.readFileSync(`${folder}/window`).readInt32LE()) ?? -1;
   let window = windowNow();
   if (window < 0) return;
-  const ask = openInspector();
+  const { ask } = openInspector();
   ask("Profiler.enable");
   ask("Profiler.startPreciseCoverage", { callCount: true, detailed: false });
   const confirm = (): void => fs.writeFileSync(`${folder}/${thread}.seen`, String(window));
@@ -45,20 +46,6 @@ function reportCoverage(folder: string): void {
   }, LOOK_EVERY_MS).unref();
   process.on("exit", atExit);
   confirm();
-}
-
-/** A session in the same thread responds at once. */
-function openInspector(): Ask {
-  const { Session }: typeof import("node:inspector") = require("node:inspector");
-  const session = new Session();
-  session.connect();
-  return <Result,>(method: string, parameters = {}) => {
-    let result: Result | undefined;
-    session.post(method, parameters, (_, given) => {
-      result = given as Result | undefined;
-    });
-    return result;
-  };
 }
 
 function entriesOf(scripts: readonly Script[], windows: readonly number[], ask: Ask): readonly object[] {

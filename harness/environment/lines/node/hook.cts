@@ -6,6 +6,7 @@ const channels: typeof import("node:diagnostics_channel") = require("node:diagno
 const modules: typeof import("node:module") = require("node:module");
 const { reportCoverage }: import("./coverage.cts").Exports = require("./coverage.cjs");
 const { DRIVERS }: import("./drivers.cts").Exports = require("./drivers.cjs");
+const { watchNewCalls }: import("./new-calls.cts").Exports = require("./new-calls.cjs");
 const { isOn, note, sayLoaded }: import("./notes.cts").Exports = require("./notes.cjs");
 const { watchPromises }: import("./origins.cts").Exports = require("./origins.cjs");
 const { after, safely, textOf }: import("./patch.cts").Exports = require("./patch.cjs");
@@ -55,6 +56,7 @@ module.exports = Object.entries(listeners).map(([name, listener]) => {
 });
 sayLoaded();
 safely(() => settings.coverage && reportCoverage(settings.coverage));
+safely(() => settings.newCalls && watchNewCalls(settings.newCalls));
 
 function noteCall(request: unknown): void {
   note("call", () => `${textOf(request, "method")} ${textOf(request, "path")}`);

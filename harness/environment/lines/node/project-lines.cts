@@ -34,6 +34,7 @@ const settings = JSON.parse(process.env["IDEMPROOF_LINES"] ?? '{"roots":[]}') as
   readonly bytesMax: number;
   readonly loaded: string;
   readonly coverage?: string;
+  readonly newCalls?: string;
   readonly timers?: string;
   readonly routes?: string;
   readonly sender: string;

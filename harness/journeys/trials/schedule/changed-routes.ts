@@ -3,13 +3,16 @@ import type { Selection } from "../../../model/target/selection.ts";
 import { coveredRecording } from "../../record/covered-recording.ts";
 import { type JourneyRequest, withoutJobs } from "../../record/journey-requests.ts";
 import type { JourneyRun } from "./journey-run.ts";
+import type { UnrunWrites } from "./unrun-writes.ts";
 
 export class ChangedRoutes {
   readonly #journey: JourneyRun;
+  readonly #unrun: UnrunWrites;
   #selection: Selection | undefined;
   #left: ReadonlySet<string> = new Set();
 
-  constructor(journey: JourneyRun) {
+  constructor(journey: JourneyRun, unrun: UnrunWrites) {
+    this.#unrun = unrun;
     this.#journey = journey;
   }
 
@@ -22,9 +25,12 @@ export class ChangedRoutes {
   selectAmong(withJobs: readonly JourneyRequest[]): void {
     // A timed job plays its own races with the changed routes, so it always runs.
     const all = withoutJobs(withJobs);
-    const { target, running } = this.#journey.tools.stage;
-    const found = target.since?.selectRoutes?.(coveredRecording(all, running.lineHook?.coverage?.read()));
-    if (found === undefined) return;
+    const { file, tools } = this.#journey;
+    const { selectRoutes } = tools.stage.target.since ?? {};
+    if (selectRoutes === undefined) return;
+    const recording = coveredRecording(all, file, tools.stage);
+    const found = selectRoutes(recording);
+    this.#unrun.add(recording);
     this.#selection = found.selection;
     this.#left = new Set(
       all.filter(({ route, answer }) => !found.routes.has(route) || answer === "untested").map(({ route }) => route),
@@ -37,11 +43,16 @@ export class ChangedRoutes {
     return !this.#left.has(route);
   }
 
+  /** Call this when the trials end, also early, because they may have run new code. */
+  update(): void {
+    this.#record();
+  }
+
   /** A journey without a route has no row for its obstacles, so they go into the selection. */
   end(): void {
     const { listed, obstacles, lostRoutes } = this.#journey;
-    if (listed.length === 0)
-      this.#record([...obstacles, ...lostRoutes.map(({ route, reason }) => `${route}: ${reason}`)]);
+    const lost = lostRoutes.map(({ route, reason }) => `${route}: ${reason}`);
+    this.#record(listed.length === 0 ? [...obstacles, ...lost] : undefined);
   }
 
   #record(withoutRoute?: readonly string[]): void {
@@ -51,7 +62,7 @@ export class ChangedRoutes {
         type: "selected",
         at: tools.stage.now(),
         journey: name,
-        selection,
+        selection: { ...selection, ...this.#unrun.left },
         ...(withoutRoute && { withoutRoute }),
       });
   }

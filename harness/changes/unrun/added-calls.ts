@@ -1,0 +1,70 @@
+/** Finds the calls that the changes add. A call that has only moved, or has other arguments now, is not added. */
+import { grouped } from "../../core/grouped.ts";
+import { LineStarts } from "../../core/line-starts.ts";
+import type { WatchedCall } from "../../model/target/selection.ts";
+import { onceForFile, type ProjectCode } from "../project-code.ts";
+import { isLogger } from "../reach/roles.ts";
+import { type CallSite, type Piece, piecesIn } from "../syntax/piece.ts";
+import { functionNameOf } from "./block-names.ts";
+import { sqlIn } from "./sql-texts.ts";
+
+const START_CHARACTERS = 3;
+
+export class AddedCalls {
+  /** Each call in new or edited code. Its position in the list is its id. */
+  readonly edited: readonly CallSite[];
+  readonly #removed: readonly CallSite[];
+  readonly #code: ProjectCode;
+
+  constructor(code: ProjectCode, files: readonly string[]) {
+    const edits = files.filter((file) => code.isUnderstood(file)).flatMap(code.editsOf);
+    this.#code = code;
+    this.edited = edits.flatMap(({ kind, piece }) => (kind === "removed" ? [] : sitesIn(piece, kind === "added")));
+    this.#removed = edits.flatMap(({ kind, piece, was }) =>
+      kind === "removed" ? sitesIn(piece, true) : was ? sitesIn(was, false) : [],
+    );
+  }
+
+  get watched(): readonly WatchedCall[] {
+    const linesOf = onceForFile((file) => new LineStarts(this.#code.textOf(file)));
+    return this.edited.map(({ piece: { file }, from, calleeTo }) => {
+      const [text, starts] = [this.#code.textOf(file), linesOf(file)];
+      const at = (offset: number) =>
+        [starts.lineOf(offset), offset - starts.offsetOf(starts.lineOf(offset), 0)] as const;
+      return { file, from: at(from), to: at(calleeTo), start: text.slice(from, from + START_CHARACTERS).trimEnd() };
+    });
+  }
+
+  /**
+   * The edited calls that replace no removed one. Those that ran get the removed ones first, so that a copy of an old
+   * call in a new branch counts as added.
+   */
+  without(hasRun: (site: CallSite) => boolean): readonly CallSite[] {
+    const oldTextOf = onceForFile((file) => this.#code.changes.oldTextOf(file) ?? "");
+    const unpaired = new Set(this.#removed);
+    const unpairedAmong = (sites: readonly CallSite[], keyOf: typeof movedKeyOf): readonly CallSite[] => {
+      const byKey = grouped([...unpaired], (one) => keyOf(one, oldTextOf(one.piece.file)));
+      return sites.filter((site) => {
+        const old = byKey.get(keyOf(site, this.#code.textOf(site.piece.file)))?.find((one) => unpaired.has(one));
+        return old === undefined || !unpaired.delete(old);
+      });
+    };
+    const [ran, others] = [this.edited.filter(hasRun), this.edited.filter((one) => !hasRun(one))];
+    unpairedAmong(unpairedAmong(ran, movedKeyOf), editedKeyOf);
+    return unpairedAmong(unpairedAmong(others, movedKeyOf), editedKeyOf);
+  }
+}
+
+function sitesIn(piece: Piece, isWhole: boolean): readonly CallSite[] {
+  return (isWhole ? piecesIn(piece) : [piece]).flatMap(({ sites }) => sites).filter(({ chain }) => !isLogger(chain));
+}
+
+/** Equal for one call in two places, whatever its layout and its quotes. */
+function movedKeyOf({ from, to }: CallSite, text: string): string {
+  return text.slice(from, to).replace(/[\s"'`,;]/g, "");
+}
+
+/** Equal for two calls of one function that have one callee, and write the same tables. */
+function editedKeyOf({ piece, chain, from, to }: CallSite, text: string): string {
+  return JSON.stringify([piece.file, functionNameOf(piece), chain.at(-1), sqlIn(text.slice(from, to))]);
+}

@@ -1,0 +1,42 @@
+/** Names a block by its function and its condition. The name has no line and no number, so it survives most edits. */
+import { declaredRoutesOf } from "../syntax/declared-routes.ts";
+import { type Branch, type CallSite, isClass, type Piece, piecesAround } from "../syntax/piece.ts";
+
+/** Longer conditions would make the accepting line hard to read. */
+const WORDS_MAX = 6;
+const CONDITION_CHARACTERS_MAX = 100;
+
+/** Such as `POST /orders` or `Wallet.pay`. Undefined outside a function. */
+export function functionNameOf(piece: Piece): string | undefined {
+  const around = piecesAround(piece);
+  const inner = around.find((one) => one.defines === "function" || declaredRoutesOf(one));
+  const routes = inner && declaredRoutesOf(inner);
+  if (routes && inner?.names[0] === undefined) return `${routes.methods.join(",")} ${routes.paths[0] ?? ""}`.trim();
+  const name = (inner ?? around.findLast(({ kind }) => kind === "definition"))?.names[0];
+  const owner = inner?.kind === "member" ? around.find(isClass)?.names[0] : undefined;
+  return owner && name ? `${owner}.${name}` : name;
+}
+
+/** The innermost branch around a call, inside its named function. */
+export function branchOf({ piece, from, to }: CallSite): Branch | undefined {
+  const around = piecesAround(piece);
+  const end = around.findIndex((one) => one.defines === "function" || declaredRoutesOf(one));
+  return around
+    .slice(0, end < 0 ? undefined : end)
+    .flatMap(({ branches }) => branches)
+    .filter((one) => one.from <= from && to <= one.to)
+    .sort((a, b) => b.from - a.from)[0];
+}
+
+/** As the source has it, such as `if amount > 100`. */
+export function conditionOf({ keyword, test }: Branch, text: string): string {
+  const whole = `${keyword} ${test ? text.slice(test.from, test.to) : ""}`.replace(/\s+/g, " ").trim();
+  return whole.length > CONDITION_CHARACTERS_MAX ? `${whole.slice(0, CONDITION_CHARACTERS_MAX)}…` : whole;
+}
+
+/** Only its words, such as `if amount`. */
+export function conditionNameOf({ keyword, test }: Branch, text: string): string {
+  const words =
+    test && text.slice(test.from, test.to).match(/(?<![\p{L}\d_$])[\p{L}_$][\p{L}\d_$]*(\??\.[\p{L}\d_$]+)*/gu);
+  return [keyword, ...(words ?? []).slice(0, WORDS_MAX).map((word) => word.replaceAll("?", ""))].join(" ");
+}

@@ -1,0 +1,140 @@
+/**
+ * Says whether a call that never ran would write, or call a provider.
+ *
+ * 1. Its own SQL decides first, because one helper such as `query` sends both reads and writes.
+ * 2. A function of the project has the effect of the calls in it.
+ * 3. A method of a library has the effect that the recording saw from a call like it.
+ */
+
+import { moduleNameOf } from "../project-code.ts";
+import { bindingsOf, functionsCalled, SELF } from "../reach/bindings.ts";
+import type { Evidence } from "../reach/evidence.ts";
+import { isLogger } from "../reach/roles.ts";
+import { tablesOfModel } from "../reach/tables.ts";
+import { type CallSite, functionsIn, isClass, type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
+import { hasWritingName, methodOf, receiversOf, type SeenCall, seenCallsOf } from "./seen-calls.ts";
+import { sqlIn } from "./sql-texts.ts";
+
+/** Collections, hashes, responses, and routers have these methods too, so the receiver must match. */
+const COMMON_METHOD =
+  /^(add|set|get|delete|update|insert|remove|push|pop|append|clear|send|post|put|patch|run|write|end|json)$/;
+/** Makes a write of a callee that may also read, as in `execute(update(…))` or `fetch(url, { method: "POST" })`. */
+const WRITING_ARGUMENTS = /^\s*\(\s*(\w+\.)*\w*(insert|update|delete)\(|["'](POST|PUT|PATCH|DELETE)["']/i;
+
+export class CallEffects {
+  readonly #evidence: Evidence;
+  readonly #seen: readonly SeenCall[];
+  readonly #called = new Map<CallSite, readonly Piece[]>();
+
+  constructor(evidence: Evidence) {
+    this.#evidence = evidence;
+    this.#seen = seenCallsOf(evidence);
+  }
+
+  /** Such as `writes wallets`. Undefined for a read, a log, and a call that sends nothing. */
+  of(site: CallSite): string | undefined {
+    for (const one of this.#sitesBelow(site)) {
+      const effect = this.#ownEffectOf(one);
+      if (effect) return effect;
+    }
+    return undefined;
+  }
+
+  /** The functions of the project that a call may run, directly or not. */
+  functionsBelow(site: CallSite): ReadonlySet<Piece> {
+    return new Set([...this.#sitesBelow(site)].flatMap((one) => this.#functionsCalledBy(one)).flatMap(functionsIn));
+  }
+
+  *#sitesBelow(site: CallSite): Iterable<CallSite> {
+    const found = new Set([site]);
+    for (const one of found) {
+      yield one;
+      for (const piece of this.#functionsCalledBy(one).flatMap(piecesIn))
+        for (const inner of piece.sites) if (!isLogger(inner.chain)) found.add(inner);
+    }
+  }
+
+  #ownEffectOf(site: CallSite): string | undefined {
+    const { isLog, tables } = this.#evidence;
+    const written = this.#sqlOf(site)?.filter((table) => !isLog(table));
+    if (written) return written.length > 0 ? `writes ${written.join(", ")}` : undefined;
+    if (this.#functionsCalledBy(site).length > 0) return undefined;
+    const seen = this.#seen.find((one) => one.site === site);
+    if (seen) return seen.hasRead && !hasWritingName(site) ? undefined : seen.effect;
+    const models = this.#textOf(site).match(/\w+/g) ?? [];
+    const named = models.filter((word) => /^[A-Z]/.test(word) || receiversOf(site).includes(word));
+    const meant = named.flatMap((word) => tablesOfModel(word, tables));
+    return meant.length > 0 && meant.every(isLog) ? undefined : this.#likeSeen(site);
+  }
+
+  #likeSeen(site: CallSite): string | undefined {
+    const [method, receivers] = [methodOf(site), receiversOf(site)];
+    const sharesReceiver = ({ site: other }: SeenCall) => receiversOf(other).some((one) => receivers.includes(one));
+    const isAlike = (one: SeenCall): boolean =>
+      methodOf(one.site) === method &&
+      (sharesReceiver(one) || !COMMON_METHOD.test(method) || site.chain.join() === one.site.chain.join());
+    const alike = this.#seen.filter(isAlike);
+    // SQL that is passed in says nothing about the next call.
+    const writing = alike.find((one) => one.effect && this.#sqlOf(one.site) === undefined);
+    const onlyWrites = hasWritingName(site) || !alike.some(({ hasRead }) => hasRead);
+    if (writing && onlyWrites) return `is like the call that ${writing.effect}`;
+    const argumentsText = this.#textOf(site).slice(site.calleeTo - site.from);
+    const isWrite = hasWritingName(site)
+      ? this.#seen.some(sharesReceiver)
+      : alike.length > 0 && WRITING_ARGUMENTS.test(argumentsText);
+    return isWrite ? "may write" : undefined;
+  }
+
+  /** The SQL in a call, or in the constants and prepared statements that it uses. */
+  #sqlOf(site: CallSite): readonly string[] | undefined {
+    const own = this.#textOf(site);
+    const [, first = ""] =
+      /^\s*\(\s*(?:[\w$]+\s*[,(]\s*)?([\w$]+)\s*[,)]/.exec(own.slice(site.calleeTo - site.from)) ?? [];
+    const [, only = ""] = /^\s*\(\s*([\w$]+)\s*[,)]/.exec(own.slice(site.calleeTo - site.from)) ?? [];
+    const definitions = [site.chain[0] ?? "", first, only]
+      .filter(Boolean)
+      .flatMap((name) => bindingsOf([name], site.piece, this.#evidence))
+      .flatMap(({ piece }) => (holdsSql(piece, this.#textOf(piece)) ? this.#textOf(piece) : []));
+    return sqlIn([own, ...definitions].join("\n"));
+  }
+
+  #functionsCalledBy(site: CallSite): readonly Piece[] {
+    const known = this.#called.get(site) ?? this.#resolve(site);
+    this.#called.set(site, known);
+    return known;
+  }
+
+  #resolve(site: CallSite): readonly Piece[] {
+    const { chain, piece } = site;
+    const bound = functionsCalled(chain, piece, this.#evidence);
+    if (bound.length > 0 || chain.length < 2) return bound;
+    // The class of an injected value is unknown, but its name is often in the name of the value.
+    const [method, receivers] = [methodOf(site), receiversOf(site).map(stemOf)];
+    const methods = this.#evidence.references
+      .mentionsOf(method, piece.file)
+      .filter(({ kind, names, defines }) => kind === "member" && defines === "function" && names[0] === method);
+    const isMeant = (one: Piece): boolean =>
+      [piecesAround(one).find(isClass)?.names[0] ?? "", moduleNameOf(one.file)]
+        .map(stemOf)
+        .some((owner) => owner !== "" && receivers.some((name) => name.includes(owner) || owner.includes(name)));
+    const meant = methods.filter(isMeant);
+    const isInherited = chain.length === 2 && SELF.test(chain[0] ?? "");
+    const found =
+      meant.length > 0 ? meant : isInherited || (methods.length === 1 && !COMMON_METHOD.test(method)) ? methods : [];
+    return found.flatMap(({ children }) => children.filter(({ kind }) => kind === "function"));
+  }
+
+  #textOf(part: CallSite | Piece): string {
+    return this.#evidence.code.textOf(("piece" in part ? part.piece : part).file).slice(part.from, part.to);
+  }
+}
+
+/** `const row = await one(db, "update …")` holds a result, and no statement. */
+function holdsSql({ kind, defines, calls, awaits }: Piece, text: string): boolean {
+  const isStatement = calls.every((chain) => /^(prepare|text|sql|SQL|dedent)$/.test(chain.at(-1) ?? ""));
+  return kind === "definition" && !defines && !awaits && isStatement && sqlIn(text) !== undefined;
+}
+
+function stemOf(name: string): string {
+  return name.toLowerCase().replace(/[^a-z]|s\b/g, "");
+}

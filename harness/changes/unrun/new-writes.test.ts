@@ -1,0 +1,195 @@
+import { describe, expect, test } from "vitest";
+import { type Edits, type MarkedProject, selectedAfter, unrunAfter } from "../../dev/testing/marked-project.ts";
+import { acceptingLine } from "../../model/target/unrun-write.ts";
+
+const HERE = "    // here";
+const NODE: MarkedProject = {
+  files: {
+    "server.js": `import { book, one, audit, transaction, notify } from "./db.js";
+const SPEND = "update points set total = total - 1 where id = $1";
+app.post("/pay", async (req, res) => { /*@pay*/
+  await transaction(async (tx) => { /*@pay*/
+    const order = await one(tx, "select * from orders where id = $1"); /*sent reads*/
+    await book(tx, order.total);
+${HERE}
+    if (order.isOld) await tx.query("update orders set is_old = false");
+  });
+  res.json(await prisma.order.create({ data: JSON.parse(req.body) })); /*sent writes orders*/
+  await knex("stock").where({ id }).update({ free: 1 }); /*sent writes stock*/
+  await knex("stock").where({ id }).first(); /*sent reads*/
+  await queue.add("mail", {}); /*sent writes queue*/
+  await fetch(rates); /*sent reads*/
+});
+app.post("/ship", async () => { /*@ship*/ await notify(); });
+`,
+    "db.js": `export const one = async (db, sql) => { /*@pay*/ return (await db.query(sql)).rows[0]; }; /*sent reads*/ /*sent writes wallets*/
+export async function book(tx, amount) { /*@pay*/ await one(tx, "UPDATE wallets SET balance = balance + $1", [amount]); }
+export const audit = (tx) => tx.query("insert into audit_logs (text) values ($1)");
+export async function transaction(work) { /*@pay*/
+  await pool.query("BEGIN"); /*sent reads*/
+  return work(pool);
+}
+export async function notify() { /*@ship*/
+  await fetch(mailer, { method: "POST" }); /*sent calls a provider*/
+}
+`,
+    "smoke.js": "await fetch(url);",
+    "target.yaml": "name: shop\n",
+  },
+  routes: { pay: ["orders", "wallets"], ship: ["parcels"] },
+  unloaded: /smoke|scripts|web|migrations/,
+};
+
+const PYTHON: MarkedProject = {
+  files: {
+    "app.py": `from service import WalletService
+class Orders:
+    def pay(self, request):  #@pay
+        order = Order.objects.get(id=request.id)  #sent reads
+        order.save()  #sent writes orders
+        Line.objects.create(order=order)  #sent writes lines
+        self.session.add(Receipt())  #sent writes receipts
+        self.session.execute(select(Order))  #sent reads
+        send_mail.delay(order.id)  #sent writes celery
+        if request.is_gift:
+            pass  # here
+        return order
+`,
+    "service.py": `class WalletService:
+    def update(self, wallet):
+        wallet.save()
+    def find(self, id):
+        return Wallet.objects.get(id=id)
+`,
+  },
+  routes: { pay: ["orders"] },
+  unloaded: /commands/,
+};
+
+const inHandler = (code: string): Edits => ({ "server.js": [HERE, `    ${code}`] });
+const inView = (code: string): Edits => ({ "app.py": ["pass  # here", code] });
+const namesAfter = (project: MarkedProject, edits: Edits) =>
+  unrunAfter(project, edits).unrunWrites.map(({ name }) => name);
+
+test("a new branch that books gets its line, its condition, and its request", () => {
+  expect(unrunAfter(NODE, inHandler("if (req.body.giftWrap) await book(tx, -200);")).unrunWrites).toEqual([
+    {
+      name: "server.js > POST /pay > if req.body.giftWrap",
+      file: "server.js",
+      line: 7,
+      calls: "book",
+      effect: "writes wallets",
+      within: "POST /pay",
+      condition: "if req.body.giftWrap",
+      nearestRequest: "POST /pay",
+    },
+  ]);
+});
+
+describe("an unrun block is asked about if it", () => {
+  test.each([
+    ["passes SQL to a helper that also reads", 'await one(tx, "delete from carts where id = $1");'],
+    ["passes a constant with SQL", "await one(tx, SPEND, [1]);"],
+    ["writes in a callback", "await transaction((other) => book(other, 1));"],
+    ["calls a function that called a provider", "await notify();"],
+    ["posts with a client that also reads", 'await fetch(bank, { method: "POST" });'],
+    ["creates another model", "await prisma.gift.create({});"],
+    ["deletes with a client that we saw", "await prisma.gift.deleteMany({});"],
+    ["updates with a query builder", 'await knex("gifts").where({ id }).update({ a: 1 });'],
+    ["adds a job", 'await queue.add("gift", {});'],
+  ])("%s", (_, code) => {
+    expect(namesAfter(NODE, inHandler(`if (gift) { ${code} }`))).toEqual(["server.js > POST /pay > if gift"]);
+  });
+
+  test.each([
+    ["saves another object", "gift.save()"],
+    ["adds to the session", "self.session.add(Gift())"],
+    ["executes an update", "self.session.execute(update(Order).values(a=1))"],
+    ["updates a query set", "Gift.objects.filter(a=1).update(b=2)"],
+    ["queues a task", "wrap_gift.delay(order.id)"],
+    ["calls an injected service that never ran", "self._wallet_service.update(order.wallet)"],
+  ])("%s in Python", (_, code) => {
+    expect(namesAfter(PYTHON, inView(code))).toEqual(["app.py > Orders.pay > if request.is_gift"]);
+  });
+});
+
+describe("an unrun block raises nothing if it", () => {
+  test.each([
+    ["logs", 'console.log("update orders set x", JSON.parse(text)); req.log.warn(order);'],
+    ["writes a log table", "await audit(tx); await prisma.auditLog.create({});"],
+    ["refuses", 'return res.status(409).json({ error: "delete from the cart first" });'],
+    ["throws", 'throw new Error("update your address");'],
+    ["reads", 'await transaction((other) => one(other, "select 1 from orders for update"));'],
+    ["reads with a query builder", 'await knex("gifts").where({ id }).first(); await fetch(rates);'],
+    ["changes memory", "seen.add(id); cache.delete(id); hash.update(text); res.send();"],
+  ])("%s", (_, code) => {
+    expect(namesAfter(NODE, inHandler(`if (gift) { ${code} }`))).toEqual([]);
+  });
+
+  test.each([
+    "raise HTTPException(409, Order.objects.filter(a=1).count())",
+    "fields.update(a=1); seen.add(order.id); logger.info(order)",
+    "self.session.add(AuditLog(order))",
+    "return self._wallet_service.find(1)",
+  ])("is `%s`", (code) => {
+    expect(namesAfter(PYTHON, inView(code))).toEqual([]);
+  });
+});
+
+test("a block that ran raises nothing", () => {
+  expect(namesAfter(NODE, inHandler("if (gift) await book(tx, 1); /*ran*/"))).toEqual([]);
+});
+
+test("an old write that never runs may be edited or moved", () => {
+  const old = 'if (order.isOld) await tx.query("update orders set is_old = false");';
+  expect(namesAfter(NODE, { "server.js": [old, old.replace("false", "null").replace("isOld", "isAged")] })).toEqual([]);
+  const moved = { "server.js": [old, ""], "db.js": ["return work(pool);", `${old} return work(pool);`] } as const;
+  expect(namesAfter(NODE, moved)).toEqual([]);
+});
+
+test("a copy of an edited call in a new branch is new", () => {
+  const both = "if (gift) await book(tx, order.total);\n    await book(tx, order.sum); /*ran*/";
+  expect(namesAfter(NODE, { "server.js": ["await book(tx, order.total);", both] })).toHaveLength(1);
+});
+
+test("a new function shares the question of the block that calls it", () => {
+  const server = `${NODE.files["server.js"]?.replace(HERE, "if (gift) await wrap(tx);")}
+async function wrap(tx) { await book(tx, 1); await wrap(tx); }
+async function nightly() { if (due) await book(pool, 2); }`;
+  expect(namesAfter(NODE, { "server.js": server })).toEqual(["server.js > POST /pay > if gift", "server.js > nightly"]);
+});
+
+test("a script that imports the service counts, and a test, a migration, or a front end does not", () => {
+  const code = 'await fetch(url, { method: "POST" }); await pool.query("update orders set a = 1");';
+  const edits = {
+    "scripts/bill.js": 'import { book } from "../db.js";\nfor (const user of users) await book(pool, 5);',
+    "smoke.js": code,
+    "migrations/2.js": code,
+    "web/form.js": code,
+  };
+  expect(namesAfter(NODE, edits)).toEqual(["scripts/bill.js > for users"]);
+});
+
+test("the accepting line survives other lines, numbers, and layout, but covers no other branch", () => {
+  const [write] = unrunAfter(NODE, inHandler("if (order.total > 100) await book(tx, 1);")).unrunWrites;
+  expect(write && acceptingLine(write)).toBe("untestedCode.server.js > POST /pay > if order.total: accepted");
+  const later = "\n\nif (order?.total >= 250) {\n await notify(); await book(tx, 2);\n}\nif (gift) await book(tx, 3);";
+  const { unrunWrites } = unrunAfter(NODE, inHandler(later), [write?.name ?? ""]);
+  expect(unrunWrites.map(({ isAccepted }) => isAccepted)).toEqual([true, undefined]);
+  expect(unrunAfter(NODE, inHandler(later), ["server.js"]).unrunWrites.every((one) => one.isAccepted)).toBe(true);
+});
+
+test("the accepting line selects no route", () => {
+  expect(selectedAfter(NODE, { "target.yaml": "name: shop\nuntestedCode.a.js > POST /pay > catch: accepted\n" })).toBe(
+    "",
+  );
+});
+
+test("a file that no hook can watch is named, and raises no question", () => {
+  expect(unrunAfter(NODE, { "main.go": "package main" })).toEqual({ unrunWrites: [], unwatched: ["main.go"] });
+  const silent = { ...NODE, coverage: { loadedFiles: new Set<string>(), silentProcesses: ["replica 0"] } };
+  expect(unrunAfter(silent, inHandler("if (gift) await book(tx, 1);"))).toEqual({
+    unrunWrites: [],
+    unwatched: ["server.js"],
+  });
+});

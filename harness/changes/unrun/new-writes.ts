@@ -1,0 +1,102 @@
+/**
+ * `run --since`: finds the added blocks that may write, and that no play ran.
+ *
+ * Take the new line `if (body.giftWrap) await book(tx, -200)`, and a test that never sends `giftWrap`.
+ *
+ * 1. added-calls.ts lists the calls in edited code. The hooks of the service report each one when it first runs.
+ * 2. After the recording, call-effects.ts finds that `book` writes `wallets`.
+ * 3. The hooks go on watching that call during the trials, because an error may reach a block that no clean play does.
+ * 4. It never runs, so it becomes a question. block-names.ts gives it the name by which the owner can accept it.
+ */
+import { grouped } from "../../core/grouped.ts";
+import type { CallRuns, NewWrites } from "../../model/target/selection.ts";
+import { accepts, type UnrunWrite } from "../../model/target/unrun-write.ts";
+import type { Evidence } from "../reach/evidence.ts";
+import { type CallSite, type Piece, piecesAround, scopeOf } from "../syntax/piece.ts";
+import type { AddedCalls } from "./added-calls.ts";
+import { branchOf, conditionNameOf, conditionOf, functionNameOf } from "./block-names.ts";
+import { CallEffects } from "./call-effects.ts";
+import { nearestRequestOf } from "./nearest-request.ts";
+
+export interface WatchedCode {
+  /** The changed files of the service, also those that it has not loaded. */
+  readonly files: ReadonlySet<string>;
+  /** The changed files of the service that no hook can watch. */
+  readonly unwatched: readonly string[];
+  /** The names under `untestedCode` in the target file. */
+  readonly accepted: readonly string[];
+}
+
+interface Write {
+  readonly site: CallSite;
+  readonly effect: string;
+}
+
+export function newWritesOf(added: AddedCalls, evidence: Evidence, given: WatchedCode, recorded: CallRuns): NewWrites {
+  const { runs } = evidence;
+  const ids = new Map(added.edited.map((site, id) => [site, id]));
+  const isIn = (all: ReadonlySet<number>, site: CallSite): boolean => all.has(ids.get(site) ?? -1);
+  const effects = new CallEffects(evidence);
+  const isOfStart = ({ piece }: CallSite): boolean =>
+    scopeOf(piece).kind === "file" && runs.loadedFiles.has(piece.file);
+  const writes = added
+    .without((site) => isIn(recorded.ran, site))
+    .filter((site) => given.files.has(site.piece.file) && !isOfStart(site))
+    .flatMap((site): Write | [] => {
+      const effect = effects.of(site);
+      return effect ? { site, effect } : [];
+    });
+  const leftAfter: NewWrites["leftAfter"] = ({ ran, watched }) => {
+    const entered = new Set(added.edited.filter((site) => isIn(ran, site)).map(({ piece }) => scopeOf(piece)));
+    const hasRun = (scope: Piece): boolean => entered.has(scope) || runs.windowsOf(scope).size > 0;
+    const left = writes.filter(({ site }) => !isIn(ran, site));
+    const unknown = left.filter(({ site }) => !isIn(watched, site) && hasRun(scopeOf(site.piece)));
+    const unrun = outermost(
+      left.filter((one) => !unknown.includes(one)),
+      effects,
+      hasRun,
+    );
+    const blocks = grouped(
+      unrun.map((one) => blockOf(one, evidence, given)),
+      ({ name }) => name,
+    );
+    return {
+      unrunWrites: [...blocks.values()].map(([first]) => first),
+      unwatched: [...new Set([...given.unwatched, ...unknown.map(({ site }) => site.piece.file)])],
+    };
+  };
+  return { ids: writes.map(({ site }) => ids.get(site) ?? -1), leftAfter };
+}
+
+/** A new function that only an unrun block calls needs no question of its own. */
+function outermost(all: readonly Write[], effects: CallEffects, hasRun: (scope: Piece) => boolean): readonly Write[] {
+  const below = new Map(all.map((one) => [one, effects.functionsBelow(one.site)]));
+  const leadsTo = (caller: Write, { site }: Write): boolean => below.get(caller)?.has(scopeOf(site.piece)) === true;
+  return all.filter(
+    (one) => hasRun(scopeOf(one.site.piece)) || !all.some((other) => leadsTo(other, one) && !leadsTo(one, other)),
+  );
+}
+
+function blockOf({ site, effect }: Write, evidence: Evidence, { accepted }: WatchedCode): UnrunWrite {
+  const { piece, line, from, calleeTo, chain } = site;
+  const text = evidence.code.textOf(piece.file);
+  const [within, branch] = [functionNameOf(piece), branchOf(site)];
+  const hasRun = (one: Piece): boolean => one.kind === "function" && evidence.runs.windowsOf(one).size > 0;
+  const isEntered = piecesAround(piece).some((one) => hasRun(one) && functionNameOf(one) === within);
+  const calls = chain[0] === "" ? (chain.at(-1) ?? "") : text.slice(from, calleeTo).replace(/\s+/g, "");
+  // A function that never ran is one block.
+  const part = isEntered || within === undefined ? (branch ? conditionNameOf(branch, text) : calls) : undefined;
+  const name = [piece.file, within, part].filter(Boolean).join(" > ");
+  const nearestRequest = nearestRequestOf(piece, evidence);
+  return {
+    name,
+    file: piece.file,
+    line,
+    calls,
+    effect,
+    ...(within && { within }),
+    ...(branch && part && { condition: conditionOf(branch, text) }),
+    ...(nearestRequest && { nearestRequest }),
+    ...(accepts(accepted, name) && { isAccepted: true }),
+  };
+}

@@ -1,0 +1,73 @@
+/** What the recording shows about the calls that send statements: which of them wrote, and on which receivers. */
+
+import { grouped } from "../../core/grouped.ts";
+import { LineStarts } from "../../core/line-starts.ts";
+import type { SentStep } from "../../model/target/selection.ts";
+import { onceForFile, type ProjectCode } from "../project-code.ts";
+import type { Evidence } from "../reach/evidence.ts";
+import { isCode } from "../syntax/languages.ts";
+import type { CallSite } from "../syntax/piece.ts";
+
+/** Such a method counts only on a receiver that we saw send a statement or a call. */
+const WRITING_METHOD =
+  /^(a?(save|create|update|delete)|insert|upsert|destroy|remove|persist|add|set|incr|increment|decr|decrement|send|post|put|patch|publish|enqueue|flush|commit|(bulk|(get|find)_?or)_?\w+)([A-Z_]|$)/;
+const OF_ANY_OBJECT = /^(this|self|cls|await|new|super|)$/;
+
+export interface SeenCall {
+  readonly site: CallSite;
+  /** That of its first write. Undefined if it only read, or wrote a log. */
+  readonly effect: string | undefined;
+  readonly hasRead: boolean;
+}
+
+export function seenCallsOf({ code, sent, runs }: Evidence): readonly SeenCall[] {
+  const linesOf = onceForFile((file) => new LineStarts(code.textOf(file)));
+  const byLine = grouped(sent, ({ source: [first] }) => `${first?.line} ${first?.file}`);
+  return [...byLine.values()].flatMap((steps) => {
+    const [inner] = steps[0].source;
+    if (inner === undefined || !isCode(inner.file) || !runs.loadedFiles.has(inner.file)) return [];
+    const lines = linesOf(inner.file);
+    const onLine = code
+      .piecesOf(inner.file)
+      .flatMap(({ sites }) => sites)
+      .filter(({ line, calleeTo }) => line <= inner.line && inner.line <= lines.lineOf(calleeTo));
+    return sendersAmong(onLine, code).map((site) => seenCallOf(site, steps));
+  });
+}
+
+function seenCallOf(site: CallSite, steps: readonly SentStep[]): SeenCall {
+  return { site, effect: steps.find(({ effect }) => effect)?.effect, hasRead: steps.some(({ effect }) => !effect) };
+}
+
+/** A stack names only the line. In `res.json(await Order.create(body))`, `json` must not count as a write. */
+function sendersAmong(sites: readonly CallSite[], code: ProjectCode): readonly CallSite[] {
+  const innermost = (all: readonly CallSite[]) => all.filter((one) => !all.some((other) => isInArguments(other, one)));
+  const isAwaited = ({ piece, from }: CallSite) => /\bawait\s+$/.test(code.textOf(piece.file).slice(from - 12, from));
+  const awaited = innermost(sites.filter(isAwaited));
+  const named = innermost(sites.filter(hasWritingName));
+  const outermost = sites.filter((one) => !sites.some((other) => isInArguments(one, other)));
+  const chain = [awaited, named, outermost].find((all) => all.length > 0) ?? [];
+  // In `knex("orders").where(…).update(…)`, one method decides.
+  const deciding = chain.filter(hasWritingName);
+  return deciding.length > 0
+    ? deciding
+    : chain.filter((one) => !chain.some(({ from, to }) => from === one.from && to > one.to));
+}
+
+function isInArguments(inner: CallSite, outer: CallSite): boolean {
+  return outer.calleeTo <= inner.from && inner.to <= outer.to;
+}
+
+export function methodOf({ chain }: CallSite): string {
+  return chain.at(-1) ?? "";
+}
+
+export function hasWritingName(site: CallSite): boolean {
+  return WRITING_METHOD.test(methodOf(site));
+}
+
+/** The names before the method, such as `prisma` and `order`. For `knex("orders").update`, that is `knex`. */
+export function receiversOf(site: CallSite): readonly string[] {
+  const first = site.piece.sites.filter(({ from, to }) => from === site.from && to < site.to).at(-1);
+  return [...(first?.chain ?? []), ...site.chain.slice(0, -1)].filter((name) => !OF_ANY_OBJECT.test(name));
+}

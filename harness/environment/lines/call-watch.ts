@@ -1,0 +1,78 @@
+/**
+ * Collects which new calls have run, in all environments of a run.
+ *
+ * Each hook gets a folder. `calls.json` lists the calls. `states` has two bytes for each: the first half says that the
+ * call is done, and the second that a process has loaded it. A process sets its byte at once, so a kill loses nothing.
+ */
+import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync, writeSync } from "node:fs";
+import { join } from "node:path";
+import { onceFor } from "../../core/once-for.ts";
+import { orElse } from "../../core/or-else.ts";
+import type { CallRuns, NewCalls, WatchedCall } from "../../model/target/selection.ts";
+
+const DONE = { ran: 1, dropped: 2 };
+
+export class CallWatch {
+  static readonly of = onceFor(({ all }: NewCalls) => new CallWatch(all));
+  readonly #calls: readonly WatchedCall[];
+  readonly #files = new Set<string>();
+  readonly #ran = new Set<number>();
+  readonly #watched = new Set<number>();
+  #wanted: ReadonlySet<number> | undefined;
+
+  private constructor(calls: readonly WatchedCall[]) {
+    this.#calls = calls;
+  }
+
+  /** Prepares the folder of one environment. Dispose of the result before the folder is removed. */
+  addFolder(folder: string): Disposable {
+    const file = join(folder, "states");
+    mkdirSync(folder);
+    writeFileSync(join(folder, "calls.json"), JSON.stringify(this.#calls));
+    writeFileSync(file, Buffer.alloc(2 * this.#calls.length));
+    this.#files.add(file);
+    this.#dropIn(file);
+    return {
+      [Symbol.dispose]: () => {
+        this.#collect();
+        this.#files.delete(file);
+      },
+    };
+  }
+
+  get runs(): CallRuns {
+    this.#collect();
+    return { ran: new Set(this.#ran), watched: new Set(this.#watched) };
+  }
+
+  /** Takes over the calls that an earlier part of a resumed run has run. */
+  addRan(ids: readonly number[]): void {
+    for (const id of ids) this.#ran.add(id);
+  }
+
+  /** Lets the hooks drop all other calls, because watching slows Python down. */
+  keepOnly(ids: readonly number[]): void {
+    this.#collect();
+    this.#wanted = new Set(ids);
+    for (const file of this.#files) this.#dropIn(file);
+  }
+
+  #dropIn(file: string): void {
+    const descriptor = openSync(file, "r+");
+    for (const id of this.#calls.keys())
+      if (this.#ran.has(id) || this.#wanted?.has(id) === false)
+        writeSync(descriptor, Buffer.of(DONE.dropped), 0, 1, id);
+    closeSync(descriptor);
+  }
+
+  #collect(): void {
+    for (const file of this.#files) {
+      // An interrupted run may have removed the folder.
+      const states = orElse(() => readFileSync(file), Buffer.of());
+      for (const id of this.#calls.keys()) {
+        if (states[id] === DONE.ran) this.#ran.add(id);
+        if (states[this.#calls.length + id]) this.#watched.add(id);
+      }
+    }
+  }
+}

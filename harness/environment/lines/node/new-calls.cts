@@ -1,0 +1,102 @@
+/** Reports each new call when it first runs, with a breakpoint. `../call-watch.ts` has the protocol. */
+const fs: typeof import("node:fs") = require("node:fs");
+const { openInspector }: import("./inspector.cts").Exports = require("./inspector.cjs");
+const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
+const { inProject, pathOf }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
+const { readMap }: import("./source-maps.cts").Exports = require("./source-maps.cjs");
+
+type Position = readonly [line: number, column: number];
+type Call = import("../../../model/target/selection.ts").WatchedCall & { readonly id: number };
+type SourceMap = NonNullable<ReturnType<typeof readMap>>;
+
+const TOKEN = /[\p{L}\d_$]+|[([]/gu;
+
+function watchNewCalls(folder: string): void {
+  const states = fs.readFileSync(`${folder}/states`);
+  const all = JSON.parse(fs.readFileSync(`${folder}/calls.json`, "utf8")) as readonly Call[];
+  const calls = all.map((call, id) => ({ ...call, id })).filter(({ id }) => states[id] === 0);
+  if (calls.length === 0) return;
+  const file = fs.openSync(`${folder}/states`, "r+");
+  const set = (offset: number) => fs.writeSync(file, Buffer.of(1), 0, 1, offset);
+  const breakpoints = new Map<string, readonly Call[]>();
+  const { ask, session } = openInspector();
+  const addBreakpoints = (scriptId: string, url: string, hasMap: boolean): void => {
+    const name = inProject(url);
+    if (name === undefined || !(hasMap || calls.some((call) => call.file === name))) return;
+    const code = ask<{ scriptSource: string }>("Debugger.getScriptSource", { scriptId })?.scriptSource ?? "";
+    const map = safely(() => readMap(pathOf(url), code));
+    const lines = code.split("\n");
+    for (const [position, own] of map ? mappedCalls(calls, lines, map) : plainCalls(calls, lines, name)) {
+      const [line = 0, columnNumber] = position.split(",").map(Number);
+      const location = { scriptId, lineNumber: line - 1, columnNumber };
+      const { breakpointId } = ask<{ breakpointId: string }>("Debugger.setBreakpoint", { location }) ?? {};
+      if (breakpointId === undefined) continue;
+      breakpoints.set(breakpointId, own);
+      for (const { id } of own) set(all.length + id);
+    }
+  };
+  session.on("Debugger.scriptParsed", ({ params }) =>
+    safely(() => addBreakpoints(params.scriptId, params.url, Boolean(params.sourceMapURL))),
+  );
+  // A session in the same thread never blocks the service, also at a `debugger` statement.
+  session.on("Debugger.paused", ({ params }) => {
+    for (const breakpointId of params.hitBreakpoints ?? []) {
+      for (const { id } of breakpoints.get(breakpointId) ?? []) safely(() => set(id));
+      ask("Debugger.removeBreakpoint", { breakpointId });
+    }
+    ask("Debugger.resume");
+  });
+  ask("Debugger.enable");
+}
+
+/** Groups the calls by their position in the script, because calls of one chain begin at the same place. */
+function plainCalls(
+  calls: readonly Call[],
+  lines: readonly string[],
+  file: string,
+): ReadonlyMap<string, readonly Call[]> {
+  const found = new Map<string, readonly Call[]>();
+  for (const call of calls)
+    if (call.file === file && lines[call.from[0] - 1]?.startsWith(call.start, call.from[1]))
+      found.set(call.from.join(), [...(found.get(call.from.join()) ?? []), call]);
+  return found;
+}
+
+/** A call gets the first token of the script that comes from its callee. */
+function mappedCalls(
+  calls: readonly Call[],
+  lines: readonly string[],
+  map: SourceMap,
+): ReadonlyMap<string, readonly Call[]> {
+  const left = new Map(map.payload.sources.map((url) => [url, calls.filter(({ file }) => isSource(url, file))]));
+  const found = new Map<string, readonly Call[]>();
+  if ([...left.values()].every(({ length }) => length === 0)) return found;
+  for (const [line, text] of lines.entries())
+    for (const { index: column } of text.matchAll(TOKEN)) {
+      const entry = map.findEntry(line, column);
+      if (!("originalSource" in entry) || entry.generatedLine !== line || entry.generatedColumn !== column) continue;
+      const [own = [], at] = [left.get(entry.originalSource), [entry.originalLine + 1, entry.originalColumn] as const];
+      const here = own.filter(({ from, to }) => !isBefore(at, from) && isBefore(at, to));
+      if (here.length === 0) continue;
+      found.set([line + 1, column].join(), here);
+      left.set(
+        entry.originalSource,
+        own.filter((call) => !here.includes(call)),
+      );
+    }
+  return found;
+}
+
+/** A bundler has a scheme of its own, as in `webpack://shop/./src/app.ts`. */
+function isSource(url: string, file: string): boolean {
+  if (url.startsWith("file:")) return inProject(url) === file;
+  return `/${file}`.endsWith(decodeURI(new URL(url).pathname).replace(/^\/\[project\]/, ""));
+}
+
+function isBefore([line, column]: Position, other: Position): boolean {
+  return line < other[0] || (line === other[0] && column < other[1]);
+}
+
+const exported = { watchNewCalls };
+export type Exports = typeof exported;
+module.exports = exported;

@@ -1,0 +1,58 @@
+/** With `--since`: follows the new calls through all journeys of a run, and says which writes no play has run. */
+import { CallWatch } from "../../../environment/lines/call-watch.ts";
+import type { CoveredRecording, NewWrites, Selection } from "../../../model/target/selection.ts";
+import type { Stage } from "../../../runner/stage.ts";
+
+/** A kill of Idemproof loses the calls of this time, which `--resume` may then ask about. */
+const SAVE_EVERY_MS = 500;
+
+export class UnrunWrites implements Disposable {
+  readonly #stage: Stage;
+  readonly #watch: CallWatch | undefined;
+  readonly #timer: NodeJS.Timeout | undefined;
+  #journeysLeft: number;
+  #recording: CoveredRecording | undefined;
+  #writes: NewWrites | undefined;
+  #saved = 0;
+
+  constructor(stage: Stage, journeys: number) {
+    const { newCalls } = stage.target.since ?? {};
+    this.#stage = stage;
+    this.#journeysLeft = journeys;
+    this.#watch = newCalls && CallWatch.of(newCalls);
+    this.#watch?.addRan(stage.progressLog?.earlier.ranCalls ?? []);
+    this.#timer = this.#watch && setInterval(() => this.#save(), SAVE_EVERY_MS).unref();
+  }
+
+  /** The coverage and the steps of a recording include those of earlier ones. */
+  add(recording: CoveredRecording): void {
+    const [watch, earlier] = [this.#watch, this.#recording];
+    if (watch === undefined) return;
+    this.#recording = {
+      ...recording,
+      requests: [...(earlier?.requests ?? []), ...recording.requests],
+      isLog: (table) => recording.isLog(table) || (earlier?.isLog(table) ?? false),
+    };
+    this.#journeysLeft -= 1;
+    // A later journey may run any block, and may be the first to show that a call writes.
+    if (this.#journeysLeft > 0) return;
+    this.#writes = this.#stage.target.since?.newCalls?.writesAfter(this.#recording, watch.runs);
+    watch.keepOnly(this.#writes?.ids ?? []);
+  }
+
+  /** Empty until the last journey is recorded. */
+  get left(): Pick<Selection, "unrunWrites" | "unwatched"> {
+    return (this.#watch && this.#writes?.leftAfter(this.#watch.runs)) ?? {};
+  }
+
+  [Symbol.dispose](): void {
+    clearInterval(this.#timer);
+    this.#save();
+  }
+
+  #save(): void {
+    const ran = [...(this.#watch?.runs.ran ?? [])];
+    if (ran.length > this.#saved) this.#stage.progressLog?.append([{ type: "calls", ran }]);
+    this.#saved = ran.length;
+  }
+}

@@ -1,0 +1,20 @@
+/** New code that may write, and that no play ran, keeps a run with `--since` from passing. */
+import type { RunHistory } from "../model/run/history.ts";
+import { joinedSelection } from "../model/target/selection.ts";
+import type { UnrunWrite } from "../model/target/unrun-write.ts";
+
+/** One shard asks nothing, because a trial of another shard may run the block. */
+export function askedWrites({ selections = [], run }: Pick<RunHistory, "selections" | "run">): readonly UnrunWrite[] {
+  if (run?.shard) return [];
+  const { unrunWrites = [] } = joinedSelection(selections.map(({ selection }) => selection)) ?? {};
+  return unrunWrites.filter(({ isAccepted }) => !isAccepted);
+}
+
+export function unrunWriteReasons(history: RunHistory): readonly string[] {
+  const places = askedWrites(history).map(({ file, line }) => `${file}:${line}`);
+  return places.length === 0
+    ? []
+    : [
+        `no play ran the new code at ${places.join(", ")}: let the test reach it, or accept it with the line of its question`,
+      ];
+}

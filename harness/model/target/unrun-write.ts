@@ -1,0 +1,27 @@
+/** An added block that may write, and that no play of `run --since` ran. */
+import { z } from "zod";
+
+export const unrunWriteSchema = z.strictObject({
+  name: z.string().describe("The file, the function, and the condition. It has no line, so it survives other edits"),
+  file: z.string(),
+  line: z.int(),
+  calls: z.string().describe("What the block calls"),
+  effect: z.string().describe("What that does, such as `writes wallets`"),
+  within: z.string().optional().describe("Its function, or the route that its handler declares"),
+  condition: z.string().optional().describe("The branch that leads to it, such as `if (body.giftWrap)`"),
+  nearestRequest: z.string().optional().describe("The request of the test that ran its function, or the nearest code"),
+  isAccepted: z.literal(true).optional().describe("The target file accepts it, so it raises no question"),
+});
+
+export type UnrunWrite = z.output<typeof unrunWriteSchema>;
+
+/** The line of the target file that accepts a block. */
+export function acceptingLine({ name }: UnrunWrite): string {
+  const key = `untestedCode.${name}`;
+  return `${/: |:$| #|[^ -~]/.test(key) ? JSON.stringify(key) : key}: accepted`;
+}
+
+/** The name of a function or a file also accepts each block in it. */
+export function accepts(names: readonly string[], name: string): boolean {
+  return names.some((one) => `${name} > `.startsWith(`${one.trim()} > `));
+}

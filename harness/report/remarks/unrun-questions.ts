@@ -1,0 +1,23 @@
+/** Asks about each added block that may write, and that no play ran. */
+import { askedWrites } from "../../judge/unrun-writes.ts";
+import type { RunHistory } from "../../model/run/history.ts";
+import { acceptingLine, type UnrunWrite } from "../../model/target/unrun-write.ts";
+import type { Warning } from "../reporters/questions.ts";
+
+export function unrunQuestions(history: RunHistory): readonly Warning[] {
+  return askedWrites(history).map((write) => ({
+    name: `${write.file}:${write.line}`,
+    harms: ["twice", "lost"],
+    message: messageOf(write),
+    choices: [{ when: "if it may stay untested", line: acceptingLine(write) }],
+  }));
+}
+
+function messageOf({ file, line, calls, effect, within, condition, nearestRequest }: UnrunWrite): string {
+  return [
+    `${file}:${line}${within ? ` (${within})` : ""} is new, and no play ran it`,
+    `It calls \`${calls}\`, which ${effect}`,
+    `Let the test reach ${condition ? `the branch \`${condition}\`` : "it"}`,
+    ...(nearestRequest ? [`The nearest request is ${nearestRequest}`] : []),
+  ].join(". ");
+}
