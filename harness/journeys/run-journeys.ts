@@ -71,7 +71,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
   const failing = [...failed, ...(again?.checkedRoutes ?? []), ...(stage.target.knownRoutes ?? [])];
   const selections: ChangedRoutes[] = [];
   const census = new RouteCensus(stage, target);
-  using unrun = new UnrunWrites(stage, journeys.length);
+  using unrun = new UnrunWrites(stage, journeys.length, census);
   let isUsed = false;
   const runOne = async ([name, file]: (typeof journeys)[number], spare?: string) => {
     if (isUsed) await coverage?.enter("start");

@@ -4,10 +4,13 @@ import { joinedSelection } from "../model/target/selection.ts";
 import type { UnrunWrite } from "../model/target/unrun-write.ts";
 
 /** One shard asks nothing, because a trial of another shard may run the block. */
-export function askedWrites({ selections = [], run }: Pick<RunHistory, "selections" | "run">): readonly UnrunWrite[] {
+export function askedWrites({ selections = [], run, routeList }: RunHistory): readonly UnrunWrite[] {
   if (run?.shard) return [];
   const { unrunWrites = [] } = joinedSelection(selections.map(({ selection }) => selection)) ?? {};
-  return unrunWrites.filter(({ isAccepted }) => !isAccepted);
+  // A new route has a question of its own, and the answer `untested` covers its code.
+  const isCovered = (route: string): boolean =>
+    routeList?.unreached.some((one) => one.route === route && (one.isNew || one.isMarked)) === true;
+  return unrunWrites.filter(({ isAccepted, routes }) => !isAccepted && !routes?.every(isCovered));
 }
 
 export function unrunWriteReasons(history: RunHistory): readonly string[] {

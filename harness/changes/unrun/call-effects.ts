@@ -6,6 +6,7 @@
  * 3. A method of a library has the effect that the recording saw from a call like it.
  */
 
+import { onceFor } from "../../core/once-for.ts";
 import { moduleNameOf } from "../project-code.ts";
 import { bindingsOf, functionsCalled, SELF } from "../reach/bindings.ts";
 import type { Evidence } from "../reach/evidence.ts";
@@ -24,7 +25,8 @@ const WRITING_ARGUMENTS = /^\s*\(\s*(\w+\.)*\w*(insert|update|delete)\(|["'](POS
 export class CallEffects {
   readonly #evidence: Evidence;
   readonly #seen: readonly SeenCall[];
-  readonly #called = new Map<CallSite, readonly Piece[]>();
+  readonly #functionsCalledBy = onceFor((site: CallSite) => this.#resolve(site));
+  readonly #ownEffectOf = onceFor((site: CallSite) => this.#findEffect(site));
 
   constructor(evidence: Evidence) {
     this.#evidence = evidence;
@@ -54,7 +56,7 @@ export class CallEffects {
     }
   }
 
-  #ownEffectOf(site: CallSite): string | undefined {
+  #findEffect(site: CallSite): string | undefined {
     const { isLog, tables } = this.#evidence;
     const written = this.#sqlOf(site)?.filter((table) => !isLog(table));
     if (written) return written.length > 0 ? `writes ${written.join(", ")}` : undefined;
@@ -96,12 +98,6 @@ export class CallEffects {
       .flatMap((name) => bindingsOf([name], site.piece, this.#evidence))
       .flatMap(({ piece }) => (holdsSql(piece, this.#textOf(piece)) ? this.#textOf(piece) : []));
     return sqlIn([own, ...definitions].join("\n"));
-  }
-
-  #functionsCalledBy(site: CallSite): readonly Piece[] {
-    const known = this.#called.get(site) ?? this.#resolve(site);
-    this.#called.set(site, known);
-    return known;
   }
 
   #resolve(site: CallSite): readonly Piece[] {

@@ -159,6 +159,26 @@ async function nightly() { if (due) await book(pool, 2); }`;
   expect(namesAfter(NODE, { "server.js": server })).toEqual(["server.js > POST /pay > if gift", "server.js > nightly"]);
 });
 
+test("a block names the unreached routes that lead to it", () => {
+  const server = `${NODE.files["server.js"]}app.post("/gifts", wrap);\napp.post("/other", () => {});\nasync function wrap() { await book(pool, 1); }`;
+  const unreached = ["gifts", "other"].map((name, at) => ({
+    route: `POST /${name}`,
+    code: { file: "server.js", line: 17 + at },
+  }));
+  expect(unrunAfter(NODE, { "server.js": server }, [], unreached).unrunWrites).toMatchObject([
+    { routes: ["POST /gifts"] },
+  ]);
+});
+
+test("a branch of a router that is written by hand names its route", () => {
+  const edits = inHandler('if (req.url === "/gifts") {\n await book(tx, 1);\n} else if (req.url === "/other") {}');
+  const unreached = ["gifts", "other"].map((name, at) => ({
+    route: `POST /${name}`,
+    code: { file: "server.js", line: 7 + 2 * at },
+  }));
+  expect(unrunAfter(NODE, edits, [], unreached).unrunWrites).toMatchObject([{ routes: ["POST /gifts"] }]);
+});
+
 test("a script that imports the service counts, and a test, a migration, or a front end does not", () => {
   const code = 'await fetch(url, { method: "POST" }); await pool.query("update orders set a = 1");';
   const edits = {

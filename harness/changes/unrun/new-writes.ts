@@ -10,13 +10,14 @@
  */
 import { grouped } from "../../core/grouped.ts";
 import type { CallRuns, NewWrites } from "../../model/target/selection.ts";
+import type { ServiceRoute } from "../../model/target/service-routes.ts";
 import { accepts, type UnrunWrite } from "../../model/target/unrun-write.ts";
 import type { Evidence } from "../reach/evidence.ts";
 import { type CallSite, type Piece, piecesAround, scopeOf } from "../syntax/piece.ts";
 import type { AddedCalls } from "./added-calls.ts";
 import { branchOf, conditionNameOf, conditionOf, functionNameOf } from "./block-names.ts";
 import { CallEffects } from "./call-effects.ts";
-import { nearestRequestOf } from "./nearest-request.ts";
+import { nearestRequestOf, routesTo } from "./ways-in.ts";
 
 export interface WatchedCode {
   /** The changed files of the service, also those that it has not loaded. */
@@ -46,7 +47,7 @@ export function newWritesOf(added: AddedCalls, evidence: Evidence, given: Watche
       const effect = effects.of(site);
       return effect ? { site, effect } : [];
     });
-  const leftAfter: NewWrites["leftAfter"] = ({ ran, watched }) => {
+  const leftAfter: NewWrites["leftAfter"] = ({ ran, watched }, unreached) => {
     const entered = new Set(added.edited.filter((site) => isIn(ran, site)).map(({ piece }) => scopeOf(piece)));
     const hasRun = (scope: Piece): boolean => entered.has(scope) || runs.windowsOf(scope).size > 0;
     const left = writes.filter(({ site }) => !isIn(ran, site));
@@ -57,7 +58,7 @@ export function newWritesOf(added: AddedCalls, evidence: Evidence, given: Watche
       hasRun,
     );
     const blocks = grouped(
-      unrun.map((one) => blockOf(one, evidence, given)),
+      unrun.map((one) => blockOf(one, evidence, given, unreached)),
       ({ name }) => name,
     );
     return {
@@ -77,7 +78,12 @@ function outermost(all: readonly Write[], effects: CallEffects, hasRun: (scope: 
   );
 }
 
-function blockOf({ site, effect }: Write, evidence: Evidence, { accepted }: WatchedCode): UnrunWrite {
+function blockOf(
+  { site, effect }: Write,
+  evidence: Evidence,
+  { accepted }: WatchedCode,
+  unreached: readonly ServiceRoute[],
+): UnrunWrite {
   const { piece, line, from, calleeTo, chain } = site;
   const text = evidence.code.textOf(piece.file);
   const [within, branch] = [functionNameOf(piece), branchOf(site)];
@@ -88,6 +94,7 @@ function blockOf({ site, effect }: Write, evidence: Evidence, { accepted }: Watc
   const part = isEntered || within === undefined ? (branch ? conditionNameOf(branch, text) : calls) : undefined;
   const name = [piece.file, within, part].filter(Boolean).join(" > ");
   const nearestRequest = nearestRequestOf(piece, evidence);
+  const routes = routesTo(piece, unreached, evidence);
   return {
     name,
     file: piece.file,
@@ -97,6 +104,7 @@ function blockOf({ site, effect }: Write, evidence: Evidence, { accepted }: Watc
     ...(within && { within }),
     ...(branch && part && { condition: conditionOf(branch, text) }),
     ...(nearestRequest && { nearestRequest }),
+    ...(routes.length > 0 && { routes }),
     ...(accepts(accepted, name) && { isAccepted: true }),
   };
 }

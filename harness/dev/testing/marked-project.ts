@@ -13,6 +13,7 @@ import type {
   SentStep,
   WatchedCall,
 } from "../../model/target/selection.ts";
+import type { ServiceRoute } from "../../model/target/service-routes.ts";
 
 type Files = Readonly<Record<string, string>>;
 /** A pair replaces a text of the file, a text replaces the file, and null deletes it. */
@@ -42,7 +43,12 @@ export function selectionAfter(project: MarkedProject, edits: Edits): Selection 
 }
 
 /** The added blocks that may write, and that never ran. A new call has run if its line has the comment `ran`. */
-export function unrunAfter(project: MarkedProject, edits: Edits, accepted: readonly string[] = []) {
+export function unrunAfter(
+  project: MarkedProject,
+  edits: Edits,
+  accepted: readonly string[] = [],
+  unreached: readonly ServiceRoute[] = [],
+) {
   const { since, recording, files } = markedRun(project, edits, accepted);
   const all = since.newCalls?.all ?? [];
   const hasRun = ({ file, from: [line] }: WatchedCall) =>
@@ -50,7 +56,7 @@ export function unrunAfter(project: MarkedProject, edits: Edits, accepted: reado
   const idsOf = (isMeant: (call: WatchedCall) => boolean) =>
     new Set(all.flatMap((call, id) => (isMeant(call) ? id : [])));
   const runs = { ran: idsOf(hasRun), watched: idsOf(({ file }) => recording.coverage.loadedFiles.has(file)) };
-  return since.newCalls?.writesAfter(recording, runs).leftAfter(runs) ?? { unrunWrites: [], unwatched: [] };
+  return since.newCalls?.writesAfter(recording, runs).leftAfter(runs, unreached) ?? { unrunWrites: [], unwatched: [] };
 }
 
 function markedRun(project: MarkedProject, edits: Edits, accepted: readonly string[] = []) {

@@ -1,6 +1,7 @@
 /** What `run --since` knows about a recording, and which routes it selects. */
 import { z } from "zod";
 import type { Source } from "../../core/source-line.ts";
+import type { ServiceRoute } from "./service-routes.ts";
 import { type UnrunWrite, unrunWriteSchema } from "./unrun-write.ts";
 
 export const selectionSchema = z.strictObject({
@@ -122,7 +123,10 @@ export interface NewCalls {
 export interface NewWrites {
   readonly ids: readonly number[];
   /** The blocks that are still left, and the changed files in which no hook can tell. */
-  leftAfter(runs: CallRuns): { readonly unrunWrites: UnrunWrite[]; readonly unwatched: string[] };
+  leftAfter(
+    runs: CallRuns,
+    unreached: readonly ServiceRoute[],
+  ): { readonly unrunWrites: UnrunWrite[]; readonly unwatched: string[] };
 }
 
 export interface Since extends Pick<Selection, "ref" | "base"> {

@@ -7,17 +7,18 @@ import type { Warning } from "../reporters/questions.ts";
 export function unrunQuestions(history: RunHistory): readonly Warning[] {
   return askedWrites(history).map((write) => ({
     name: `${write.file}:${write.line}`,
-    harms: ["twice", "lost"],
+    harms: [],
     message: messageOf(write),
     choices: [{ when: "if it may stay untested", line: acceptingLine(write) }],
   }));
 }
 
-function messageOf({ file, line, calls, effect, within, condition, nearestRequest }: UnrunWrite): string {
+function messageOf({ file, line, calls, effect, within, condition, nearestRequest, routes }: UnrunWrite): string {
+  const way = condition ? `the branch \`${condition}\`` : "it";
   return [
     `${file}:${line}${within ? ` (${within})` : ""} is new, and no play ran it`,
     `It calls \`${calls}\`, which ${effect}`,
-    `Let the test reach ${condition ? `the branch \`${condition}\`` : "it"}`,
+    routes ? `Let the test send ${routes.join(" or ")}` : `Let the test reach ${way}`,
     ...(nearestRequest ? [`The nearest request is ${nearestRequest}`] : []),
   ].join(". ");
 }

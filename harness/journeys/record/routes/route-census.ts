@@ -33,6 +33,8 @@ interface Recorded extends SentRequest {
 }
 
 export class RouteCensus {
+  /** Empty until all journeys are recorded. */
+  unreached: RouteList["unreached"] = [];
   readonly #stage: Stage;
   readonly #target: RestorableTarget;
   readonly #journeys: readonly (readonly [string, JourneyFile])[];
@@ -56,6 +58,7 @@ export class RouteCensus {
     ]);
     if (this.#recordings.size < this.#journeys.length) return;
     const list = await this.#list([...this.#recordings.values()].flat());
+    this.unreached = list.unreached;
     journal.record({ type: "routes", at: this.#stage.now(), list });
   }
 

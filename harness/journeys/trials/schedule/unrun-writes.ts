@@ -2,12 +2,14 @@
 import { CallWatch } from "../../../environment/lines/call-watch.ts";
 import type { CoveredRecording, NewWrites, Selection } from "../../../model/target/selection.ts";
 import type { Stage } from "../../../runner/stage.ts";
+import type { RouteCensus } from "../../record/routes/route-census.ts";
 
 /** A kill of Idemproof loses the calls of this time, which `--resume` may then ask about. */
 const SAVE_EVERY_MS = 500;
 
 export class UnrunWrites implements Disposable {
   readonly #stage: Stage;
+  readonly #census: RouteCensus;
   readonly #watch: CallWatch | undefined;
   readonly #timer: NodeJS.Timeout | undefined;
   #journeysLeft: number;
@@ -15,7 +17,8 @@ export class UnrunWrites implements Disposable {
   #writes: NewWrites | undefined;
   #saved = 0;
 
-  constructor(stage: Stage, journeys: number) {
+  constructor(stage: Stage, journeys: number, census: RouteCensus) {
+    this.#census = census;
     const { newCalls } = stage.target.since ?? {};
     this.#stage = stage;
     this.#journeysLeft = journeys;
@@ -42,7 +45,7 @@ export class UnrunWrites implements Disposable {
 
   /** Empty until the last journey is recorded. */
   get left(): Pick<Selection, "unrunWrites" | "unwatched"> {
-    return (this.#watch && this.#writes?.leftAfter(this.#watch.runs)) ?? {};
+    return (this.#watch && this.#writes?.leftAfter(this.#watch.runs, this.#census.unreached)) ?? {};
   }
 
   [Symbol.dispose](): void {

@@ -1,0 +1,49 @@
+/** Follows a block up through its callers, to the requests and the routes that lead to it. */
+import { LineStarts } from "../../core/line-starts.ts";
+import type { ServiceRoute } from "../../model/target/service-routes.ts";
+import { callersOf } from "../reach/callers.ts";
+import type { Evidence } from "../reach/evidence.ts";
+import { functionsIn, type Piece, piecesAround, scopeOf } from "../syntax/piece.ts";
+
+/** A request that ran the block's function, or else a caller, or else the nearest function of its file. */
+export function nearestRequestOf(piece: Piece, evidence: Evidence): string | undefined {
+  const distanceOf = ({ line }: Piece): number => Math.abs(line - piece.line);
+  const neighbours = functionsIn(evidence.code.treeOf(piece.file)).toSorted((a, b) => distanceOf(a) - distanceOf(b));
+  for (const ran of [...callsAbove(piece, evidence).map(scopeOf), ...neighbours]) {
+    const requests = evidence.runs.requestsOf(ran);
+    const request = requests.find(({ writes }) => writes.length > 0) ?? requests[0];
+    if (request) return request.route;
+  }
+  return undefined;
+}
+
+/** Those of these routes whose declaration or handler leads to the block. */
+export function routesTo(piece: Piece, routes: readonly ServiceRoute[], evidence: Evidence): string[] {
+  const calls = callsAbove(piece, evidence);
+  const unrun = calls.map(scopeOf).filter((scope) => evidence.runs.windowsOf(scope).size === 0);
+  const spans = [...calls, ...unrun.flatMap(({ parent }) => parent ?? [])];
+  // A router that is written by hand declares a route in a condition.
+  const conditions = calls.flatMap((call) =>
+    piecesAround(call)
+      .flatMap(({ branches }) => branches)
+      .filter(({ keyword, from, to }) => keyword !== "unless" && from <= call.from && call.to <= to)
+      .flatMap(({ test }) => (test ? { ...test, file: call.file } : [])),
+  );
+  const lastLineOf = ({ file, to }: Pick<Piece, "file" | "to">): number =>
+    new LineStarts(evidence.code.textOf(file)).lineOf(to - 1);
+  const isOnWay = ({ code }: ServiceRoute): boolean =>
+    [...spans, ...conditions].some(
+      (one) => one.file === code?.file && one.line <= code.line && code.line <= lastLineOf(one),
+    );
+  return routes.filter(isOnWay).map(({ route }) => route);
+}
+
+/** The piece, and the calls that lead to it through functions that never ran. The nearest come first. */
+function callsAbove(piece: Piece, evidence: Evidence): readonly Piece[] {
+  const calls = new Set([piece]);
+  for (const call of calls) {
+    const scope = scopeOf(call);
+    if (evidence.runs.windowsOf(scope).size === 0) for (const caller of callersOf(scope, evidence)) calls.add(caller);
+  }
+  return [...calls];
+}
