@@ -1,11 +1,13 @@
 // @module-tag toxiproxy
-import { appendFile } from "node:fs/promises";
+import { appendFile, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
 import { idemproof } from "../dev/testing/command.ts";
 import { studioTarget } from "../dev/testing/studio-target.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
+import type { Report } from "../report/report.ts";
+import { singleQuestions } from "../report/reporters/questions.ts";
 
 const LIMIT = { timeout: 600_000 };
 const BANK = { key: { header: "Idempotency-Key" }, respond: { "POST /einzug": { body: { id: "${id}" } } } };
@@ -50,7 +52,8 @@ const failedIn = (output: string) => pathsIn(output.match(/^ +✗ POST.*/gm));
 test.for(CASES)("the defects of $steps fail, or ask and fail after the answer", LIMIT, async (one) => {
   const directory = await kiosk(one.steps, { BROKEN: "1" });
   const { stdout, stderr } = await run(directory, one.flags);
-  const answers = stdout.match(/(?<=^question:.*\n.*: +)(journeys|dependencies)\..*/gm) ?? [];
+  const report: Report = JSON.parse(await readFile(join(directory, "reports/latest/report.json"), "utf8"));
+  const answers = singleQuestions(report.weakEvidence).flatMap(({ choices }) => choices[0]?.line ?? []);
   expect([failedIn(stdout), pathsIn(answers)], stdout + stderr).toEqual([one.failed, one.asked]);
   await appendFile(join(directory, "target.yaml"), answers.join("\n"));
   const answered = await run(directory, one.flags);

@@ -75,7 +75,7 @@ test.each([
   ["fail", BROKEN],
   ["pass", SECRET],
 ])("a signed event and an object with a prefixed id get rivals, and %s", LIMIT, async (state, env) => {
-  const { cellOf, output } = await till("holds,signed", env, "distinct-keys-at-once");
+  const { cellOf, output } = await till("holds,signed", env, "race,out-of-order");
   expect(cellOf("signed", "races"), output).toMatchObject({
     state,
     partners: expect.arrayContaining(["POST /signed"]),
