@@ -1,10 +1,14 @@
-/** A correct service in which a seeded part and the first ticket both have the id 1. No name says which one a number means. */
+/** A correct service in which a seeded part, four benches, and the first ticket all have the id 1. No name says which one a number means. */
 import { query, refusal, serve } from "./studio-kit.ts";
 
 await query(`create table if not exists parts (id serial primary key, used boolean);
   create table if not exists tickets (id serial primary key, state text, owner int);
   create table if not exists owners (id serial primary key);
   insert into parts values (1, false) on conflict do nothing`);
+const BENCHES = ["bench_a", "bench_b", "bench_c", "bench_d"];
+for (const bench of BENCHES)
+  await query(`create table if not exists ${bench} (id int primary key, used boolean);
+    insert into ${bench} values (1, false) on conflict do nothing`);
 
 serve(
   {
@@ -15,6 +19,7 @@ serve(
     "POST /parts/fit": async ({ body }) => {
       if (!(await query("update parts set used = true where id = $1 returning id", body["a"]))) throw refusal(404);
       await query("update tickets set state = 'fitted' where id = $1 and state = 'open'", body["b"]);
+      for (const bench of BENCHES) await query(`update ${bench} set used = true`);
     },
     "POST /close": async ({ body }) => {
       const closing = "update tickets set state = 'closed' where id = $1 and state = 'fitted' returning id";

@@ -16,8 +16,6 @@ import { sequenceOf } from "../record-test.ts";
 
 /** The numbers that may serve as the unused id. They fit each integer type, and do little harm as a count. */
 const SPARE_IDS = ["97", "113", "127"];
-/** The likeliest tables go first. If none of them is confirmed, names choose among all. */
-const TABLES_MAX = 4;
 
 /** The stores are then in an undefined state. */
 export async function withPlayedLinks(
@@ -42,6 +40,7 @@ export async function withPlayedLinks(
   return all.map((one) => ({ ...one, links: byShape.get(one.shape) }));
 }
 
+/** The likeliest table comes first. */
 function doubtfulTables(one: JourneyRequest, slot: Slot, sequence: readonly JourneyRequest[]): readonly string[] {
   const rows = exchangeOf(one, sequence.slice(0, sequence.indexOf(one))).rowsWithId(slot.value);
   if (rows.every(({ createdIn, isCertain }) => isCertain || createdIn === undefined)) return [];
@@ -72,7 +71,7 @@ async function tableNamedBy(service: Service, one: JourneyRequest, slot: Slot, p
     );
     return !isStored && service.target.isEqual(without.changes, one.changes) ? null : undefined;
   }
-  for (const place of places.slice(0, TABLES_MAX)) {
+  for (const place of places) {
     const moved = withCells(one.before, { place, id: slot.value }, { [String(tables.get(place)?.key)]: spare });
     // A constraint may refuse the id. A failed restore would restart the service, so this tries the rows first.
     if ((await service.target.rewrite(() => moved)) && (await play(moved)).work > without.work) return place;
