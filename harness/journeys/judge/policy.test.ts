@@ -234,15 +234,15 @@ describe("a status that a kill leaves", () => {
     return `${ruling(judged, trial)} ${JSON.stringify([routeTallies(judged), routeNotes(judged)])}`;
   };
 
-  test("is asked about by name, also in a log that the service reads", () => {
-    expect(withStatus("running")).toMatch(/^question .*sync_history.tila.*running.*no finished request/);
+  test.each(["running", "releasing_lost_items"])("is asked about as %s, also in a log that is read", (status) => {
+    expect(withStatus(status)).toMatch(new RegExp(`^question .*sync_history.tila.*${status}.*no finished request`));
   });
 
   test("is named in a note if nothing reads the log", () => {
     expect(withStatus("running", ["sync_history"])).toMatch(/^note log .*running.*no finished request/);
   });
 
-  test.each(["failed", "interrupted", "done"])("is right if a recovery has made it %s", (status) => {
+  test.each(["failed", "done"])("is right if a recovery has made it %s", (status) => {
     expect(withStatus(status)).toMatch(/^note log (?!.*no finished)/);
   });
 });

@@ -6,8 +6,6 @@ import { isState } from "../../../model/run/usual-names.ts";
 import { saysFailed } from "./failed-tries.ts";
 
 const WORD = /^(?!true$|false$)\p{L}[\p{L} _.-]*$/u;
-/** A recovery job may end the work with such a status. */
-const GIVEN_UP = /abort|interrupt|timed?.?out|crash|dead|lost|orphan|revers|refund|rolled|released/i;
 
 export interface StrandedStatus {
   /** The column, such as `exports.status`. */
@@ -39,7 +37,7 @@ export function strandedStatusIn(
   return columns.flatMap((column) => {
     const [what, value] = [`${place}.${column}`, cells[column] ?? ""];
     const isStatus = (one: string): boolean => WORD.test(one) || (isState(column) && isNumeric(one));
-    if (!isStatus(value) || GIVEN_UP.test(value) || what in facts.varying) return [];
+    if (!isStatus(value) || what in facts.varying) return [];
     const usual = finished.flatMap((one) => [one.cells[column] ?? [], one.was?.[column] ?? []].flat());
     if (usual[0] === undefined || !usual.every(isStatus) || usual.includes(value)) return [];
     const found = `${valueInWords(value)}, which no finished request leaves behind`;
