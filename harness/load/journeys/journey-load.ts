@@ -219,6 +219,7 @@ function notesOf(load: JourneyLoad): readonly string[] {
       Boolean(stage.running.restarts?.length) &&
       `${counted(signedOut, "user")} may have lost their session in a restart. A load does not sign in again, so it did not test their retries: \`idemproof run\` does`,
     plan.mix.mismatches > 0 && "a journey sends no other payload under a used key: `idemproof run` does",
+    "a load does not test races between flows: `idemproof run` does",
     Object.values(stage.target.file.journeys ?? {}).some((one) => contractOfJourney(stage.target, one)) &&
       "a load of a journey does not check `contract`: `idemproof run` does",
     plan.shard.count > 1 &&

@@ -44,6 +44,7 @@ test(
     expect(states).toMatchObject({ errors: "limit", user: "limit" });
     const errors = report.routes?.[0]?.cells?.find(({ situation }) => situation === "errors");
     expect(errors?.trials.map(({ result }) => result)).toContain("right");
+    expect(JSON.stringify(report)).toContain("`fuzz` does not test races between flows");
     expect(code).toBe(0);
   },
   TIMEOUT_MS,

@@ -150,6 +150,7 @@ export class JourneySearch {
     omitted.add(
       `\`fuzz\` played ${counted(this.#count, "sequence")} of ${this.#journey.name}. \`run\` plays each single trial`,
     );
+    omitted.add("`fuzz` does not test races between flows: `idemproof run` does");
     if (this.#count === 0 && routes.length > 0) obstacles.add(this.#open.length > 0 ? NO_TIME : NO_POINT);
   }
 }
