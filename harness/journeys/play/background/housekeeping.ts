@@ -36,14 +36,15 @@ interface Observation {
 
 /** Records a finished statement, and returns whether it was background housekeeping. */
 export function noteStatement(polls: Polls, name: string, statement: Statement, seen: Observation): boolean {
-  const { result, mayBeAsked } = seen;
+  const { process, at, result, identity, mayBeAsked } = seen;
   const isFruitless = statement.namesKeys ? NOTHING.includes(result) : rowsIn(result) === 0;
   const isOfQueue = isBookkeeping(statement);
   const hasNoJob = polls.areQueuesEmpty || !(seen.isInJob || seen.hasWaitingWorkers);
   const isChore = isOfQueue && hasNoJob && !mayBeAsked && (isFruitless || result === "OK");
   const isUnasked = seen.isUnasked && (isFruitless || !seen.mayHaveWritten);
-  polls.note(name, statement, { ...seen, isUnasked, isOfQueue, isChore });
-  return polls.has(name) ? polls.isIdle(name, result) : polls.heartbeats.note(name, { ...seen, isFruitless });
+  polls.note(name, statement, { process, at, result, identity, isUnasked, isOfQueue, isChore });
+  if (polls.has(name)) return polls.isIdle(name, result);
+  return polls.heartbeats.note(name, { process, at, result, mayBeAsked, isFruitless });
 }
 
 /** A stable name for a polling statement. Redis EVAL and EVALSHA get the same name, and each polled queue gets its own. */

@@ -28,7 +28,7 @@ interface Seen {
   readonly at: number;
   readonly result: string;
   /** The statement with its values. */
-  readonly identity?: string;
+  readonly identity?: string | undefined;
   /** Whether the first request is still to come. Until then, a single occurrence marks a statement as polling. */
   readonly isUnasked: boolean;
   /** Whether the command touches only the internal keys of a known job queue. */

@@ -5,6 +5,7 @@
  * does. A failure moves no cell, because a trivial one may stand before a serious one.
  */
 
+import { onceFor } from "../../../core/once-for.ts";
 import type { ScenarioChoice } from "../../../model/run/route-choice.ts";
 import { SITUATION_IDS, type SituationId } from "../../../model/run/scorecard.ts";
 import type { Findings } from "../../play/findings.ts";
@@ -42,6 +43,11 @@ const STAGES = {
 /** The cheapest go first. A further turn waits for the first turns of all, and so does the opening of a sign-up. */
 const OPENINGS: readonly SituationId[] = ["at-once", "errors", "races"];
 const SEARCHES = PHASES.filter(({ searches }) => searches);
+
+/** The columns with a phase for which this cell waits. */
+const earlierCellsOf = onceFor(({ follows = [] }: (typeof CELLS)[SituationId]): readonly SituationId[] => [
+  ...new Set(PHASES.flatMap((one) => (follows.includes(one.title) ? one.situation : []))),
+]);
 
 export interface Task {
   readonly phase: ListedPhase;
@@ -156,12 +162,10 @@ export class Agenda {
   chainMsOf(route: string): number {
     const list = this.listOf(route);
     const upTo = (situation: SituationId): number => {
-      const { follows = [] } = CELLS[situation];
-      const earlier = new Set(PHASES.flatMap((one) => (follows.includes(one.title) ? one.situation : [])));
       const msOf = (phase: ListedPhase): number =>
         this.leftMsOf(route, [phase]) / (phase.hasParts ? this.costs.parallel : 1);
       const ownMs = list.openIn(situation).reduce((sum, phase) => sum + msOf(phase), 0);
-      return ownMs + Math.max(0, ...[...earlier].map(upTo));
+      return ownMs + Math.max(0, ...earlierCellsOf(CELLS[situation]).map(upTo));
     };
     return Math.max(...SITUATION_IDS.map(upTo));
   }

@@ -31,7 +31,7 @@ export async function deriveList({ agenda, routes }: Listing, route: JourneyRout
   list.weight = Math.max(list.weight, 1 + urgency);
   list.isLast = urgency < 0 || isPage(request) || run.writesOnlyRecords;
   if (isQuick && hasJob && gets(route, {}, isQuick))
-    for (const one of [...possibleOwnersOf(route, [...routes.values()]), route]) await learnJob(one.run);
+    for (const one of [...earlierRoutes(route, [...routes.values()]).filter(mayOwnJob), route]) await learnJob(one.run);
   const owner = isQuick && hasJob ? await jobOwnerOf(route, [...routes.values()]) : undefined;
   const own = points.filter(({ at }) => !owner || !at.isLate);
   const clean: CleanFacts = {
@@ -42,8 +42,10 @@ export async function deriveList({ agenda, routes }: Listing, route: JourneyRout
     hasKey: hasOwnKey(route),
     calls: own.filter(({ at }) => at.kind === "call").length,
   };
+  // This asks the judge, which is too slow to do for each phase.
+  const getsAll = gets(route, {}, isQuick);
   const sizeOf = (phase: ListedPhase): number => {
-    if (!isPhaseChosen(phase, agenda.choice) || !gets(route, phase, isQuick)) return 0;
+    if (!isPhaseChosen(phase, agenda.choice) || !(getsAll || gets(route, phase, isQuick))) return 0;
     return phase.needsAllRoutes && !agenda.isSurveyed ? UNKNOWN_SIZE : phase.size(clean);
   };
   if (list.sizes.size === 0 && !isPage(request))
@@ -68,11 +70,14 @@ export function gets(
 /** Finds the earlier route that starts the same job, and on which `--quick` tests it. */
 export async function jobOwnerOf(route: JourneyRoute, all: readonly JourneyRoute[]): Promise<JourneyRoute | undefined> {
   const own = all.find(({ run }) => run.name === route.run.name);
-  return own && possibleOwnersOf(own, all).find((one) => haveSameJob(own.run, one.run));
+  return own && earlierRoutes(own, all).find((one) => haveSameJob(own.run, one.run) && mayOwnJob(one));
 }
 
-function possibleOwnersOf(route: JourneyRoute, all: readonly JourneyRoute[]): readonly JourneyRoute[] {
-  const earlier = all.slice(0, Math.max(0, all.indexOf(route)));
-  // A failed repeat explains the later failures of its route, and so may hide those of the job.
-  return earlier.filter((one) => !one.run.facts.notTested && !one.run.hasFailed("repeat") && gets(one, {}, true));
+function earlierRoutes(route: JourneyRoute, all: readonly JourneyRoute[]): readonly JourneyRoute[] {
+  return all.slice(0, Math.max(0, all.indexOf(route)));
+}
+
+/** A failed repeat explains the later failures of its route, and so may hide those of the job. */
+function mayOwnJob(route: JourneyRoute): boolean {
+  return !route.run.facts.notTested && !route.run.hasFailed("repeat") && gets(route, {}, true);
 }
