@@ -10,7 +10,12 @@ async function run(files: Record<string, string>, ...routes: string[]) {
   const flags = ["--quick", "--only", "race", "--json", ...routes.flatMap((route) => ["--route", route])];
   const { stdout } = await idemproof(["run", "target.yaml", ...flags], { directory });
   const report: Report = JSON.parse(stdout);
-  return { directory, stdout, violations: report.invariants.flatMap((one) => one.violations) };
+  return {
+    directory,
+    stdout,
+    routes: report.routes ?? [],
+    violations: report.invariants.flatMap((one) => one.violations),
+  };
 }
 
 test("flows that trust their early step fail, also in a replay, and shorter-flow-failed spares the longer ones", async () => {
@@ -33,7 +38,17 @@ test("a waiting list, a lost discount, a refusal, a later refusal, and an optimi
   const { violations, stdout } = await run(flowsProject(true));
   expect(violations).toEqual([]);
   expect(stdout).toContain("a whole second flow with 29 more rows in enrolments");
-  expect(stdout).not.toContain("no second flow ran");
+  expect(stdout).not.toMatch(/no second flow ran|staleRead/);
+});
+
+test("broken flows whose fields have unknown names get no tick", async () => {
+  const renamed = (text: string) => text.replace("({ free:", "({ frei:").replaceAll(/(?<=as |\)\.)next/g, "folgende");
+  const files = Object.entries(flowsProject(false)).map(([name, text]) => [name, renamed(text)]);
+  const { routes } = await run(Object.fromEntries(files), "/enrol", "POST /bills");
+  const reasonOf = (name: string) =>
+    routes.find(({ route }) => route === name)?.cells?.find(({ situation }) => situation === "races")?.reason;
+  expect(reasonOf("POST /courses/:id/enrol")).toContain("`frei` of GET /courses/:id may show that there is no room");
+  expect(reasonOf("POST /bills")).toContain("keeps its `number`, although `folgende` of GET /bills/next has changed");
 });
 
 test("stale-read-allowed: the owner can accept such a flow", async () => {

@@ -4,15 +4,14 @@ import { grouped } from "../../core/grouped.ts";
 import { answerLine } from "../../model/run/answer-line.ts";
 import type { AskedGap, BoundKind } from "../../model/run/effect-bound.ts";
 import { BOUND_NAMES, BOUND_SETTINGS, breachOf, lastingWorkIn } from "../../model/run/effect-bound.ts";
-import { breachOfFlows, type FlowEnd, flowEndOf } from "../../model/run/flows.ts";
+import { breachOfFlows, type FlowEnd } from "../../model/run/flows.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { Finding } from "./finding.ts";
 
 /** Describes the breach of a trial's bound. Only a success can lose its work, but any request can do too much. */
 export function breachIn({ end }: RouteTrial): Finding | null {
-  const { bound, responses, changes, hasLookedUp } = end;
-  const flows = flowEndOf(end);
+  const { bound, responses, changes, hasLookedUp, flows } = end;
   if (flows) return findingOfFlows(flows);
   if (bound === undefined) return null;
   const hasFailed = responses.some(({ reading }) => reading !== "success");

@@ -26,6 +26,8 @@ export interface FlowEnd {
   readonly booked: { readonly interleaved: number; readonly inTurn: number };
   /** The columns in which both have stored one value, and two in turn. */
   readonly doubled: readonly string[];
+  /** What may be wrong, although no name of a column says so. It allows neither a failure nor a tick. */
+  readonly doubt?: string;
   /** The route that has refused one of the flows after its booking. */
   readonly refusedLaterBy?: string;
   /** The route of the early step. */
@@ -38,8 +40,4 @@ export function breachOfFlows({ booked, doubled, refusedLaterBy, early }: FlowEn
   if (booked.interleaved > booked.inTurn) return `two customers both book after ${early}, where only one can in turn`;
   if (doubled.length > 0) return `two customers get the same ${doubled.join(" and ")} after ${early}`;
   return undefined;
-}
-
-export function flowEndOf(end: object): FlowEnd | undefined {
-  return (end as { readonly flows?: FlowEnd }).flows;
 }

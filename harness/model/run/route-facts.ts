@@ -4,6 +4,7 @@ import type { Source } from "../../core/source-line.ts";
 import type { RepeatEffect } from "../target/journeys.ts";
 import type { RouteAnswer, Scope } from "../target/route-answer.ts";
 import type { EffectBound } from "./effect-bound.ts";
+import type { FlowEnd } from "./flows.ts";
 import type { RouteKey } from "./key-checks.ts";
 import type { KeyLife } from "./key-life.ts";
 import type { ObjectStates } from "./object-states.ts";
@@ -300,6 +301,8 @@ export interface TrialEnd {
   readonly expects?: readonly (readonly string[])[];
   /** Copied from the plan: judges the trial in place of a baseline. */
   readonly bound?: EffectBound;
+  /** For two interleaved flows: judges the trial in place of its bound. */
+  readonly flows?: FlowEnd;
   /** For a trial with a bound: the service has made more lookups at providers than in its baseline. */
   readonly hasLookedUp?: true;
   /** The trial's breakpoint was in background work, after the response. */

@@ -5,7 +5,8 @@
 import { snakeCased } from "../target/secret-names.ts";
 import { baseNameOf, FILE_TABLE, isFile } from "./writes.ts";
 
-const words = (alternatives: string): RegExp => new RegExp(`(^|_)(${alternatives})(s|es)?($|_)`);
+/** Matches a name in snake case that has one of these words or its plural. */
+export const words = (alternatives: string): RegExp => new RegExp(`(^|_)(${alternatives})(s|es)?($|_)`);
 
 const KEY_TABLE = /idempot|dedup|(^|_)inbox|(^|_)processed_(message|event|webhook|request)|^(keys|claims)$/;
 /** Names of tables that hold no business effect, unless the response refers to one of their rows. */

@@ -14,17 +14,18 @@ import { onceFor } from "../../../../core/once-for.ts";
 import { answerLine } from "../../../../model/run/answer-line.ts";
 import { implied, impossible } from "../../../../model/run/candidates.ts";
 import { BOUND_SETTINGS } from "../../../../model/run/effect-bound.ts";
-import { type FlowPlan, flowEndOf, type SecondCustomer } from "../../../../model/run/flows.ts";
+import type { FlowPlan, SecondCustomer } from "../../../../model/run/flows.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import { flowSendersOf } from "../../../play/steps/flow-steps.ts";
 import { answerOf } from "../../experiments/bounds/answers.ts";
 import { atLimit, limitsOfFlows } from "../../experiments/flows/flow-limits.ts";
+import { bookedInTurn, type ReadyFlows } from "../../experiments/flows/flow-orders.ts";
 import { type Flow, flowOf, flowsTo } from "../../experiments/flows/flows.ts";
 import { memberOf } from "../../experiments/flows/running-flow.ts";
 import { isFartherThan, secondCustomersOf } from "../../experiments/flows/second-customers.ts";
-import { bookedInTurn, interleave, type ReadyFlows, readyFlows, storyOf } from "../../experiments/flows/two-flows.ts";
+import { interleave, readyFlows, storyOf } from "../../experiments/flows/two-flows.ts";
 import { recordingOf } from "../../experiments/rivals/recording.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
 import { conflictFactsOf } from "./pairs.ts";
@@ -33,6 +34,13 @@ const FLOWS_MAX = { quick: 8, whole: 40 };
 
 const IS_ALLOWED = impossible("stale-read-allowed", "the target file lets this route trust its earlier steps");
 const HAS_FAILED = implied("shorter-flow-failed", "a shorter flow to this request has failed");
+
+interface FlowResult {
+  readonly hasFailed?: true;
+  /** Why no second flow has run. */
+  readonly problem?: string | undefined;
+  readonly doubt?: string | undefined;
+}
 
 export const flowsOf = onceFor((route: JourneyRoute) => flowsTo(route.request, conflictFactsOf(route)));
 
@@ -47,9 +55,10 @@ export const tryFlows: Phase = async (route, { isQuick }) => {
   for (const flow of candidates.cut(flowsOf(route), { situation: "races", most, what: "flows to a route", idOf })) {
     const name = { situation: "races", id: idOf(flow) } as const;
     if (rule) candidates.settle(name, rule);
-    const { hasFailed, problem } = rule ? {} : await tryFlow(route, flow);
+    const { hasFailed, problem, doubt } = rule ? {} : await tryFlow(route, flow);
     if (hasFailed) rule = HAS_FAILED;
     else if (problem) candidates.leaveOpen(name, `no second flow ran after ${flow.early.route}: ${problem}`);
+    else if (doubt) candidates.leaveOpen(name, `${doubt}. ${adviceFor(route)}`);
   }
 };
 
@@ -66,10 +75,9 @@ export async function prepareFlows(route: JourneyRoute, { steps, second, edit }:
     throw new Failure("usage", `the flow from ${flow.early.name} no longer works, because ${two}: run all of it again`);
 }
 
-async function tryFlow(route: JourneyRoute, flow: Flow): Promise<{ hasFailed?: true; problem?: string | undefined }> {
+async function tryFlow(route: JourneyRoute, flow: Flow): Promise<FlowResult> {
   const recording = recordingOf(route);
-  const [problems, whole]: [string[], SecondCustomer[]] = [[], []];
-  let hasRun = false;
+  const [problems, whole, played]: [string[], SecondCustomer[], ReadyFlows[]] = [[], [], []];
   for (const second of secondCustomersOf(flow, recording)) {
     if (whole.some((other) => isFartherThan(second, other, recording))) continue;
     const two = await ready(route, storyOf(flow, second), () => readyFlows(route, flow, second));
@@ -79,7 +87,7 @@ async function tryFlow(route: JourneyRoute, flow: Flow): Promise<{ hasFailed?: t
     }
     const result = await trySplits(two);
     if (result === "failed") return { hasFailed: true };
-    hasRun = true;
+    played.push(two);
     // The flows may have met in a cart that only one customer would share, so a farther customer follows.
     if (result === "both") whole.push(second);
     else if (bookedInTurn(two) === 2) continue;
@@ -89,7 +97,7 @@ async function tryFlow(route: JourneyRoute, flow: Flow): Promise<{ hasFailed?: t
       if ((await trySplits(last)) === "failed") return { hasFailed: true };
     }
   }
-  return hasRun ? {} : { problem: problems.at(-1) };
+  return played.length > 0 ? { doubt: played.flatMap(({ doubts }) => [...doubts])[0] } : { problem: problems.at(-1) };
 }
 
 /** The second flow runs right after the early step, and right before the last one. A step between them may hold a place. */
@@ -98,7 +106,9 @@ async function trySplits(two: ReadyFlows): Promise<"failed" | "both" | "one"> {
   for (const split of new Set([two.flow.steps.length - 1, 1])) {
     const played = await two.route.run.try(planOf(two, split));
     if (played?.review.level === "failure") return "failed";
-    hasBoth &&= played !== null && flowEndOf(played.play.end)?.booked.interleaved === 2;
+    const { booked, doubt, refusedLaterBy } = played?.play.end.flows ?? {};
+    if (doubt && !refusedLaterBy) two.doubts.add(doubt);
+    hasBoth &&= booked?.interleaved === 2;
   }
   return hasBoth ? "both" : "one";
 }
@@ -113,7 +123,7 @@ async function ready({ run }: JourneyRoute, id: string, build: () => Promise<Rea
   if (typeof two === "string") return two;
   flowSendersOf(run.plays).set(two.story, async (play, { split }) => {
     const flows = await interleave(two, play, split);
-    Object.assign(play.end, { flows });
+    if (flows) play.end.flows = flows;
     await play.look();
     return flows !== undefined;
   });
@@ -124,7 +134,6 @@ function planOf({ route, flow: { steps, places }, second, story, edit }: ReadyFl
   const first = steps.map((step) => memberOf(step, "first"));
   const members = first.toSpliced(split, 0, ...steps.map((step) => memberOf(step, "second")));
   const names = steps.map(({ name }) => name);
-  const line = answerLine(route.run.facts, "staleRead", BOUND_SETTINGS.staleRead.lenient);
   return sequenceTrial("variation", members, {
     story,
     phrases: names.toSpliced(split, 0, `a whole second flow${edit ? ` ${edit.words}` : ""}`),
@@ -134,7 +143,11 @@ function planOf({ route, flow: { steps, places }, second, story, edit }: ReadyFl
       kind: "staleRead",
       effects: places.map((place) => ({ place })),
       words: "two flows end as in neither order",
-      advice: `If you intend that, add \`${line}\``,
+      advice: adviceFor(route),
     },
   });
+}
+
+function adviceFor({ run }: JourneyRoute): string {
+  return `If you intend that, add \`${answerLine(run.facts, "staleRead", BOUND_SETTINGS.staleRead.lenient)}\``;
 }

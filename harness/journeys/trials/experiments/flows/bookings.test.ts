@@ -31,6 +31,17 @@ test.each<[string, readonly Write[], readonly Write[], boolean]>([
   expect(booksAsAlone(bookingOf(second), bookingOf(first), bookingOf(first), STRICT)).toBe(expected);
 });
 
+test.each<[string, readonly Write[], readonly Write[], boolean]>([
+  ["an order with the next platz", [order("1", { platz: "1" })], [order("2", { platz: "2" })], true],
+  ["a counter that is named like a version", [page(1)], [page(2)], true],
+  ["a place on the waiting list", [order("1")], [order("2", { status: "waiting" })], false],
+  ["an order that leaves the coupon alone", [order("1"), card(1, 0)], [order("2", { total: "1000" })], false],
+])("whether %s may be a second booking under other names", (_, first, second, expected) => {
+  const books = (leeway = {}) =>
+    booksAsAlone(bookingOf(second), bookingOf(first), bookingOf(first), { ...STRICT, ...leeway });
+  expect([books(), books({ ignoresNames: true, hasOtherPrice: true })]).toEqual([false, expected]);
+});
+
 test("a flag that the other flow has set does not hide a second booking", () => {
   const alone = bookingOf([order("1"), ["coupons", "7", { used: "true" }, { used: "false" }]]);
   expect(booksAsAlone(bookingOf([order("2")], { used: "true" }), alone, alone, STRICT)).toBe(true);
@@ -63,4 +74,5 @@ test.each([
   ) as [Booking, Booking, Booking];
   expect(doubledColumns([one, same], [one, other])).toEqual(isWrong ? [`orders.${column}`] : []);
   expect(doubledColumns([one, other], [one, other])).toEqual([]);
+  expect(doubledColumns([one, same], [one, other], { ignoresNames: true })).toHaveLength(Number(value !== next));
 });

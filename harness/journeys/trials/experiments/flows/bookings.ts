@@ -1,4 +1,7 @@
-/** Compares what the last steps of two flows have written. */
+/**
+ * Compares what the last steps of two flows have written. A failure needs a column whose name fits. Each comparison can
+ * also ignore names, so that an unusual name gives a dash instead of a tick.
+ */
 
 import { isId } from "../../../../actions/origins.ts";
 import type { Slot } from "../../../../actions/slots.ts";
@@ -6,7 +9,7 @@ import { likenessOf } from "../../../../actions/value-sources.ts";
 import { WHOLE_TIME } from "../../../../core/timestamps.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Row } from "../../../../model/run/store-state.ts";
-import { isState } from "../../../../model/run/usual-names.ts";
+import { isState, words } from "../../../../model/run/usual-names.ts";
 import { snakeCased } from "../../../../model/target/secret-names.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";
@@ -24,14 +27,15 @@ export interface Booking {
   rowAt(at: Pick<ChangedRow, "place" | "id">): Row | undefined;
 }
 
-interface Leeway {
+export interface Leeway {
   /** Whether the column differs between equal plays. */
   varies(place: string, column: string): boolean;
   /** Accepts other amounts, if the flow writes all of its usual rows. */
   readonly hasOtherPrice?: boolean;
+  /** Any number may be a serial number or a counter, and any column may name an owner. */
+  readonly ignoresNames?: boolean;
 }
 
-const words = (list: string): RegExp => new RegExp(`(^|[_/])(${list})s?($|[_/])`);
 const SERIAL = words("seq|sequence|serial|nr|num|seat|slot|position|rank|ticket");
 const RUNNING = words("balance|remaining|left|before|after|stock|count|available|free");
 const OWNER = words("by|to|owner|holder");
@@ -53,6 +57,7 @@ export function booksAsAlone(booking: Booking, alone: Booking, other: Booking | 
     otherCells(row, usual).every(({ column, value, expected }) => {
       if (leeway.varies(row.place, column)) return true;
       if (value === null || expected === null) return false;
+      if (leeway.ignoresNames && isNumeric(value) && isNumeric(expected)) return true;
       // A debit that stops at 0 hides the overdraft.
       if (!leeway.hasOtherPrice && Number(value) === 0 && stepIn(usual, column) < 0 && ofOther(row)) return true;
       if (leeway.hasOtherPrice && Number(value) * Number(expected) > 0 && !isState(column)) return true;
@@ -69,7 +74,8 @@ export function booksAsAlone(booking: Booking, alone: Booking, other: Booking | 
     else if (leeway.hasOtherPrice || !usual.before || !isLike({ ...usual, before: now, after: now }, usual))
       return false;
   }
-  return ![...unmatched].some(ofOther) && booking.rows.some((row) => !unmatched.has(row) && addsTo(row, ofOther(row)));
+  const isAdded = (row: ChangedRow): boolean => !unmatched.has(row) && addsTo(row, ofOther(row), leeway);
+  return ![...unmatched].some(ofOther) && booking.rows.some(isAdded);
 }
 
 /** The cells that neither end as usual, nor move by the usual amount. */
@@ -83,15 +89,15 @@ function otherCells(row: ChangedRow, usual: ChangedRow) {
 }
 
 /** On a row that the other flow has written too, a booking moves a number further, or takes over what was free. */
-function addsTo(row: ChangedRow, theirs: ChangedRow | undefined): boolean {
+function addsTo(row: ChangedRow, theirs: ChangedRow | undefined, { ignoresNames }: Leeway): boolean {
   if (theirs === undefined) return true;
   return Object.entries(row.after ?? {}).some(([column, value]) => {
-    const [name, step] = [snakeCased(column), stepIn(row, column)];
+    const [name, step] = [nameOf(column), stepIn(row, column)];
     const isTakenOver = theirs.before?.[column] === null && row.before?.[column] !== value;
     const theirStep = theirs.before ? stepIn(theirs, column) : Number(theirs.after?.[column]);
-    return (
-      (isTakenOver && (isId(column) || OWNER.test(name))) || (step !== 0 && step === theirStep && !VERSION.test(name))
-    );
+    const isMoved = step !== 0 && step === theirStep;
+    if (ignoresNames) return isTakenOver || isMoved;
+    return (isTakenOver && (isId(column) || OWNER.test(name))) || (isMoved && !VERSION.test(name));
   });
 }
 
@@ -102,11 +108,12 @@ function addsTo(row: ChangedRow, theirs: ChangedRow | undefined): boolean {
 export function doubledColumns(
   now: readonly [Booking, Booking],
   inTurn: readonly [Booking, Booking],
+  { ignoresNames }: Pick<Leeway, "ignoresNames"> = {},
 ): readonly string[] {
   const [[first, second], [firstInTurn, secondInTurn]] = [now, inTurn];
   const sites = second.rows.flatMap((row) =>
     Object.entries(cellsOf(row.after ?? {})).flatMap(([column, value]) => {
-      if (value === null || !mayName(column, value, second.wasGiven(value))) return [];
+      if (value === null || !(ignoresNames || mayName(column, value, second.wasGiven(value)))) return [];
       const holders = ({ rows }: Booking) =>
         rows.filter(({ place, after = {} }) => place === row.place && cellsOf(after)[column] === value);
       const isTwice = holders(first).some((one) => one.id !== row.id && second.rowAt(one) !== undefined);
@@ -120,11 +127,16 @@ export function doubledColumns(
 
 /** Whether the value may tell one object from another, as a number or a seat does. */
 function mayName(column: string, value: string, wasGiven: boolean): boolean {
-  const name = snakeCased(column);
+  const name = nameOf(column);
   if ([SEEN, VERSION, RUNNING].some((one) => one.test(name)) || /^-?\d*\.\d+$/.test(value)) return false;
   // A slot begins at a full minute. Two clock readings may be equal by chance.
   if (WHOLE_TIME.test(value)) return /:00(\.0+)?(Z|[+-].*)?$/.test(value) && !/creat|updat|expir|issu|until/.test(name);
   return wasGiven || isId(column) || SERIAL.test(name) || (/\d/.test(value) && !isNumeric(value));
+}
+
+/** The column may be a path into JSON. */
+function nameOf(column: string): string {
+  return snakeCased(column).replaceAll("/", "_");
 }
 
 function isSent({ sent }: Booking, column: string, cell: string): boolean {
@@ -133,7 +145,7 @@ function isSent({ sent }: Booking, column: string, cell: string): boolean {
 
 /** Two equal bookings differ in their ids, times, and running sums, but not in a state or an amount. */
 function mayDiffer({ table }: ChangedRow, column: string, value: string): boolean {
-  const name = snakeCased(column);
+  const name = nameOf(column);
   if (isId(column) || table.key.includes(column) || table.types?.[column] === "id" || WHOLE_TIME.test(value))
     return true;
   return isNumeric(value) ? [SERIAL, RUNNING, VERSION].some((one) => one.test(name)) : !WORD.test(value);

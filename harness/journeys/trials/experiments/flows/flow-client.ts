@@ -9,11 +9,10 @@ import type { Responded } from "../../../../model/target/operation.ts";
 import { snakeCased } from "../../../../model/target/secret-names.ts";
 import { holds } from "../../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
-import { copyOf, UNUSED_KEY, withCredentialsOf, withNewKey } from "../requests/variants.ts";
+import { clientCopyOf, takeValues } from "../rivals/client-copies.ts";
 import type { Recording } from "../rivals/recording.ts";
-import { filledRequest } from "../rivals/rival-client.ts";
 import type { Flow } from "./flows.ts";
-import { givenValue } from "./given-values.ts";
+import { givenValue, unlinkedOffer } from "./given-values.ts";
 
 const PERSON = /^(full_|first_|last_)?name$|user|customer|guest|member|buyer|client|patient|student|mail|phone|session/;
 
@@ -69,10 +68,7 @@ export class FlowClient {
   }
 
   take(step: JourneyRequest, response: Responded): void {
-    for (const taken of this.#recording.actionOf(step).takes) {
-      const value = takenText(replyOf(response), taken);
-      if (value !== null) this.#values.set(taken, value);
-    }
+    takeValues(this.#recording, step, response, this.#values);
     this.#heard.unshift([step, response]);
   }
 
@@ -81,24 +77,32 @@ export class FlowClient {
     return this.#recording.actionOf(step).uses.some((use) => this.#given(step, use) === value);
   }
 
+  /** Describes a number that the step sends as recorded, although the client may have copied it from one of these reads. */
+  mayHaveCopied(step: JourneyRequest, reads: readonly JourneyRequest[]): string | undefined {
+    const kept = this.#recording
+      .actionOf(step)
+      .uses.filter((use) => !("source" in use.variable) && this.#given(step, use) === undefined);
+    return this.#heard.flatMap(([giver, response]) =>
+      kept.flatMap((use) => {
+        const field = reads.includes(giver) && unlinkedOffer(giver, use, response);
+        return field
+          ? `a flow keeps its \`${use.slot.name}\`, although \`${field}\` of ${giver.route} has changed`
+          : [];
+      }),
+    )[0];
+  }
+
   /** Undefined if a response has not offered a value that the step needs, such as a free slot. */
   copyOf(step: JourneyRequest): JourneyRequest | undefined {
-    const [recording, second] = [this.#recording, this.#second];
-    const { uses } = recording.actionOf(step);
+    const { uses } = this.#recording.actionOf(step);
     if (uses.some((use) => use.slot.kind !== "header" && this.#given(step, use) === null)) return undefined;
-    const textOf = (use: Use): string => this.#given(step, use) ?? this.#values.get(use.variable) ?? use.recorded;
-    const filled = filledRequest(recording, step, textOf);
-    const user =
-      second?.customerOf && recording.haveOneCustomer(step, second.replaces) && recording.named(second.customerOf);
-    const request = user
-      ? withCredentialsOf({ ...user, request: filledRequest(recording, user, textOf) }, filled)
-      : filled;
-    const ofKey = uses.find(({ recorded }) => recorded === step.key);
-    const copy = { ...step, request, key: ofKey ? textOf(ofKey) : step.key };
-    const isIssued = ofKey !== undefined && ("source" in ofKey.variable || this.#given(step, ofKey) !== undefined);
-    if (second && step.key !== undefined && copy.key === step.key && !isIssued)
-      return { ...step, ...withNewKey(copy, UNUSED_KEY) };
-    return request === step.request ? step : { ...step, ...copyOf(copy, "again", request) };
+    return clientCopyOf(this.#recording, step, {
+      customerOf: this.#second?.customerOf,
+      replaces: this.#second?.replaces ?? step,
+      isNewOperation: this.#second !== undefined,
+      textOf: (use) => this.#given(step, use) ?? this.#values.get(use.variable) ?? use.recorded,
+      isGiven: (use) => this.#given(step, use) !== undefined,
+    });
   }
 
   #given(step: JourneyRequest, use: Use): string | null | undefined {

@@ -9,8 +9,9 @@ import { stepIn } from "../limits/moves.ts";
 import { limitsOf } from "../limits/route-limits.ts";
 import { editOf } from "../limits/stored-edits.ts";
 import { editedState, type Stored, storedIn, writeEdit } from "../limits/stored-probe.ts";
+import { bookedIn, bookedInTurn, noteUnread, type ReadyFlows } from "./flow-orders.ts";
 import { memberOf, type RunningFlow } from "./running-flow.ts";
-import { bookedIn, bookedInTurn, inTurn, type ReadyFlows, withOrders } from "./two-flows.ts";
+import { inTurn, withOrders } from "./two-flows.ts";
 
 export async function limitsOfFlows(two: ReadyFlows): Promise<readonly StoredEdit[]> {
   const { route, flow } = two;
@@ -42,6 +43,7 @@ export async function atLimit(two: ReadyFlows, edit: StoredEdit): Promise<ReadyF
 async function roomAt(two: ReadyFlows, { numbers }: Stored, positions: Positions): Promise<Room> {
   const order = await inTurn(two, "first", () => writeEdit(two.route.run.plays.target, numbers, positions));
   if (order[0].exchanges.length === 0 || order.some(({ isUndecided }) => isUndecided)) return "unknown";
+  noteUnread(two, order);
   return (["none", "one", "both"] as const)[bookedIn(two, order)] ?? "unknown";
 }
 

@@ -49,6 +49,11 @@ test("a deposit begins no flow of a payment", () => {
   expect(flowsIn({ ...move("/open", "0"), reads: [] }, move("/deposit", "50"), move("/pay", "40"))).toEqual([]);
 });
 
+test("a step that only counts the edits of a row is no deposit", () => {
+  const edit = (path: string, stand: string) => ({ path, reads: ["carts"], writes: { carts: { id, stand } } });
+  expect(flowsIn({ ...edit("/open", "0"), reads: [] }, edit("/check", "1"), edit("/pay", "2"))).toHaveLength(1);
+});
+
 test("a check that opens a session begins a flow", () => {
   const token = "session-0123456789";
   const check = { path: "/start", reads: ["seats"], reply: { token }, writes: { wizards: { id: token } } };

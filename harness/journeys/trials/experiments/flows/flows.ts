@@ -75,14 +75,19 @@ function givesRowTo(one: JourneyRequest, last: JourneyRequest): boolean {
 /** A deposit only moves a number that a payment moves too. It is a whole operation, and races with the payment as a pair. */
 function funds(one: JourneyRequest, last: JourneyRequest, recording: Recording): boolean {
   if (recording.withSources([last]).includes(one) || givesRowTo(one, last)) return false;
-  const numbersOf = ({ changes }: JourneyRequest) =>
+  const stepsOf = ({ changes }: JourneyRequest) =>
     changes.flatMap(({ place, was = {}, cells }) =>
-      Object.keys(was).flatMap((column) =>
-        was[column] !== null && Number(cells[column]) - Number(was[column]) ? `${place}.${column}` : [],
-      ),
+      Object.keys(was).flatMap((column) => {
+        const step = was[column] !== null && Number(cells[column]) - Number(was[column]);
+        return step ? { site: `${place}.${column}`, step } : [];
+      }),
     );
-  const isShared = (site: string): boolean => numbersOf(last).includes(site) && !/version|revision/i.test(site);
-  return numbersOf(one).some(isShared);
+  // A number that both raise by 1 may only count the edits of its row.
+  return stepsOf(one).some(
+    ({ site, step }) =>
+      !/version|revision/i.test(site) &&
+      stepsOf(last).some((other) => other.site === site && (step !== 1 || other.step !== 1)),
+  );
 }
 
 /** Whether a request without an effect prepares a step of its customer: it comes right before it, or shares a value with it. */

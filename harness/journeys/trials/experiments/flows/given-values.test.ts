@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { exactRequest } from "../../../../actions/request/exact-request.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
-import { givenValue, saysNoRoom } from "./given-values.ts";
+import { givenValue, signOfNoRoom, unlinkedOffer } from "./given-values.ts";
 
 function responseOf(body: unknown): Responded {
   const text = typeof body === "string" ? body : JSON.stringify(body);
@@ -25,14 +25,28 @@ test.each<[string, string, unknown, unknown, string | null | undefined]>([
   );
 });
 
-test.each<[string, unknown, unknown, boolean]>([
+test.each<[string, unknown, unknown, boolean | undefined]>([
   ["seatsLeft", 3, 0, true],
-  ["seatsLeft", 3, 1, false],
+  ["seatsLeft", 3, 1, undefined],
   ["available", true, false, true],
   ["soldOut", false, true, true],
   ["canBook", true, false, true],
   ["canDelete", true, false, false],
   ["stock", 3, 0, false],
-])("whether %s, going from %s to %s, stops a client", (name, was, now, expected) => {
-  expect(saysNoRoom(responseOf({ [name]: was }), responseOf({ [name]: now }), "POST /bookings")).toBe(expected);
+  ["ausgebucht", false, true, false],
+  ["ausgebucht", false, false, undefined],
+])("whether %s, going from %s to %s, stops a client or only raises a doubt", (name, was, now, isClear) => {
+  const sign = signOfNoRoom(responseOf({ [name]: was }), responseOf({ [name]: now }), "POST /bookings");
+  expect(sign?.isClear).toBe(isClear);
+});
+
+test.each<[unknown, unknown, string | undefined]>([
+  [{ folgende: 1 }, { folgende: 2 }, "folgende"],
+  [{ folgende: 1 }, { folgende: 1 }, undefined],
+  [{ nummer: 1 }, { nummer: 2 }, undefined],
+])("a client that sent the nummer 1 after %j, and now gets %j, may have copied %s", (recorded, now, expected) => {
+  const request = exactRequest("GET", "/form", [], Buffer.from(""));
+  const use = { slot: { kind: "field", name: "nummer", value: "1" }, recorded: "1" } as const;
+  const giver = { route: "GET /form", request, response: responseOf(recorded) };
+  expect(unlinkedOffer(giver, use, responseOf(now))).toBe(expected);
 });

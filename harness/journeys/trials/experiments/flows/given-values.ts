@@ -10,6 +10,7 @@ import type { Use } from "../../../../actions/recorded-actions.ts";
 import { slotsIn } from "../../../../actions/templates.ts";
 import { likenessOf } from "../../../../actions/value-sources.ts";
 import { onceFor } from "../../../../core/once-for.ts";
+import { words } from "../../../../model/run/usual-names.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
 import { snakeCased } from "../../../../model/target/secret-names.ts";
 import { valuesOf } from "../../../play/responses/readings.ts";
@@ -18,7 +19,6 @@ import type { JourneyRequest } from "../../../record/journey-requests.ts";
 type Giver = Pick<JourneyRequest, "request" | "response" | "route">;
 type Sent = Pick<Use, "slot" | "recorded">;
 
-const words = (list: string): RegExp => new RegExp(`(^|_)(${list})($|_)`);
 const PROPOSAL = words("next|suggested|proposed|first");
 const ROOM = words("free|available|availability|remaining|left|vacant|vacancies");
 const YES = /(^|_)(free|available|vacant|ok|allowed|valid|eligible|bookable|in_stock|has_(room|space|capacity))$/;
@@ -54,16 +54,32 @@ export function givenValue(giver: Giver, use: Sent, now: Responded): string | nu
   return valueIn(replyOf(now), offer.source) ?? list[0]?.value ?? null;
 }
 
-/** Whether a success now says that there is no room for `action`, as `"free": 0` or `"available": false` do. */
-export function saysNoRoom(recorded: Responded, now: Responded, action: string): boolean {
+/**
+ * The field by which a success may now say that there is no room for `action`: a flag has flipped, or a number is used up.
+ * `isClear` if its name says so, as in `"free": 0` or `"available": false`.
+ */
+export function signOfNoRoom(recorded: Responded, now: Responded, action: string) {
   const values = valuesOf(now);
-  return [...valuesOf(recorded)].some(([field, was]) => {
-    const [name, value] = [snakeCased(field.replace(/.*\//, "")), values.get(field)];
+  const signs = [...valuesOf(recorded)].flatMap(([path, was]) => {
+    const [field, value] = [path.replace(/.*\//, ""), values.get(path)];
+    const name = snakeCased(field);
     const isPermission = name.startsWith("can_") && action.toLowerCase().includes(name.slice(4, 8));
-    if (was === "true") return value === "false" && (YES.test(name) || isPermission);
-    if (was === "false") return value === "true" && NO.test(name);
-    return ROOM.test(name) && Number(was) > 0 && Number(value) <= 0;
+    if (was === "true" && value === "false") return { field, isClear: YES.test(name) || isPermission };
+    if (was === "false" && value === "true") return { field, isClear: NO.test(name) };
+    return Number(was) > 0 && Number(value) <= 0 ? { field, isClear: ROOM.test(name) } : [];
   });
+  return signs.find(({ isClear }) => isClear) ?? signs[0];
+}
+
+/** The field that had the number of `use` in the recording, and has another one `now`, although no name links the two. */
+export function unlinkedOffer(giver: Giver, use: Sent, now: Responded): string | undefined {
+  if (use.slot.kind === "header" || givesValueTo(giver, use)) return undefined;
+  if (slotsIn(giver.request).some(({ name, value }) => name === use.slot.name && value === use.recorded))
+    return undefined;
+  return offersOf(giver.response).find(
+    ({ name, value, source }) =>
+      value === use.recorded && !isId(name) && (valueIn(replyOf(now), source) ?? value) !== value,
+  )?.name;
 }
 
 function offerFor({ request, response, route }: Giver, { slot, recorded }: Sent): Offer | undefined {

@@ -11,7 +11,7 @@ import type { JourneyRoute } from "../../journey-route.ts";
 import { sendAs } from "../rivals/send-action.ts";
 import type { Booking } from "./bookings.ts";
 import type { FlowClient } from "./flow-client.ts";
-import { saysNoRoom } from "./given-values.ts";
+import { signOfNoRoom } from "./given-values.ts";
 
 export type Side = "first" | "second";
 
@@ -25,6 +25,10 @@ export class RunningFlow {
   stop: { readonly step: JourneyRequest; readonly problem: string; readonly isRefusal: boolean } | undefined;
   /** Set once the route's own request has succeeded. */
   booking: Booking | undefined;
+  /** What a read has shown that a real client may have acted on, and this one has not. */
+  unread: string | undefined;
+  /** The steps so far that have had no effect. */
+  readonly #reads: JourneyRequest[] = [];
   readonly #route: JourneyRoute;
   readonly #play: Play;
   readonly #client: FlowClient;
@@ -58,8 +62,11 @@ export class RunningFlow {
       return { step, problem: `${step.route} found what was free before`, isRefusal: true };
     // A step that writes may report that it has taken the last place itself.
     const isLook = this.#effectsOf(exchange).length === 0 && step !== route.request;
-    if (isLook && saysNoRoom(step.response, response, route.request.route))
-      return { step, problem: `${step.route} showed no room`, isRefusal: true };
+    const sign = isLook ? signOfNoRoom(step.response, response, route.request.route) : undefined;
+    if (sign?.isClear) return { step, problem: `${step.route} showed no room`, isRefusal: true };
+    if (sign) this.unread ??= `a flow books although \`${sign.field}\` of ${step.route} may show that there is no room`;
+    this.unread ??= this.#client.mayHaveCopied(step, this.#reads);
+    if (isLook) this.#reads.push(step);
     this.#client.take(step, response);
     if (step === route.request) this.booking = this.#bookingOf(exchange);
     return undefined;

@@ -1,7 +1,6 @@
 /** Plays the flows of two customers on one checkpoint: in turn, or with the second inside the first. */
 
 import { breachOfFlows, type FlowEnd, type SecondCustomer } from "../../../../model/run/flows.ts";
-import type { StoredEdit } from "../../../../model/run/rivals.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { Play } from "../../../play/play.ts";
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";
@@ -9,28 +8,17 @@ import type { JourneyRoute } from "../../journey-route.ts";
 import { startBefore } from "../rivals/build-rival.ts";
 import { mayDependOn } from "../rivals/conflicts.ts";
 import { recordingOf } from "../rivals/recording.ts";
-import { booksAsAlone, doubledColumns } from "./bookings.ts";
 import { FlowClient, renewedValues } from "./flow-client.ts";
+import {
+  bookedInTurn,
+  comparedWithTurns,
+  noteUnread,
+  type Order,
+  type ReadyFlows,
+  type TwoFlows,
+} from "./flow-orders.ts";
 import { type Flow, stepsAfter } from "./flows.ts";
 import { RunningFlow, type Side } from "./running-flow.ts";
-
-export interface TwoFlows {
-  readonly route: JourneyRoute;
-  readonly flow: Flow;
-  readonly second: SecondCustomer;
-  readonly clients: Readonly<Record<Side, FlowClient>>;
-  /** The name of their checkpoint. */
-  readonly story: string;
-  readonly edit?: StoredEdit;
-}
-
-/** Both flows in turn. The one that goes first shows what it does alone. */
-export type Order = readonly [RunningFlow, RunningFlow];
-
-export interface ReadyFlows extends TwoFlows {
-  /** By the side that goes first. */
-  readonly orders: Readonly<Record<Side, Order>>;
-}
 
 /** Sends the setup of the second customer, and both orders. Returns the problem if a flow does not work alone. */
 export async function readyFlows(
@@ -61,7 +49,7 @@ export async function readyFlows(
       start = await plays.target.checkpoint();
     });
   plays.checkpoints.set(story, start);
-  return problem ?? withOrders({ route, flow, second, clients, story });
+  return problem ?? withOrders({ route, flow, second, clients, story, doubts: new Set() });
 }
 
 export async function withOrders(two: TwoFlows): Promise<ReadyFlows | string> {
@@ -75,7 +63,9 @@ async function playOrders(two: TwoFlows): Promise<ReadyFlows | string> {
   const problemOf = ([one, next]: Order) => (one.stop ?? (next.isUndecided ? next.stop : undefined))?.problem;
   const second = await inTurn(two, "second");
   const first = problemOf(second) ? second : await inTurn(two, "first");
-  return problemOf(first) ?? { ...two, orders: { first, second } };
+  const ready = problemOf(first) ?? { ...two, orders: { first, second } };
+  if (typeof ready !== "string") for (const order of [first, second]) noteUnread(ready, order);
+  return ready;
 }
 
 /** `edit` changes the restored stores. If it fails, no request is sent. */
@@ -90,39 +80,16 @@ export async function inTurn(two: TwoFlows, side: Side, edit?: () => Promise<boo
   return order as Order;
 }
 
-/** How many of two flows in turn have booked. A price may rise in between, and a service may keep to the price that it has quoted. */
-export function bookedIn(two: ReadyFlows, order: Order): number {
-  return Math.max(countBookings(two, order, false), countBookings(two, order, true));
-}
-
-export function bookedInTurn(two: ReadyFlows): number {
-  return Math.max(...Object.values(two.orders).map((order) => bookedIn(two, order)));
-}
-
-function countBookings({ route, orders }: ReadyFlows, order: Order, hasOtherPrice: boolean): number {
-  const { varying } = route.run.plays;
-  const varies = (place: string, column: string): boolean => `${place}.${column}` in varying;
-  return order.filter(({ booking, side }, at) => {
-    const { booking: alone } = orders[side][0];
-    return booking && alone && booksAsAlone(booking, alone, order[at - 1]?.booking, { varies, hasOtherPrice });
-  }).length;
-}
-
 /** Sends the whole second flow after `split` steps of the first. Undefined if a request got no definite response. */
 export async function interleave(two: ReadyFlows, play: Play, split: number): Promise<FlowEnd | undefined> {
-  const { route, flow, orders } = two;
+  const { route, flow } = two;
   const first = await running(two, play, "first").send(flow.steps.slice(0, split));
   if (first.stop) return undefined;
   const second = await running(two, play, "second").send(flow.steps);
   await first.send(flow.steps.slice(split));
   if (first.isUndecided || second.isUndecided) return undefined;
-  const [one, other, oneInTurn, otherInTurn] = [second, first, ...orders.second].map(({ booking }) => booking);
-  const end: FlowEnd = {
-    early: flow.early.route,
-    booked: { interleaved: countBookings(two, [second, first], false), inTurn: bookedInTurn(two) },
-    doubled: one && other && oneInTurn && otherInTurn ? doubledColumns([one, other], [oneInTurn, otherInTurn]) : [],
-  };
-  if (breachOfFlows(end) === undefined) return end;
+  const end = comparedWithTurns(two, [second, first]);
+  if (!end.doubt && breachOfFlows(end) === undefined) return end;
   const later = stepsAfter(flow, recordingOf(route));
   for (const step of later) for (const one of [first, second]) await one.send([step]);
   const [refusal] = [first, second].flatMap(({ stop }) => (stop?.isRefusal ? stop.step : []));

@@ -1,15 +1,14 @@
 /** Fills in the actions of one setup, as a client would: with fresh keys and names, and the values of its own responses. */
 
-import { replyOf, requestFor, takenText, type UserValues } from "../../../../actions/action.ts";
+import type { UserValues } from "../../../../actions/action.ts";
 import { isId } from "../../../../actions/origins.ts";
 import type { ClientValue, Use } from "../../../../actions/recorded-actions.ts";
-import { exactRequest } from "../../../../actions/request/exact-request.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
-import type { HttpRequest, Responded } from "../../../../model/target/operation.ts";
+import type { Responded } from "../../../../model/target/operation.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
-import { copyOf, UNUSED_KEY, withCredentialsOf, withNewKey } from "../requests/variants.ts";
 import { aimedValues } from "./aim.ts";
+import { clientCopyOf, takeValues } from "./client-copies.ts";
 import { upserts } from "./conflicts.ts";
 import type { Recording } from "./recording.ts";
 import type { Setup } from "./setups.ts";
@@ -67,28 +66,16 @@ export class RivalClient {
   }
 
   take(request: JourneyRequest, response: Responded): void {
-    for (const taken of this.#recording.actionOf(request).takes) {
-      const value = takenText(replyOf(response), taken);
-      if (value !== null) this.#values.set(taken, value);
-    }
+    takeValues(this.#recording, request, response, this.#values);
   }
 
-  /** Returns the recorded request itself if none of its values has changed. */
   copyOf(recorded: JourneyRequest): JourneyRequest {
-    const [recording, { customerOf }] = [this.#recording, this.#setup];
-    const customer = customerOf && recording.haveOneCustomer(recorded, this.#action) && recording.named(customerOf);
-    const filled = this.#filled(recorded);
-    const request = customer ? withCredentialsOf({ ...customer, request: this.#filled(customer) }, filled) : filled;
-    const use = recording.actionOf(recorded).uses.find((one) => one.recorded === recorded.key);
-    const copy = { ...recorded, request, key: use ? this.#textOf(use) : recorded.key };
-    // A key that is a small number, or a part of a header, has no variable of its own.
-    const lacksKey = this.#renewed.has(recorded) && copy.key === recorded.key && !(use && "source" in use.variable);
-    if (lacksKey && copy.key !== undefined) return { ...recorded, ...withNewKey(copy, UNUSED_KEY) };
-    return request === recorded.request ? recorded : { ...recorded, ...copyOf(copy, "again", request) };
-  }
-
-  #filled(recorded: JourneyRequest): HttpRequest {
-    return filledRequest(this.#recording, recorded, (use) => this.#textOf(use));
+    return clientCopyOf(this.#recording, recorded, {
+      customerOf: this.#setup.customerOf,
+      replaces: this.#action,
+      isNewOperation: this.#renewed.has(recorded),
+      textOf: (use) => this.#textOf(use),
+    });
   }
 
   #textOf(use: Use): string {
@@ -98,19 +85,6 @@ export class RivalClient {
       this.#aimed.get(use.variable) ?? (isRaised ? String(amount.to) : this.#values.get(use.variable)) ?? use.recorded
     );
   }
-}
-
-/** Returns the recorded request itself if none of its values changes. */
-export function filledRequest(
-  recording: Recording,
-  recorded: JourneyRequest,
-  textOf: (use: Use) => string,
-): HttpRequest {
-  const action = recording.actionOf(recorded);
-  if (action.uses.every((use) => textOf(use) === use.recorded)) return recorded.request;
-  const values = new Map(action.uses.map((use) => [use.variable, textOf(use)]));
-  const { method, path, headers, body, exact } = requestFor(action, values) ?? recorded.request;
-  return exactRequest(method, path, Object.entries(headers), exact?.body ?? Buffer.from(body));
 }
 
 /** The values of a request that replace those of a stored row. An amount that replaces 0 may have been added. */

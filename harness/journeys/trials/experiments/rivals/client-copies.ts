@@ -1,0 +1,53 @@
+/** What the clients of rivals and of flows share: each sends recorded requests with values of its own. */
+
+import { replyOf, requestFor, takenText, type UserValues } from "../../../../actions/action.ts";
+import type { Use } from "../../../../actions/recorded-actions.ts";
+import { exactRequest } from "../../../../actions/request/exact-request.ts";
+import type { HttpRequest, Responded } from "../../../../model/target/operation.ts";
+import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { copyOf, UNUSED_KEY, withCredentialsOf, withNewKey } from "../requests/variants.ts";
+import type { Recording } from "./recording.ts";
+
+interface Client {
+  /** Sends the credentials of `customerOf` wherever the test has sent those of `replaces`. */
+  readonly customerOf: string | undefined;
+  readonly replaces: JourneyRequest;
+  /** Whether the request must not keep its recorded key. */
+  readonly isNewOperation: boolean;
+  textOf(use: Use): string;
+  /** Whether the value comes from a response of this client, besides those that the actions link. */
+  isGiven?(use: Use): boolean;
+}
+
+/** Returns the recorded request itself if none of its values has changed. */
+export function clientCopyOf(recording: Recording, recorded: JourneyRequest, client: Client): JourneyRequest {
+  const { customerOf, replaces, textOf } = client;
+  const customer = customerOf && recording.haveOneCustomer(recorded, replaces) && recording.named(customerOf);
+  const filled = filledRequest(recording, recorded, textOf);
+  const request = customer
+    ? withCredentialsOf({ ...customer, request: filledRequest(recording, customer, textOf) }, filled)
+    : filled;
+  const ofKey = recording.actionOf(recorded).uses.find((one) => one.recorded === recorded.key);
+  const copy = { ...recorded, request, key: ofKey ? textOf(ofKey) : recorded.key };
+  const isIssued = ofKey !== undefined && ("source" in ofKey.variable || client.isGiven?.(ofKey));
+  // A key that is a small number, or a part of a header, has no variable of its own.
+  const hasOldKey = copy.key !== undefined && copy.key === recorded.key && !isIssued;
+  if (client.isNewOperation && hasOldKey) return { ...recorded, ...withNewKey(copy, UNUSED_KEY) };
+  return request === recorded.request ? recorded : { ...recorded, ...copyOf(copy, "again", request) };
+}
+
+/** Adds to `values` what later requests take from this response. */
+export function takeValues(recording: Recording, sent: JourneyRequest, response: Responded, values: UserValues): void {
+  for (const taken of recording.actionOf(sent).takes) {
+    const value = takenText(replyOf(response), taken);
+    if (value !== null) values.set(taken, value);
+  }
+}
+
+export function filledRequest(recording: Recording, recorded: JourneyRequest, textOf: Client["textOf"]): HttpRequest {
+  const action = recording.actionOf(recorded);
+  if (action.uses.every((use) => textOf(use) === use.recorded)) return recorded.request;
+  const values = new Map(action.uses.map((use) => [use.variable, textOf(use)]));
+  const { method, path, headers, body, exact } = requestFor(action, values) ?? recorded.request;
+  return exactRequest(method, path, Object.entries(headers), exact?.body ?? Buffer.from(body));
+}
