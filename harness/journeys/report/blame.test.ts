@@ -186,6 +186,31 @@ test("between two routes, the read of the row that both change comes before a la
   expect(blamed({ ...RACE, changes }, [READ, check], [INSERT, WRITE])).toBe(check.text);
 });
 
+test("if two rows get one name, the check for a free name is blamed, and not the read of each row", () => {
+  const name = "POST /orders #1";
+  const changes = { once: [set("name", "a", "b")], actual: [set("name", "a", "c")] };
+  const pair = { ...RACE, changes, trial: { ...RACE.trial, sent: [name, "POST /voids"] }, end: { expects: [[name]] } };
+  const check = { text: "select * from wallets where name = ?", result: "SELECT 0" };
+  const rename = "update wallets set name = ? where id = ?";
+  expect(blamed(pair, [{ text: READ, isOwn: true }, check], [rename])).toBe(check.text);
+  expect(blamed(pair, [READ, check], [rename])).toBe(READ);
+});
+
+test("if a deleted row comes back, its read is blamed, and not that of its children", () => {
+  const children = "select * from tags where wallet = ?";
+  const statements: StatementSketch[] = [
+    [0, READ, { result: "SELECT 1" }],
+    [0, children],
+    [0, "delete from tags where id = ?"],
+    [1, "delete from tags where wallet = ?"],
+    [1, "delete from wallets where id = ?"],
+    [0, "insert into wallets values (?)"],
+  ];
+  const changes = { once: [{ ...row("wallets"), kind: "delete" as const, row: "1" }, row("tags")], actual: [row("tags")] };
+  const [finding] = findingsIn({ ...RACE, changes, statements });
+  expect(finding?.repair?.evidence.join()).toContain(`${READ}\` takes no lock`);
+});
+
 test("code that locks the row after its check is told to check again, and not to lock", () => {
   const titleWith = (lock: Step) =>
     findingsIn({ ...RACE, statements: raced([READ], [lock, WRITE, INSERT]) })[0]?.repair?.title;

@@ -14,7 +14,7 @@ export interface StaleCheck extends StaleRead {
   /**
    * How the request uses the stale read:
    * - `overwrite`: it writes back a value that it has read.
-   * - `absence`: it finds no row, and inserts one.
+   * - `absence`: it finds no row, and inserts or updates one to match.
    * - `sum`: it counts or adds up rows.
    * - `state`: it checks one row.
    * - `other`: none of these is certain.
@@ -38,6 +38,10 @@ export function staleCheckIn(seen: Seen): StaleCheck | undefined {
   const all = staleReads(seen.deeds, contested)
     .map((one) => checkOf(seen, one, isLimit))
     .filter((one) => !isHarmless(seen, one) && !isOfLog(seen, one));
+  // Two requests that change different rows can conflict only in a value that both have found free.
+  const [shared, ...others] = all.filter(({ isShared, kind }) => isShared && kind !== "other");
+  const isOfOwnRows = all.some(({ isShared }) => !isShared) && others.every(({ kind }) => kind === "absence");
+  if (shared && isOfOwnRows && takesFreeValue(shared)) return shared;
   const order = isLimit ? ["overwrite", "sum", "state"] : ["overwrite", "absence", "state", "sum"];
   // A row too many, whose absence the request has checked, also explains a wrong balance. The reverse is not true.
   if (!isLimit && new Set(seen.trial.sent).size === 1 && seen.violation.harm === "twice") order.unshift("absence");
@@ -97,6 +101,7 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
   const update = own.find((one) => !one.step.text.startsWith("insert") && isAt(one, missed.step.writes));
   const isSet = update !== undefined && !isIncrement(update) && Boolean(rowsOf(read.step) ?? 1);
   const [worst] = wrong;
+  const worstPlaces = worst ? [worst.change.place] : [];
   // A lost update makes a value change too little.
   // If it changed too much, the cause is another check that let both requests through.
   const isOverwritten =
@@ -106,6 +111,11 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
     update.step.writes.includes(baseNameOf(worst.change.place));
   const isInserted = missed.step.text.startsWith("insert");
   const check = { ...stale, write: update ?? own[0] };
+  // An ORM inserts a row again if its update finds none.
+  const isRevived = missed.step.text.startsWith("delete") && rowsOf(read.step) === 1 && isAt(missed, worstPlaces);
+  if (isRevived && own.some((one) => one.step.text.startsWith("insert") && isAt(one, missed.step.writes)))
+    return { ...check, kind: "overwrite" };
+  if (takesFreeValue(check) && isWrong("other")) return { ...check, kind: "absence" };
   if (isOverwritten) return { ...check, kind: "overwrite" };
   // In a race for a limit, a plain select may be a count too, because the service can count the rows in its own code.
   const isCount = AGGREGATE.test(read.step.text) || (isLimit && Boolean(rowsOf(read.step)));
@@ -113,6 +123,15 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
   if (isInserted && isWrong("extra") && rowsOf(read.step) === 0) return { ...check, kind: "absence" };
   if (isSet && (isOfEffect || isWrong("other"))) return { ...check, kind: "state" };
   return { ...check, kind: "other" };
+}
+
+/** Whether the read finds no row with a value, which both requests then set in a row, as in a rename. */
+function takesFreeValue({ read, missed, write }: Pick<StaleCheck, "read" | "missed" | "write">): boolean {
+  const columnsIn = (text = ""): readonly string[] => text.match(/\w+(?= ?= ?[$?])/g) ?? [];
+  const sought = columnsIn(/ where (.*)/.exec(read.step.text)?.[1]);
+  const setsSought = (one: Statement | undefined): boolean =>
+    columnsIn(/^update .*? set (.*?) where /.exec(one?.step.text ?? "")?.[1]).some((name) => sought.includes(name));
+  return rowsOf(read.step) === 0 && setsSought(missed) && setsSought(write);
 }
 
 function likeliest(checks: readonly StaleCheck[]): StaleCheck | undefined {
