@@ -82,6 +82,14 @@ test("Django gets settings that leave the developer's database alone, and the wo
   });
 });
 
+test("a read replica of Django gets the database of the run too", async () => {
+  const manage = 'os.environ.setdefault("DJANGO_SETTINGS_MODULE", "shop.settings")';
+  const project = { "requirements.txt": "Django", "manage.py": manage, "shop/settings.py": "DATABASE_ROUTERS = []" };
+  expect(await proposed(project)).toMatchObject({
+    files: { "idemproof_settings.py": expect.stringMatching(/in DATABASES.values\(\).*: db.update\(.*app.db"\)/) },
+  });
+});
+
 test("Go and Spring Boot get the addresses in the forms of their drivers", async () => {
   const go = await proposed({
     "go.mod": "require github.com/lib/pq v1",

@@ -4,6 +4,9 @@ import type { SqlKind } from "./stack.ts";
 
 const ENGINES = { postgres: "postgresql", mysql: "mysql", sqlite: "sqlite3" };
 const PARTS = { NAME: "database", USER: "user", PASSWORD: "password", HOST: "host", PORT: "port" };
+/** A read replica has the name of the main database. It must follow it, or it would keep the developer's address. */
+const EACH_REPLICA =
+  'for db in [one for one in DATABASES.values() if one.get("NAME") == DATABASES["default"].get("NAME")]: db';
 
 /** Generates a Python module that imports the project's `settings`, and overrides them for a run. */
 export function djangoSettings(files: ProjectFiles, settings: string, kind: SqlKind): string {
@@ -17,7 +20,7 @@ export function djangoSettings(files: ProjectFiles, settings: string, kind: SqlK
   ];
   return [
     `from ${settings} import *`,
-    `DATABASES["default"].update(${changes.join(", ")})`,
+    `${files.find(/\bDATABASE_ROUTERS\b|["']MIRROR["']/) ? EACH_REPLICA : 'DATABASES["default"]'}.update(${changes.join(", ")})`,
     ...(files.find(/["']LOCATION["']: *["']redis/)
       ? ['for cache in CACHES.values(): cache["LOCATION"] = "${redis}"']
       : []),
