@@ -27,8 +27,9 @@ test("a route that was safe fails when it runs again, also in an update and from
   const { code, stdout, stderr } = await idemproof(UPDATE, { directory });
   expect(code, stdout + stderr).toBe(1);
   expect(stdout).toMatch(/DELETE +\/account +not tested: no journey reaches it/);
+  expect(stdout).toContain("(an estimate from its source)");
   expect(await readFile(join(directory, "smoke.routes.yaml"), "utf8")).toMatch(
-    /^POST \/payouts: refused\n.*\nlogs: \[\]\n$/s,
+    /^POST \/payouts: refused\n.*\nlogs: \[\]\n.*\nunreached:\n {2}from: source\n {2}DELETE \/account: untested\n$/s,
   );
   await rm(join(directory, "smoke.routes.yaml"));
   const checked = await idemproof(["check", "reports/latest/history.ndjson"], { directory });

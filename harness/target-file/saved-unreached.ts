@@ -1,5 +1,5 @@
 /** Reads and writes the part `unreached` of a snapshot: the writing routes that no test sends. */
-import { isNode, isMap as isYamlMap, parseDocument, YAMLMap } from "yaml";
+import { isMap as isYamlMap, parseDocument, stringify } from "yaml";
 import { isMap } from "../core/json.ts";
 import type { RouteList } from "../model/run/route-list.ts";
 import { shapeOf } from "../model/target/route-match.ts";
@@ -8,7 +8,7 @@ import { withoutHiddenMarks } from "./text/file-text.ts";
 
 export const UNREACHED_KEY = /^\s*unreached\s*$/i;
 const ABOUT =
-  " No test sends these writing routes. Any other such route raises a question, until you add its line here.";
+  "# No test sends these writing routes. Any other such route raises a question, until you add its line here.";
 const ROUTE = /^[a-z]+\s+\//i;
 
 /** Returns an error message if the part is invalid. */
@@ -23,28 +23,41 @@ export function readUnreached(value: unknown): SavedUnreached | string {
     : { from, routes: Object.keys(lines) };
 }
 
-/** Lists the unreached routes, apart from new ones and those with an answer. Remaining lines keep their comments. */
-export function withUnreached(text: string, { from, unreached }: RouteList): string {
-  const document = parseDocument<YAMLMap, false>(withoutHiddenMarks(text).replaceAll("\r\n", "\n"));
-  if (!isYamlMap(document.contents)) document.contents = new YAMLMap();
-  const { items } = document.contents;
-  const pair = items.find(({ key }) => UNREACHED_KEY.test(String(key))) ?? document.createPair("unreached", null);
-  const lines = isYamlMap(pair.value) ? pair.value : new YAMLMap();
-  const listed = lines.items.map(({ key }) => String(key)).filter((one) => one !== "from");
+/** Lists the unreached routes, apart from new ones and those with an answer. It edits only the lines that change. */
+export function withUnreached(old: string, { from, unreached }: RouteList): string {
+  const text = withoutHiddenMarks(old).replaceAll("\r\n", "\n");
+  const { contents } = parseDocument(text);
+  const pairs = isYamlMap(contents) ? contents.items : [];
+  const { key, value } = pairs.find((one) => UNREACHED_KEY.test(String(one.key))) ?? {};
+  const items = isYamlMap(value) ? value.items : [];
+  const listed = items.map((one) => String(one.key)).filter((one) => one !== "from");
   const [before, now] = [new Set(listed.map(shapeOf)), new Set(unreached.map(({ route }) => shapeOf(route)))];
-  const added = unreached.filter(({ route, isNew, isMarked }) => !isNew && !isMarked && !before.has(shapeOf(route)));
-  const removed = listed.filter((one) => !now.has(shapeOf(one)));
-  if (added.length + removed.length === 0 && lines.get("from") === from) return text;
-  if (!items.includes(pair) && isNode(pair.key)) {
-    Object.assign(pair.key, { spaceBefore: true, commentBefore: ABOUT });
-    items.push(pair);
+  const added = unreached.flatMap(({ route, isNew, isMarked }) =>
+    isNew || isMarked || before.has(shapeOf(route)) ? [] : route,
+  );
+  const kept = listed.filter((one) => now.has(shapeOf(one)));
+  if (added.length === 0 && kept.length === listed.length && isYamlMap(value) && value.get("from") === from) return old;
+  const lines = text.replace(/^\.\.\.\s*$/m, "").trimEnd().split("\n");
+  const lineAt = (offset = 0): number => text.slice(0, offset).split("\n").length - 1;
+  const indentAt = (offset = 0): string => /^ */.exec(lines[lineAt(offset)] ?? "")?.[0] ?? "";
+  const outer = indentAt(pairs[0]?.key.range[0]);
+  const block = [`from: ${from}`, ...[...kept, ...added].map(lineOf)].map((one) => `${outer}  ${one}`);
+  if (!key || !isYamlMap(value)) lines.push("", outer + ABOUT, `${outer}unreached:`, ...block);
+  else if (value.flow) {
+    const [first, last] = [lineAt(key.range[0]), lineAt(value.range[1])];
+    lines.splice(first, last - first + 1, `${outer}unreached:`, ...block);
+  } else {
+    const inner = indentAt(value.range[0]);
+    lines.splice(lineAt(items.at(-1)?.key.range[0]) + 1, 0, ...added.map((one) => inner + lineOf(one)));
+    for (const { key: name } of items.toReversed()) {
+      const at = lineAt(name.range[0]);
+      if (String(name) === "from") lines[at] = lines[at]?.replace(/(?<=:\s*)[^\s#]+/, from) ?? "";
+      else if (!kept.includes(String(name))) lines.splice(at, 1);
+    }
   }
-  lines.set("from", from);
-  for (const route of removed) lines.delete(route);
-  for (const { route } of added) lines.set(route, "untested");
-  lines.flow = false;
-  pair.value = lines;
-  return document
-    .toString({ lineWidth: 0, flowCollectionPadding: false })
-    .replaceAll("\n", text.match(/\r\n?|\n/)?.[0] ?? "\n");
+  return `${lines.join("\n")}\n`.replaceAll("\n", old.match(/\r\n?|\n/)?.[0] ?? "\n");
+}
+
+function lineOf(route: string): string {
+  return `${stringify(route, { lineWidth: 0 }).trim()}: untested`;
 }

@@ -1,25 +1,46 @@
-/** On GitHub, each cause of a failure becomes an annotation, which pull requests show. */
+/** On GitHub, each cause of a failure and each new route without a test becomes an annotation, which pull requests show. */
 
 import { failingCauses } from "../../api/failures/failing-causes.ts";
-import { sourceText } from "../../core/source-line.ts";
+import { type SourceLine, sourceText } from "../../core/source-line.ts";
+import { newRoutesIn } from "../../model/run/route-list.ts";
 import type { Report } from "../../report/report.ts";
 import { sourceOf } from "../../report/reporters/failures/failure-source.ts";
 import { printable } from "../../report/reporters/printable.ts";
+import { questionLines, singleQuestions } from "../../report/reporters/questions.ts";
 
 /** GitHub shows at most this many annotations of one kind per step. */
 const ANNOTATIONS_MAX = 10;
 
 export function annotationsOf(given: Report): readonly string[] {
   const report = printable(given);
+  return [...ofFailures(report), ...ofNewRoutes(report)];
+}
+
+function ofFailures(report: Report): readonly string[] {
   return failingCauses(report)
     .slice(0, ANNOTATIONS_MAX)
     .map((cause) => {
       const [{ title, lead }, source = []] = [cause, sourceOf(cause)];
-      const place = source[0] ? `file=${escaped(source[0].file, true)},line=${source[0].line},` : "";
       const code = source.length > 1 ? `\ncode: ${sourceText(source)}` : "";
       const text = `${lead.message}${code}\nin ${lead.scenario}: ${lead.requirement}\nagain: ${lead.repeat}`;
-      return `::error ${place}title=${escaped(`${report.target}: ${title}`, true)}::${escaped(text, false)}`;
+      return `::error ${placeOf(source[0])}title=${escaped(`${report.target}: ${title}`, true)}::${escaped(text, false)}`;
     });
+}
+
+/** If there are too many, the job's summary has the rest. */
+function ofNewRoutes({ routeList, target, weakEvidence }: Report): readonly string[] {
+  const questions = singleQuestions(weakEvidence);
+  return newRoutesIn(routeList)
+    .slice(0, ANNOTATIONS_MAX)
+    .map(({ route, code }) => {
+      const text = questions.filter(({ name }) => name === route).flatMap(questionLines);
+      const title = escaped(`${target}: no test sends ${route}`, true);
+      return `::warning ${placeOf(code)}title=${title}::${escaped(text.join("\n"), false)}`;
+    });
+}
+
+function placeOf(code: SourceLine | undefined): string {
+  return code ? `file=${escaped(code.file, true)},line=${code.line},` : "";
 }
 
 /** https://docs.github.com/actions/reference/workflow-commands-for-github-actions */

@@ -36,6 +36,7 @@ test("a test becomes a journey without guessed switches, and a second init chang
   expect(parse(await readFile(join(directory, "client.routes.yaml"), "utf8"))).toEqual({
     "POST /hooks": "changes nothing",
     logs: [],
+    unreached: { from: "source" },
   });
   expect(start.env).toEqual({ PORT: "${port}", PROVIDER_URL: "${dependency.provider}" });
   expect(dependencies.provider.key).toEqual({ header: "Idempotency-Key" });

@@ -96,7 +96,9 @@ def handlers_of_function(view: Any) -> dict[str, Any] | None:
         operations = getattr(closure.get("self", getattr(layer, "__self__", None)), "operations", None)
         if operations:
             return {method: one.view_func for one in operations for method in one.methods}
-    words = {word for one in layers if inspect.isfunction(one) or inspect.ismethod(one) for word in words_in(one.__code__)}
+    words = {
+        word for one in layers if inspect.isfunction(one) or inspect.ismethod(one) for word in words_in(one.__code__)
+    }
     named = [one for one in WRITING if one.upper() in words]
     if named or words & READS_BODY:
         return dict.fromkeys(named or ["post"], view)

@@ -3,6 +3,7 @@ import { grouped } from "../../../core/grouped.ts";
 import type { RouteList } from "../../../model/run/route-list.ts";
 import { differInPrefix, routeFinder, shapeOf } from "../../../model/target/route-match.ts";
 import type { DeclaredRoute, RouteOrigin, ServiceRoute } from "../../../model/target/service-routes.ts";
+import { routesBeside } from "../../../model/target/untested.ts";
 
 export interface Listed {
   readonly from: RouteOrigin;
@@ -37,8 +38,7 @@ const NO_ROUTE = [404, 405];
  */
 export function unreachedIn(listed: Listed, basis: Listed | undefined, known: Knowledge): RouteList["unreached"] {
   const added = basis ? addedTo(basis, known) : [];
-  const find = routeFinder(listed.routes);
-  const marked = new Set(known.marked.flatMap((one) => find(one, "prefixed")));
+  const marked = namedBy(known.marked, listed);
   const isAdded = (route: string): boolean =>
     added.some((one) => (basis?.from === listed.from ? one === route : differInPrefix(one, route)));
   return withoutSent(listed, known.sent).map((one) => ({
@@ -81,9 +81,22 @@ function withoutSent({ from, routes }: Listed, sent: readonly SentRequest[]): re
   return routes.filter((one) => !reached.has(one));
 }
 
+/** A name is that of a route, or of a request to it. It may also lack a prefix such as `/api`. */
+function namedBy(names: readonly string[], { routes }: Listed): ReadonlySet<ServiceRoute> {
+  const find = routeFinder(routes);
+  const withBraces = (route: string): string => route.replaceAll(/\/:(\w+)/g, "/{$1}");
+  return new Set(
+    names.flatMap((name) => {
+      const same = routes.filter(({ route }) => shapeOf(route) === shapeOf(name));
+      const found = same.length > 0 ? same : find(name, "prefixed");
+      if (found.length > 0) return found;
+      return routes.filter(({ route }) => routesBeside([withBraces(route)], [withBraces(name)]).length === 0);
+    }),
+  );
+}
+
 function addedTo(basis: Listed, { sent, marked, expected, saved }: Knowledge): readonly string[] {
-  const find = routeFinder(basis.routes);
-  const answered = new Set([...marked, ...expected].flatMap((one) => find(one, "prefixed")));
+  const answered = namedBy([...marked, ...expected], basis);
   const [before, now] = [new Set(saved.map(shapeOf)), new Set(basis.routes.map(({ route }) => shapeOf(route)))];
   // A route that has only gained or lost a prefix is not new. Each line of the snapshot explains one route.
   const gone = saved.filter((one) => !now.has(shapeOf(one)));
