@@ -16,7 +16,7 @@ const ASK = `const server = app.listen(0, "127.0.0.1", () =>
   fetch("http://127.0.0.1:" + server.address().port).then(() => process.exit()));`;
 const EXPRESS = `const [app, sub, api, orders] = [express(), express(), express.Router(), express.Router()];
 const end = (_, response) => response.end();
-app.use("/api", (_, __, next) => next(), api).use("/admin", sub);
+app.use("/api", (_, __, next) => next(), api).use("/v2", api).use("/admin", sub);
 api.use("/orders/:id", orders);
 orders.route("/pay").get(end).post(end);
 sub.delete(/^\\/users\\/(\\d+)$/, end);
@@ -74,10 +74,10 @@ from rest_framework import decorators, mixins, routers, viewsets
 class Orders(mixins.CreateModelMixin, viewsets.ReadOnlyModelViewSet): pass
 router = routers.DefaultRouter()
 router.register("orders", Orders, "order")
-page = lambda request: None
+page, is_sent = lambda request: {}.update(), lambda request: request.method == "POST"
 views = {
     "page": login_required(page), "list": generic.ListView.as_view(), "away": generic.RedirectView.as_view(),
-    "form": login_required(lambda request: request.method == "POST"),
+    "form": login_required(lambda request: is_sent(request)),
     "cancel": lambda request: request.user.save(),
     "seen": require_GET(lambda request: request.user.save()),
     "hook": require_POST(page), "drop": generic.DeleteView.as_view(), "token": decorators.api_view(["DELETE"])(page),

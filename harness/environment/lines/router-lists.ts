@@ -4,6 +4,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { grouped } from "../../core/grouped.ts";
 import { orElse } from "../../core/or-else.ts";
 import { pathOfPattern, routePath } from "../../model/target/route-path.ts";
 import { type ServiceRoute, WRITING_METHODS } from "../../model/target/service-routes.ts";
@@ -13,6 +14,8 @@ interface Declared {
   readonly methods: readonly string[];
   /** The paths of its mounts, and then its own. */
   readonly parts: readonly (string | { readonly pattern: string })[];
+  /** Equal for the entries that are one route under several paths. */
+  readonly id?: number;
   readonly code?: ServiceRoute["code"] | null;
 }
 
@@ -35,7 +38,7 @@ export class RouterLists {
       // The service can write to this folder, so a file may hold anything.
       orElse(() => {
         const { routes, uncounted = [] } = JSON.parse(readFileSync(join(this.folder, name), "utf8")) as RouterFile;
-        return [{ routes: routes.flatMap(writingRoutesOf), uncounted: uncounted.map(String) }];
+        return [{ routes: withAliases(routes), uncounted: uncounted.map(String) }];
       }, []),
     );
     return {
@@ -43,6 +46,14 @@ export class RouterLists {
       uncounted: [...new Set(files.flatMap(({ uncounted }) => uncounted))],
     };
   }
+}
+
+function withAliases(all: readonly Declared[]): readonly ServiceRoute[] {
+  return [...grouped(all, (one) => one.id ?? one).values()].flatMap((same) =>
+    [...grouped(same.flatMap(writingRoutesOf), ({ route }) => route.split(" ")[0]).values()].map(
+      ([first, ...others]) => ({ ...first, aliases: others.map(({ route }) => route) }),
+    ),
+  );
 }
 
 function writingRoutesOf({ methods, parts, code }: Declared): readonly ServiceRoute[] {

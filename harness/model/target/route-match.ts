@@ -10,18 +10,22 @@ const WHOLE = 10_000;
 
 /** Returns a function that finds the routes that fit best. A fixed word beats a parameter, and that beats a `*`. */
 export function routeFinder(routes: readonly ServiceRoute[]): (request: string, fit: Fit) => readonly ServiceRoute[] {
-  const matchers = routes.map(matcherOf);
+  const matchers = routes.map((one) => namesOf(one).map((name) => matcherOf(name, one)));
   return (request, fit) => {
     const [method = "", path = ""] = request.split(" ");
     const segments = segmentsOf(path.replace(/\?.*/s, "")).map((one) => `/${one}`);
     const plain = orElse(() => decodeURI(segments.join("")), segments.join(""));
-    const scores = matchers.map((score) => score(method, plain, fit));
+    const scores = matchers.map((all) => Math.max(...all.map((score) => score(method, plain, fit))));
     const best = scores.reduce((most, one) => Math.max(most, one), 0);
     return best === 0 ? [] : routes.filter((_, index) => scores[index] === best);
   };
 }
 
-function matcherOf({ route, isAnyMethod }: ServiceRoute): (method: string, path: string, fit: Fit) => number {
+export function namesOf({ route, aliases = [] }: ServiceRoute): readonly string[] {
+  return [route, ...aliases];
+}
+
+function matcherOf(route: string, { isAnyMethod }: ServiceRoute): (method: string, path: string, fit: Fit) => number {
   const [own, path = ""] = route.split(" ");
   const segments = segmentsOf(orElse(() => decodeURI(path), path));
   const source = segments.map(patternOf).join("");

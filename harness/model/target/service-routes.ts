@@ -25,6 +25,8 @@ export interface SavedUnreached {
 /** Such as `POST /orders/:id/pay`. A `*` stands for any number of segments. */
 export interface ServiceRoute {
   readonly route: string;
+  /** Its other names, if its router is mounted more than once. */
+  readonly aliases?: readonly string[];
   /** It accepts each method, so each request reaches it. Its name has `POST`. */
   readonly isAnyMethod?: true;
   readonly code?: Line | undefined;

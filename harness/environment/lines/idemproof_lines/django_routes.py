@@ -6,7 +6,7 @@ import contextlib
 import functools
 import inspect
 import sys
-from types import CodeType
+from types import CodeType, FunctionType, ModuleType
 from typing import Any, Iterator
 
 from .routers import declared, line_of, list_once
@@ -14,7 +14,7 @@ from .routers import declared, line_of, list_once
 WRITING = ("post", "put", "patch", "delete")
 # A plain function accepts each method. It counts if it reads a body, or calls a writing method of the ORM.
 READS_BODY = {"POST", "FILES", "body"}
-WRITES = {"save", "create", "delete", "update", "get_or_create", "update_or_create", "bulk_create", "bulk_update"}
+WRITES = {"save", "create", "delete", "get_or_create", "update_or_create", "bulk_create", "bulk_update"}
 ADMIN = "the views of Django's admin site are not counted as routes"
 PLAIN = "Django's function views that name no writing method, read no body, and save no row are not counted as routes"
 
@@ -96,13 +96,28 @@ def handlers_of_function(view: Any) -> dict[str, Any] | None:
         operations = getattr(closure.get("self", getattr(layer, "__self__", None)), "operations", None)
         if operations:
             return {method: one.view_func for one in operations for method in one.methods}
-    words = {
-        word for one in layers if inspect.isfunction(one) or inspect.ismethod(one) for word in words_in(one.__code__)
-    }
+    functions = [one for one in layers if inspect.isfunction(one) or inspect.ismethod(one)]
+    own = {word for one in functions for word in words_in(one.__code__)}
+    words = {word for one in with_helpers(functions) for word in words_in(one.__code__)}
     named = [one for one in WRITING if one.upper() in words]
     if named or words & READS_BODY:
         return dict.fromkeys(named or ["post"], view)
-    return {"all": view} if words & WRITES or getattr(view, "csrf_exempt", False) else None
+    # A dictionary has `update` too.
+    writes = own & WRITES or {"filter", "update"} <= own
+    return {"all": view} if writes or getattr(view, "csrf_exempt", False) else None
+
+
+def with_helpers(functions: list[Any]) -> list[Any]:
+    """Add the functions with a parameter `request` that these call, by their own name or by that of their module."""
+    found = list(functions)
+    for function in found:
+        names = set(words_in(function.__code__))
+        values = [function.__globals__.get(name) for name in names]
+        values += [vars(one).get(name) for one in values if type(one) is ModuleType for name in names]
+        # `isinstance` would evaluate a lazy object.
+        helpers = {inspect.unwrap(one) for one in values if type(one) is FunctionType}
+        found += [one for one in helpers if one not in found and line_of(one) and "request" in one.__code__.co_varnames]
+    return found
 
 
 def closure_of(function: Any) -> dict[str, Any]:

@@ -20,7 +20,8 @@ interface Layer {
 }
 
 const mounts = new WeakMap<object, Mount[]>();
-const sites = new WeakMap<object, NodeJS.CallSite | undefined>();
+const declarations = new WeakMap<object, Pick<Declared, "id" | "site">>();
+let lastId = 0;
 
 const DRIVERS: readonly import("./patch.cts").Driver[] = [
   [/\/express[^/]*\/lib\/router\/index\.js$/, patchRouter],
@@ -31,7 +32,8 @@ const DRIVERS: readonly import("./patch.cts").Driver[] = [
 function patchRouter(router: Fields): void {
   after(router, "use", (given, _, self) => noteMounts(self, given, (one) => isApplication(one) || "stack" in one));
   after(router, "route", (_, route) => {
-    sites.set(route as object, declaringSite());
+    lastId += 1;
+    declarations.set(route as object, { id: lastId, site: declaringSite() });
     forgetLists();
   });
 }
@@ -78,7 +80,7 @@ function routesOf(owner: Fields, above: readonly Fields[]): readonly Declared[] 
     const { _all, ...named } = route.methods;
     // Beside other methods, `all` adds a middleware.
     const methods = Object.keys(named).length === 0 && _all ? ["ALL"] : Object.keys(named);
-    return partsOf(route.path).map((part) => ({ methods, parts: [part], site: sites.get(route) }));
+    return partsOf(route.path).map((part) => ({ methods, parts: [part], ...declarations.get(route) }));
   });
   const mounted = (mounts.get(router) ?? []).flatMap(({ path, child }) =>
     partsOf(path).flatMap((part) =>

@@ -9,6 +9,7 @@ export type Part = string | { readonly pattern: string };
 export interface Declared {
   readonly methods: readonly string[];
   readonly parts: readonly Part[];
+  readonly id?: number;
   readonly site?: NodeJS.CallSite | undefined;
 }
 
@@ -25,9 +26,9 @@ function listOnce(application: object, routesOf: () => readonly Declared[]): voi
   if (listed.has(application)) return;
   listed.add(application);
   safely(() => {
-    const routes = routesOf().map(({ methods, parts, site }) => ({
+    const routes = routesOf().map(({ methods, site, ...rest }) => ({
+      ...rest,
       methods: methods.map((one) => one.toUpperCase()),
-      parts,
       code: site && safely(() => frameOf(site)[0]),
     }));
     const text = JSON.stringify({ routes });

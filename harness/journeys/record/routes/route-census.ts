@@ -70,13 +70,9 @@ export class RouteCensus {
     const isSame = saved === undefined || saved.from === listed.from;
     const other = isSame ? listed : await this.#firstOf([saved.from], sent);
     const basis = other.from === saved?.from ? other : undefined;
-    const snapshot = file && snapshotNameOf(journey, file);
-    const update = "so a new route without a test raises no question. Run with --update-routes";
-    const ofSnapshot = saved
-      ? `${snapshot} has its routes from ${ORIGIN_WORDS[saved.from]}, which this run cannot read, ${update}`
-      : `${snapshot} does not list the routes that no test reaches, ${update}`;
+    const isOutdated = file?.saved && saved?.from !== listed.from && !target.updatesSnapshots;
     const gaps = [
-      ...(basis || target.updatesSnapshots || file?.saved === undefined ? [] : [ofSnapshot]),
+      ...(isOutdated ? [outdatedText(snapshotNameOf(journey, file), saved?.from)] : []),
       ...gapsOf(listed, sent),
       ...(listed.uncounted ?? []),
     ];
@@ -135,6 +131,13 @@ export class RouteCensus {
       saved: files.flatMap(({ unreached }) => unreached?.routes ?? []),
     };
   }
+}
+
+function outdatedText(snapshot: string, from: RouteOrigin | undefined): string {
+  const fact = from
+    ? `has its routes from ${ORIGIN_WORDS[from]}, and this run has not, so a new route may raise no question`
+    : "does not list the routes that no test reaches, so a new one raises no question";
+  return `${snapshot} ${fact}. Run with --update-routes`;
 }
 
 function gapsOf(listed: Listed, sent: readonly Recorded[]): readonly string[] {

@@ -29,6 +29,11 @@ test("a request may have a prefix that its route lacks, unless its response says
   expect(added(list("router", "/pay/:id"), { sent: sent(404, "/pay/7") })).toEqual([]);
 });
 
+test("a route that is mounted twice needs only one request, or one line in the snapshot", () => {
+  const routes: Listed = { from: "router", routes: [{ route: "POST /v2/pay", aliases: ["POST /v1/pay"] }] };
+  expect([added(routes, { sent: sent(200, "/v1/pay") }), added(routes, { saved: ["POST /v1/pay"] })]).toEqual([[], []]);
+});
+
 test("any request reaches a route of all methods", () => {
   const routes: Listed = { from: "router", routes: [{ route: "POST /cancel", isAnyMethod: true }] };
   expect(added(routes, { sent: [{ line: "GET /cancel", status: 302 }] })).toEqual([]);

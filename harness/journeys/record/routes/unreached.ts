@@ -1,7 +1,7 @@
 /** Compares the routes of a service with the requests of its tests, and with the snapshot. */
 import { grouped } from "../../../core/grouped.ts";
 import type { RouteList } from "../../../model/run/route-list.ts";
-import { differInPrefix, routeFinder, shapeOf } from "../../../model/target/route-match.ts";
+import { differInPrefix, namesOf, routeFinder, shapeOf } from "../../../model/target/route-match.ts";
 import type { DeclaredRoute, RouteOrigin, ServiceRoute } from "../../../model/target/service-routes.ts";
 import { routesBeside } from "../../../model/target/untested.ts";
 
@@ -97,7 +97,7 @@ function namedBy(names: readonly string[], { routes }: Listed): ReadonlySet<Serv
 
 function addedTo(basis: Listed, { sent, marked, expected, saved }: Knowledge): readonly string[] {
   const answered = namedBy([...marked, ...expected], basis);
-  const [before, now] = [new Set(saved.map(shapeOf)), new Set(basis.routes.map(({ route }) => shapeOf(route)))];
+  const [before, now] = [new Set(saved.map(shapeOf)), new Set(basis.routes.flatMap(namesOf).map(shapeOf))];
   // A route that has only gained or lost a prefix is not new. Each line of the snapshot explains one route.
   const gone = saved.filter((one) => !now.has(shapeOf(one)));
   const hasMoved = (route: string): boolean => {
@@ -105,6 +105,6 @@ function addedTo(basis: Listed, { sent, marked, expected, saved }: Knowledge): r
     return at >= 0 && gone.splice(at, 1).length > 0;
   };
   return withoutSent(basis, sent)
-    .filter((one) => !before.has(shapeOf(one.route)) && !answered.has(one) && !hasMoved(one.route))
+    .filter((one) => !namesOf(one).some((name) => before.has(shapeOf(name))) && !answered.has(one) && !hasMoved(one.route))
     .map(({ route }) => route);
 }
