@@ -77,11 +77,11 @@ def handlers_of(view: Any) -> dict[str, Any] | None:
 
 def is_alias(owner: type, method: str, handler: Any) -> bool:
     """Tell whether a generic view only passes this method on to another one."""
-    name = getattr(handler, "__qualname__", "")
+    if getattr(handler, "__qualname__", "").startswith("RedirectView."):
+        return True
     deletes = getattr(sys.modules.get("django.views.generic.edit"), "DeletionMixin", ())
-    return name.startswith(("RedirectView.", "ProcessFormView.put")) or (
-        method == "delete" and issubclass(owner, deletes)
-    )
+    calls_post = getattr(getattr(handler, "__code__", None), "co_names", ()) == ("post",)
+    return (method == "put" and calls_post) or (method == "delete" and issubclass(owner, deletes))
 
 
 def handlers_of_function(view: Any) -> dict[str, Any] | None:
@@ -128,9 +128,7 @@ def closure_of(function: Any) -> dict[str, Any]:
 
 
 def words_in(code: CodeType) -> Iterator[str]:
-    """Yield the attributes and texts of a function. Django's own decorators say nothing about the view."""
-    if "-packages/django/" in code.co_filename:
-        return
+    """Yield the attributes and texts of a function."""
     yield from code.co_names
     for constant in code.co_consts:
         if isinstance(constant, CodeType):
