@@ -42,7 +42,9 @@ test("a new route is a question in each report, until the owner answers it", { t
   };
   expect(await run(0, ...RUN)).toMatch(/fees.routes.yaml does not list the routes.*--update-routes/);
   await run(0, ...RUN, "--update-routes");
-  expect(read("fees.routes.yaml")).toMatch(/unreached:\n {2}from: router\n {2}DELETE \/api\/accounts\/:id: untested\n$/);
+  expect(read("fees.routes.yaml")).toMatch(
+    /unreached:\n {2}from: router\n {2}DELETE \/api\/accounts\/:id: untested\n$/,
+  );
   const git = "git init -qb main && git add -A && git -c user.name=a -c user.email=a@example.com commit -qm first";
   execFileSync("sh", ["-c", git], { cwd: directory });
 
@@ -51,7 +53,8 @@ test("a new route is a question in each report, until the owner answers it", { t
   expect(output).toContain(`question: ${QUESTION}`);
   expect(output).toContain("::warning file=server.cjs,line=8,");
   expect(read("fees.routes.yaml")).not.toContain("refunds");
-  for (const file of ["report.md", "report.html", "junit.xml"]) expect(read(`reports/latest/${file}`)).toContain(QUESTION);
+  for (const file of ["report.md", "report.html", "junit.xml"])
+    expect(read(`reports/latest/${file}`)).toContain(QUESTION);
   const { questions, routeList } = JSON.parse(read("reports/latest/summary.json"));
   expect(routeList).toMatchObject({ from: "router", count: 4, unreached: [{ isNew: false }, { isNew: true }] });
   expect(await run(3, "check", "reports/latest")).toContain(QUESTION);

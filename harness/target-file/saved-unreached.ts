@@ -36,8 +36,12 @@ export function withUnreached(old: string, { from, unreached }: RouteList): stri
     isNew || isMarked || before.has(shapeOf(route)) ? [] : route,
   );
   const kept = listed.filter((one) => now.has(shapeOf(one)));
-  if (added.length === 0 && kept.length === listed.length && isYamlMap(value) && value.get("from") === from) return old;
-  const lines = text.replace(/^\.\.\.\s*$/m, "").trimEnd().split("\n");
+  const hasOrigin = isYamlMap(value) && String(value.get("from")) === from;
+  if (hasOrigin && added.length === 0 && kept.length === listed.length) return old;
+  const lines = text
+    .replace(/^\.\.\.\s*$/m, "")
+    .trimEnd()
+    .split("\n");
   const lineAt = (offset = 0): number => text.slice(0, offset).split("\n").length - 1;
   const indentAt = (offset = 0): string => /^ */.exec(lines[lineAt(offset)] ?? "")?.[0] ?? "";
   const outer = indentAt(pairs[0]?.key.range[0]);

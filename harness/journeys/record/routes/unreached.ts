@@ -105,6 +105,8 @@ function addedTo(basis: Listed, { sent, marked, expected, saved }: Knowledge): r
     return at >= 0 && gone.splice(at, 1).length > 0;
   };
   return withoutSent(basis, sent)
-    .filter((one) => !namesOf(one).some((name) => before.has(shapeOf(name))) && !answered.has(one) && !hasMoved(one.route))
+    .filter(
+      (one) => !namesOf(one).some((name) => before.has(shapeOf(name))) && !answered.has(one) && !hasMoved(one.route),
+    )
     .map(({ route }) => route);
 }
