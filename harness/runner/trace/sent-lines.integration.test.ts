@@ -98,14 +98,20 @@ class Orders(base.Base):
     path = "/orders"
     def save(self):
         super().save()
-for one in Cards, Tags, Orders: one().handle()`,
+def logged(method):
+    def wrapper(self, one): method(self, one)
+    return wrapper
+class View:
+    @logged
+    def dispatch(self, one): one().handle()
+for one in Cards, Tags, Orders: View().dispatch(one)`,
   });
   await using reaper = new Reaper();
   const sent = await sentBy(reaper, directory, "python3 app.py", { PYTHONPATH: join(directory, "site-packages") });
   expect(sent).toEqual([
     "POST /cards: app.py:2 (class Cards), called from base.py:4",
     "POST /orders: app.py:9, called from base.py:4",
-    "POST /tags: app.py:4 (class Tags)",
+    "POST /tags: app.py:4 (class Tags), called from app.py:15",
   ]);
 });
 

@@ -26,7 +26,9 @@ def class_of(frame: FrameType) -> type | None:
         return None
     # `isinstance` would make a lazy object load itself.
     receiver = frame.f_locals.get(code.co_varnames[0])
-    return receiver if issubclass(type(receiver), type) else type(receiver)
+    owner = receiver if issubclass(type(receiver), type) else type(receiver)
+    # The wrapper of a decorator gets `self` too, but no class declares it.
+    return owner if any(code.co_name in vars(one) for one in owner.__mro__) else None
 
 
 def file_of(owner: type) -> str:
