@@ -206,7 +206,10 @@ test("if a deleted row comes back, its read is blamed, and not that of its child
     [1, "delete from wallets where id = ?"],
     [0, "insert into wallets values (?)"],
   ];
-  const changes = { once: [{ ...row("wallets"), kind: "delete" as const, row: "1" }, row("tags")], actual: [row("tags")] };
+  const changes = {
+    once: [{ ...row("wallets"), kind: "delete" as const, row: "1" }, row("tags")],
+    actual: [row("tags")],
+  };
   const [finding] = findingsIn({ ...RACE, changes, statements });
   expect(finding?.repair?.evidence.join()).toContain(`${READ}\` takes no lock`);
 });
