@@ -50,8 +50,9 @@ export class AddedCalls {
       });
     };
     const [ran, others] = [this.edited.filter(hasRun), this.edited.filter((one) => !hasRun(one))];
-    unpairedAmong(unpairedAmong(ran, movedKeyOf), editedKeyOf);
-    return unpairedAmong(unpairedAmong(others, movedKeyOf), editedKeyOf);
+    const keys = [movedKeyOf, editedKeyOf, addressKeyOf];
+    keys.reduce(unpairedAmong, ran);
+    return keys.reduce(unpairedAmong, others);
   }
 }
 
@@ -67,4 +68,11 @@ function movedKeyOf({ from, to }: CallSite, text: string): string {
 /** Equal for two calls of one function that have one callee, and write the same tables. */
 function editedKeyOf({ piece, chain, from, to }: CallSite, text: string): string {
   return JSON.stringify([piece.file, functionNameOf(piece), chain.at(-1), sqlIn(text.slice(from, to))]);
+}
+
+/** Equal for two calls to one URL, or with one statement. A call that moves to another function often gets other variables. */
+function addressKeyOf(site: CallSite, text: string): string {
+  const [, , address] = /^\s*\(\s*\w?(["'`])(.*?)\1\s*[,)]/.exec(text.slice(site.calleeTo, site.to)) ?? [];
+  const isTelling = address !== undefined && /\/\w|\s/.test(address);
+  return isTelling ? JSON.stringify([site.chain.at(-1), address]) : movedKeyOf(site, text);
 }

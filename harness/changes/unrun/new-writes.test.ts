@@ -147,6 +147,16 @@ test("an old write that never runs may be edited or moved", () => {
   expect(namesAfter(NODE, moved)).toEqual([]);
 });
 
+test.each([
+  ["https://bank.test/refunds", []],
+  ["https://bank.test/payouts", ["db.js > undo"]],
+])("a call that moves to a new function with other arguments is new only at another address: %s", (url, names) => {
+  const old = 'if (late) await fetch("https://bank.test/refunds", { method: "POST", body: order.id });';
+  const project = { ...NODE, files: { ...NODE.files, "server.js": NODE.files["server.js"]?.replace(HERE, old) ?? "" } };
+  const moved = `export const undo = (id) => fetch("${url}", { method: "POST", body: id });\nexport const audit`;
+  expect(namesAfter(project, { "server.js": [old, ""], "db.js": ["export const audit", moved] })).toEqual(names);
+});
+
 test("a copy of an edited call in a new branch is new", () => {
   const both = "if (gift) await book(tx, order.total);\n    await book(tx, order.sum); /*ran*/";
   expect(namesAfter(NODE, { "server.js": ["await book(tx, order.total);", both] })).toHaveLength(1);
