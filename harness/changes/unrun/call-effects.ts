@@ -113,11 +113,23 @@ export class CallEffects {
       [piecesAround(one).find(isClass)?.names[0] ?? "", moduleNameOf(one.file)]
         .map(stemOf)
         .some((owner) => owner !== "" && receivers.some((name) => name.includes(owner) || owner.includes(name)));
-    const meant = methods.filter(isMeant);
     const isInherited = chain.length === 2 && SELF.test(chain[0] ?? "");
+    const meant = methods.filter((one) => (isInherited ? this.#areRelated(piece, one) : isMeant(one)));
     const found =
       meant.length > 0 ? meant : isInherited || (methods.length === 1 && !COMMON_METHOD.test(method)) ? methods : [];
     return found.flatMap(({ children }) => children.filter(({ kind }) => kind === "function"));
+  }
+
+  /** Whether the class of one piece inherits from that of the other. */
+  #areRelated(one: Piece, other: Piece): boolean {
+    const inherits = (child: Piece, parent: Piece): boolean => {
+      const classes = new Set(piecesAround(child).filter(isClass));
+      for (const own of classes)
+        for (const [name = ""] of own.uses)
+          for (const found of this.#evidence.references.meaningsOf(name, own).filter(isClass)) classes.add(found);
+      return piecesAround(parent).some((around) => classes.has(around));
+    };
+    return inherits(one, other) || inherits(other, one);
   }
 
   #textOf(part: CallSite | Piece): string {

@@ -136,6 +136,17 @@ describe("an unrun block raises nothing if it", () => {
   });
 });
 
+test.each([
+  ["WalletService", []],
+  ["Visits", ["service.py > Cards.show"]],
+  ["LibraryService", ["service.py > Cards.show"]],
+])("an inherited method is that of the parent %s, or else any of its name", (parent, names) => {
+  const service = `${PYTHON.files["service.py"]}class Visits:\n    def find(self, id):\n        Visit().save()\n`;
+  const added = `${service}class Cards(${parent}):\n    def show(self):\n        return self.find(1)\n`;
+  const project = { ...PYTHON, files: { ...PYTHON.files, "service.py": service } };
+  expect(namesAfter(project, { "service.py": added })).toEqual(names);
+});
+
 test("a block that ran raises nothing", () => {
   expect(namesAfter(NODE, inHandler("if (gift) await book(tx, 1); /*ran*/"))).toEqual([]);
 });
