@@ -209,6 +209,15 @@ test.each<[string, Edits, string]>([
 });
 
 test.each([
+  ["dist/bundle.js", "all"],
+  ["src/generated/client.ts", ""],
+])("a %s that Git ignores, and whose functions ran, selects %j for an unused file", (file, selected) => {
+  const ran = (one: string) => ({ file: one, line: 1, column: 0, window: { kind: "start" } as const });
+  const coverage = { loadedFiles: new Set(["src/app.ts", file]), functions: [ran("src/app.ts"), ran(file)] };
+  expect(selectedAfter({ ...project, coverage }, { "tools/report.ts": ["write(1)", "write(2)"] })).toBe(selected);
+});
+
+test.each([
   ["dist/report.js", "all"],
   ["src/revision.ts", ""],
 ])("a loaded %s that Git ignores stands only for a source file of its name", (generated, selected) => {

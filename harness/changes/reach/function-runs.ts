@@ -6,6 +6,9 @@ import type { Coverage, CoverageWindow, CoveredRequest, RanFunction } from "../.
 import { moduleNameOf, type ProjectCode } from "../project-code.ts";
 import { functionsIn, type Piece } from "../syntax/piece.ts";
 
+/** Such a file that Git ignores is generated source, as a file with the version is. */
+const NEVER_BUNDLE = /\.([cm]?ts|tsx|py)$/;
+
 export class FunctionRuns {
   readonly loadedFiles: ReadonlySet<string>;
   /** Loaded code that is no file of the repository, such as the output of a compiler without source maps. */
@@ -30,7 +33,9 @@ export class FunctionRuns {
     this.#unknownFiles = unknown;
     this.#bundle =
       [...coverage.unmappedFiles][0] ??
-      coverage.functions.find(({ file, name }) => name !== "<module>" && unknown.includes(file))?.file;
+      coverage.functions.find(
+        ({ file, name }) => name !== "<module>" && unknown.includes(file) && !NEVER_BUNDLE.test(file),
+      )?.file;
     this.#code = code;
     this.#requests = requests;
     this.#byFile = grouped(coverage.functions, ({ file }) => sources.get(file));
