@@ -96,6 +96,7 @@ test("a sum that is wrong beside right row counts has lost updates, also if requ
   expect(lostUpdates(bothWays, { stock: -204, orders: 102 })).toEqual([]);
   expect(lostUpdates({ ...bothWays, hasFaults: true }, { stock: -204 })).toEqual([]);
   // So many could be the work of a timer, unless a lower rate has lost a few.
+  expect(sumFindings(bothWays, grown({ stock: 0 }))[0]?.excuse?.text).toContain("Races may have lost most updates");
   const early = { overwrittenEarly: ["stock"] };
   const cases = [bothWays, { ...bothWays, ...early }, { ...oneWay, ...early }];
   expect(cases.map((one) => sumFindings(one, grown({ stock: 0 }))[0]?.excuse?.level)).toEqual([

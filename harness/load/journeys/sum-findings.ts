@@ -136,8 +136,11 @@ function excuseOf(
   const isPurged = all.some((one) => one.site.name === site.place && one.harm === "lost" && isUnexplained(one));
   // In an overload, two routes that move a sum both ways can overwrite most updates.
   const isRace = harm === undefined && counted.overwrittenEarly?.includes(site.name);
+  const cause = hasLostUpdates(finding, all, counted)
+    ? "Races may have lost most updates, which a lower rate would show. Or a timer changes the sum"
+    : "No repeat explains so many, so a timer may change it";
   if ((count > users / 2 && isUnexplained(finding) && !isRace) || (isPurged && site.kind !== "calls"))
-    return gap(`No repeat explains so many, so a timer may change it. ${ignore}`);
+    return gap(`${cause}. ${ignore}`);
   if (harm !== "twice" && books.stopped >= count && (harm === undefined || site.kind === "state"))
     return gap("The service may have undone the work of users who stopped halfway: use a lower rate");
   if (!isDisturbed) return undefined;
