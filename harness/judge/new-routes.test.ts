@@ -21,7 +21,7 @@ function judged(isNew: boolean) {
 }
 
 test.each([
-  [true, 3, /question: POST \/refunds is new.*POST \/refunds: untested.*\nINCONCLUSIVE/s],
+  [true, 3, /--since selected no route.*question: POST \/refunds is new.*POST \/refunds: untested.*\nINCONCLUSIVE/s],
   [false, 0, /1 of the service's 2 writing routes \(an estimate from its source\)\nSKIP/],
 ] as const)("without a selected route, only a new route is a question (new: %s)", (isNew, exitCode, text) => {
   const report = reportOf(judged(isNew));

@@ -14,6 +14,7 @@ const FILE = /^file:/;
  * instead of named.
  */
 export function watchedText(report: Report, isShort = false): string {
+  if (selectedNoRoute(report)) return "watched no effects, because --since selected no route";
   const candidates = candidatesIn(report);
   if (placesIn(report).length === 0 && candidates.length > 0)
     return `watched ${fewNames(candidates, TABLES_NAMED_MAX)}, which may be the effect`;
@@ -28,6 +29,11 @@ export function watchedText(report: Report, isShort = false): string {
 
 export function isResponsesOnly(report: Report): boolean {
   return placesIn(report).length === 0 && candidatesIn(report).length === 0;
+}
+
+/** Such a run may still ask about new code. */
+export function selectedNoRoute({ since, scenarios, ending }: Report): boolean {
+  return since !== undefined && scenarios.length === 0 && ending === "done";
 }
 
 /** Whether the time budget ran out before any scenario finished. */

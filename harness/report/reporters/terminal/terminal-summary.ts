@@ -15,7 +15,7 @@ import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
 import { resumeText } from "../resume-text.ts";
 import { routeCounts } from "../route-rows.ts";
 import { summaryRows } from "../summary-rows.ts";
-import { hasRunOutOfTime, isResponsesOnly } from "../watched-text.ts";
+import { hasRunOutOfTime, isResponsesOnly, selectedNoRoute } from "../watched-text.ts";
 import { type Ending, lastLine, timeText } from "./last-line.ts";
 import { type Colors, MARKS, mark } from "./terminal-style.ts";
 
@@ -110,7 +110,7 @@ const VERDICT_WORDS = { inconclusive: "inconclusive", skip: "skipped" };
 
 export function summaryLines(report: Report, result: Verdict, ending: Ending, colors: Colors): string[] {
   const isCutShort = report.ending === "interrupted" || hasRunOutOfTime(report);
-  const scope = isResponsesOnly(report) && !isCutShort ? "; judged responses only" : "";
+  const scope = isResponsesOnly(report) && !isCutShort && !selectedNoRoute(report) ? "; judged responses only" : "";
   const counts = isJourneyRun(report) ? routeFigures(report) : checkFigures(report, result);
   const figures = `${counts}${scope}; ${report.attempts} attempts in ${timeText(report, ending)}`;
   const byLimit: readonly string[] =
