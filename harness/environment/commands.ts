@@ -11,6 +11,7 @@ import { excerpt, type Outcome } from "../model/target/operation.ts";
 import { exitInWords } from "./process/exit-in-words.ts";
 import { LOG_BYTES_MAX } from "./process/process-log.ts";
 import type { KeptProcess, Reaper } from "./process/reaper.ts";
+import { sparePorts, withConfigFiles } from "./start/config-files.ts";
 import { endOfLog } from "./start/likely-fix.ts";
 import { type CommandOptions, type Names, targetCommand } from "./start/target-command.ts";
 
@@ -63,12 +64,24 @@ export class Commands {
     const start = (): void => {
       if (stop.signal.aborted) return;
       this.#lastRun = this.#run(command, replica, stop.signal, hasLineHook)
-        .catch((error: Error): Outcome => ({ kind: "refused", reason: error.message }))
+        .catch(refusalOf)
         .then((outcome) => settlement.settle(outcome));
     };
-    // A command needs the start-up time of a replica plus the time of a request.
-    const limit = { timeoutMs: Math.max(LIMIT_MS, this.#options.start.readyMs + timeoutMs) };
+    const limit = { timeoutMs: this.limitMs(timeoutMs) };
     return exchangeOf(settlement, limit, { atBarrier: Promise.resolve(), wake: () => undefined, sendRest: start });
+  }
+
+  /** A command needs the start-up time of a replica plus the time of a request. */
+  limitMs(requestMs: number): number {
+    return Math.max(LIMIT_MS, this.#options.start.readyMs + requestMs);
+  }
+
+  /** Starts one more process of the service, on ports of its own. It is killed at `stop`. */
+  async startExtra(command: string, replica: number, stop: AbortSignal) {
+    const { start } = this.#options;
+    const given = { ...this.#names[replica], ...(await sparePorts(start)), replica: String(replica) };
+    const names = await withConfigFiles(this.#reaper, start, given);
+    return { port: Number(names["port"]), ended: this.#run(command, replica, stop, true, names).catch(refusalOf) };
   }
 
   /** Starts a journey's test. Its `${port}` is the recorder's port, so that every request is recorded. */
@@ -100,11 +113,17 @@ export class Commands {
     return gist === "" ? "it wrote nothing" : `it wrote "${excerpt(gist)}" (its output is in ${this.#log})`;
   }
 
-  async #run(command: string, replica: number, stop: AbortSignal, hasLineHook: boolean): Promise<Outcome> {
+  async #run(
+    command: string,
+    replica: number,
+    stop: AbortSignal,
+    hasLineHook: boolean,
+    names = this.#names[replica] ?? {},
+  ): Promise<Outcome> {
     const [number, from] = [++this.#count, performance.now()];
     // Each run gets its own log, because concurrent runs would mix their lines.
     const log = join(this.#options.logs, `command-${number}.log`);
-    const start = targetCommand(this.#options, command, this.#names[replica] ?? {}, log);
+    const start = targetCommand(this.#options, command, names, log);
     const process = await this.#reaper.start({ ...start, ...(hasLineHook && { sender: {} }) });
     const run = { replica, process };
     this.#runs.add(run);
@@ -128,4 +147,8 @@ export class Commands {
     const { size } = await stat(this.#log).catch(() => ({ size: 0 }));
     if (size < LOG_BYTES_MAX) await appendFile(this.#log, text);
   }
+}
+
+function refusalOf({ message }: Error): Outcome {
+  return { kind: "refused", reason: message };
 }

@@ -6,15 +6,19 @@ import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 import { type HeldSession, mentions, type SessionEvents, type StatementTap, type Step } from "./held-session.ts";
 import { ProxiedSession, type ProxiedStore } from "./proxied-session.ts";
+import { StartStatements } from "./start-statements.ts";
 import type { Statement } from "./statement.ts";
 
 export class StoreProxy implements AsyncDisposable {
   /** The observer of all statements. It is set only while a trace is being recorded. */
   tap: StatementTap | undefined;
+  /** Tells the sessions whose statements a trace leaves out for now. */
+  isUntraced: ((session: HeldSession) => boolean) | undefined;
   /** Set while a lost reply is being injected. The replies to a pipeline are then sent together. */
   joinsReplies = false;
   /** The databases that the service has logged in to, by the name of their store. */
   readonly logins = new Map<string, Set<string>>();
+  readonly ofStart = new StartStatements();
   readonly #listeners: Server[] = [];
   readonly #stores = new Set<string>();
   readonly #unread = new Set<Socket>();
@@ -152,6 +156,7 @@ export class StoreProxy implements AsyncDisposable {
 
   stopLearning(): void {
     this.#isLearning = false;
+    this.ofStart.end();
   }
 
   /** Whether the replica has sent statements before any request. */
@@ -200,7 +205,9 @@ export class StoreProxy implements AsyncDisposable {
     }
   }
 
-  #isBackground({ text, writes, waitsInStore }: Statement, identity: string): boolean {
+  #isBackground(statement: Statement, identity: string): boolean {
+    const { text, writes, waitsInStore } = statement;
+    this.ofStart.note(statement);
     if (this.#isLearning) this.#background.add(text);
     if (this.#isLearning) for (const table of writes) this.backgroundWrites.add(table);
     // A blocking command counts as background, because a worker that waits for a job would never finish its step.

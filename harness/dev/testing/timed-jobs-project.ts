@@ -59,6 +59,13 @@ export async function addFees() {
   await (FIXED ? atomic(work) : work(sql));
 }
 export const cleanUp = () => sql("delete from idempotency_keys where created_at < now() - interval '1 day'" + (FIXED ? "" : " or response is null"));
+export async function refund() {
+  for (const { id } of await sql("select id from orders where status = 'owed' and created_at < now() - interval '2 days'"))
+    await atomic(async (sql) => {
+      const [own] = await sql("update orders set status = 'refunded' where id = $1 and status = 'owed' returning id", [id]);
+      if (own || !FIXED) await sql("insert into refunds (order_id, amount) values ($1, 400)", [id]);
+    });
+}
 export const archive = () => sql("update shows set seats = 0 where seats < 0");`;
 
 const SERVER = `import { createServer } from "node:http";
@@ -72,6 +79,9 @@ await sql(\`select pg_advisory_xact_lock(1);
   create table if not exists sales (id serial primary key, amount int, status text, claimed_at timestamptz, created_at timestamptz default now());
   create table if not exists loans (id serial primary key, status text, due_at timestamptz);
   create table if not exists fees (id serial primary key, loan_id int references loans, amount int);
+  create table if not exists orders (id serial primary key, status text, created_at timestamptz default now());
+  create table if not exists refunds (id serial primary key, order_id int references orders, amount int);
+  create table if not exists boots (id serial primary key);
   create table if not exists gifts (id serial primary key, amount int);
   create table if not exists idempotency_keys (key text primary key, response json, created_at timestamptz default now());
   insert into shows values (1, 50) on conflict do nothing\`);
@@ -82,6 +92,9 @@ const ROUTES = {
   "/holds/:id/confirm": ({ url }) => sql("update holds set status = 'sold' where id = $1 and status = 'open' returning id", [url.split("/")[2]]),
   "/sales": () => sql("insert into sales (amount, status) values (700, 'new') returning id"),
   "/loans": () => sql("insert into loans (status, due_at) values ('out', now() + interval '14 days') returning id"),
+  "/orders": () => sql("insert into orders (status) values ('new') returning id"),
+  "/orders/:id/pay": ({ url }) => sql("update orders set status = 'paid' where id = $1 and status = 'new' returning id", [url.split("/")[2]]),
+  "/orders/:id/cancel": ({ url }) => sql("update orders set status = case status when 'paid' then 'owed' else 'void' end where id = $1 and status in ('new', 'paid') returning id", [url.split("/")[2]]),
   "/gifts": async ({ headers: { "idempotency-key": key } }) => {
     if ((await sql("insert into idempotency_keys (key) values ($1) on conflict do nothing returning key", [key])).length > 0)
       await atomic(async (sql) => {
@@ -101,14 +114,14 @@ export const server = createServer(async (request, response) => {
 }).listen(process.env.PORT, "127.0.0.1");`;
 
 const SMOKE = `const post = async (path, headers) => (await fetch(process.env.IDEMPROOF_URL + path, { method: "POST", headers })).json();
-for (const path of process.argv.slice(2)) {
+for (const [path, step] of process.argv.slice(2).map((one) => one.split(":"))) {
   const { id } = await post(path, path === "/gifts" ? { "idempotency-key": crypto.randomUUID() } : {});
-  if (path === "/holds") await post("/holds/" + id + "/confirm");
+  if (step) await post(path + "/" + id + "/" + step);
 }`;
 
 interface Choice {
   readonly isFixed: boolean;
-  /** The paths to which the test posts. */
+  /** The paths to which the test posts. `/holds:confirm` then confirms the new hold. */
   readonly paths: string;
   /** Code that schedules some of `jobs`. */
   readonly schedule: string;

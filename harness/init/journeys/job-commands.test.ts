@@ -31,6 +31,21 @@ test("the commands of Django, npm, cron, and Kubernetes are proposed only as com
   ]);
 });
 
+test.each([
+  [{}, ".venv/bin/python3 -c 'from shop.tasks import expire; expire()'"],
+  [{ "manage.py": "" }, ".venv/bin/python3 manage.py shell -c 'from shop.tasks import expire; expire()'"],
+])("a task of Celery beat is proposed as a call of its function, beside %j", async (files, command) => {
+  const text = await proposed({
+    ...files,
+    "shop/settings.py": `CELERY_BEAT_SCHEDULE = {"a": {"task": "shop.tasks.expire"}, "b": {"task": "celery.backend_cleanup"}}`,
+    "shop/tasks.py": "@app.task\ndef expire(): pass",
+    "cmd/send-reminders/main.go": "",
+    "cmd/server/main.go": "",
+  });
+  const { jobs } = parse(text.slice(text.indexOf("# jobs:")).replace(/^# /gm, ""));
+  expect(jobs).toEqual([command, "go run ./cmd/send-reminders"]);
+});
+
 test("a project without such a command gets no line", async () => {
   expect(await proposed({ "package.json": "{" })).toBe("");
 });

@@ -3,6 +3,7 @@
 import { parseAllDocuments } from "yaml";
 import { parseJson } from "../../core/json.ts";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { beatTasksIn } from "../../model/target/beat-tasks.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { Given } from "../proposal/proposal.ts";
 
@@ -14,13 +15,15 @@ interface Found {
 const NAMED_AS_JOB =
   /cron|job|expir|prune|purge|clean.?up|remind|bill|invoice|renew|reconcil|payout|settle|sweep|digest|^send|hourly|daily|nightly|weekly|monthly/i;
 const OF_DEVELOPERS = /(^|[\W_])(test|lint|build|dev|watch|seed|docker)/i;
+const VENV = /[\w./-]*venv\/bin\//;
+const MANAGE = /^([\w-]+\/)*manage\.py$/;
 const CRON_LINE = /^[ \t]*(?:@(?!reboot)\w+|[\d*]\S*(?:[ \t]+\S+){4})[ \t]+(.+)$/gm;
 
 /** The comment lines for the end of a new target file. Empty if there is no such command. */
 export function jobProposals(files: ProjectFiles, { journeys = {}, place }: Pick<Given, "journeys" | "place">): string {
   const start = JSON.stringify(valueIn(place, ["start"]) ?? "");
-  const python = /[\w./-]*python[\d.]*(?= \S*manage\.py)/.exec(start)?.[0] ?? "python3";
-  const found = [...ofDjango(files, python), ...ofPackage(files), ...ofCrontabs(files), ...ofKubernetes(files)];
+  const python = /[\w./-]*python[\d.]*(?= \S*manage\.py)/.exec(start)?.[0] ?? `${VENV.exec(start)?.[0] ?? ""}python3`;
+  const found = [ofDjango, ofCelery, ofPackage, ofGo, ofCrontabs, ofKubernetes].flatMap((find) => find(files, python));
   const lines = [...new Map(found.map(({ command, path }) => [command, path]))].map(
     ([command, path]) => `#   - ${JSON.stringify(command)} # ${path.replace(/\s/g, " ")}\n`,
   );
@@ -33,10 +36,32 @@ function isJob(name: string): boolean {
 }
 
 function ofDjango({ paths }: ProjectFiles, python: string): readonly Found[] {
-  const manage = paths.find((path) => /^([\w-]+\/)*manage\.py$/.test(path));
+  const manage = paths.find((path) => MANAGE.test(path));
   return paths.flatMap((path) => {
     const name = /management\/commands\/([a-z]\w*)\.py$/.exec(path)?.[1] ?? "";
     return manage && isJob(name) ? { command: `${python} ${manage} ${name}`, path } : [];
+  });
+}
+
+/** The command calls the task itself, so it needs neither beat nor a worker. */
+function ofCelery(files: ProjectFiles, python: string): readonly Found[] {
+  const sources = files.paths.filter((path) => path.endsWith(".py"));
+  const manage = sources.find((path) => MANAGE.test(path));
+  return sources.flatMap((path) =>
+    beatTasksIn(files.text(path)).flatMap((task) => {
+      const [, module = "", name = task] = /(.*)\.(\w+)$/.exec(task) ?? [];
+      const file = new RegExp(`(^|/)${module.replaceAll(".", "/")}(/__init__)?\\.py$`);
+      const isOwn = sources.some((one) => file.test(one) && files.text(one).includes(`def ${name}(`));
+      const command = `${python}${manage ? ` ${manage} shell` : ""} -c 'from ${module} import ${name}; ${name}()'`;
+      return isOwn ? { command, path } : [];
+    }),
+  );
+}
+
+function ofGo({ paths }: ProjectFiles): readonly Found[] {
+  return paths.flatMap((path) => {
+    const name = /^cmd\/([^/]+)\/main\.go$/.exec(path)?.[1] ?? "";
+    return isJob(name) ? { command: `go run ./cmd/${name}`, path } : [];
   });
 }
 

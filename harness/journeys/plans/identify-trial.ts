@@ -30,8 +30,11 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
   const routeOf = (member: string): string => (facts.requests?.[member] ?? olderMemberFacts(member)).route;
   const partner = sent.map(routeOf).find((route) => route !== facts.route);
   if (plan.isOfRules) return { family: "late-repeat", name: "a clean sequence" };
-  if (plan.cleanup)
-    return { family: "retention", name: `a cleanup of keys ${kind === "repeat" ? "after" : "during"} the request` };
+  if (plan.cleanup) {
+    const hasDuplicate = sent.filter((one) => one !== plan.cleanup).length > 1;
+    const when = kind === "repeat" ? "after the request" : hasDuplicate ? "during the request" : "before the response";
+    return { family: "retention", name: `a cleanup of keys ${when}` };
+  }
   if (plan.flow) return { family: "route-race", name: BOUND_NAMES.staleRead };
   if (plan.bound)
     return {

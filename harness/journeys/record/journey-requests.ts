@@ -33,8 +33,8 @@ export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence, T
   readonly changes: readonly StateChange[];
   /** A fingerprint that is equal for requests with the same route, status, and kinds of writes. */
   readonly shape: string;
-  /** For a timed job: the request, and the time after it, that gave it work. */
-  readonly dueAfter?: { readonly request: string; readonly words: string };
+  /** For a timed job: the recorded request, the routes that were sent after it, and the time that then gave it work. */
+  readonly dueAfter?: { readonly request: string; readonly steps: readonly string[]; readonly words: string };
   /** The secrets with which `sign` signs. */
   readonly signingSecrets?: readonly string[];
 }

@@ -23,6 +23,7 @@ export interface JourneyRoute {
    */
   readonly isRefused: boolean;
   readonly jobs?: FoundJobs["known"];
+  readonly unwokenJobs?: FoundJobs["unwoken"];
   /** Whether `--route` has chosen the routes of this run. */
   readonly isNamed?: boolean;
   /** The idempotency contract that the service promises. Absent if the target file names none. */

@@ -51,7 +51,7 @@ export class StatementListener {
   listen(proxy: StoreProxy, source: StepSource): () => void {
     proxy.tap = {
       sent: (session, sent) =>
-        this.#heard.isWanted() && isTold(sent.statement)
+        this.#heard.isWanted() && isTold(sent.statement) && !proxy.isUntraced?.(session)
           ? this.#sent(session, sent, source, proxy.sendsWhileIdle(sent.statement))
           : undefined,
       ended: (session, lacksResponse) => this.#ended(session, source, lacksResponse),

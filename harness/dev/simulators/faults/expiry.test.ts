@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { changesOf } from "./scripted-service.ts";
+import { changesOf, stepsOf } from "./scripted-service.ts";
 import { type Case, NO_KEY, playPhase, type Sketch } from "./stand-in-route.ts";
 
 const [HOUR, steps] = [3_600_000, "insert keys, insert orders"];
@@ -9,6 +9,8 @@ describe("old keys", () => {
   const [UNSEEN, OPEN] = ["limit: a repeat after the cleanup of keys", "limit: a repeat with an old key"];
   const ASKED = "undecided: keys last only 30 s";
   const source = "delete from keys where created_at < $1";
+  const points = stepsOf(steps).map((one) => ({ ...one, commits: one.tables }));
+  const PAUSED = { plays: { of: async () => ({ points }) } };
   const repeat = (ms = 600_000) => `A after=A agedMs=${ms} expects=[]`;
   const forgets = (ms: number, again = steps): Sketch => ({
     serve: ({ ageMs }) => (ageMs < ms ? "201 select keys" : `201 select keys, ${again}`),
@@ -68,6 +70,16 @@ describe("old keys", () => {
       [repeat(), UNSEEN],
     ],
     ["a step of the request is no cleanup", { source, ...sweeps({ name: "insert keys" }) }, [repeat(), UNSEEN]],
+    [
+      "a quick poll that deletes keys runs while the request is paused",
+      { ...PAUSED, polls: ["sweep"], ...sweeps({}) },
+      ["A @insert orders expects=[A]", repeat()],
+    ],
+    [
+      "a slow one leaves that open",
+      { ...PAUSED, ...sweeps({}) },
+      [repeat(), "limit: a cleanup of keys during the request"],
+    ],
     ["it stays open if one cleanup does not come", sweeps({}, { sentAt: -1 }), [OPEN]],
     ["it stays open after a failed repeat", { failed: "repeat" }, [OPEN]],
     ["it stays open after a failed late repeat", { failed: "late-repeat" }, [OPEN]],

@@ -74,7 +74,8 @@ export function standInRoute(sketch: Sketch, situation = "") {
   ]);
   const request = { ...own, name: "A", response: responseOf(202), ...sketch.request };
   const { target, tools } = scriptedService(serve);
-  Object.assign(target, { polls: new Set(sketch.polls) }, sketch.target);
+  const polls = new Set(sketch.polls);
+  Object.assign(target, { polls: Object.assign(polls, { isQuick: polls.has }) }, sketch.target);
   Object.assign(target.gate, { sweeps: { on: () => [] } }, sketch.gate);
   const dependencies = { standIns: [{ name: "", file: {}, facts: {}, ...sketch.mock }], log: { calls: [] } };
   const stage = {

@@ -2,7 +2,7 @@
 
 import contextlib
 
-from . import django_routes, drivers, orms, routers, sqlite, timers
+from . import django_routes, drivers, orms, routers, schedulers, sqlite, timers
 from .events import Events
 from .settings import SETTINGS
 
@@ -10,6 +10,7 @@ PATCHES = {
     "aiohttp.client": drivers.patch_aiohttp,
     "aiomysql.connection": drivers.patch_mysql,
     "aiosqlite.core": sqlite.patch_aiosqlite,
+    "apscheduler.schedulers.base": schedulers.patch_apscheduler,
     "asgiref.sync": orms.patch_asgiref,
     "asyncio": timers.patch_asyncio,
     "asyncpg": drivers.patch_asyncpg,
@@ -23,6 +24,7 @@ PATCHES = {
     "pymysql.connections": drivers.patch_mysql,
     "redis.asyncio.connection": drivers.patch_redis,
     "redis.connection": drivers.patch_redis,
+    "schedule": schedulers.patch_schedule,
     "sqlalchemy.ext.asyncio.session": orms.patch_sqlalchemy_async,
     "sqlalchemy.orm.persistence": orms.patch_sqlalchemy_flush,
     "sqlalchemy.orm.state": orms.patch_sqlalchemy_state,

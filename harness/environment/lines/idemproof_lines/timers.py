@@ -9,7 +9,7 @@ import json
 import os
 import sys
 import time
-from typing import Any, Iterator
+from typing import Any, Callable, Iterator
 
 from .frames import path_in_project
 from .settings import SETTINGS
@@ -24,12 +24,33 @@ RUN_NAPS = 40
 real_sleep = time.sleep
 
 
-class Loop:
-    """A line of the project that sleeps."""
+class Timer:
+    """Something that a trial can wake."""
 
     def __init__(self, name: str) -> None:
         self.name = name
         self.since_ms = time.time() * 1000
+
+    def is_held(self) -> bool:
+        """Tell whether only a trial may wake it."""
+        with contextlib.suppress(OSError), open(os.path.join(SETTINGS["timers"], "held"), encoding="utf-8") as file:
+            return self.name in file.read().split("\n")
+        return False
+
+    def is_set(self) -> bool:
+        """Tell whether it can be woken now."""
+        raise NotImplementedError
+
+    def wake(self) -> bool:
+        """Begin one run, and tell whether that has certainly ended."""
+        raise NotImplementedError
+
+
+class Loop(Timer):
+    """A line of the project that sleeps."""
+
+    def __init__(self, name: str) -> None:
+        super().__init__(name)
         self.sleepers = 0
         self.sleeps = 0
         self.is_woken = False
@@ -46,11 +67,9 @@ class Loop:
             self.sleepers -= 1
             self.is_woken = False
 
-    def is_held(self) -> bool:
-        """Tell whether only a trial may wake this loop."""
-        with contextlib.suppress(OSError), open(os.path.join(SETTINGS["timers"], "held"), encoding="utf-8") as file:
-            return self.name in file.read().split("\n")
-        return False
+    def is_set(self) -> bool:
+        """Tell whether it sleeps."""
+        return self.sleepers > 0
 
     def wake(self) -> bool:
         """End the sleep, and tell whether the next one has begun."""
@@ -62,7 +81,7 @@ class Loop:
         return self.sleeps > before
 
 
-loops: dict[tuple[str, int], Loop] = {}
+timers: dict[object, Timer] = {}
 
 
 class Sleep:
@@ -78,7 +97,7 @@ class Sleep:
 def start() -> None:
     """Patch the modules that are loaded before the hook."""
     time.sleep = functools.wraps(real_sleep)(Sleep())
-    os.register_at_fork(after_in_child=loops.clear)
+    os.register_at_fork(after_in_child=timers.clear)
     if "threading" in sys.modules:
         patch_threading(sys.modules["threading"])
 
@@ -116,13 +135,19 @@ def loop_of_caller(seconds: float) -> Loop | None:
         path = "timers" in SETTINGS and seconds >= LONG_SECONDS and path_in_project(frame.f_code.co_filename)
         if path:
             name = f"{frame.f_code.co_name.replace('<module>', 'timer')} in {path}"
-            same = sum(one.name.startswith(name) for one in list(loops.values()))
-            new = Loop(f"{name} ({same + 1})" if same else name)
-            loop = loops.setdefault((path, frame.f_lineno), new)
-            if next(iter(loops.values())) is new:
-                _thread.start_new_thread(listen, ())
-            return loop
+            loop = add_timer((path, frame.f_lineno), name, Loop)
+            return loop if isinstance(loop, Loop) else None
     return None
+
+
+def add_timer(key: object, name: str, make: Callable[[str], Timer]) -> Timer:
+    """Return the timer of this key. The first one opens the socket."""
+    same = sum(one.name.startswith(name) for one in list(timers.values()))
+    new = make(f"{name} ({same + 1})" if same else name)
+    timer = timers.setdefault(key, new)
+    if next(iter(timers.values())) is new:
+        _thread.start_new_thread(listen, ())
+    return timer
 
 
 def listen() -> None:
@@ -141,10 +166,13 @@ def listen() -> None:
 
 
 def reply(connection: Any) -> None:
-    """List the sleeping loops, or wake one."""
+    """List the timers that are set, or wake one."""
     with contextlib.suppress(Exception), connection, connection.makefile("rb") as file:
         name = json.load(file).get("wake")
-        asleep = [one for one in list(loops.values()) if one.sleepers]
-        jobs = [{"name": one.name, "sinceMs": one.since_ms} for one in asleep]
-        has_ended = any(one.wake() for one in asleep if one.name == name)
-        connection.sendall(json.dumps({"jobs": jobs, "hasEnded": has_ended}).encode())
+        ready = [one for one in list(timers.values()) if one.is_set()]
+        message: dict[str, object] = {"jobs": [{"name": one.name, "sinceMs": one.since_ms} for one in ready]}
+        try:
+            message["hasEnded"] = any(one.wake() for one in ready if one.name == name)
+        except Exception as error:
+            message["error"] = repr(error)
+        connection.sendall(json.dumps(message).encode())

@@ -114,10 +114,19 @@ export class Polls {
 
   /** The tables in which a quick poll compares values, as it would to find rows that are due. */
   get timedTables(): readonly string[] {
-    const compares = (name: string): boolean => /(?<![-<>@#])[<>](?![>@])|\bbetween\b/.test(name);
-    return [...this.#polls].flatMap(([name, { tables, periodMs }]) =>
-      periodMs <= POLL_MS_MAX && compares(name) ? tables : [],
+    return [...this.#polls].flatMap(([name, { tables }]) => (this.isQuick(name) && comparesValues(name) ? tables : []));
+  }
+
+  /** Those of these polls that have never found a row. */
+  get timedAndIdle(): readonly { readonly name: string; readonly tables: readonly string[] }[] {
+    return [...this.#polls].flatMap(([name, poll]) =>
+      this.isQuick(name) && comparesValues(name) && !this.#fruitful.has(poll) ? { name, tables: poll.tables } : [],
     );
+  }
+
+  /** By default: whether trials wait for this poll. */
+  isQuick(name: string, periodMsMax = POLL_MS_MAX): boolean {
+    return (this.#polls.get(name)?.periodMs ?? Infinity) <= periodMsMax;
   }
 
   /** The statements of the polls that name this table. */
@@ -244,6 +253,10 @@ export class Polls {
   #lastWriteAt(names: readonly string[]): number {
     return Math.max(...names.map((name) => this.#writtenAt.get(name) ?? -Infinity));
   }
+}
+
+export function comparesValues(sql: string): boolean {
+  return /(?<![-<>@#=])[<>](?![>@])|\bbetween\b/.test(sql);
 }
 
 export function tablesOf({ reads, writes, namesKeys, touchesAll }: Statement): readonly string[] {

@@ -17,6 +17,8 @@ export interface Flight {
   readonly statement: Numbered | undefined;
   readonly outline: Numbered | undefined;
   readonly timed: TimedStep | undefined;
+  /** A starting process has sent it before its job. */
+  readonly precedesJob?: true;
 }
 
 export class OpenWork {

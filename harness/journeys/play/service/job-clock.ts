@@ -12,6 +12,7 @@ import type { Outcome } from "../../../model/target/operation.ts";
 import { ANY_TABLE, type Polls } from "../background/polls.ts";
 import type { Gate } from "../gate/gate.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
+import { ExtraStarts } from "./extra-starts.ts";
 
 /** A job that returns no promise has ended when its process has been silent for so long. */
 const SILENT_MS = 150;
@@ -29,6 +30,7 @@ const DONE = outcomeOfExit(0, "");
 const KILLED: Outcome = { kind: "indeterminate", reason: "killed", detail: "its process has ended" };
 
 export class JobClock {
+  readonly starts: ExtraStarts;
   readonly #running: () => RunningTarget;
   readonly #gate: Gate;
   readonly #polls: Polls;
@@ -40,6 +42,7 @@ export class JobClock {
     this.#running = running;
     this.#gate = gate;
     this.#polls = polls;
+    this.starts = new ExtraStarts(running, gate);
   }
 
   get held(): Checkpoint["waitingJobs"] {
@@ -88,7 +91,7 @@ export class JobClock {
         .then((outcome) => settlement.settle(outcome));
     return exchangeOf(
       settlement,
-      { timeoutMs },
+      { timeoutMs: job.ofStart && commands ? commands.limitMs(timeoutMs) : timeoutMs },
       { atBarrier: Promise.resolve(), wake: () => undefined, sendRest: start },
     );
   }
@@ -99,6 +102,7 @@ export class JobClock {
       this.#gate.releasePolls();
       return DONE;
     }
+    if (job.ofStart) return this.starts.run(job.ofStart, replica, signal, this.#silenceOf(replica));
     const timer = await this.#timerOf(job, replica, signal);
     if (timer === undefined) return { kind: "refused", reason: "its timer is not set" };
     // An hourly job cannot meet itself in one process.
@@ -112,17 +116,23 @@ export class JobClock {
   }
 
   async #wake(timer: LongTimer, signal: AbortSignal): Promise<Outcome> {
-    const { open } = this.#gate;
-    const ofOthers = new Set(open.flights.values());
+    const isSilent = this.#silenceOf(timer.process);
     const woken = await this.#running().lineHook?.timers.wake(timer, signal);
     if (woken === undefined) return KILLED;
     if (woken.error !== undefined) return outcomeOfExit(1, woken.error);
     if (woken.hasEnded) return DONE;
     this.#gate.touch();
-    const isAtWork = () =>
-      [...open.flights.values()].some((one) => one.process === timer.process && !ofOthers.has(one));
-    await until(() => signal.aborted || (this.#gate.isQuiet(SILENT_MS) && !isAtWork()), Infinity, LOOK_EVERY_MS);
+    await until(() => signal.aborted || isSilent(), Infinity, LOOK_EVERY_MS);
     return DONE;
+  }
+
+  /** Call this before a job begins. The function tells whether that job has ended. */
+  #silenceOf(process: LongTimer["process"]): () => boolean {
+    const { flights } = this.#gate.open;
+    const ofOthers = new Set(flights.values());
+    return () =>
+      this.#gate.isQuiet(SILENT_MS) &&
+      [...flights.values()].every((one) => one.process !== process || ofOthers.has(one));
   }
 
   async #timerOf(job: TimedJob, replica: number, signal: AbortSignal): Promise<LongTimer | undefined> {

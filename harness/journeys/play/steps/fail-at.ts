@@ -34,7 +34,8 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
   const send = () =>
     play.send([member], 0, { isThroughLink: id === "response-lost", isFaulted: !at.isLate, delayMs: holdsMs });
   if (at.verb !== undefined) return underFault(tools, { trial, member: play.memberOf(member), fault, send });
-  const killsCommand = id === "kill" && !at.isLate && play.setting.requestOf(member).job?.kind === "command";
+  const { kind } = play.setting.requestOf(member).job ?? {};
+  const killsCommand = id === "kill" && !at.isLate && (kind === "command" || kind === "start");
   const step = killsCommand ? ({ fault: "kill-command" } as const) : faultStepOf(fault, names.operation);
   if (id === "response-lost") return tools.faults.around(step, names, send);
   const rival = new Rival(play, member);

@@ -3,12 +3,18 @@
 import { grouped } from "../../../core/grouped.ts";
 import type { RouteGap } from "../../../model/run/route-facts.ts";
 import { routeOfJob, type TimedJob } from "../../../model/run/timed-job.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
 import { type JourneyFile, valueFor } from "../../../model/target/journeys.ts";
+import { tablesIn } from "../../play/state/checkpoint.ts";
+import { writtenRows } from "../journey-actions.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import { runJob, type Service } from "./job-run.ts";
 import { unwokenJobs } from "./unwoken-jobs.ts";
 
 export const POLLS: TimedJob = { kind: "polls", name: "polls" };
+export const LEFT_OUT = "the target file leaves it out";
+/** These libraries maintain their queues by themselves. */
+export const OF_QUEUE = /\b(pgboss|graphile_worker)\./;
 
 /** `timers` also has those that get no trials, because they must not run on aged rows either. */
 export async function jobsOf(service: Service, file: JourneyFile, first: JourneyRequest, ofStart: readonly TimedJob[]) {
@@ -19,7 +25,7 @@ export async function jobsOf(service: Service, file: JourneyFile, first: Journey
   const queue = [...timers, ...commands, ...(target.polls.timedTables.length > 0 ? [POLLS] : [])];
   for (const job of queue) {
     const route = routeOfJob(job);
-    if (valueFor(route, file.routes) === "untested") gaps.push({ route, reason: "the target file leaves it out" });
+    if (valueFor(route, file.routes) === "untested") gaps.push({ route, reason: LEFT_OUT });
     else if (job.kind !== "timer") jobs.push(job);
     else {
       // The first replica may hold sessions, so the last one takes the risk.
@@ -43,8 +49,24 @@ export async function jobsOf(service: Service, file: JourneyFile, first: Journey
       }
     }
   }
-  if (file.jobs === undefined) gaps.push(...unwokenJobs(service.tools.stage.target.texts?.() ?? []));
+  const woken = [...timers, ...commands].map(({ name }) => name);
+  for (const gap of unwokenJobs(service.tools.stage.target.texts?.() ?? [], woken))
+    gaps.push(valueFor(gap.route, file.routes) === "untested" ? { ...gap, reason: LEFT_OUT } : gap);
   return { jobs, timers, gaps };
+}
+
+/** The polls of tables that the test never writes. Any other may get its work from a fault. */
+export function idlePollsOf({ target }: Service, all: readonly JourneyRequest[]): readonly RouteGap[] {
+  const own = [...tablesIn(target.first).keys()].map(baseNameOf);
+  const isUnwritten = (table: string): boolean =>
+    own.includes(table) && all.flatMap(writtenRows).every(({ place }) => baseNameOf(place) !== table);
+  const idle = target.polls.timedAndIdle.filter(
+    ({ name, tables }) => !OF_QUEUE.test(name) && tables.every(isUnwritten),
+  );
+  return [...new Set(idle.flatMap(({ tables }) => tables.slice(0, 1)))].map((table) => ({
+    route: `JOB polls of ${table}`,
+    reason: `it found no work, because the test writes no row of ${table}`,
+  }));
 }
 
 /** The timers that were first set before `untilMs`. One that a request sets, such as its timeout, is no job. */

@@ -7,10 +7,13 @@ import type { Report } from "../../../report/report.ts";
 import { runSummaryOf } from "../../../report/reporters/run-summary.ts";
 
 const SCHEDULE = `for (const job of [jobs.release, jobs.cleanUp, jobs.archive]) setInterval(job, 3_600_000);
+setInterval(() => jobs.sql("select id from loans where due_at < now()").catch(() => {}), 500);
 setTimeout(() => server.close(), 86_400_000);`;
 
 async function run(isFixed: boolean) {
-  const directory = await temporaryFiles(timedJobsProject({ isFixed, paths: "/holds /gifts", schedule: SCHEDULE }));
+  const directory = await temporaryFiles(
+    timedJobsProject({ isFixed, paths: "/holds:confirm /gifts", schedule: SCHEDULE }),
+  );
   const flags = "--quick --json --no-minimise --only race --only expired-retention --route JOB --route /gifts";
   const { stdout } = await idemproof(["run", "target.yaml", ...flags.split(" ")], { directory });
   const report: Report = JSON.parse(stdout);
@@ -24,8 +27,27 @@ test("an hourly job that races with a request fails, and so does a cleanup of ke
   expect(violations.map(({ advice }) => advice?.id)).toContain("clean-up-only-old-keys");
 });
 
+test("a job that only a start runs is tested, in a state that the test leaves out", async () => {
+  const schedule = `await jobs.refund(); await jobs.sql("insert into boots default values");`;
+  const files = timedJobsProject({ isFixed: false, paths: "/orders:pay /orders:cancel", schedule });
+  const flags = "--quick --json --no-minimise --bail --only scheduled-run --route JOB";
+  const { stdout } = await idemproof(["run", "target.yaml", ...flags.split(" ")], {
+    directory: await temporaryFiles(files),
+  });
+  const { invariants, routes }: Report = JSON.parse(stdout);
+  const triggers = invariants.flatMap((one) => one.violations).map(({ route }) => route?.trigger);
+  expect(triggers).toEqual([
+    expect.stringMatching(/^40 days after POST \/orders\/:id\/pay, then POST \/orders\/:id\/cancel: JOB at start/),
+  ]);
+  // The row that each start adds is no effect of the job.
+  expect(routes).toMatchObject([{ route: "JOB at start", repeat: "changes-nothing" }]);
+});
+
 test("correct jobs pass beside a timer that stops the server, and a job without work is listed", async () => {
   const { violations, report } = await run(true);
   expect(violations).toEqual([]);
-  expect(runSummaryOf(report)).toMatchObject({ result: "pass", untestedJobs: [{ route: "JOB archive in main.mjs" }] });
+  expect(runSummaryOf(report)).toMatchObject({
+    result: "pass",
+    untestedJobs: [{ route: "JOB polls of loans" }, { route: "JOB archive in main.mjs" }],
+  });
 });

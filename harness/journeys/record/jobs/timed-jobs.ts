@@ -3,19 +3,20 @@
  *
  * Take a job that cancels unpaid orders after 30 minutes.
  *
- * 1. The hook lists its timer. The journey may name commands too, and polls find due rows by themselves.
- * 2. In the state after each writing request, an hour, a day, and 40 days pass, and the job runs.
+ * 1. The hook lists its timer. The journey may name commands too, polls find due rows by themselves, and the
+ *    statements of the first start show a job that runs there.
+ * 2. After each writing request, and in each other state of its object, an hour, a day, and 40 days pass, and the job runs.
  * 3. An hour after `POST /orders`, it writes. That run joins the recording as the route `JOB expireOrders in server.mjs`.
  */
 
 import type { RouteGap } from "../../../model/run/route-facts.ts";
 import { routeOfJob, type TimedJob } from "../../../model/run/timed-job.ts";
-import type { JourneyFile } from "../../../model/target/journeys.ts";
+import { type JourneyFile, valueFor } from "../../../model/target/journeys.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import type { Service } from "./job-run.ts";
-import { jobsOf, POLLS } from "./service-jobs.ts";
-
-import { WorkSearch } from "./work-search.ts";
+import { idlePollsOf, jobsOf, LEFT_OUT, POLLS } from "./service-jobs.ts";
+import { startJobsOf } from "./start-jobs.ts";
+import { type ObjectState, WorkSearch } from "./work-search.ts";
 
 export interface FoundJobs {
   /** One for each way in which a job has written. */
@@ -28,35 +29,80 @@ export interface FoundJobs {
   }[];
   /** The jobs that get no trials. */
   readonly untested: readonly RouteGap[];
+  /** Those of them that have not run at all, so that each may be a cleanup of keys. */
+  readonly unwoken: readonly string[];
+  /** What trials do not compare, in sentences. */
+  readonly omitted: readonly string[];
   /** A named command that fails by itself prevents a pass. */
   readonly obstacles: readonly string[];
+}
+
+export interface OtherStates {
+  readonly found: readonly ObjectState[];
+  readonly isCut: boolean;
+}
+
+interface Setting {
+  readonly prefix: string;
+  /** The timers that were set before the first request. */
+  readonly ofStart: readonly TimedJob[];
+  /** Makes the states that the test leaves out, for the objects that concern these tables. */
+  otherStates(tables: ReadonlySet<string>): Promise<OtherStates>;
 }
 
 export async function findTimedJobs(
   service: Service,
   file: JourneyFile,
   all: readonly JourneyRequest[],
-  { prefix, ofStart }: { readonly prefix: string; readonly ofStart: readonly TimedJob[] },
+  { prefix, ofStart, otherStates }: Setting,
 ): Promise<FoundJobs> {
-  if (all[0] === undefined) return { runs: [], known: [], untested: [], obstacles: [] };
+  if (all[0] === undefined) return { runs: [], known: [], untested: [], unwoken: [], omitted: [], obstacles: [] };
   const { jobs, timers, gaps } = await jobsOf(service, file, all[0], ofStart);
-  const searches = jobs.map((job) => new WorkSearch(service, file, job, [...new Set([job, ...timers])]));
-  for (const search of searches) await search.among(all);
+  const searches: WorkSearch[] = [];
+  const search = async (job: TimedJob): Promise<void> => {
+    const one = new WorkSearch(service, file, job, [...new Set([job, ...timers])]);
+    searches.push(one);
+    await one.among(all);
+  };
+  for (const job of jobs) await search(job);
+  for (const job of startJobsOf(service, all, new Set(searches.flatMap(({ statements }) => [...statements])))) {
+    const route = routeOfJob(job);
+    if (valueFor(route, file.routes) === "untested") gaps.push({ route, reason: LEFT_OUT });
+    else if (service.tools.stage.running.folder) await search(job);
+    else if (!job.ofStart?.isGuess) gaps.push({ route, reason: "a start cannot be repeated beside a container" });
+  }
+  const open = searches.filter((one) => one.tablesWithStates(all).length > 0);
+  const { found, isCut } = await otherStates(new Set(open.flatMap((one) => one.tablesWithStates(all))));
+  for (const one of open) await one.inStates(found, all);
+  const uncompared = searches.flatMap((one) => [...one.routine.ignored]);
   const woken = searches.filter(({ job, failure }) => job !== POLLS && !failure);
   const runs: JourneyRequest[] = [];
-  for (const search of searches)
-    for (const [at, run] of search.runs.entries())
-      runs.push({ ...(await search.beside(woken, run)), name: `${prefix}${run.route}${at > 0 ? ` #${at + 1}` : ""}` });
+  for (const one of searches)
+    for (const [at, run] of one.runs.entries())
+      runs.push({ ...(await one.beside(woken, run)), name: `${prefix}${run.route}${at > 0 ? ` #${at + 1}` : ""}` });
   // No aged row may stay behind, because the jobs now start by themselves again.
-  if (service.target.jobClock.held) await service.target.restore((all.at(-1) as JourneyRequest).after);
+  if (searches.length > 0 || service.target.jobClock.held)
+    await service.target.restore((all.at(-1) as JourneyRequest).after);
   return {
     runs,
+    unwoken: [
+      ...gaps.filter(({ reason }) => reason !== LEFT_OUT).map(({ route }) => route),
+      ...searches.flatMap(({ job, failure, lack }) => (failure && lack ? routeOfJob(job) : [])),
+    ],
+    omitted: [
+      ...(uncompared.length > 0 ? [`not compared, because each start changes them: ${uncompared.join(", ")}`] : []),
+      ...(isCut ? ["time did not pass in each of the states that the test leaves out"] : []),
+    ],
     obstacles: searches.flatMap(({ job, failure }) =>
       job.kind === "command" && failure
         ? `${routeOfJob(job)}: ${failure}. Correct that command, or remove it from \`jobs\``
         : [],
     ),
     known: woken.map((one) => ({ job: one.job, deletesFrom: [...one.deletesFrom], statements: [...one.statements] })),
-    untested: [...gaps, ...searches.flatMap(({ job, lack }) => (lack ? { route: routeOfJob(job), reason: lack } : []))],
+    untested: [
+      ...gaps,
+      ...idlePollsOf(service, all),
+      ...searches.flatMap(({ job, lack }) => (lack ? { route: routeOfJob(job), reason: lack } : [])),
+    ],
   };
 }

@@ -1,6 +1,12 @@
-/** Searches the source for slow schedules that no hook can wake, so that a run lists them as not tested. */
+/** Searches the source for slow schedules that no hook has found, so that a run lists them as not tested. */
 
 import type { RouteGap } from "../../../model/run/route-facts.ts";
+import { beatTasksIn } from "../../../model/target/beat-tasks.ts";
+
+interface Source {
+  readonly path: string;
+  readonly text: string;
+}
 
 const SCHEDULES: readonly (readonly [file: RegExp, code: RegExp])[] = [
   [/\.go$/, /\btime\.(NewTicker|Tick|Sleep)\([^)]*\btime\.(Minute|Hour)|\.AddFunc\("[@*\d]/],
@@ -9,12 +15,24 @@ const SCHEDULES: readonly (readonly [file: RegExp, code: RegExp])[] = [
 ];
 const COMMENT = /^\s*(#|\/[/*]|\*)/;
 
-export function unwokenJobs(files: readonly { readonly path: string; readonly text: string }[]): readonly RouteGap[] {
-  return files.flatMap(({ path, text }) => {
-    const [, code] = SCHEDULES.find(([file]) => file.test(path)) ?? [];
-    const lines = code?.test(text) ? text.split("\n") : [];
-    const found = lines.flatMap((line, at) => (code?.test(line) && !COMMENT.test(line) ? at + 1 : []));
-    const reason = `no hook can wake it (line ${found.join(", ")}). Name its command in \`jobs\`, or let it run every second in tests`;
-    return found.length > 0 ? { route: `JOB schedule in ${path}`, reason } : [];
+/** `woken` has the names of the timers, each of which ends with its file, and the lines of the commands. */
+export function unwokenJobs(files: readonly Source[], woken: readonly string[]): readonly RouteGap[] {
+  return files.flatMap((file) => {
+    const tasks = file.path.endsWith(".py") ? beatTasksIn(file.text) : [];
+    if (tasks.length === 0) return woken.some((name) => name.includes(` in ${file.path}`)) ? [] : ofSchedules(file);
+    return tasks
+      .filter((task) => woken.every((name) => !name.split(/\W/).includes(task.replace(/.*\./, ""))))
+      .map((task) => ({
+        route: `JOB ${task}`,
+        reason: "no hook can wake Celery beat. Name a command for it in `jobs`",
+      }));
   });
+}
+
+function ofSchedules({ path, text }: Source): readonly RouteGap[] {
+  const [, code] = SCHEDULES.find(([file]) => file.test(path)) ?? [];
+  const lines = code?.test(text) ? text.split("\n") : [];
+  const found = lines.flatMap((line, at) => (code?.test(line) && !COMMENT.test(line) ? at + 1 : []));
+  const reason = `no hook can wake it (line ${found.join(", ")}). Name a command for its work in \`jobs\`, or let it run every second in tests`;
+  return found.length > 0 ? [{ route: `JOB schedule in ${path}`, reason }] : [];
 }

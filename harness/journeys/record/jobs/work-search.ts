@@ -12,17 +12,26 @@ import { type Checkpoint, changedRows } from "../../play/state/checkpoint.ts";
 import { writtenRows } from "../journey-actions.ts";
 import { type JourneyRequest, withEvidence, writesIn } from "../journey-requests.ts";
 import { requestOfJob, runJob, type Service } from "./job-run.ts";
+import { isOnlyCleared, losesKey } from "./lost-keys.ts";
 import { AGES, afterTime } from "./passed-time.ts";
+import { RoutineWrites } from "./routine-writes.ts";
 import { POLLS } from "./service-jobs.ts";
 
 /** A weekly bill needs six runs to catch up with 40 days. */
 const PERIODS_MAX = 6;
+
+export interface ObjectState {
+  /** A recorded request. After further `steps`, it has the checkpoints and changes of the last one. */
+  readonly state: JourneyRequest;
+  readonly steps: readonly string[];
+}
 
 export class WorkSearch {
   readonly runs: JourneyRequest[] = [];
   readonly tables = new Set<string>();
   readonly deletesFrom = new Set<string>();
   readonly statements = new Set<string>();
+  readonly routine = new RoutineWrites();
   failure: string | undefined;
   readonly #service: Service;
   readonly #file: JourneyFile;
@@ -36,15 +45,16 @@ export class WorkSearch {
     this.job = job;
     this.#waiting = waiting;
     if (job.kind === "polls") for (const table of service.target.polls.timedTables) this.tables.add(table);
+    for (const table of job.ofStart?.tables ?? []) this.tables.add(table);
   }
 
   /** Why the job is not tested. Polls get their work from requests too, and a timer that uses no store is no job. */
   get lack(): string | undefined {
     if (this.runs.length > 0 || this.#cleansUp || this.job.kind === "polls") return undefined;
-    if (this.job.kind === "timer" && this.tables.size === 0) return undefined;
+    if ((this.job.kind === "timer" && this.tables.size === 0) || this.job.ofStart?.isGuess) return undefined;
     return (
       this.failure ??
-      "it found no work in any state of the test, even 40 days later. Let the test leave a row that becomes due"
+      "it found no work in any state of the test's objects, even 40 days later. Let the test leave a row that becomes due"
     );
   }
 
@@ -53,14 +63,27 @@ export class WorkSearch {
     const stateOf = (one: JourneyRequest) =>
       `${one.shape} ${one.changes.flatMap((change) => stateColumnsOf(change).map((column) => change.cells[column]))}`;
     const writers = all.filter((one) => writtenRows(one).length > 0);
-    const keys = all.flatMap(({ key }) => key ?? []);
-    for (const [state] of grouped(writers, stateOf).values()) {
+    const states = [...grouped(writers, stateOf).values()].map(([state]) => ({ state, steps: [] }));
+    await this.inStates(states, all);
+  }
+
+  /** The tables in which the states that the test leaves out may give it other work. */
+  tablesWithStates(all: readonly JourneyRequest[]): readonly string[] {
+    if (this.failure || (this.runs.length === 0 && (this.#cleansUp || this.job.ofStart?.isGuess))) return [];
+    // Most polls serve an outbox, to which requests only add.
+    const updated = all.flatMap(({ changes }) => changes.flatMap((one) => (one.was ? baseNameOf(one.place) : [])));
+    return [...this.tables].filter((table) => this.job.kind !== "polls" || updated.includes(table));
+  }
+
+  async inStates(states: readonly ObjectState[], all: readonly JourneyRequest[]): Promise<void> {
+    for (const one of states) {
       const uses = ({ place }: { place: string }): boolean => this.tables.has(baseNameOf(place));
-      if (this.tables.size > 0 && !this.tables.has(ANY_TABLE) && !writtenRows(state).some(uses)) continue;
-      // A poll costs a wait, so it gets the shorter times only where the longest one gives it work.
-      if (this.job.kind === "polls" && !(await this.#workAfter(state, AGES[2], keys))) continue;
+      if (this.tables.size > 0 && !this.tables.has(ANY_TABLE) && !writtenRows(one.state).some(uses)) continue;
+      // A poll costs a wait, and a guess a start. They get the shorter times only where the longest one gives them work.
+      const isCostly = this.job.kind === "polls" || this.job.ofStart?.isGuess;
+      if (isCostly && !(await this.#workAfter(one, AGES[2], all))) continue;
       for (const age of AGES) {
-        const run = await this.#workAfter(state, age, keys);
+        const run = await this.#workAfter(one, age, all);
         if (this.failure) return;
         if (run) this.runs.push(await this.#lastPeriodOf(run));
       }
@@ -76,7 +99,7 @@ export class WorkSearch {
     let own = run;
     for (const { job, tables, runs } of all.filter((one) => one !== this)) {
       const sharesTable = [...tables].some((table) => this.tables.has(table));
-      if (runs.length > 0 && (sharesTable || job.kind === "timer")) {
+      if (runs.length > 0 && (sharesTable || job.kind === "timer" || job.kind === "start")) {
         const { before, settled } = await runJob(this.#service, job, own.before);
         const next = changedRows(before, settled).length > 0 ? await this.#run(settled) : own;
         if (next.shape !== run.shape) continue;
@@ -95,7 +118,11 @@ export class WorkSearch {
   }
 
   /** Returns the run if it has written in a new way. To delete old keys or logs is no effect, and `expiry` tests that. */
-  async #workAfter(state: JourneyRequest, { ms, words }: (typeof AGES)[number], keys: readonly string[]) {
+  async #workAfter(
+    { state, steps }: ObjectState,
+    { ms, words }: (typeof AGES)[number],
+    all: readonly JourneyRequest[],
+  ) {
     const from = { ...afterTime(state.after, this.#service.target.first, ms), waitingJobs: this.#waiting };
     let ran = await this.#run(from);
     // Quick polls find the aged rows too, and would have done their part long ago.
@@ -104,16 +131,22 @@ export class WorkSearch {
     const run = {
       ...ran,
       ...(state.inSuite && { inSuite: state.inSuite }),
-      dueAfter: { request: state.name, words },
+      dueAfter: { request: state.name, steps, words },
     };
-    const rows = writtenRows(run).filter(({ place }) => run.changes.some((one) => one.place === place));
-    const isCleanup = rows.every(({ place, before = {}, after }) => {
-      const holdsKey = Object.values(before).some((cell) => keys.some((key) => cell?.includes(key)));
-      return isNamedAsBookkeeping(place) || (!after && holdsKey);
-    });
+    if (this.job.kind === "start" && run.changes.length > 0)
+      await this.routine.learn(all, (one) => this.#run({ ...one, waitingJobs: this.#waiting }));
+    const changes = this.routine.without(run.changes);
+    const rows = writtenRows(run).filter(({ place }) => changes.some((one) => one.place === place));
+    const keys = all.flatMap(({ key }) => key ?? []);
+    const freed = rows.filter((row) => losesKey(row, keys));
+    for (const { place } of freed) this.deletesFrom.add(baseNameOf(place));
+    const isCleanup = rows.every(
+      (row) => isNamedAsBookkeeping(row.place) || (freed.includes(row) && isOnlyCleared(row)),
+    );
     this.#cleansUp ||= isCleanup && rows.length > 0;
-    const known = this.runs.flatMap(({ changes }) => writesIn(changes));
-    return isCleanup || writesIn(run.changes).every((one) => known.includes(one)) ? undefined : run;
+    const known = this.runs.flatMap((one) => writesIn(one.changes));
+    if (isCleanup || writesIn(changes).every((one) => known.includes(one))) return undefined;
+    return this.routine.ignoreIn(this.#service.target, all) ? { ...run, ...(await this.#run(run.before)) } : run;
   }
 
   /** Two periods may rightly bill twice. So the trials get the state in which only one is still due. */

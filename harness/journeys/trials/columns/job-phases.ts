@@ -5,6 +5,8 @@ import type { ListedPhase } from "./listed-phase.ts";
 
 const NO_CLIENT = impossible("job-has-no-client", "a timed job has no client, key, or payload");
 const ONE_PROCESS = "only one process has this timer. If several workers run in production, add `work.several`";
+const NO_OLDER_PROCESS =
+  "the service has one replica, so no request meets its start. If it has more, raise `start.replicas`";
 
 export const FOR_JOBS: readonly string[] = [
   "repeats",
@@ -30,6 +32,8 @@ export function forJobsToo(phase: ListedPhase): ListedPhase {
     play: async (route, ...rest) => {
       const [{ job }, name] = [route.request, { situation, id: title }];
       if (job && !applies) return route.run.candidates.settle(name, NO_CLIENT);
+      if (job?.ofStart?.precedesRequests && (situation === "at-once" || situation === "races"))
+        return route.run.candidates.leaveOpen(name, NO_OLDER_PROCESS);
       if (job?.isAlone && situation === "at-once") return route.run.candidates.leaveOpen(name, ONE_PROCESS);
       return play(route, ...rest);
     },

@@ -29,6 +29,7 @@ import { factsOf, type JourneyRoles, rolesIn } from "../../record/route-facts.ts
 import { SuiteGaps } from "../../record/suite/suite-gaps.ts";
 import { learnRepeat } from "../columns/retry/repeats.ts";
 import { noteUniqueRow } from "../columns/retry/unique-rows.ts";
+import { statesForJobs } from "../experiments/states/job-states.ts";
 import { isInstallerOrSignIn, type JourneyRoute } from "../journey-route.ts";
 import { placeInWords } from "../keys/key-place.ts";
 import type { Agenda } from "./agenda.ts";
@@ -72,7 +73,7 @@ export class JourneyRun {
    * It is gathered once, from the first recording.
    */
   #roles: JourneyRoles | undefined;
-  #jobs: FoundJobs["known"] = [];
+  #jobs: Pick<FoundJobs, "known" | "unwoken"> = { known: [], unwoken: [] };
   #pauses: Pauses = "short";
   /** The choice of the first recording, which all later ones follow. */
   #fixedIds: boolean | undefined;
@@ -205,17 +206,19 @@ export class JourneyRun {
     for (const one of named) this.target.aliases.learn(one);
     this.target.signIns.learn(named);
     const all = await withPlayedLinks(this, await withRefusalsAndKeys(this, this.file, named));
-    const { runs, known, untested, obstacles } = await findTimedJobs(this, this.file, all, { prefix, ofStart });
-    this.#jobs = known;
-    this.untestedJobs = untested;
-    for (const one of obstacles) this.obstacles.add(one);
+    const otherStates = (tables: ReadonlySet<string>) => statesForJobs(this, all, tables);
+    const jobs = await findTimedJobs(this, this.file, all, { prefix, ofStart, otherStates });
+    this.#jobs = jobs;
+    this.untestedJobs = jobs.untested;
+    for (const one of jobs.obstacles) this.obstacles.add(one);
+    for (const one of jobs.omitted) this.omitted.add(one);
     this.#noteGaps(recorded, all);
     for (const { after } of all) this.target.noise.guesses.noteRecorded(after);
     stage.trialWatch?.tell(
       `${counted(all.length, "request")} recorded. Clean plays show which of them write`,
       "clean plays",
     );
-    return [...all, ...runs];
+    return [...all, ...jobs.runs];
   }
 
   async #routesAmong(
@@ -317,7 +320,8 @@ export class JourneyRun {
       all,
       recorded,
       isRefused,
-      jobs: this.#jobs,
+      jobs: this.#jobs.known,
+      unwokenJobs: this.#jobs.unwoken,
       isNamed: this.hasNamedRoutes,
       contract: this.#contract,
       keyChecks: this.agenda.keyChecks,

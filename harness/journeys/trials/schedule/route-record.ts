@@ -91,7 +91,7 @@ export function recordOf(
           untestedJobs: journey.untestedJobs.map(({ route, reason }) => ({ route, reason: redacted(reason, secrets) })),
         }),
       ...(route.request.dueAfter && {
-        dueAfter: `${route.request.dueAfter.words} after ${route.request.dueAfter.request}`,
+        dueAfter: `${route.request.dueAfter.words} after ${[route.request.dueAfter.request, ...route.request.dueAfter.steps].join(", then ")}`,
       }),
       ...(key && { key }),
       ...(run.name === first &&

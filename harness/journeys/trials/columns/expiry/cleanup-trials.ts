@@ -1,27 +1,41 @@
 /** Runs the cleanup of keys between a request and its repeat. It must keep a young key, and one whose request still runs. */
 
 import { pointInWords } from "../../../../model/run/handler-words.ts";
-import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
+import { routeOfJob } from "../../../../model/run/timed-job.ts";
+import type { HandlerPoint, TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { trialOf } from "../../../../plan/trials/trial-steps.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { HOLD_MS } from "../../../play/steps/rival-waits.ts";
 import { requestOfJob } from "../../../record/jobs/job-run.ts";
+import { POLLS } from "../../../record/jobs/service-jobs.ts";
 import { type JourneyRoute, join } from "../../journey-route.ts";
-import { cleanupsOf } from "./aged-key.ts";
+import { noteUnplayed } from "../../keys/unplayed.ts";
+import { cleanupsOf, sweepsOf } from "./aged-key.ts";
+
+const TOO_SLOW_FOR_PAUSE =
+  "the cleanup of keys does not meet a running request. Name its command in `jobs`, or let it run every second in tests";
 
 export async function failsBesideCleanup(route: JourneyRoute): Promise<boolean> {
   for (const plan of await cleanupPlans(route))
     if ((await route.run.try(plan))?.review.level === "failure") return true;
+  const { slow } = await deletingSweepsOf(route);
+  if (slow && (await pausesOf(route)).length > 0)
+    noteUnplayed(route, "expiry", "a cleanup of keys during the request", TOO_SLOW_FOR_PAUSE);
   return false;
 }
 
 export async function cleanupPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
-  const { plays, name } = route.run;
-  const steps = (await plays.of([name])).points.filter(({ at }) => !at.isLate);
-  // Before a commit, no other process sees the key.
-  const pauses = steps.filter(({ at }, index) => steps[index - 1]?.commits && !at.isImplicit);
-  return cleanupsOf(route).flatMap(({ job }) => {
+  const { name } = route.run;
+  const pauses = await pausesOf(route);
+  const during = (members: readonly string[], words: string, more: Pick<TrialPlan, "cleanup" | "expects">) =>
+    pauses.map((at) =>
+      trialOf("interleaving", [{ do: "overtake", members, at }], {
+        ...more,
+        phrases: [`${name} with ${words} before the ${pointInWords(at)}`],
+      }),
+    );
+  const ofJobs = cleanupsOf(route).flatMap(({ job }) => {
     const cleanup = join(route, requestOfJob(job));
-    const members = [name, cleanup, name];
     const more = {
       cleanup,
       expects: [
@@ -29,14 +43,31 @@ export async function cleanupPlans(route: JourneyRoute): Promise<readonly TrialP
         [name, cleanup],
       ],
     };
+    const after = sequenceTrial("repeat", [name, cleanup, name], more);
+    if (job.ofStart?.precedesRequests) return [after];
+    // A duplicate may store the key again. Without one, only the retry that ends each trial shows the loss.
     return [
-      sequenceTrial("repeat", members, more),
-      ...pauses.map(({ at }) =>
-        trialOf("interleaving", [{ do: "overtake", members, at }], {
-          ...more,
-          phrases: [`${name} with ${cleanup} and a duplicate before the ${pointInWords(at)}`],
-        }),
-      ),
+      after,
+      ...during([name, cleanup, name], `${cleanup} and a duplicate`, more),
+      ...during([name, cleanup], cleanup, more),
     ];
   });
+  // A pause without a rival lasts until each quick poll has run.
+  const ofPolls = during([name], "the cleanup of keys", { cleanup: routeOfJob(POLLS), expects: [[name]] });
+  return [...ofJobs, ...((await deletingSweepsOf(route)).quick ? ofPolls : [])];
+}
+
+/** The moments at which other processes see the key of the running request. */
+async function pausesOf({ run: { plays, name } }: JourneyRoute): Promise<readonly HandlerPoint[]> {
+  const steps = (await plays.of([name])).points.filter(({ at }) => !at.isLate);
+  return steps.filter(({ at }, index) => steps[index - 1]?.commits && !at.isImplicit).map(({ at }) => at);
+}
+
+/** A quick one runs within the pause of a request. */
+async function deletingSweepsOf(route: JourneyRoute): Promise<{ readonly quick: boolean; readonly slow: boolean }> {
+  const sweeps = (await sweepsOf(route)).filter(({ deletes }) => deletes);
+  const areQuick = sweeps.map(({ name }) =>
+    route.run.plays.target.polls.isQuick(name, HOLD_MS.most - HOLD_MS.least / 2),
+  );
+  return { quick: areQuick.includes(true), slow: areQuick.includes(false) };
 }

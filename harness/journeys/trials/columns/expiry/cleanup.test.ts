@@ -11,6 +11,8 @@ test.for([
   [{ isInSource: true, forgetsKeys: true, requestDeletes: true }, undefined],
   [{ isInSource: true, isPolled: true }, undefined],
   [{ forgetsKeys: true }, undefined],
+  [{ unwokenJob: "JOB a" }, "JOB a did not run, and may remove keys"],
+  [{ unwokenJob: "JOB a", isPolled: true }, undefined],
 ] as const)("no-cleanup holds only without any sign of a cleanup: %j", ([signs, expected]) => {
   expect(unplayedCleanup({ ...NONE, ...signs })).toEqual(expected);
 });

@@ -5,11 +5,17 @@ import { type CandidateRule, impossible } from "../../../../model/run/candidates
 export const SLOW_CLEANUP =
   "the cleanup of keys runs too seldom. Name its command in the `jobs` of the journey, or let it run every few seconds in tests";
 
-const NO_CLEANUP = impossible("no-cleanup", "neither a poll nor the source shows a cleanup of keys");
+const NO_CLEANUP = impossible(
+  "no-cleanup",
+  "no job of the service removes a key, and its source has no such statement",
+);
 
 export interface CleanupSigns {
   /** Whether a background statement deletes from a table of keys. */
   readonly isPolled: boolean;
+  /** A job that did not run, and so may be the cleanup. */
+  readonly unwokenJob?: string | undefined;
+  /** No experiment shows a script that a scheduler outside the service runs. */
   readonly isInSource: boolean;
   /** Whether a repeat with an old key has run again. */
   readonly forgetsKeys: boolean;
@@ -20,5 +26,6 @@ export interface CleanupSigns {
 export function unplayedCleanup(signs: CleanupSigns): CandidateRule | string | undefined {
   if (signs.isPolled || (signs.forgetsKeys && signs.requestDeletes)) return undefined;
   if (signs.isInSource) return SLOW_CLEANUP;
+  if (signs.unwokenJob) return `${signs.unwokenJob} did not run, and may remove keys`;
   return signs.forgetsKeys ? undefined : NO_CLEANUP;
 }

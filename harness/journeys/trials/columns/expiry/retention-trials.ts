@@ -53,6 +53,7 @@ export const tryRetention: Phase = async (route, { isQuick }, routes) => {
   const { points } = await run.plays.of([run.name]);
   const unplayed = unplayedCleanup({
     isPolled: cleanupsOf(route).length > 0 || (await sweepsOf(route)).some(({ deletes }) => deletes),
+    unwokenJob: route.unwokenJobs?.[0],
     isInSource: cleanupsOf(route).length === 0 && hasCleanupInSource(route),
     forgetsKeys: bounds !== undefined,
     requestDeletes: points.some(({ at }) => at.statement?.name.startsWith("delete")),

@@ -1,0 +1,76 @@
+/**
+ * Runs the job of a start in one more process, as a rolling deployment does. The replicas go on, so they keep their
+ * sessions, and a request can race with that job.
+ */
+
+import { accepts } from "../../../environment/network/port.ts";
+import type { RunningTarget } from "../../../environment/running-target.ts";
+import { until } from "../../../environment/until.ts";
+import type { JobOfStart } from "../../../model/run/timed-job.ts";
+import { outcomeOfExit } from "../../../model/target/command.ts";
+import type { Outcome } from "../../../model/target/operation.ts";
+import type { Startup } from "../background/startups.ts";
+import type { Gate } from "../gate/gate.ts";
+
+/** The idle service was observed for so long. A job that has not begun by then has left its work to another process. */
+const BEGINS_MS_MAX = 2_400;
+/** The process stays until the service has been silent for so long, in case its job goes on. */
+const STAYS_MS = 600;
+const LOOK_EVERY_MS = 10;
+
+const DONE = outcomeOfExit(0, "");
+
+export class ExtraStarts {
+  readonly #running: () => RunningTarget;
+  readonly #gate: Gate;
+  readonly #processes = new Map<AbortController, Promise<unknown>>();
+
+  constructor(running: () => RunningTarget, gate: Gate) {
+    this.#running = running;
+    this.#gate = gate;
+  }
+
+  /** Resolves when the job has begun and `isOver` holds, or when the process has ended. */
+  async run(job: JobOfStart, replica: number, signal: AbortSignal, isOver: () => boolean): Promise<Outcome> {
+    const { commands, storeProxies, folder } = this.#running();
+    const { startups, open } = this.#gate;
+    if (!commands || !folder) return { kind: "refused", reason: "no further process can be started" };
+    // Two processes behind one store proxy cannot be told apart.
+    if ([...startups.all].some(({ process }) => process === replica)) return DONE;
+    const proxy = storeProxies[replica];
+    const olderSessions = new Set(proxy?.sessions);
+    const startup: Startup = { process: replica, statements: job.statements, olderSessions, hasBegun: false };
+    startups.all.add(startup);
+    // The lock of a migration would be taken for that of the job.
+    if (proxy)
+      proxy.isUntraced = (session) => startups.all.has(startup) && !startup.hasBegun && !olderSessions.has(session);
+    const stop = new AbortController();
+    try {
+      const { port, ended } = await commands.startExtra(job.command, replica, stop.signal);
+      let exit: Outcome | undefined;
+      const forget = (outcome: Outcome) => {
+        exit = outcome;
+        this.#processes.delete(stop);
+      };
+      this.#processes.set(stop, ended.then(forget));
+      const wait = (isMet: () => boolean | Promise<boolean>, ms = Infinity) =>
+        until(() => exit !== undefined || signal.aborted || isMet(), ms, LOOK_EVERY_MS);
+      // After an error in its job, a process may neither listen nor end.
+      const hasGivenUp = () => startup.hasBegun && isOver() && this.#gate.isQuiet(BEGINS_MS_MAX);
+      if (job.listens) await wait(() => hasGivenUp() || accepts(port));
+      await wait(() => startup.hasBegun, BEGINS_MS_MAX + (job.listens ? 0 : folder.startMs));
+      await wait(isOver);
+      const isIdle = () => exit !== undefined || (this.#gate.isQuiet(STAYS_MS) && open.held.size === 0);
+      if (signal.aborted) stop.abort();
+      else void until(isIdle, Infinity, LOOK_EVERY_MS).then(() => stop.abort());
+      return exit ?? DONE;
+    } finally {
+      startups.all.delete(startup);
+    }
+  }
+
+  async stopAll(): Promise<void> {
+    for (const stop of this.#processes.keys()) stop.abort();
+    await Promise.all(this.#processes.values());
+  }
+}

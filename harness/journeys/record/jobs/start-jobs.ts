@@ -1,0 +1,84 @@
+/**
+ * Finds the jobs that only a start runs, from the statements of the first start. So a service without one is not
+ * started again.
+ */
+
+import type { TimedJob } from "../../../model/run/timed-job.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
+import type { Statement } from "../../../store-proxy/statement.ts";
+import { comparesValues } from "../../play/background/polls.ts";
+import { changedRows, tablesIn } from "../../play/state/checkpoint.ts";
+import { writtenRows } from "../journey-actions.ts";
+import type { JourneyRequest } from "../journey-requests.ts";
+import type { Service } from "./job-run.ts";
+import { AGES, afterTime } from "./passed-time.ts";
+import { OF_QUEUE } from "./service-jobs.ts";
+
+export interface TableFacts {
+  /** The tables of the service, without the catalogue of its database. */
+  readonly own: ReadonlySet<string>;
+  /** Those that the test writes, and those in which it stores a time. */
+  readonly written: ReadonlySet<string>;
+  readonly timed: () => ReadonlySet<string>;
+  /** Those into which a start inserts. It reads them to see whether its default rows exist. */
+  readonly seeded: ReadonlySet<string>;
+}
+
+/** `ofOthers` has the statements of the other jobs. Many of those also run at the start. */
+export function startJobsOf(service: Service, all: readonly JourneyRequest[], ofOthers: ReadonlySet<string>) {
+  const { target, tools } = service;
+  const { storeProxies, workers } = tools.stage.running;
+  const { start, work } = tools.stage.target.file;
+  const isOnlyReplica = storeProxies.length === 1;
+  // The first replica may have run the migrations and the seed.
+  const replica = { proxy: storeProxies.at(-1), command: start?.command, isAlone: isOnlyReplica, worker: undefined };
+  const beside = (workers?.all ?? [])
+    .filter(({ name, given }) => name === given)
+    .map(({ proxy, given }) => ({
+      proxy,
+      command: start?.beside?.[given],
+      isAlone: !work?.several?.includes(given),
+      worker: given,
+    }));
+  const facts = tableFactsOf(service, all);
+  return [replica, ...beside].flatMap(({ proxy, command = "", isAlone, worker }): TimedJob | [] => {
+    const sent = proxy?.ofStart.all.filter(({ text }) => !ofOthers.has(text) && !target.polls.isQuick(text)) ?? [];
+    const found = sent.filter((one) => mayFindDueRows(one, facts));
+    if (found.length === 0) return [];
+    const ofStart = {
+      command,
+      listens: worker === undefined && start?.ready !== undefined,
+      statements: found.map(({ text }) => text),
+      tables: found.flatMap(({ reads, writes }) => [...reads, ...writes]),
+      isGuess: !found.some(({ text }) => comparesValues(text)),
+      precedesRequests: worker === undefined && isAlone,
+    };
+    return { kind: "start", name: worker ? `at start of ${worker}` : "at start", isAlone, ofStart };
+  });
+}
+
+export function mayFindDueRows({ text, reads, writes }: Statement, facts: TableFacts): boolean {
+  if (OF_QUEUE.test(text)) return false;
+  const isInsert = text.startsWith("insert");
+  const tables = (isInsert ? reads.filter((one) => !writes.includes(one)) : [...reads, ...writes]).filter((one) =>
+    facts.own.has(one),
+  );
+  if (comparesValues(text)) return tables.length > 0;
+  const changesRows = !isInsert && writes.length > 0;
+  return tables.some(
+    (one) => facts.written.has(one) && (changesRows || (!facts.seeded.has(one) && facts.timed().has(one))),
+  );
+}
+
+function tableFactsOf({ target, tools }: Service, all: readonly JourneyRequest[]): TableFacts {
+  const namesOf = (rows: readonly { readonly place: string }[]) => new Set(rows.map(({ place }) => baseNameOf(place)));
+  const sent = tools.stage.running.storeProxies.flatMap(({ ofStart }) => ofStart.all);
+  const agedIn = ({ after }: JourneyRequest) => changedRows(after, afterTime(after, target.first, AGES[0].ms));
+  let timed: ReadonlySet<string> | undefined;
+  return {
+    own: new Set([...tablesIn(target.first).keys()].map(baseNameOf)),
+    written: namesOf(all.flatMap(writtenRows)),
+    timed: () => (timed ??= namesOf(all.filter((one) => writtenRows(one).length > 0).flatMap(agedIn))),
+    seeded: new Set(sent.flatMap(({ text, writes }) => (text.startsWith("insert") ? writes : []))),
+  };
+}

@@ -1,0 +1,13 @@
+/** Reads the tasks of a Celery beat schedule from Python source. No hook can wake them, but a command can run each. */
+
+const SCHEDULE = /beat_?schedule/i;
+const COMMENT = /^\s*#.*$/gm;
+const ENTRY = /["']task["']\s*:\s*["']((?:\w+\.)*\w+)["']/g;
+
+/** Their names, which are usually a module and a function, such as `shop.tasks.expire_orders`. */
+export function beatTasksIn(source: string): readonly string[] {
+  const from = source.search(SCHEDULE);
+  return from < 0
+    ? []
+    : [...new Set([...source.slice(from).replace(COMMENT, "").matchAll(ENTRY)].map(([, task = ""]) => task))];
+}
