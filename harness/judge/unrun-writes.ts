@@ -18,6 +18,6 @@ export function unrunWriteReasons(history: RunHistory): readonly string[] {
   return places.length === 0
     ? []
     : [
-        `no play ran the new code at ${places.join(", ")}: let the test reach it, or accept it with the line of its question`,
+        `the new code at ${places.join(", ")} never ran: let the test reach it, or accept it with the line of its question`,
       ];
 }

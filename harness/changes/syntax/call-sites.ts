@@ -1,5 +1,5 @@
 /** Notes where the calls and the branches of a piece are. */
-import { type BabelNode, chainOf, nodeAt, spanOf } from "./babel-node.ts";
+import { type BabelNode, chainOf, isMemberAccess, nodeAt, spanOf } from "./babel-node.ts";
 import type { Piece, Span } from "./piece.ts";
 import type { PythonNode } from "./python-tree.ts";
 
@@ -9,6 +9,9 @@ const PYTHON_KEYWORD = /^(if|elif|else|except|for|while|case)$/;
 export function noteJavascriptSites(node: BabelNode, piece: Piece): void {
   const callee = nodeAt(node, "callee") ?? nodeAt(node, "tag");
   if (callee) piece.sites.push({ ...spanOf(node), piece, chain: chainOf(callee), calleeTo: callee.end });
+  const field = node.type === "AssignmentExpression" ? nodeAt(node, "left") : undefined;
+  if (field && isMemberAccess(field))
+    piece.sites.push({ ...spanOf(node), piece, chain: chainOf(field), calleeTo: field.end, isAssignment: true });
   const add = (keyword: string, body: BabelNode | undefined, test?: BabelNode): void => {
     if (body) piece.branches.push({ ...spanOf(body), keyword, test: test && spanOf(test) });
   };
@@ -24,6 +27,12 @@ export function noteJavascriptSites(node: BabelNode, piece: Piece): void {
 }
 
 export function notePythonBranches({ name, children }: PythonNode, piece: Piece): void {
+  const [chosen, , condition, , other] = name === "ConditionalExpression" ? children : [];
+  if (chosen && other)
+    piece.branches.push(
+      { ...chosen.span, keyword: "if", test: condition?.span },
+      { ...other.span, keyword: "unless", test: condition?.span },
+    );
   if (!PYTHON_BRANCH.test(name)) return;
   let keyword = "";
   let test: Span | undefined;

@@ -32,6 +32,8 @@ export interface CallSite extends Span {
   readonly chain: Chain;
   /** The offset at which the callee ends. */
   readonly calleeTo: number;
+  /** It sets a field, which an ORM may then save. The callee is that field. */
+  readonly isAssignment?: true;
 }
 
 /** Code that runs only under a condition. */

@@ -85,6 +85,9 @@ function readChildren({ name, children, span }: PythonNode, piece: Piece): void 
   const [callee] = name === "CallExpression" ? children : [];
   if (callee) piece.calls.push(chainOf(callee));
   if (callee) piece.sites.push({ ...span, piece, chain: chainOf(callee), calleeTo: callee.span.to });
+  const [field] = name === "AssignStatement" || name === "UpdateStatement" ? children : [];
+  if (field && isAttribute(field))
+    piece.sites.push({ ...span, piece, chain: chainOf(field), calleeTo: field.span.to, isAssignment: true });
   if (name === "AwaitExpression") piece.awaits = true;
   const hasArguments = name === "ArgList" || name === "ParamList";
   piece.code += `${name}(`;

@@ -9,6 +9,8 @@ import { functionNameOf } from "./block-names.ts";
 import { sqlIn } from "./sql-texts.ts";
 
 const START_CHARACTERS = 3;
+/** A variable begins in lower case. A member, a key, and a named argument are none. */
+const TEXT_OR_VARIABLE = /(["'`])(?:\\.|(?!\1)[^\\])*\1|(?<![.\w$])[a-z_$][\w$]*(?![\w$]|\s*(?::|=(?![=>])))/g;
 
 export class AddedCalls {
   /** Each call in new or edited code. Its position in the list is its id. */
@@ -50,7 +52,7 @@ export class AddedCalls {
       });
     };
     const [ran, others] = [this.edited.filter(hasRun), this.edited.filter((one) => !hasRun(one))];
-    const keys = [movedKeyOf, editedKeyOf, addressKeyOf];
+    const keys = [movedKeyOf, editedKeyOf, addressKeyOf, renamedKeyOf];
     keys.reduce(unpairedAmong, ran);
     return keys.reduce(unpairedAmong, others);
   }
@@ -75,4 +77,10 @@ function addressKeyOf(site: CallSite, text: string): string {
   const [, , address] = /^\s*\(\s*\w?(["'`])(.*?)\1\s*[,)]/.exec(text.slice(site.calleeTo, site.to)) ?? [];
   const isTelling = address !== undefined && /\/\w|\s/.test(address);
   return isTelling ? JSON.stringify([site.chain.at(-1), address]) : movedKeyOf(site, text);
+}
+
+/** Equal for two calls that differ only in the names of their variables. */
+function renamedKeyOf({ chain, from, to }: CallSite, text: string): string {
+  const shape = text.slice(from, to).replace(TEXT_OR_VARIABLE, (found) => (/^["'`]/.test(found) ? found : "_"));
+  return `${chain.at(-1)} ${shape.replace(/[\s"'`,;]/g, "")}`;
 }

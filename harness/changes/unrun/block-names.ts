@@ -34,9 +34,9 @@ export function conditionOf({ keyword, test }: Branch, text: string): string {
   return whole.length > CONDITION_CHARACTERS_MAX ? `${whole.slice(0, CONDITION_CHARACTERS_MAX)}…` : whole;
 }
 
-/** Only its words, such as `if amount`. */
+/** Only its words, such as `if amount` or `if status not paid`. */
 export function conditionNameOf({ keyword, test }: Branch, text: string): string {
-  const words =
-    test && text.slice(test.from, test.to).match(/(?<![\p{L}\d_$])[\p{L}_$][\p{L}\d_$]*(\??\.[\p{L}\d_$]+)*/gu);
-  return [keyword, ...(words ?? []).slice(0, WORDS_MAX).map((word) => word.replaceAll("?", ""))].join(" ");
+  const condition = text.slice(test?.from ?? 0, test?.to ?? 0).replace(/!==?|(?<![\w)\]!])!(?!!)/g, " not ");
+  const words = condition.replaceAll("?.", ".").match(/(?<![\p{L}\d_$])[\p{L}_$][\p{L}\d_$]*(\.[\p{L}\d_$]+)*/gu);
+  return [keyword, ...(words ?? []).slice(0, WORDS_MAX)].join(" ");
 }

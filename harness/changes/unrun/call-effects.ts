@@ -4,6 +4,7 @@
  * 1. Its own SQL decides first, because one helper such as `query` sends both reads and writes.
  * 2. A function of the project has the effect of the calls in it.
  * 3. A method of a library has the effect that the recording saw from a call like it.
+ * 4. An assignment writes if it sets a field of a model.
  */
 
 import { onceFor } from "../../core/once-for.ts";
@@ -13,6 +14,7 @@ import type { Evidence } from "../reach/evidence.ts";
 import { isLogger } from "../reach/roles.ts";
 import { tablesOfModel } from "../reach/tables.ts";
 import { type CallSite, functionsIn, isClass, type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
+import { effectOfAssignment } from "./model-fields.ts";
 import { hasWritingName, methodOf, receiversOf, type SeenCall, seenCallsOf } from "./seen-calls.ts";
 import { sqlIn } from "./sql-texts.ts";
 
@@ -58,6 +60,7 @@ export class CallEffects {
 
   #findEffect(site: CallSite): string | undefined {
     const { isLog, tables } = this.#evidence;
+    if (site.isAssignment) return effectOfAssignment(site, this.#evidence);
     const written = this.#sqlOf(site)?.filter((table) => !isLog(table));
     if (written) return written.length > 0 ? `writes ${written.join(", ")}` : undefined;
     if (this.#functionsCalledBy(site).length > 0) return undefined;
@@ -79,7 +82,7 @@ export class CallEffects {
     // SQL that is passed in says nothing about the next call.
     const writing = alike.find((one) => one.effect && this.#sqlOf(one.site) === undefined);
     const onlyWrites = hasWritingName(site) || !alike.some(({ hasRead }) => hasRead);
-    if (writing && onlyWrites) return `is like the call that ${writing.effect}`;
+    if (writing && onlyWrites) return writing.effect?.startsWith("writes") ? "may write" : writing.effect;
     const argumentsText = this.#textOf(site).slice(site.calleeTo - site.from);
     const isWrite = hasWritingName(site)
       ? this.#seen.some(sharesReceiver)
@@ -101,7 +104,8 @@ export class CallEffects {
   }
 
   #resolve(site: CallSite): readonly Piece[] {
-    const { chain, piece } = site;
+    const { chain, piece, isAssignment } = site;
+    if (isAssignment) return [];
     const bound = functionsCalled(chain, piece, this.#evidence);
     if (bound.length > 0 || chain.length < 2) return bound;
     // The class of an injected value is unknown, but its name is often in the name of the value.

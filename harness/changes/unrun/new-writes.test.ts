@@ -55,6 +55,9 @@ class Orders:
             pass  # here
         return order
 `,
+    "models.py": `class Order(Base):
+    amount = Column(Integer)
+`,
     "service.py": `class WalletService:
     def update(self, wallet):
         wallet.save()
@@ -106,10 +109,12 @@ describe("an unrun block is asked about if it", () => {
     ["adds to the session", "self.session.add(Gift())"],
     ["executes an update", "self.session.execute(update(Order).values(a=1))"],
     ["updates a query set", "Gift.objects.filter(a=1).update(b=2)"],
+    ["sets a field of a model", "order.amount -= 100"],
+    ["sets a field in a loop over models", "for one in self.session.query(Order): one.amount = 0"],
     ["queues a task", "wrap_gift.delay(order.id)"],
     ["calls an injected service that never ran", "self._wallet_service.update(order.wallet)"],
   ])("%s in Python", (_, code) => {
-    expect(namesAfter(PYTHON, inView(code))).toEqual(["app.py > Orders.pay > if request.is_gift"]);
+    expect(namesAfter(PYTHON, inView(code))).toEqual([expect.stringMatching(/^app.py > Orders.pay > (if request|for)/)]);
   });
 });
 
@@ -130,6 +135,7 @@ describe("an unrun block raises nothing if it", () => {
     "raise HTTPException(409, Order.objects.filter(a=1).count())",
     "fields.update(a=1); seen.add(order.id); logger.info(order)",
     "self.session.add(AuditLog(order))",
+    "response.amount = order.amount; order.cached_label = 1",
     "return self._wallet_service.find(1)",
   ])("is `%s`", (code) => {
     expect(namesAfter(PYTHON, inView(code))).toEqual([]);
@@ -166,6 +172,20 @@ test.each([
   const project = { ...NODE, files: { ...NODE.files, "server.js": NODE.files["server.js"]?.replace(HERE, old) ?? "" } };
   const moved = `export const undo = (id) => fetch("${url}", { method: "POST", body: id });\nexport const audit`;
   expect(namesAfter(project, { "server.js": [old, ""], "db.js": ["export const audit", moved] })).toEqual(names);
+});
+
+test("a call that moves with other names of variables is not new, but one with other values is", () => {
+  const old = 'await knex("stock").where({ id }).update({ free: 1 });';
+  const movedAs = (call: string): Edits => ({ "server.js": [old, ""], "db.js": ["return work(pool);", `if (a) ${call}`] });
+  const kept = { ...NODE.files, "db.js": `${NODE.files["db.js"]}knex("a").update({}); /*sent writes a*/` };
+  expect(namesAfter({ ...NODE, files: kept }, movedAs(old.replace("{ id }", "{ key }")))).toEqual([]);
+  expect(namesAfter({ ...NODE, files: kept }, movedAs(old.replace("stock", "gifts")))).toHaveLength(1);
+});
+
+test("the name of a block keeps a negation", () => {
+  expect(namesAfter(NODE, inHandler('if (order.status !== "paid") await book(tx, 1);'))).toEqual([
+    "server.js > POST /pay > if order.status not paid",
+  ]);
 });
 
 test("a copy of an edited call in a new branch is new", () => {

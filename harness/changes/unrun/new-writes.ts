@@ -100,6 +100,7 @@ function blockOf(
     file: piece.file,
     line,
     calls,
+    ...(site.isAssignment && { isAssignment: true }),
     effect,
     ...(within && { within }),
     ...(branch && part && { condition: conditionOf(branch, text) }),

@@ -41,6 +41,9 @@ def pay(is_gift):
     except ValueError:
         yes(
             2)
+    text = "größe"; yes(3)
+    [yes(one) for one in [4]]
+    nota(4) if is_gift else yes(5)
 def never():
     nota(3)
 thread = threading.Thread(target=pay, args=[False]); thread.start(); thread.join()

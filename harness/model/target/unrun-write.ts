@@ -6,6 +6,7 @@ export const unrunWriteSchema = z.strictObject({
   file: z.string(),
   line: z.int(),
   calls: z.string().describe("What the block calls"),
+  isAssignment: z.literal(true).optional().describe("`calls` is a field of a model, which the block sets"),
   effect: z.string().describe("What that does, such as `writes wallets`"),
   within: z.string().optional().describe("Its function, or the route that its handler declares"),
   condition: z.string().optional().describe("The branch that leads to it, such as `if (body.giftWrap)`"),

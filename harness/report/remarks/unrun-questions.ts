@@ -13,12 +13,12 @@ export function unrunQuestions(history: RunHistory): readonly Warning[] {
   }));
 }
 
-function messageOf({ file, line, calls, effect, within, condition, nearestRequest, routes }: UnrunWrite): string {
-  const way = condition ? `the branch \`${condition}\`` : "it";
+function messageOf(write: UnrunWrite): string {
+  const { file, line, calls, isAssignment, effect, within, condition, nearestRequest, routes } = write;
   return [
-    `${file}:${line}${within ? ` (${within})` : ""} is new, and no play ran it`,
-    `It calls \`${calls}\`, which ${effect}`,
-    routes ? `Let the test send ${routes.join(" or ")}` : `Let the test reach ${way}`,
+    `${file}:${line}${within ? ` (${within})` : ""} is new, and never ran`,
+    `It ${isAssignment ? "sets" : "calls"} \`${calls}\`${condition ? ` under \`${condition}\`` : ""}, which ${effect}`,
+    routes ? `Let the test send ${routes.join(" or ")}` : "Let the test reach it",
     ...(nearestRequest ? [`The nearest request is ${nearestRequest}`] : []),
   ].join(". ");
 }

@@ -40,6 +40,7 @@ class Events:
         for event in (monitoring.events.PY_START, monitoring.events.PY_RESUME):
             monitoring.register_callback(TOOL_ID, event, self.on_start)
         monitoring.register_callback(TOOL_ID, monitoring.events.LINE, self.on_line)
+        monitoring.register_callback(TOOL_ID, monitoring.events.INSTRUCTION, self.on_instruction)
         monitoring.set_events(TOOL_ID, monitoring.events.PY_START | monitoring.events.PY_RESUME)
 
     def is_done(self) -> bool:
@@ -47,16 +48,24 @@ class Events:
         return (self.coverage is None or self.coverage.window() < 0) and (self.calls is None or self.calls.is_done())
 
     def on_start(self, code: CodeType, _offset: int) -> object:
-        """Note a function, and switch on the events of its lines if it may have a new call."""
+        """Note a function, and switch on the events inside it if it has a new call."""
         with contextlib.suppress(Exception):
-            if self.calls and self.calls.may_have_call(code):
-                self.monitoring.set_local_events(TOOL_ID, code, self.monitoring.events.LINE)
+            watch = self.calls.watch_of(code) if self.calls else None
+            if watch:
+                events = self.monitoring.events
+                self.monitoring.set_local_events(TOOL_ID, code, events.INSTRUCTION if watch.offsets else events.LINE)
         return None if self.coverage and self.coverage.note(code) else self.monitoring.DISABLE
 
     def on_line(self, code: CodeType, line: int) -> object:
         """Note a line, only once."""
         if self.calls:
             self.calls.note(code, line)
+        return self.monitoring.DISABLE
+
+    def on_instruction(self, code: CodeType, offset: int) -> object:
+        """Note an instruction, only once."""
+        if self.calls:
+            self.calls.note(code, offset=offset)
         return self.monitoring.DISABLE
 
     def trace(self, frame: FrameType, _event: str, _argument: object) -> Any:
@@ -69,12 +78,18 @@ class Events:
             if self.events % EVENTS_BETWEEN_CHECKS == 0 and self.is_done():
                 threading.settrace(None)
                 sys.settrace(None)
-            return self.trace_line if self.calls and self.calls.may_have_call(code) else None
+            watch = self.calls.watch_of(code) if self.calls else None
+            if watch is None:
+                return None
+            frame.f_trace_opcodes = bool(watch.offsets)
+            return self.trace_line
         except Exception:
             return None
 
     def trace_line(self, frame: FrameType, event: str, _argument: object) -> Any:
-        """Note a line of a file with new calls."""
+        """Note a line or an instruction of a function with new calls."""
         if self.calls and event == "line":
             self.calls.note(frame.f_code, frame.f_lineno)
+        if self.calls and event == "opcode":
+            self.calls.note(frame.f_code, offset=frame.f_lasti)
         return self.trace_line

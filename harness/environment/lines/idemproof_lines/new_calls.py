@@ -1,13 +1,43 @@
-"""Reports each new call when its line first runs. `call-watch.ts` has the protocol."""
+"""Reports each new call when it first runs. `call-watch.ts` has the protocol."""
 
 from __future__ import annotations
 
 import json
+import linecache
 import mmap
 import os
 from types import CodeType
+from typing import Any
 
 from .frames import path_in_project
+
+
+def in_bytes(code: CodeType, position: list[int]) -> tuple[int, int]:
+    """Convert a position, because Python counts columns in bytes."""
+    line, column = position
+    text = linecache.getline(code.co_filename, line).encode("utf-16-le")[: 2 * column].decode("utf-16-le", "ignore")
+    return line, len(text.encode()) if text else column
+
+
+class Watch:
+    """The ids of the calls in one function, by the offset of an instruction of their callee, or else by their line."""
+
+    def __init__(self, code: CodeType, calls: list[Any]) -> None:
+        self.offsets: dict[int, list[int]] = {}
+        self.lines: dict[int, list[int]] = {}
+        # Python 3.11 gives each instruction its columns. So `pay() if tip else None` can be told from its line.
+        positions = list(getattr(code, "co_positions", list)())
+        by_line: dict[int, list[tuple[int, int, int, int]]] = {}
+        for index, position in enumerate(positions):
+            if None not in position and position[2:] != (0, 0):
+                by_line.setdefault(position[0], []).append((2 * index, position[2], position[1], position[3]))
+        for call in calls:
+            (line, column), end = in_bytes(code, call["from"]), in_bytes(code, call["to"])
+            own = [one[0] for one in by_line.get(line, ()) if one[1] >= column and one[2:] <= end]
+            for offset in own:
+                self.offsets.setdefault(offset, []).append(call["id"])
+            if not by_line:
+                self.lines.setdefault(line, []).append(call["id"])
 
 
 class NewCalls:
@@ -19,26 +49,33 @@ class NewCalls:
         with open(os.path.join(folder, "states"), "r+b") as file:
             self.states = mmap.mmap(file.fileno(), 0)
         self.count = len(calls)
-        self.unloaded: dict[str | None, dict[int, list[int]]] = {}
-        self.by_path: dict[str, dict[int, list[int]]] = {}
+        self.by_file: dict[str | None, list[Any]] = {}
+        self.by_path: dict[str, list[Any]] = {}
+        # Equal code in two files is one key, so this goes by identity, and keeps the code alive.
+        self.watches: dict[int, tuple[CodeType, Watch]] = {}
         for number, call in enumerate(calls):
-            self.unloaded.setdefault(call["file"], {}).setdefault(call["from"][0], []).append(number)
+            self.by_file.setdefault(call["file"], []).append(dict(call, id=number))
 
     def is_done(self) -> bool:
         """Tell whether each call has run, or no longer matters."""
         return self.states.find(b"\0", 0, self.count) < 0
 
-    def may_have_call(self, code: CodeType) -> bool:
-        """Tell whether the lines of this code are worth watching."""
+    def watch_of(self, code: CodeType) -> Watch | None:
+        """Return None if this code has no new call."""
         path = code.co_filename
         if path not in self.by_path:
-            self.by_path[path] = self.unloaded.get(path_in_project(path), {})
-            for numbers in self.by_path[path].values():
-                for number in numbers:
-                    self.states[self.count + number] = 1
-        return bool(self.by_path[path])
+            self.by_path[path] = self.by_file.get(path_in_project(path), [])
+            for call in self.by_path[path]:
+                self.states[self.count + call["id"]] = 1
+        if not self.by_path[path]:
+            return None
+        if id(code) not in self.watches:
+            self.watches[id(code)] = (code, Watch(code, self.by_path[path]))
+        watch = self.watches[id(code)][1]
+        return watch if watch.offsets or watch.lines else None
 
-    def note(self, code: CodeType, line: int) -> None:
-        """Note that a line runs."""
-        for number in self.by_path.get(code.co_filename, {}).get(line, ()):
+    def note(self, code: CodeType, line: int = 0, offset: int = -1) -> None:
+        """Note that a line or an instruction runs."""
+        watch = self.watches[id(code)][1]
+        for number in watch.lines.get(line) or watch.offsets.get(offset, ()):
             self.states[number] = 1

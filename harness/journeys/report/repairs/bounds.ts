@@ -82,7 +82,9 @@ export function boundRepair(seen: Seen, { kind, effects, repeatsStep }: EffectBo
 
 /** Blames the read of the first flow, whose result the second flow has outdated. */
 function staleReadRepair({ first, effects }: Seen, places: readonly string[]): Repair {
-  const read = first.find(({ step }) => step.reads.some((table) => places.map(baseNameOf).includes(table)));
+  const reads = first.filter(({ step }) => step.reads.some((table) => places.map(baseNameOf).includes(table)));
+  // The lookup of a key may read the same table.
+  const read = reads.find(({ step }) => !step.hasKey) ?? reads[0];
   return {
     id: "decide-in-writing-request",
     title: "decide in the request that writes",
