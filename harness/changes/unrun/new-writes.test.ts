@@ -114,7 +114,9 @@ describe("an unrun block is asked about if it", () => {
     ["queues a task", "wrap_gift.delay(order.id)"],
     ["calls an injected service that never ran", "self._wallet_service.update(order.wallet)"],
   ])("%s in Python", (_, code) => {
-    expect(namesAfter(PYTHON, inView(code))).toEqual([expect.stringMatching(/^app.py > Orders.pay > (if request|for)/)]);
+    expect(namesAfter(PYTHON, inView(code))).toEqual([
+      expect.stringMatching(/^app.py > Orders.pay > (if request|for)/),
+    ]);
   });
 });
 
@@ -176,7 +178,10 @@ test.each([
 
 test("a call that moves with other names of variables is not new, but one with other values is", () => {
   const old = 'await knex("stock").where({ id }).update({ free: 1 });';
-  const movedAs = (call: string): Edits => ({ "server.js": [old, ""], "db.js": ["return work(pool);", `if (a) ${call}`] });
+  const movedAs = (call: string): Edits => ({
+    "server.js": [old, ""],
+    "db.js": ["return work(pool);", `if (a) ${call}`],
+  });
   const kept = { ...NODE.files, "db.js": `${NODE.files["db.js"]}knex("a").update({}); /*sent writes a*/` };
   expect(namesAfter({ ...NODE, files: kept }, movedAs(old.replace("{ id }", "{ key }")))).toEqual([]);
   expect(namesAfter({ ...NODE, files: kept }, movedAs(old.replace("stock", "gifts")))).toHaveLength(1);

@@ -30,7 +30,10 @@ export function seenCallsOf({ code, sent, runs }: Evidence): readonly SeenCall[]
     const onLine = code
       .piecesOf(inner.file)
       .flatMap(({ sites }) => sites)
-      .filter(({ line, calleeTo, isAssignment }) => !isAssignment && line <= inner.line && inner.line <= lines.lineOf(calleeTo));
+      .filter(
+        ({ line, calleeTo, isAssignment }) =>
+          !isAssignment && line <= inner.line && inner.line <= lines.lineOf(calleeTo),
+      );
     return sendersAmong(onLine, code).map((site) => seenCallOf(site, steps));
   });
 }

@@ -65,7 +65,7 @@ def origin() -> Frames:
 
 
 def with_subclass(frames: Frames, methods: Sequence[Method]) -> Frames:
-    """Add the outermost class with an inherited frame, unless it has its own too. It follows the innermost such frame."""
+    """Add the outermost class that has only inherited frames, after the innermost of them."""
     for owner in dict.fromkeys(one.owner for one in reversed(methods)):
         file = file_of(owner)
         lines = lines_of(file, owner.__name__) if file and path_in_project(file) else range(0)
@@ -73,7 +73,7 @@ def with_subclass(frames: Frames, methods: Sequence[Method]) -> Frames:
         own = [one for one in calls if one.file == file and one.line in lines]
         if not lines or own == calls:
             continue
-        declaration = {"file": path_in_project(file), "line": lines[0], "subclass": owner.__name__}
+        declaration: dict[str, object] = {"file": path_in_project(file), "line": lines[0], "subclass": owner.__name__}
         return frames if own else [*frames[: calls[0].depth], declaration, *frames[calls[0].depth :]]
     return frames
 

@@ -77,5 +77,5 @@ class NewCalls:
     def note(self, code: CodeType, line: int = 0, offset: int = -1) -> None:
         """Note that a line or an instruction runs."""
         watch = self.watches[id(code)][1]
-        for number in watch.lines.get(line) or watch.offsets.get(offset, ()):
+        for number in watch.lines.get(line) or watch.offsets.get(offset) or []:
             self.states[number] = 1

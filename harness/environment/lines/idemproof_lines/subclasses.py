@@ -7,7 +7,7 @@ import linecache
 import re
 import sys
 from types import FrameType
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 
 class Method(NamedTuple):
@@ -25,7 +25,7 @@ def class_of(frame: FrameType) -> type | None:
     if code.co_argcount == 0 or code.co_varnames[0] not in ("self", "cls") or code.co_name == "__call__":
         return None
     # `isinstance` would make a lazy object load itself.
-    receiver = frame.f_locals.get(code.co_varnames[0])
+    receiver: Any = frame.f_locals.get(code.co_varnames[0])
     owner = receiver if issubclass(type(receiver), type) else type(receiver)
     # The wrapper of a decorator gets `self` too, but no class declares it.
     return owner if any(code.co_name in vars(one) for one in owner.__mro__) else None
