@@ -21,6 +21,10 @@ export function newCallsIn(
   const isBeside = (file: string): boolean => isMigration(file) || isReadByTool(file) || looksLikeTest(file);
   const files = changed.filter((file) => !isBeside(file));
   const added = new AddedCalls(code, files.filter(isCode));
+  const isNewlyUntested = (route: string): boolean => {
+    const hasLine = (text = ""): boolean => text.replace(/["']|[ \t]+(?=:?[ \t])/g, "").includes(`${route}: untested`);
+    return run.answers.some((file) => hasLine(code.changes.textOf(file)) && !hasLine(code.changes.oldTextOf(file)));
+  };
   return {
     all: added.watched,
     writesAfter(recording, runs) {
@@ -31,7 +35,7 @@ export function newCallsIn(
       const watched = new Set(
         own.filter((file) => isCode(file) && !unwatched.includes(file) && isOfService(file, evidence, run)),
       );
-      return newWritesOf(added, evidence, { files: watched, unwatched, accepted: run.accepted }, runs);
+      return newWritesOf(added, evidence, { files: watched, unwatched, accepted: run.accepted, isNewlyUntested }, runs);
     },
   };
 }

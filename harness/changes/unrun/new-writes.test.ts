@@ -216,6 +216,16 @@ test("a block names the unreached routes that lead to it", () => {
   ]);
 });
 
+test("a change that lists a route as untested accepts its code, but an older line does not", () => {
+  const server = `${NODE.files["server.js"]}app.post("/gifts", () => book(pool, 1));`;
+  const snapshot = { "smoke.routes.yaml": "unreached:\n  'POST /gifts':  untested\n" };
+  const unreached = [{ route: "POST /gifts", code: { file: "server.js", line: 17 } }];
+  const isAccepted = (project: MarkedProject, edits: Edits) =>
+    unrunAfter(project, { "server.js": server, ...edits }, [], unreached).unrunWrites.map((one) => one.isAccepted);
+  expect(isAccepted(NODE, snapshot)).toEqual([true]);
+  expect(isAccepted({ ...NODE, files: { ...NODE.files, ...snapshot } }, {})).toEqual([undefined]);
+});
+
 test("a branch of a router that is written by hand names its route", () => {
   const edits = inHandler('if (req.url === "/gifts") {\n await book(tx, 1);\n} else if (req.url === "/other") {}');
   const unreached = ["gifts", "other"].map((name, at) => ({

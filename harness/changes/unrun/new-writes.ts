@@ -26,6 +26,8 @@ export interface WatchedCode {
   readonly unwatched: readonly string[];
   /** The names under `untestedCode` in the target file. */
   readonly accepted: readonly string[];
+  /** Whether the changes themselves give a route the answer `untested`. */
+  readonly isNewlyUntested: (route: string) => boolean;
 }
 
 interface Write {
@@ -81,7 +83,7 @@ function outermost(all: readonly Write[], effects: CallEffects, hasRun: (scope: 
 function blockOf(
   { site, effect }: Write,
   evidence: Evidence,
-  { accepted }: WatchedCode,
+  { accepted, isNewlyUntested }: WatchedCode,
   unreached: readonly ServiceRoute[],
 ): UnrunWrite {
   const { piece, line, from, calleeTo, chain } = site;
@@ -95,6 +97,7 @@ function blockOf(
   const name = [piece.file, within, part].filter(Boolean).join(" > ");
   const nearestRequest = nearestRequestOf(piece, evidence);
   const routes = routesTo(piece, unreached, evidence);
+  const isAccepted = accepts(accepted, name) || (routes.length > 0 && routes.every(isNewlyUntested));
   return {
     name,
     file: piece.file,
@@ -106,6 +109,6 @@ function blockOf(
     ...(branch && part && { condition: conditionOf(branch, text) }),
     ...(nearestRequest && { nearestRequest }),
     ...(routes.length > 0 && { routes }),
-    ...(accepts(accepted, name) && { isAccepted: true }),
+    ...(isAccepted && { isAccepted: true }),
   };
 }
