@@ -81,7 +81,8 @@ export async function findWriters(
     }
     const { writer, first } = await playWriter(tools, target, request, {}, open?.end);
     if (request.job) {
-      writers.push(writer);
+      // A poll may have finished its work during a start that was only guessed to have a job.
+      if (first.result !== "writes-nothing" || !request.job.ofStart?.isGuess) writers.push(writer);
       continue;
     }
     if (first.result === "writes-nothing" || (first.result === "differs" && changes.length === 0)) {
