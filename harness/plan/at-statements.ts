@@ -52,13 +52,16 @@ export function atStatements(
   places: readonly NumberedPlace[],
   { word = fault, clientsOf = withTwin }: Trials = {},
 ): readonly During[] {
-  return places.flatMap(({ number, isOwn }, index) =>
-    clientsOf({ operation: `${endpoint}: ${word} at statement ${number}`, endpoint, caller }).map(
+  // A statement that does not name the request may come from a background job, so its fault may miss. If no statement
+  // names the request, the first fault must fire. Otherwise the scenario could pass without any fault.
+  const required = places.some(({ isOwn }) => isOwn) ? places.filter(({ isOwn }) => isOwn) : places.slice(0, 1);
+  return places.flatMap((place) =>
+    clientsOf({ operation: `${endpoint}: ${word} at statement ${place.number}`, endpoint, caller }).map(
       (plan): During => ({
         do: "during",
-        fault: { fault, statement: number },
+        fault: { fault, statement: place.number },
         steps: [{ do: "send", attempts: [plan] }],
-        ...(!isOwn && index > 0 && { mayMiss: true }),
+        ...(!required.includes(place) && { mayMiss: true }),
       }),
     ),
   );
