@@ -1,6 +1,7 @@
 /**
- * Finds the response from which a request has taken a value. A long value is its own evidence, and so is an id that only
- * one table can issue. An id such as 1 is in many tables. Plays show which one is meant, and names decide where they cannot.
+ * Finds the earlier response from which a request took a value. A long value identifies its source, and so does an id
+ * that only one table can issue. A short id such as 1 occurs in many tables. Experiments then show which table is
+ * meant. If they cannot, the names of the fields decide.
  */
 
 import { onceFor } from "../core/once-for.ts";
@@ -19,11 +20,11 @@ export interface StoredRow {
   readonly createdIn: number | undefined;
   /** Whether the request that names the row also changes it. */
   readonly isChanged: boolean;
-  /** Whether no other number can equal the row's id by chance. */
+  /** True if the row's id is so distinctive that no other number can equal it by chance. */
   readonly isCertain?: boolean;
 }
 
-/** By the name of a slot: the table whose row it names. Null if it names no row. */
+/** Maps the name of a request's slot to the table whose row it refers to, or to null if it refers to no row. */
 export type PlayedLinks = ReadonlyMap<string, string | null | undefined>;
 
 interface Answered {

@@ -7,7 +7,7 @@ import { orElse } from "../core/or-else.ts";
 import { shellWord } from "../core/shell-word.ts";
 import { TOOL_LIMIT } from "../environment/machine/program.ts";
 
-/** Paths start at the root of the repository. A text is undefined where the file does not exist, or is a submodule. */
+/** Paths are relative to the repository's root. The text of a missing file or a submodule is undefined. */
 export interface Changes {
   readonly files: readonly string[];
   readonly changed: readonly string[];
@@ -21,7 +21,7 @@ export interface GitChanges extends Changes {
 }
 
 const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
-/** What an installation or a run leaves behind in a project without a `.gitignore`. */
+/** Files to ignore, because an installation or a run creates them. This matters in a project without `.gitignore`. */
 const LEFTOVERS = [
   "node_modules/",
   ".venv/",

@@ -9,7 +9,7 @@ export function loosen(value) { policy.keyless = value; }
 export const current = () => policy;
 export function extend(list) { list.push("paid"); }`;
 
-/** `«old|new»` marks the change. */
+/** Returns the selected routes for the given code, in which `«old|new»` marks the change. */
 function selected(top: string, join: string, pay: string): string {
   const text = `import { policy, OPEN, seen, RULES, db, bus, loosen, current, extend } from "./index.js";
 import * as shared from "./shared.js";

@@ -18,7 +18,10 @@ def current():
     return Policy()
 `;
 
-/** `«old|new»` marks the change. `POST /pay` runs its code after an error. */
+/**
+ * Returns the selected routes for the given code, in which `«old|new»` marks the change. `POST /pay` runs its code only
+ * after an error.
+ */
 function selected(top: string, join: string, pay: string): string {
   const text = `from shared import policy, OPEN, RULES, db, bus, loosen, extend, current
 from flask import g

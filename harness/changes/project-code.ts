@@ -36,7 +36,7 @@ export class ProjectCode {
     return !this.treeOf(file).hasErrors && !this.oldTreeOf(file).hasErrors;
   }
 
-  /** A piece that has only moved is not new. */
+  /** Whether the changes add this piece of code. A piece that has only moved is not new. */
   isNew(piece: Piece): boolean {
     const [edits, around] = [this.editsOf(piece.file), piecesAround(piece)];
     const hasMoved = edits.some(
@@ -46,7 +46,7 @@ export class ProjectCode {
     return !hasMoved && edits.some((one) => one.kind === "added" && around.includes(one.piece));
   }
 
-  /** The files that `module` may mean in the file `from`. An alias such as `@/orders` matches by the end of its path. */
+  /** Resolves an import of `module` in the file `from`. An alias such as `@/orders` matches by the end of the path. */
   filesOfModule(module: string, from: string): readonly string[] {
     const given = isPython(from) ? pythonPathOf(module) : module.replace(ENDING, "").replace(/\/index$/, "");
     const isRelative = given.startsWith(".");
@@ -61,7 +61,7 @@ export class ProjectCode {
         (own === path || (!isRelative && own.endsWith(`/${path}`)))
       );
     });
-    // Two Python projects of a repository may each have a package `app`.
+    // Prefer the importer's own project, because two Python projects in a repository may each have a package `app`.
     const own = files.filter(
       (file) => isPython(file) && from.startsWith(file.replace(ENDING, "").slice(0, -path.length)),
     );
@@ -79,7 +79,7 @@ export class ProjectCode {
       : { files: modules.flatMap((one) => this.filesOfModule(one, file)), name: imported };
   });
 
-  /** These files, and all that they import, directly or not. */
+  /** Returns these files, and all files that they import directly or indirectly. */
   withImports(files: readonly string[], isFollowed = (_file: string): boolean => true): ReadonlySet<string> {
     const found = new Set(files);
     for (const file of found)
@@ -89,7 +89,7 @@ export class ProjectCode {
   }
 }
 
-/** The last word by which an import names this file. */
+/** Returns the last segment of an import of this file, such as `orders` for `src/orders/index.ts`. */
 export function moduleNameOf(file: string): string {
   return posix.basename(file.replace(ENDING, ""));
 }

@@ -4,37 +4,37 @@ import { orElse } from "../core/or-else.ts";
 import type { ProjectCode } from "./project-code.ts";
 import { isCode } from "./syntax/languages.ts";
 
-/** All paths start at the root of the repository. */
+/** All paths are relative to the root of the repository. */
 export interface RunSetup {
   /** The folder in which the commands run. */
   readonly directory: string;
-  /** All texts of `start` and `work`. */
+  /** All strings under `start` and `work` in the target file. */
   readonly start: readonly string[];
-  /** The commands and the files of the journeys. */
+  /** The test commands and the recording files of the journeys. */
   readonly tests: readonly string[];
-  /** The target file, its snapshots, and its known failures. */
+  /** The paths of the target file, its snapshots, and its known-failures file. */
   readonly answers: readonly string[];
   /** The folders of reports. */
   readonly outputs: readonly string[];
-  /** The names of the blocks that may stay untested. */
+  /** The names of the code blocks that may stay untested, from `untestedCode` in the target file. */
   readonly accepted: readonly string[];
 }
 
 export interface RunFiles extends Pick<RunSetup, "answers" | "outputs" | "accepted"> {
-  /** The commands, with the npm scripts and the shell scripts that they call. */
+  /** The text of the start commands, plus that of the npm scripts and shell scripts that they call. */
   readonly startText: string;
   readonly testText: string;
-  /** For each word of those commands, the files that it may name. */
+  /** For each word of the start commands, the files that it may refer to. */
   readonly startFiles: readonly (readonly string[])[];
   readonly testFiles: readonly string[];
 }
 
 const TEST_FILE =
   /(^|\/)(tests?|__tests__|e2e|spec)\/|[.-](test|spec)\.\w+$|(^|\/)(test_\w+|\w+_test|conftest|tests)\.py$/;
-/** Only the words of this command can name a script. In `test -d x || npm ci`, `test` does not. */
+/** Matches a command that runs package scripts. In `test -d x || npm ci`, the word `test` is not a script's name. */
 const SCRIPT_CALL = /\b(npm|pnpm|yarn|bun|run-[sp]|node --run)\b(\\\n|[^;&|\n])*/g;
 const TEST_SETUP = /(^|\/)(conftest|[\w.-]*setup[\w.-]*)\.\w+$/i;
-/** A build or a migration tool reads such a file before the service starts. */
+/** Matches files that a build tool or a migration tool reads before the service starts. */
 const TOOL_SETTINGS =
   /(\.config\.\w+|(^|\/)(knexfile\.\w+|setup\.py|env\.py))$|(^|\/)(migrations?|seed(er)?s)\/|(^|\/)prisma\/seed/;
 
@@ -72,7 +72,7 @@ export function runFilesOf(
     const text = expanded([test]);
     const [own, all] = [named(text), code.files.filter(looksLikeTest)];
     const hasRunner = /\b(pytest|unittest|jest|vitest|mocha|playwright|ava|tap)\b|--test\b|manage\.py test/.test(text);
-    // A test runner finds files itself, unless its command names them.
+    // Add all files that a test runner would discover, unless its command names particular test files.
     return [
       ...own,
       ...all.filter((file) =>

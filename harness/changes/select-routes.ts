@@ -34,7 +34,7 @@ const NO_COVERAGE: Coverage = {
   silentProcesses: ["service"],
 };
 
-/** Both parts are undefined if no change can concern a route, whatever the recording shows. */
+/** `selectRoutes` and `newCalls` of the result are undefined if no change can affect any route. */
 export function routeSelector(since: Compared, changes: Changes, setup: RunSetup): Since {
   const code = new ProjectCode(changes);
   const run = runFilesOf(setup, code);

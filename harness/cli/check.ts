@@ -71,7 +71,7 @@ async function check(given: string, options: Options): Promise<void> {
   process.exitCode = exitCode;
 }
 
-/** Returns a reader that accepts the repeats of a history, and then judges it without their questions. */
+/** Returns a function that reads a history, accepts its repeats, and then judges it again without those questions. */
 function accepting({ acceptAllRepeats }: Options, endProgress: () => void): typeof storedRun {
   return async (path, progress) => {
     const stored = await storedRun(path, progress);

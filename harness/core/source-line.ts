@@ -4,9 +4,9 @@ export interface SourceLine {
   /** The path relative to the root of the user's repository, or else of the project. */
   readonly file: string;
   readonly line: number;
-  /** The line declares the handler of the route, because that of the statement is unknown. */
+  /** True if this is the line of the route's handler, because the line that sent the statement is unknown. */
   readonly isHandler?: true | undefined;
-  /** The line declares this class, which has inherited the code that ran. */
+  /** The name of the subclass that this line declares. The code that ran is in one of its parent classes. */
   readonly subclass?: string | undefined;
 }
 
@@ -20,7 +20,7 @@ export function lineText({ file, line }: SourceLine): string {
   return `${file}:${line}`;
 }
 
-/** For a place with room for one line. */
+/** Picks the most useful line of a stack, for output that has room for only one. */
 export function ownLineOf(source: Source): Source {
   return [source.find(({ subclass }) => subclass) ?? source[0] ?? []].flat();
 }

@@ -48,7 +48,7 @@ export async function mergePart(
   const scenarios = countedScenarios(starts, plan.failOnLimits);
   const judgement = judgementOf(starts, scenarios, shard.count);
   const labelled = withViolationsOfShards(reportOf(judgement, plan.known), scenarios, directory);
-  // The command of one shard does not continue the others.
+  // Drop the `--resume` command from the merged report, because it would continue only one shard.
   const { resume: _, ...plain } = withScenarios(
     withoutLabels(labelled, starts),
     await unrunScenarios(part, shards, scenarios),

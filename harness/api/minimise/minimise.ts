@@ -53,7 +53,7 @@ export function minimisesByDefault(): boolean {
 
 export async function minimise(judgement: Judgement, minimising: Minimising): Promise<Judgement> {
   const [first] = minimising.stages;
-  // The scenarios have used up `--max-objects`.
+  // Do not minimise under `--max-objects`, because the scenarios have already used up that limit.
   if (first.target.remote?.objectsMax !== undefined) return judgement;
   const minimised = await (first.groundTruth.list ? repeatedAlone : withRecipes)(judgement, minimising);
   const spending = recordSpending(first);
@@ -88,7 +88,10 @@ async function withRecipes(judgement: Judgement, minimising: Minimising): Promis
   return { ...judgement, history: { ...judgement.history, experiments: { trials: trials.history(), results } } };
 }
 
-/** A list of effects is too slow to read for a search. So this only asks whether a failure needs other traffic. */
+/**
+ * Checks only whether each failure still occurs without the other traffic. A full search would be too slow, because
+ * each try must read the whole list of effects.
+ */
 async function repeatedAlone(judgement: Judgement, minimising: Minimising): Promise<Judgement> {
   const { stages, progress } = minimising;
   const leads = leadsInTraffic(judgement).slice(0, CAUSES_MAX);

@@ -71,7 +71,7 @@ export class Search {
   async passesAlone(): Promise<Found | undefined> {
     const [own] = this.#first.slices;
     if (own === undefined) return undefined;
-    // One trial is enough for most failures, and each trial creates objects.
+    // Begin with a single trial, because that shows most failures, and each trial creates objects in the service.
     for (const tries of [1, TRIES.burst]) {
       await this.#run([own], tries, RARE_MS_MAX);
       if (this.#tried(own).tries === 0 || this.#tried(own).failed > 0) return undefined;

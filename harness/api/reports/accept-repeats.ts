@@ -1,4 +1,4 @@
-/** `check --accept-repeats`: writes into the snapshots that the questioned repeats of a run are today's behaviour. */
+/** `check --accept-repeats`: marks the repeats that a run has asked about as `accepted` in the snapshots. */
 
 import { resolve } from "node:path";
 import { counted } from "../../core/counted.ts";
@@ -23,13 +23,15 @@ import { shownPath } from "./shown-path.ts";
 type Ways = readonly [RouteGroup, ...RouteGroup[]];
 
 interface Accepted {
-  /** The records of the routes that have `accepted` in their snapshots now. */
+  /** The records of the routes that are now marked as `accepted` in their snapshots. */
   readonly groups: readonly RouteGroup[];
-  /** What was done, for the user. */
+  /** The messages that tell the user what was accepted. */
   readonly lines: readonly string[];
 }
 
-/** `plain` leaves the likely defects open. A route that was safe is never accepted. */
+/**
+ * Accepts the repeats that a run has asked about, except on routes that were safe. `plain` also skips likely defects.
+ */
 export async function acceptRepeats({ report, judgement }: StoredRun, which: "plain" | "all"): Promise<Accepted> {
   const journeys = grouped(judgement ? routeGroupsOf(judgement) : [], ({ facts }) => facts.journey);
   const results: Accepted[] = [];
@@ -45,7 +47,7 @@ export async function acceptRepeats({ report, judgement }: StoredRun, which: "pl
   return { groups: results.flatMap(({ groups }) => groups), lines: results.flatMap(({ lines }) => lines) };
 }
 
-/** The history as a run with the new snapshots would have written it. */
+/** Returns the history that a run would have written if it had used the updated snapshots. */
 export function withAccepted(history: RunHistory, accepted: readonly RouteGroup[]): RunHistory {
   const marked = (group: RouteGroup): RouteGroup =>
     accepted.some(({ name }) => name === group.name)
@@ -63,7 +65,7 @@ function isAsked(groups: readonly RouteGroup[]): boolean {
   return groups.flatMap(routeQuestions).length > 0;
 }
 
-/** The history names only a snapshot that existed during the run. */
+/** Finds the path of a journey's snapshot. The history has it only if the file existed during the run. */
 async function snapshotPathOf({ path, directory }: FoundTarget, { facts: { journey, snapshot } }: RouteGroup) {
   const keys = keysIn(await textIn(path));
   const settings = isMap(keys["journeys"]) && keys["journeys"][journey];
@@ -81,7 +83,7 @@ async function acceptIn(path: string, groups: Ways, which: "plain" | "all"): Pro
     ...seenRouteOf(line, ways),
     ...(isWanted(ways) && { isAccepted: true, remark: undefined }),
   }));
-  // Without a `logs` line, a new snapshot would excuse all that looks like bookkeeping.
+  // A new snapshot needs a `logs` line. Without it, later runs would excuse every table that looks like a log.
   const text = updatedSnapshot(old, seen, false, old === undefined ? logsIn(groups) : undefined);
   if (text !== old) await writeSnapshot(path, text);
   const { accepted = {}, answers } = parseSnapshot(text);

@@ -1,4 +1,7 @@
-/** Decides which saved trials an answer can change. Any other change of the target file can change all of them. */
+/**
+ * Decides which saved trials must run again after the user has answered a question in the target file. Any other change
+ * of that file makes all saved trials invalid.
+ */
 
 import { PHASES } from "../../journeys/trials/columns/list.ts";
 import { routeAt } from "../../model/run/outbound.ts";
@@ -18,26 +21,26 @@ const ANSWERS = {
   ofTables: ["count", "ignore", "sometimes"],
 };
 
-/** The phases that choose their trials from the other routes. */
+/** The titles of the phases whose trials depend on other routes. */
 const WITH_OTHERS = new Set<unknown>(PHASES.flatMap(({ title, needsAllRoutes }) => (needsAllRoutes ? title : [])));
 
-/** Says whether an answer is about the route of a record. */
+/** Tells whether a changed answer affects the route of a saved record. */
 type Reach = (record: SavedRecord) => boolean;
 
 export function isAnswer(change: SettingChange): boolean {
   return reachOf(change) !== undefined;
 }
 
-/** Removes the routes that the answers are about, and what other routes have played with those. Returns their names. */
+/** Removes the saved routes that changed answers affect, and other routes' trials with them. Returns their names. */
 export function applyAnswers(routes: Map<string, SavedRoute>, changes: readonly SettingChange[]): readonly string[] {
   if (changes.length === 0) return [];
-  // An obstacle does not say which setting removes it.
+  // Also rerun each route that had an obstacle, because any changed setting may have removed that obstacle.
   const reaches = [
     ...changes.flatMap((one) => reachOf(one) ?? []),
     (one: SavedRecord) => one.group.obstacles.length > 0,
   ];
   const answered = [...routes.values()].filter((route) => reaches.some((reach) => recordsOf(route).some(reach)));
-  // A route may have been a rival before its own first trial.
+  // Include routes without saved trials, because they may have been the rival in another route's race.
   const named = changes.flatMap(({ path: [, , setting = "", route = ""] }) =>
     ANSWERS.ofRoute.includes(setting) ? route : [],
   );
@@ -58,11 +61,11 @@ function reachOf({ path, was, now }: SettingChange): Reach | undefined {
   const [section, owner = "", setting = "", name = ""] = path;
   if (["updatesSnapshots", "untested", "untestedCode"].includes(section ?? "") || setting === "unreached")
     return () => false;
-  // The history may lack the writes to a table that was ignored.
+  // If a table is no longer ignored, rerun everything: the history may lack the writes to that table.
   if (section === "tables") return ANSWERS.ofTables.includes(owner) && now ? writing(setting) : undefined;
   if (section === "dependencies" && ANSWERS.ofMock.includes(setting))
     return withChange(({ kind, place }) => kind === "call" && routeAt(place).dependency === owner);
-  // No trial has sent a route that was left out, so nothing shows which routes need it as a rival.
+  // If a route is no longer `untested`, rerun everything: no saved trial shows which routes must race with it.
   if (section !== "journeys" || was === "untested") return undefined;
   if (setting === "logs") return writing(name);
   if (setting === "states" || setting === "notReplayed") return () => false;
@@ -71,7 +74,7 @@ function reachOf({ path, was, now }: SettingChange): Reach | undefined {
   return ({ group: { facts } }) => [facts.route, facts.formerRoute ?? ""].map(plainRoute).includes(plainRoute(name));
 }
 
-/** `name` is a table, a column, or a pattern. */
+/** Matches the routes that write to `name`, which is a table, a column, or a pattern. */
 function writing(name: string): Reach {
   const names = [name, name.replace(/\.[^.]+$/, "")];
   return withChange(({ place }) => [place, baseNameOf(place)].some((table) => isListed(names, { table })));
@@ -83,8 +86,8 @@ function withChange(isMeant: (change: StateChange) => boolean): Reach {
 }
 
 /**
- * Removes the parts and the phases of a route in which an answered route took part.
- * Returns false if the whole route must begin again, because one of them has a failure that may have spared other trials.
+ * Removes a route's saved results that involve another route whose answer has changed. Returns false if the whole route
+ * must run again, because a removed failure may have caused other trials to be skipped.
  */
 function reopenShared(
   records: readonly SavedRecord[],
@@ -111,7 +114,7 @@ function reopenShared(
     record.group = { ...record.group, facts: { ...facts, onceBy: Object.fromEntries(onceBy) } };
     record.milestones = record.milestones.filter((one) => !isStale(one));
   }
-  // A failure that was saved before the end of its candidate names no phase.
+  // Look for a failure that was saved before its candidate ended. Its phase is unknown, so it may be stale.
   const hasOpenFailure =
     sharesObject && all.some(({ isFailure, trials }) => isFailure && trials.some(({ end }) => end.bound));
   return !hasOpenFailure && !all.some((one) => isStale(one) && one.trials.some(({ end }) => end.isSecondPlay));

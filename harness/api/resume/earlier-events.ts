@@ -1,10 +1,10 @@
-/** Chooses the events of earlier runs that belong into the history of a resumed one. */
+/** Chooses which events of earlier runs are copied into the history of a resumed run. */
 
 import { numberedId } from "../../history/attempts/attempt-id.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { EarlierRoute } from "../../model/run/saved-progress.ts";
 
-/** The requests and faults of the trials and the checks that these routes have finished. */
+/** Returns the events (requests and faults) of the trials and checks that these routes have already finished. */
 export function eventsOf(routes: readonly EarlierRoute[], events: readonly Event[]): readonly Event[] {
   const trials = routes.flatMap(({ records }) => records.flatMap(({ group }) => group.trials));
   const references = new Set(trials.map(({ reference }) => reference));

@@ -42,7 +42,7 @@ export function withKeptOptions<Choices extends ResumeChoices>(parts: TargetPart
   const part = parts.find(({ target }) => target.file.journeys);
   const last = choices.resume && part ? firstEntryIn(resolve(choices.reportDir, part.folder ?? "")) : undefined;
   if (last === undefined || last.target.name !== part?.target.file.name) return choices;
-  // The name of a run in shards gives the seed.
+  // With `--run-name`, the seed is derived from that name, so do not reuse the last run's seed.
   const kept = keptOf({ ...last.kept, ...(choices.runName !== undefined && { seed: undefined }) });
   return { ...choices, ...kept, ...keptOf(choices) };
 }
@@ -61,12 +61,12 @@ export function keptOf(choices: { readonly [Name in keyof typeof KEPT]?: unknown
   return Object.fromEntries(NAMES.flatMap((name) => (choices[name] === undefined ? [] : [[name, choices[name]]])));
 }
 
-/** Such as `--quick --seed 7`. */
+/** Formats the options that a resumed run keeps, such as `--quick --seed 7`. */
 export function keptInWords(choices: ResumeChoices): string {
   return NAMES.flatMap((name) => wordsOf(KEPT[name], choices[name])).join(" ");
 }
 
-/** The options that must not differ, by their flags. */
+/** Returns the options that must be equal in the last run and the resumed run, keyed by flag. */
 export function comparedOptions(choices: ResumeChoices): Readonly<Record<string, unknown>> {
   const kept = NAMES.map((name) => [KEPT[name], choices[name] && [choices[name]].flat().sort().join()]);
   return {
@@ -76,7 +76,7 @@ export function comparedOptions(choices: ResumeChoices): Readonly<Record<string,
   };
 }
 
-/** The command that continues a run. It has the options that a resumed run does not keep. */
+/** Builds the command that resumes a run. It lists only the options that `--resume` does not restore by itself. */
 export function resumeCommand(path: string, choices: ResumeChoices, updatesSnapshots: boolean | undefined): string {
   const { reportDir, shard } = choices;
   return [

@@ -10,7 +10,7 @@ import { applyAnswers } from "./answers.ts";
 import { type RunInputs, settingChangesOf } from "./run-inputs.ts";
 import { SavedRoutes } from "./saved-routes.ts";
 
-/** The first line that each run writes. */
+/** The first line that each run writes to the progress file. */
 export interface RunEntry {
   readonly type: "run";
   readonly format: 1;
@@ -25,11 +25,11 @@ export interface RunEntry {
 export interface LastRun {
   readonly entry: RunEntry;
   readonly routes: SavedRoutes;
-  /** The length of the file without a torn last line. */
+  /** The length of the progress file, without an incomplete last line. */
   readonly bytes: number;
 }
 
-/** Reads only the first line. Undefined if it cannot. `lastRunIn` then says why. */
+/** Reads only the first line of the progress file. Returns undefined if that fails; `lastRunIn` reports the reason. */
 export function firstEntryIn(directory: string): RunEntry | undefined {
   try {
     const [first] = progressIn(join(directory, RUN_MARKS.progress));

@@ -14,22 +14,22 @@ import { RUN_FILES } from "../../history/report-directory.ts";
 import { snapshotNameOf } from "../../model/target/journeys.ts";
 import type { Target } from "../../model/target/target.ts";
 
-/** Beyond these limits, a file is known by its size and its time. More would delay each run by seconds. */
+/** Beyond these limits, a file is fingerprinted by its size and modification time, because reading it is too slow. */
 const READ_BYTES_MAX = { file: 4 * 2 ** 20, all: 256 * 2 ** 20 };
 const OF_TOOLS = /\/(\.DS_Store|\.idea|\.vscode|\.\w+_cache|\.coverage)(\/|$)|(\.sw[op]|~)$/;
 const OF_PACKAGES = /\/(node_modules|site-packages)\//;
 const OF_RUNS: readonly string[] = [...RUN_FILES, ...Object.values(RUN_MARKS), "shard.json"];
 
 export interface ProjectFiles {
-  /** A hash for each path. Paths start at the target file. */
+  /** A hash for each file. The paths are relative to the target file. */
   readonly files: Readonly<Record<string, string>>;
-  /** The same for installed packages, which `start.install` may add after the fingerprint. */
+  /** A hash for each installed package. They are separate, because `start.install` may add packages later. */
   readonly packages: Readonly<Record<string, string>>;
 }
 
 interface Reading {
   readonly salt: string;
-  /** The target file and the report folder. */
+  /** The paths that the fingerprint leaves out: the target file and the report folder. */
   readonly ownPaths: readonly string[];
   onText(text: string): void;
 }
@@ -54,7 +54,7 @@ export function projectFilesOf(target: Target, { salt, ownPaths, onText }: Readi
   return { files: Object.fromEntries(found.files), packages: Object.fromEntries(found.packages) };
 }
 
-/** What the sandbox would copy or link, and whether each path belongs to an installed package. */
+/** Maps each path that the sandbox would copy or link to whether it belongs to an installed package. */
 function pathsOf(target: Target, ownPaths: readonly string[]): ReadonlyMap<string, boolean> {
   const extent = extentOf(target);
   const { entries, exits } = planOf(extent);
@@ -63,7 +63,7 @@ function pathsOf(target: Target, ownPaths: readonly string[]): ReadonlyMap<strin
   const snapshots = journeys.map(([name, one]) => resolve(target.directory, snapshotNameOf(name, one)));
   const reports = inside.flatMap(({ kind, path }) => (kind === "folder" && isRunFolder(path) ? path : []));
   const own = [...ownPaths, ...snapshots, ...reports].map(withoutLinks);
-  // The user may have chosen the project's own folder for the reports.
+  // If the reports go into the project's own folder, leave out only the files that a run writes there.
   const leftOut = own.flatMap((path) =>
     isWithin(extent.directory, [path]) ? OF_RUNS.map((name) => resolve(path, name)) : path,
   );

@@ -59,7 +59,7 @@ const SAVED = [
 ];
 const ALL = ["repeats", "pay", "ship", RACES];
 
-/** A project whose last run has saved these entries. */
+/** Creates a project whose last run has saved these entries in its progress file. */
 async function project(saved = SAVED) {
   vi.stubEnv("TILL_TOKEN", "a-long-password");
   const root = await temporaryFiles({ "target.yaml": TARGET, "server.mjs": "process.env.TILL_MODE", "smoke.mjs": "" });

@@ -18,15 +18,15 @@ import { differencesOf, inputsOf, type RunInputs, settingChangesOf } from "./run
 import { SavedRoutes } from "./saved-routes.ts";
 
 interface Setting {
-  /** The report folder of the part, which the run has claimed. */
+  /** The report folder of this part of the target. The run has already locked it. */
   readonly directory: string;
   /** The target as the user typed it. */
   readonly path: string | undefined;
-  /** What else must not differ, by its name. */
+  /** Further values that must be equal in the last run and the resumed run, keyed by name. */
   readonly compared: Readonly<Record<string, unknown>>;
 }
 
-/** Undefined if the run can save no progress. */
+/** Prepares a run for saving its progress and for `--resume`. Returns undefined if it cannot save progress. */
 export function resumptionOf(
   { target, folder }: TargetPart,
   choices: ResumeChoices,

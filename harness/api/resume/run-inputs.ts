@@ -1,4 +1,7 @@
-/** All that a verdict rests on. A resumed run compares it with that of the last run, because a stale verdict is a false pass. */
+/**
+ * The inputs on which a verdict depends. `--resume` compares them with those of the last run, because an outdated
+ * verdict could be a false pass.
+ */
 
 import { hash, scryptSync } from "node:crypto";
 import { isMap } from "../../core/json.ts";
@@ -11,14 +14,14 @@ type Hashes = Readonly<Record<string, string>>;
 
 export interface RunInputs extends ProjectFiles {
   readonly version: string;
-  /** By their flags. */
+  /** A hash of each command-line option, keyed by its flag. */
   readonly options: Hashes;
-  /** The target file with its snapshots. Each key is the path of a setting, as JSON. */
+  /** A hash of each setting in the target file and its snapshots. Each key is the setting's path, as JSON. */
   readonly settings: Hashes;
   readonly variables: Hashes;
 }
 
-/** A setting that differs. The path of a listed name ends with that name. */
+/** A setting that differs between two runs. For an entry of a list of names, the path ends with that name. */
 export interface SettingChange {
   readonly path: readonly string[];
   readonly was: string | undefined;
@@ -31,9 +34,9 @@ interface Sources {
   readonly salt: string;
 }
 
-/** Runtimes and frameworks read these, even if no file of the project names them. */
+/** Environment variables that runtimes and frameworks read, even if no file of the project mentions them. */
 const OF_RUNTIMES = /^(TZ|NODE_(ENV|OPTIONS|PATH)|PYTHONPATH|(DJANGO|FLASK|RAILS|RACK|SPRING|ASPNETCORE|APP)_\w+)$/;
-/** These differ between two terminals, or between two jobs of a pipeline. */
+/** Environment variables to ignore, because they differ between two terminals or two CI jobs. */
 const OF_SESSIONS =
   /^(_|(OLD)?PWD|PATH|SHLVL|HOSTNAME|TMPDIR|COLUMNS|LINES|NODE|INIT_CWD|EDITOR|\w*COLOR\w*|(TERM|TMUX|SSH_|XDG_|GITHUB_|RUNNER_|ACTIONS_|CI_|npm_|VITEST)\w*)$/;
 const LISTS_OF_TABLES = /^\["(tables","\w+|journeys",".*","logs)"\]$/;
@@ -42,14 +45,14 @@ export function inputsOf(target: DescribedTarget, { options, ownPaths, salt }: S
   const written = JSON.stringify(target.written);
   const names = Object.keys(process.env).filter((name) => /^\w+$/.test(name));
   const read = new Set(names.filter((name) => OF_RUNTIMES.test(name) || written.includes(`\${env:${name}}`)));
-  // The service inherits the environment, so each variable counts that a file names.
+  // The service inherits our environment, so compare each variable that a file of the project mentions.
   const anyName = new RegExp(`\\b(?:${names.filter((name) => !OF_SESSIONS.test(name)).join("|") || "$^"})\\b`, "g");
   const onText = (text: string): void => {
     for (const name of text.match(anyName) ?? []) read.add(name);
   };
   onText(written);
   const files = projectFilesOf(target, { salt, ownPaths, onText });
-  // A slow hash, because the value may be a password.
+  // Use a slow hash, because the value may be a password.
   const slowHash = (text = ""): string => scryptSync(text, salt, 6, { N: 2 ** 11 }).toString("base64url");
   const given = Object.entries(options).filter(([, value]) => value !== undefined && value !== false);
   const secrets = secretsOf(target.file);
@@ -70,7 +73,7 @@ export function inputsOf(target: DescribedTarget, { options, ownPaths, salt }: S
   };
 }
 
-/** Names what differs, apart from the settings. */
+/** Lists the inputs that differ between two runs, except for the settings of the target file. */
 export function differencesOf(was: RunInputs, now: RunInputs): readonly string[] {
   const [packageName] = changedKeys(was.packages, now.packages).filter((path) => path in was.packages);
   return [
@@ -93,7 +96,7 @@ function changedKeys(was: Hashes, now: Hashes): readonly string[] {
 function settingsIn(value: unknown, path: readonly string[]): readonly (readonly [readonly string[], unknown])[] {
   if (Array.isArray(value) && LISTS_OF_TABLES.test(JSON.stringify(path)))
     return value.map((name) => [[...path, String(name)], true]);
-  // An answer moves the lines of the saved states.
+  // Ignore the line numbers of the saved states, because adding an answer to the snapshot shifts them.
   if (path[0] === "journeys" && path[2] === "states")
     return [[path, JSON.stringify(value ?? {}, (key, one) => (key === "line" ? undefined : one))]];
   if (isMap(value)) return Object.entries(value).flatMap(([key, one]) => settingsIn(one, [...path, key]));

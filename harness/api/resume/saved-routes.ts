@@ -1,4 +1,4 @@
-/** Puts the entries of a progress file together. */
+/** Groups the entries of a progress file by route. */
 
 import type { Event } from "../../model/run/event.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
@@ -15,7 +15,7 @@ import { eventsOf, lastAttemptIn } from "./earlier-events.ts";
 
 export interface SavedRecord {
   readonly behaviour: string;
-  /** Its `trials` are all baselines that were saved. */
+  /** The route's saved record. Its `trials` contain all saved baselines. */
   group: RouteGroup;
   readonly discarded: readonly number[];
   milestones: readonly Milestone[];
@@ -89,7 +89,7 @@ export class SavedRoutes {
   }
 }
 
-/** Keeps only finished work. The next run begins each unfinished phase again, and so finds the rest itself. */
+/** Keeps only the finished work of a saved record. The resumed run starts each unfinished phase again. */
 function earlierRecordOf(record: SavedRecord, all: readonly SavedRecord[]): EarlierRecord {
   const { behaviour, group, discarded, milestones } = record;
   const alike = all.filter((one) => one.behaviour === behaviour);

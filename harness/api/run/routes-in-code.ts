@@ -23,7 +23,7 @@ export async function withRoutesInCode(target: Target, isWhole = true): Promise<
   };
 }
 
-/** The search runs at the first call, because a service whose router lists its routes may need none. */
+/** Prepares a lazy search of the source code for routes. It is not needed if the service's router lists them. */
 export async function routeSearchOf(target: Target, given?: ProjectFiles): Promise<() => RoutesInCode> {
   const { documentPaths, mentionsDocument } = await import("../../detect/source/document-paths.ts");
   const { writingRoutesIn } = await import("../../detect/source/writing-routes.ts");

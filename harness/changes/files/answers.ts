@@ -1,4 +1,4 @@
-/** A changed line of a target file, a snapshot, or the known failures concerns the routes that it names. */
+/** Selects the routes that are named in the changed lines of a target file, a snapshot, or a known-failures file. */
 import { parse } from "yaml";
 import { isContainer } from "../../core/json.ts";
 import { orElse } from "../../core/or-else.ts";
@@ -19,7 +19,7 @@ export function concernOfAnswers(file: string, changes: Changes, recording: Cove
     if (/^untestedCode[ .]/.test(line)) return [];
     const [, table = ""] = /^states (\S+)/.exec(line) ?? [];
     if (recording.tables.includes(table)) return requestsUsing([table], recording);
-    // These keys name the routes of a mock, or the readiness check.
+    // Skip routes under `dependencies` and `start`: they belong to a mock or to the readiness check.
     const routes = /^(dependencies|start) /.test(line) ? null : line.match(ROUTE);
     return routes && recording.requests.filter(({ route }) => routes.some((text) => namesRoute(text, route)));
   });
@@ -28,7 +28,7 @@ export function concernOfAnswers(file: string, changes: Changes, recording: Cove
     : { change: file, requests: named.flatMap((all) => all ?? []) };
 }
 
-/** One line for each value, with the keys that lead to it. An entry of a list is one value. */
+/** Flattens parsed YAML into one line for each value, prefixed with its keys. Each list entry counts as one value. */
 function linesOf(value: unknown): readonly string[] {
   if (Array.isArray(value) && value.some(isContainer)) return value.map((one) => JSON.stringify(one));
   if (Array.isArray(value) || !isContainer(value)) return [JSON.stringify(value)];

@@ -1,4 +1,4 @@
-/** Recognises the changes that cannot concern a route, so that no service has to start for them. */
+/** Recognises changes that cannot affect any route, such as comments. The service need not start for them. */
 import { posix } from "node:path";
 import { parse } from "yaml";
 import { orElse } from "../../core/or-else.ts";
@@ -13,7 +13,7 @@ const DOCUMENT = /\.(mdx?|rst|adoc|pdf|png|jpe?g|gif|svg|webp|ico|s?css|woff2?)$
 const OF_TOOLS =
   /(^|\/)(\.(idemproof|github|gitlab|circleci|vscode|idea|husky|devcontainer)\/|\.(git(ignore|attributes|keep|lab-ci)|editorconfig|prettier|eslint|pre-commit|env\.(example|sample))[^/]*$|(eslint|prettier)\.config\.\w+$|biome\.jsonc?$)/;
 const OF_CONTAINERS = /(^|\/)([\w.-]*Dockerfile[\w.-]*|\.dockerignore|(docker-)?compose[\w.-]*\.ya?ml)$/;
-/** Only whole lines count, and no directive such as `//go:embed` or `# frozen_string_literal: true`. */
+/** Patterns for whole comment lines, by file extension. They do not match directives such as `//go:embed`. */
 const COMMENT_LINES: readonly (readonly [RegExp, RegExp])[] = [
   [/\.(go|java|kt|scala|cs|rs|php|prisma)$/, /^[ \t]*(\/\/+( (?!\+build).*)?|\/\*(?:(?!\*\/)[\s\S])*\*\/[ \t]*)?\n/gm],
   [/\.(rb|exs?|toml|ini|cfg|sh|properties|env|graphql)$|requirements.*\.txt$/, /^[ \t]*(#( (?![a-z_]+:).*)?)?\n/gm],
@@ -39,13 +39,13 @@ export function isInert(file: string, code: ProjectCode, run: RunFiles): boolean
 function hasSameMeaning(file: string, code: ProjectCode): boolean {
   if (isCode(file)) return code.isUnderstood(file) && code.editsOf(file).length === 0;
   const [old, now] = [code.changes.oldTextOf(file), code.changes.textOf(file)];
-  // Decoding loses the differences between two binary files.
+  // Treat a binary file as changed, because decoding it as text can hide the differences.
   if (old === undefined || now === undefined || now.includes("\uFFFD")) return false;
   if (file.endsWith(".sql")) return changedStatements(old, now)?.length === 0;
   const [, comments] = COMMENT_LINES.find(([ending]) => ending.test(file)) ?? [];
   const meaningOf = (text: string): string => {
     if (comments) return text.replace(comments, "");
-    // Parsing a lock file is slow, and would find a difference.
+    // Compare a lock file as plain text, because parsing it is slow.
     if (/lock/.test(file)) return text;
     if (posix.basename(file) === "package.json")
       return orElse(() => JSON.stringify({ ...JSON.parse(text), version: undefined, description: undefined }), text);

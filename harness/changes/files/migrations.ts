@@ -1,4 +1,4 @@
-/** A migration concerns the routes that use its tables. */
+/** Selects the routes that use the tables which a changed migration alters. */
 import { orElse } from "../../core/or-else.ts";
 import { statementsIn } from "../../stores/sql-loader/script.ts";
 import type { ProjectCode } from "../project-code.ts";
@@ -9,14 +9,16 @@ import { tablesInSql, tablesOfModel } from "../reach/tables.ts";
 import { isCode } from "../syntax/languages.ts";
 import { type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
 
-/** For each change of a migration, its tables. An empty list means that they are unknown. */
+/** The tables that each changed statement of a migration alters. An empty list means that they are unknown. */
 type Touched = readonly { readonly statement: string; readonly tables: readonly string[] }[];
 
-/** Enough to find a statement in its file. */
+/** How many characters of a statement the report shows. That is enough to find it in its file. */
 const SHOWN_LENGTH = 60;
 const FOLDER = /(^|\/)(migrations?|alembic\/versions|db\/migrate)\//;
 const IS_SQL = /^\s*(create|alter|drop|insert|update|delete|truncate|do|set|select|call)\s/i;
-/** Any other statement, such as one on a function or a view, may concern tables that it does not name. */
+/**
+ * Matches statements that affect only the tables they name. Others, such as `create function`, may affect any table.
+ */
 const ON_TABLES =
   /^((create|alter|drop)\s+(unlogged\s+)?table|(create|drop)\s+(unique\s+|or\s+replace\s+)?(index|trigger)|insert|update|delete|truncate)\b/i;
 const HARMLESS = /^(begin|commit|start\s+transaction)\s*;?$|^comment\s+on\b/i;
@@ -25,7 +27,7 @@ export function isMigration(file: string): boolean {
   return /\.(sql|prisma)$/.test(file) || (FOLDER.test(file) && isNumberedCode(file));
 }
 
-/** A migration tool can take its files from any folder. It calls their `up` or `upgrade`. */
+/** Recognises a migration outside the usual folders by the function `up` or `upgrade`, which its tool calls. */
 export function looksLikeMigration(file: string, { code, references }: Evidence): boolean {
   const isStep = ({ names, defines }: Piece): boolean => defines === "function" && /^up(grade)?$/.test(names[0] ?? "");
   return (
@@ -39,7 +41,7 @@ function isNumberedCode(file: string): boolean {
   return isCode(file) && /\d/.test(file.replace(/.*\//, ""));
 }
 
-/** Drizzle keeps these lists beside its migrations. A longer list changes no more than the new migration does. */
+/** Whether the file is Drizzle's list of migrations, and the change only records migrations that are judged anyway. */
 export function onlyListsMigrations(file: string, { changes }: ProjectCode): boolean {
   if (/\/meta\/\d+_snapshot\.json$/.test(file)) return true;
   if (!file.endsWith("/meta/_journal.json")) return false;
@@ -63,7 +65,7 @@ export function concernOfMigration(file: string, evidence: Evidence): Concern {
   const tables = [...new Set(touched.flatMap((one) => one.tables))];
   const reach = new Reach(evidence);
   followTables(tables, reach);
-  // A file of SQL may also hold a query that the service reads.
+  // An SQL file may also contain a query that the service loads, so follow the code that refers to the file.
   for (const one of evidence.references.usersOfFile(file)) reach.follow(one, { step: "further" });
   return {
     change: tables.length > 0 ? `${file} (${tables.join(", ")})` : file,
@@ -90,7 +92,7 @@ function touchedBy(file: string, code: ProjectCode, tables: readonly string[]): 
 }
 
 function touchedBySql(old: string, now: string, tables: readonly string[]): Touched | undefined {
-  // A foreign key changes its parent table only for a delete that cascades, and such a request uses both tables.
+  // Ignore the parent table of a foreign key. The key matters to it only in a cascading delete, which uses both tables.
   const own = (sql: string): string => sql.replace(/\breferences\s+\S+/gi, "");
   return changedStatements(old, now)
     ?.filter((sql) => !HARMLESS.test(sql))
@@ -116,7 +118,7 @@ function touchedByCode(versions: readonly Piece[], tables: readonly string[]): T
   return touched.length > 0 ? touched : undefined;
 }
 
-/** The statements that only one version has, or has in another order. Undefined if the SQL cannot be split. */
+/** Lists the statements that were added, removed, or reordered. Returns undefined if the SQL cannot be split. */
 export function changedStatements(old: string, now: string): readonly string[] | undefined {
   const withoutComments = (sql: string): string =>
     sql.replace(/('[^']*')|--.*|\/\*(?![!+])[\s\S]*?\*\//g, (_, text = " ") => text);

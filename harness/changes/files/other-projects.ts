@@ -1,10 +1,10 @@
-/** A repository may hold more than the service, such as its front end. */
+/** Recognises files that belong to another project in the same repository, such as a front end. */
 import { posix } from "node:path";
 import type { Evidence } from "../reach/evidence.ts";
 
 const MANIFESTS = ["package.json", "pyproject.toml", "setup.py", "requirements.txt", "Pipfile", "Dockerfile"];
 
-/** Whether a file belongs to a package of which the service loads nothing, and which its commands do not name. */
+/** Whether the file is in a package that the service never loads, and that no start command mentions. */
 export function isOfOtherProject(file: string, startText: string, evidence: Evidence): boolean {
   const { runs, coverage, startScripts, code } = evidence;
   const folder = packageFolderOf(file, evidence);
@@ -40,7 +40,7 @@ function packageFolderOf(file: string, { code }: Evidence): string | undefined {
   return foldersOf(file).find((folder) => MANIFESTS.some((name) => code.changes.files.includes(`${folder}/${name}`)));
 }
 
-/** From the inside, without the root. */
+/** Lists the folders that contain a path, innermost first, without the repository's root. */
 function foldersOf(path: string): readonly string[] {
   const folder = posix.dirname(path);
   return folder === "." ? [] : [folder, ...foldersOf(folder)];

@@ -1,4 +1,4 @@
-/** The routes that a changed file of JavaScript, TypeScript, or Python concerns. */
+/** Selects the routes that a changed JavaScript, TypeScript, or Python file can affect. */
 import { posix } from "node:path";
 import { type Concern, type Evidence, inDoubt } from "../reach/evidence.ts";
 import { followLastingSql } from "../reach/lasting-sql.ts";
@@ -10,7 +10,7 @@ import type { Edit } from "../syntax/edits.ts";
 import { type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
 import { isInstalledCopy } from "./other-projects.ts";
 
-/** A loader may keep any other map in its own memory. */
+/** The advice for a missing source map. It asks for an inline map, because a loader may keep others only in memory. */
 const MAP_ADVICE = "Let the compiler inline one, as `inlineSourceMap` in tsconfig.json does";
 
 export function concernsOfCode(file: string, evidence: Evidence): readonly Concern[] {
@@ -40,7 +40,7 @@ function doubtAbout(file: string, evidence: Evidence): string | undefined {
   return mayLoadByName(file, evidence) ? "the service may load it by a computed name" : undefined;
 }
 
-/** The service loads other files of its folder, or completes a path that ends with that folder. */
+/** Whether the service may load this file dynamically: it loads the file's siblings, or builds a path to its folder. */
 function mayLoadByName(file: string, { code, runs }: Evidence): boolean {
   const folder = posix.dirname(file);
   const starts = ["/${", '/"', "/'", ".{", '."', ".'"].map((end) => posix.basename(folder) + end);
@@ -54,7 +54,7 @@ function concernOf({ kind, piece, was }: Edit, evidence: Evidence): Concern {
   const reach = new Reach(evidence);
   const trail = { step: "edit" } as const;
   reach.follow(piece, trail);
-  // A removed decorator leaves no sign in the new version.
+  // If a decorator was removed, follow the old version, because the new one shows nothing of it.
   if (was?.decorators.some((one) => !piece.decorators.includes(one)))
     reach.follow({ ...was, parent: piece.parent }, trail);
   if (kind === "added") {
@@ -71,14 +71,14 @@ function concernOf({ kind, piece, was }: Edit, evidence: Evidence): Concern {
   return { change: placeOf(piece), requests: [...reach.requests], doubt: reach.doubt };
 }
 
-/** Such as `src/orders.js:12 (ship)`. */
+/** Formats the location of a piece of code, such as `src/orders.js:12 (ship)`. */
 function placeOf(piece: Piece): string {
   const around = piecesAround(piece);
   const inner =
     around.find((one) => one.defines !== undefined || declaredRoutesOf(one)) ??
     around.findLast(({ kind }) => kind === "definition");
   const routes = inner && declaredRoutesOf(inner);
-  // A path would lack the prefix of its router.
+  // Name a handler only by its method, because its declared path may lack the router's prefix.
   const name = inner?.names[0] ?? (routes && `${routes.methods.join(", ") || "route"} handler`);
   return `${piece.file}:${piece.line}${name ? ` (${name})` : ""}`;
 }

@@ -1,4 +1,4 @@
-/** A changed test concerns the routes whose requests may differ, and later ones that use what those write. */
+/** Selects the routes whose requests a changed test may alter, and later routes that use the data they write. */
 
 import type { CoveredRecording, CoveredRequest } from "../../model/target/selection.ts";
 import type { ProjectCode } from "../project-code.ts";
@@ -36,14 +36,14 @@ export function concernsOfTest(
   });
 }
 
-/** The pieces whose requests may differ if this one does. Undefined if they are unknown. */
+/** Lists the parts of a test whose requests may change when this piece changes. Undefined if they are unknown. */
 function affectedBy(piece: Piece, sends: boolean, references: References): readonly Piece[] | undefined {
   const { kind, parent } = piece;
   if (kind === "definition" || kind === "import") {
     const users = references.usersOf(piece);
     const isHarmless =
       sends || (kind === "import" ? piece.names.length > 0 : piecesIn(piece).every(({ calls }) => calls.length === 0));
-    // An awaited call may write to the database, beside the value that it returns.
+    // An awaited call may also write to the database, so the users of its result are not all that it affects.
     return isHarmless || (!piece.awaits && (users.length > 0 || isRemoved(piece))) ? users : undefined;
   }
   if (kind === "statement" && (onlyChecks(piece) || (sends && !/Assign/.test(piece.code)))) return [];
@@ -58,7 +58,7 @@ function onlyChecks(piece: Piece): boolean {
   );
 }
 
-/** The recorded requests that a piece sends. Undefined if it names no path of the recording. */
+/** Finds the recorded requests that a piece of the test sends. Undefined if it contains no recorded path. */
 function sentBy(piece: Piece, { requests }: CoveredRecording): readonly CoveredRequest[] | undefined {
   const strings = stringsIn(piece);
   const paths = strings
@@ -67,7 +67,7 @@ function sentBy(piece: Piece, { requests }: CoveredRecording): readonly CoveredR
     )
     .filter(hasWord);
   const methods = methodsAmong(strings);
-  // `"/orders/" + id` names only the start of a path.
+  // Also match prefixes, because code such as `"/orders/" + id` contains only the start of a path.
   const sent = paths.map((path) =>
     matchingRequests({ methods: paths.length === 1 ? methods : [], paths: [path.replace(/\/$/, "/*")] }, requests),
   );

@@ -1,20 +1,20 @@
-/** Finds what a path such as `config.policy.keyless` starts from, through imports and modules. */
+/** Finds the definition behind an expression such as `config.policy.keyless`, following imports. */
 import { isClass, ownerOf, type Piece, piecesAround, piecesIn, piecesRunWith, scopeOf } from "../syntax/piece.ts";
 import { isOuterName } from "../syntax/python-values.ts";
 import { isName, type Path } from "../syntax/values.ts";
 import type { Evidence } from "./evidence.ts";
 
 export interface Binding {
-  /** A definition, a loop, the function of a parameter, or the import from a library. */
+  /** The code that introduces the name: a definition, a loop, a function (for its parameter), or a library's import. */
   readonly piece: Piece;
   readonly name: string;
-  /** The steps after that name. */
+  /** The members that follow the name, such as `policy` and `keyless` in `config.policy.keyless`. */
   readonly rest: Path;
 }
 
 export const SELF = /^(this|self|cls)$/;
 
-/** Empty for a global name. */
+/** Finds where the first name of an expression is defined. Returns an empty list for a global name. */
 export function bindingsOf(
   [name = "", ...rest]: Path,
   user: Piece,
@@ -58,7 +58,7 @@ export function functionsCalled(callee: Path, user: Piece, evidence: Evidence): 
   const own = SELF.test(root) && callee.length === 2 ? methodsOf(selfOf(user), [method]) : [];
   const found = [...defined, ...own].flatMap(({ children }) => children.filter(({ kind }) => kind === "function"));
   if (found.length > 0 || !isName(method)) return found;
-  // The class of an injected value is unknown, so the recording decides.
+  // The class of an injected object is unknown. So choose the method of this name that ran in the same requests.
   const { runs } = evidence;
   const requests = runs.requestsOf(scopeOf(user));
   const beside = runs.named(method).filter((one) => runs.requestsOf(one).some((request) => requests.includes(request)));

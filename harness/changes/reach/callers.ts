@@ -1,10 +1,10 @@
-/** A function that one route ran may be on the error path or the replay path of another. This file finds those calls. */
+/** Finds calls of a function that the recording missed, for example in another route's error handling or replay. */
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
 import { ownerOf, type Piece, piecesAround, piecesRunWith, scopeOf } from "../syntax/piece.ts";
 import type { Evidence } from "./evidence.ts";
 import { isCalledImplicitly } from "./roles.ts";
 
-/** The pieces that call a function, or that pass it on. */
+/** Lists the pieces of code that call a function, or that pass it as a value. */
 export function callersOf({ parent }: Piece, { references }: Evidence): readonly Piece[] {
   if (parent?.kind === "definition") return references.usersOf(parent);
   if (parent?.kind !== "member") return parent ? [parent] : [];
@@ -12,13 +12,13 @@ export function callersOf({ parent }: Piece, { references }: Evidence): readonly
   return [parent, ...references.usersOfMember(parent, "near"), ...(owner ? references.usersOf(owner) : [])];
 }
 
-/** The calls further up that may lead to a function, although the recording does not show it: `catch { undo() }`. */
+/** Finds indirect callers of a function that did not call it during the recording, such as `catch { undo() }`. */
 export function untakenCallsAbove(ran: Piece, evidence: Evidence): readonly Piece[] {
   const { runs } = evidence;
   const own = runs.requestsOf(ran);
   const [stack, untaken] = [new Set([ran]), new Set<Piece>()];
   for (const called of stack) {
-    // Many classes have a method of one name, so only a unique name shows the way.
+    // Many classes can have a method of the same name, so trust a call only if the method's name is unique.
     const isCertain =
       called.parent?.kind !== "member" || runs.named(called.parent.names[0] ?? "").every((one) => one === called);
     for (const call of callersOf(called, evidence)) {
@@ -36,8 +36,8 @@ export function untakenCallsAbove(ran: Piece, evidence: Evidence): readonly Piec
 }
 
 /**
- * Whether the route decides if this call happens, as in a router that is written by hand. The other routes that run
- * the caller then cannot reach the function.
+ * Whether this call happens only for certain routes, as in a hand-written router. Other routes that run the calling
+ * function then cannot reach the called one.
  */
 export function isDispatch(
   call: Piece,
@@ -53,7 +53,7 @@ export function isDispatch(
     .flatMap((one) => runs.requestsOf(one));
   const seen = own.filter((one) => ofCaller.includes(one) && !ofOthers.includes(one));
   const isAlways = seen.some(({ route }) => requests.every((one) => one.route !== route || own.includes(one)));
-  // A function that only the first call ran may fill a cache, or open a pool, for all later calls.
+  // A function that only the first request ran may initialise a cache or a pool, which later requests also use.
   const isLazy = own.length === 1 && own[0] === ofCaller[0] && !runs.ranIn(caller, "start");
   return (
     isAlways &&
@@ -67,7 +67,7 @@ export function isDispatch(
   );
 }
 
-/** A router names a word of the route that it chooses. */
+/** Whether a function may be a router: its code contains a segment of the route that it would choose. */
 function mayRoute(caller: Piece, routes: readonly string[]): boolean {
   const code = piecesRunWith(caller)
     .map((one) => one.code)

@@ -10,13 +10,13 @@ export function declaredRequests(
   { runs, requests }: Evidence,
 ): readonly CoveredRequest[] {
   const own = functionsIn(piece).flatMap((one) => runs.requestsOf(one));
-  // A decorator belongs to one handler. Coverage tells its requests from those of another router with the same path.
+  // For a decorated handler, trust coverage. Matching by path could confuse it with another router's route.
   if (piece.decorators.length > 0 && !isRemoved(piece)) return own;
   const matching = matchingRequests(declared, requests);
   if (declared.paths.length > 1) return [...own, ...matching];
   if (own.length > 0) return own;
   if (isRemoved(piece) || declared.paths.some(hasWord)) return matching;
-  // A path such as `/:id` matches too much, so the handler decides.
+  // A path such as `/:id` matches too many requests, so use the coverage of the handler instead.
   if (piece.children.at(-1)?.kind === "function") return [];
   const handler =
     piecesRunWith(piece)

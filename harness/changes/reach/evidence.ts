@@ -1,4 +1,4 @@
-/** What the selection knows, and what it concludes about one change. */
+/** Types for `--since`: the facts from which routes are selected, and the result for one change. */
 import type { CoveredRecording, CoveredRequest } from "../../model/target/selection.ts";
 import type { ProjectCode } from "../project-code.ts";
 import type { FunctionRuns } from "./function-runs.ts";
@@ -13,10 +13,10 @@ export interface Evidence extends CoveredRecording {
 }
 
 export interface Concern {
-  /** Such as `src/orders.js:12 (ship)`. */
+  /** The location of the change, such as `src/orders.js:12 (ship)`. */
   readonly change: string;
   readonly requests: readonly CoveredRequest[];
-  /** Why the change may concern any route. `requests` then does not matter. */
+  /** The reason why the change may affect every route. If it is set, `requests` is ignored. */
   readonly doubt?: string | undefined;
 }
 

@@ -6,14 +6,14 @@ import type { Coverage, CoverageWindow, CoveredRequest, RanFunction } from "../.
 import { moduleNameOf, type ProjectCode } from "../project-code.ts";
 import { functionsIn, type Piece } from "../syntax/piece.ts";
 
-/** Such a file that Git ignores is generated source, as a file with the version is. */
+/** Files with these extensions are never bundles. If Git ignores one, it is generated source, such as `version.py`. */
 const NEVER_BUNDLE = /\.([cm]?ts|tsx|py)$/;
 
 export class FunctionRuns {
   readonly loadedFiles: ReadonlySet<string>;
-  /** Loaded code that is no file of the repository, such as the output of a compiler without source maps. */
+  /** Loaded files that are not in the repository, such as compiler output without source maps. */
   readonly #unknownFiles: readonly string[];
-  /** One of those that has run functions. It may be a bundle of any files. */
+  /** An unknown file whose functions ran. It may be a bundle that contains any of the source files. */
   readonly #bundle: string | undefined;
   readonly #code: ProjectCode;
   readonly #requests: readonly CoveredRequest[];
@@ -41,7 +41,7 @@ export class FunctionRuns {
     this.#byFile = grouped(coverage.functions, ({ file }) => sources.get(file));
   }
 
-  /** A loaded file that may be compiled from this one, and that has no source map. */
+  /** Finds a loaded file without a source map that may have been compiled from this source file. */
   outputOf(file: string): string | undefined {
     return this.#bundle ?? this.#unknownFiles.find((one) => moduleNameOf(one) === moduleNameOf(file));
   }
@@ -54,7 +54,7 @@ export class FunctionRuns {
     return [...this.windowsOf(ran)].some((window) => window.kind === kind);
   }
 
-  /** The requests that ran a function themselves, or in a job. */
+  /** Lists the requests that ran a function, either in their handler or in a background job. */
   requestsOf(ran: Piece): readonly CoveredRequest[] {
     const windows = this.windowsOf(ran);
     return this.#requests.filter((one) => one.windows.some((window) => windows.has(window)));
@@ -70,7 +70,7 @@ export class FunctionRuns {
       .filter(({ parent }) => parent?.names.includes(name));
   });
 
-  /** The requests during which no function of the repository ran, so that coverage says nothing about them. */
+  /** The requests during which no function of the repository ran. Coverage says nothing about them. */
   get unseenRequests(): readonly CoveredRequest[] {
     const seen = new Set([...this.#byFile].flatMap(([file, all]) => (file ? all.map(({ window }) => window) : [])));
     return this.#requests.filter(({ windows }) => !windows.some((one) => seen.has(one)));

@@ -1,4 +1,4 @@
-/** Finds the code that loads a file, and so the files that the service may load later. */
+/** Finds the code that imports a file. This shows which files the service may load later. */
 import { moduleNameOf, onceForFile, type ProjectCode } from "../project-code.ts";
 import { isPython } from "../syntax/languages.ts";
 import type { Piece } from "../syntax/piece.ts";
@@ -8,14 +8,14 @@ export class Importers {
   readonly #code: ProjectCode;
   readonly #hasRun: (file: string) => boolean;
 
-  /** Searches only `files`. */
+  /** `files` are the files in which to search for imports. */
   constructor(code: ProjectCode, files: readonly string[], hasRun: (file: string) => boolean) {
     this.files = files;
     this.#code = code;
     this.#hasRun = hasRun;
   }
 
-  /** The pieces that import a file, or name it in a text, as `new Worker("./job.js")` and `call_command("job")` do. */
+  /** Lists the code that imports a file or names it in a string, as in `new Worker("./job.js")`. */
   readonly of = onceForFile((file): readonly Piece[] => {
     const [name, module] = [file.replace(/.*\//, ""), moduleNameOf(file)];
     const names = (text: string): boolean =>
@@ -24,7 +24,7 @@ export class Importers {
       (isPython(file) && !this.#hasRun(file) && /^\w+([.:]\w+)+$/.test(text) && text.split(/[.:]/).includes(module));
     const loads = (one: Piece): boolean =>
       one.modules.length > 0 ? this.#code.importsOf(one).files.includes(file) : one.strings.some(names);
-    // `import "./index.js"` and `from . import x` do not name the folder.
+    // Imports such as `import "./index.js"` and `from . import x` can load a package without naming its folder.
     const mayLoad = (one: string): boolean =>
       this.#code.textOf(one).includes(module) || (!name.startsWith(module) && one.includes(`${module}/`));
     return this.files
@@ -32,7 +32,7 @@ export class Importers {
       .flatMap((one) => this.#code.piecesOf(one).filter(loads));
   });
 
-  /** Whether a file has run, or a chain of imports leads to it from one that has. */
+  /** Whether a file has run, or is imported directly or indirectly by a file that has run. */
   readonly mayRun = onceForFile((file): boolean => {
     const found = new Set([file]);
     for (const one of found) {

@@ -1,4 +1,4 @@
-/** Finds the tables in the SQL and the ORM calls of a job, with the constants and the functions that it uses. */
+/** Finds the tables that a job's SQL and ORM calls use. It also reads the constants and functions that the job uses. */
 import { type Piece, piecesIn } from "../syntax/piece.ts";
 import { bindingsOf, functionsCalled } from "./bindings.ts";
 import type { Evidence } from "./evidence.ts";
@@ -6,10 +6,10 @@ import { stringsIn, tablesInCallsOf, tablesInSql } from "./tables.ts";
 
 const QUERY = /\b(from|into|update|join)\s/i;
 const STATEMENT = /\b(select\s[\s\S]*\bfrom|delete\s+from|insert\s+into)\s|^\s*update\s/i;
-/** A placeholder or the end of the text stands for a table, or for a part of its name. */
+/** Matches SQL whose table name is computed at run time, by a placeholder or by string concatenation. */
 const COMPUTED_TABLE = /\b(from|into|(?<!(for|do|key)\s+)update|join)\s+["`]?([\w."]*[{%?]|(\w+[._])?$)/gi;
 
-/** Undefined if a statement may use a table that its text does not show. */
+/** Lists the tables that a job uses. Returns undefined if a statement's table cannot be read from the source. */
 export function tablesOfJob(job: Piece, evidence: Evidence): readonly string[] | undefined {
   const [pieces, tables] = [new Set(piecesIn(job)), new Set<string>()];
   for (const piece of pieces) {
@@ -31,7 +31,7 @@ export function tablesOfJob(job: Piece, evidence: Evidence): readonly string[] |
       return undefined;
     for (const one of own) tables.add(one);
   }
-  // Without SQL, names alone are too weak a sign that these are all tables.
+  // If the job has no SQL, return no tables, because the names in ORM calls alone may miss some.
   return tables.size === 0 ? [] : [...tables, ...[...pieces].flatMap((one) => tablesInCallsOf(one, evidence.tables))];
 }
 
@@ -39,7 +39,7 @@ function namesTable(constant: Piece, tables: readonly string[]): boolean {
   return tablesInSql(stringsIn(constant).join(" "), tables).length > 0;
 }
 
-/** One entry for each use. */
+/** Lists the definitions of the constants that a piece of code uses, once for each use. */
 function constantsOf(user: Piece, evidence: Evidence): readonly Piece[] {
   return user.uses
     .flatMap((chain) => bindingsOf(chain, user, evidence))

@@ -1,4 +1,6 @@
-/** A job runs when its timer says so, and not always in the window of the request that gave it work. */
+/**
+ * Finds the requests that give work to a background job. A timer starts the job, so it may run during another request.
+ */
 import type { CoveredRequest } from "../../model/target/selection.ts";
 import { type Piece, scopeOf } from "../syntax/piece.ts";
 import { callersOf } from "./callers.ts";
@@ -8,7 +10,7 @@ import { requestsUsing, stringsIn, tablesInQueries } from "./tables.ts";
 
 const TIMER = /interval|cron|schedul|every|periodic|^setTimeout$/i;
 
-/** The requests that ran a function, or that may give it work. Undefined if any request may do so. */
+/** Lists the requests that ran a function, or that may create work for it. Undefined if any request may create work. */
 export function requestsWithJobs(ran: Piece, evidence: Evidence): readonly CoveredRequest[] | undefined {
   const { runs, requests, tables } = evidence;
   const own = runs.requestsOf(ran);
@@ -17,14 +19,14 @@ export function requestsWithJobs(ran: Piece, evidence: Evidence): readonly Cover
     return feeding.length > 0 ? [...feeding, ...own.filter(({ hasJob }) => hasJob)] : undefined;
   }
   if (!runs.ranIn(ran, "job")) return own;
-  // A slow job ends in the window of a later request.
+  // Also select the previous writing request, because its job may be slow and end during this request.
   const earlier = own
     .filter(({ hasJob }) => hasJob)
     .flatMap((one) => requests.slice(0, requests.indexOf(one)).findLast(({ writes }) => writes.length > 0) ?? []);
   return [...own, ...earlier, ...requestsUsing(tablesInQueries(stringsIn(ran), tables), evidence)];
 }
 
-/** Whether a function runs without a request: it polls, or it recovers. */
+/** Whether a function runs without a request, like a polling loop or a recovery job. */
 function isTimed(ran: Piece, evidence: Evidence): boolean {
   const { runs } = evidence;
   if (runs.ranIn(ran, "idle")) return true;

@@ -1,4 +1,4 @@
-/** Some statements outlast their request: they change the schema, or a connection that the pool gives to other routes. */
+/** Recognises SQL that affects later requests, because it changes the schema or the state of a pooled connection. */
 import { type Piece, piecesIn } from "../syntax/piece.ts";
 import type { Search } from "./search.ts";
 import { followTables } from "./table-users.ts";

@@ -1,4 +1,4 @@
-/** A function that is stored or registered runs where no code names it: `bus.on("failed", audit)`. */
+/** Finds the code that can trigger a registered callback, such as `audit` in `bus.on("failed", audit)`. */
 import { type Piece, scopeOf } from "../syntax/piece.ts";
 import type { Path } from "../syntax/values.ts";
 import { bindingsOf } from "./bindings.ts";
@@ -10,11 +10,11 @@ import { requestsUsing } from "./tables.ts";
 
 const LISTENS = /^(\$?on|once|(add|prepend)_?\w*(listener|hook)|subscribe|connect|receiver|listens_for|on_?event)$/i;
 const TAKES_JOBS = /^(work(er)?|process|consume|task|register\w*)$/i;
-/** The recording shows each route that causes such an event. */
+/** Standard events of servers and processes. The recording already shows each route that triggers them. */
 const PLAIN_EVENT =
   /^(SIG[A-Z\d]+|(before)?exit|startup|shutdown|listening|data|message|end|connect(ion)?|(on)?(request|response|send|ready|close)|pre(Handler|Parsing|Validation|Serialization))$/i;
 
-/** Follows a piece that may register a function to the code that can fire it. */
+/** If this piece of code registers a callback, continues the search at the code that can trigger the callback. */
 export function followListener(piece: Piece, search: Search): void {
   const { evidence } = search;
   const event = piece.strings.find((text) => /^\w[\w.:-]*$/.test(text));
@@ -22,7 +22,7 @@ export function followListener(piece: Piece, search: Search): void {
   if (PLAIN_EVENT.test(event ?? "")) return;
   const callOf = (verbs: RegExp) =>
     piece.passes.find(({ callee, given }) => verbs.test(callee.at(-1) ?? "") && (given.length > 0 || piece.defines));
-  // Code starts a decorated task by its function, or by a name such as `orders.undo`.
+  // A decorated task is started through its function, unless it has a name such as `orders.undo`.
   const call = callOf(LISTENS) ?? (piece.defines && !/[.:]/.test(event ?? "") ? undefined : callOf(TAKES_JOBS));
   const firing = [...readersAfterCalls([piece], evidence)];
   const given = call ? piece.passes.flatMap((one) => one.given.flat()) : [];

@@ -20,7 +20,7 @@ export function followImport(piece: Piece, { step }: Trail, search: Search): voi
   if (step === "further") return;
   const [name] = piece.names;
   const trees = code.importsOf(piece).files.map(code.treeOf);
-  // The pieces of a new file are judged on their own.
+  // Skip the import of a new file, because each piece of that file is checked as a separate edit.
   if (trees.length > 0 && trees.every(({ children }) => children.every((one) => code.isNew(one)))) return;
   const wasUsed = piecesIn(code.oldTreeOf(piece.file)).some(({ uses }) => uses.some(([root]) => root === name));
   const hasEffects = trees.some(({ children }) =>
@@ -78,7 +78,7 @@ function followMethod(method: Piece, owner: Piece, step: Trail["step"], search: 
   const users = isImplicit ? [] : evidence.references.usersOfMember(method, step === "edit" ? "anywhere" : "near");
   for (const one of isOnlyAdded(method, owner, search) ? [] : users)
     if (!callsNamesake(one, method, evidence)) search.follow(one, { step: afterUse(step) });
-  // Without its override, a class runs the method of its parent.
+  // If an overriding method is removed, the subclass runs the method of its parent class instead.
   if (isRemoved(method) && owner.defines === "subclass" && evidence.runs.named(name).length > 0)
     search.follow(owner, { step: "further" });
   if (isImplicit) search.follow(owner, { step });
@@ -94,7 +94,9 @@ function followMethod(method: Piece, owner: Piece, step: Trail["step"], search: 
   if (step === "edit" || owner.defines !== "class") search.follow(owner, { step, member });
 }
 
-/** A new member of a plain class overrides nothing, unless the class is a mixin. Its users are edits of their own. */
+/**
+ * Whether a new class member can be ignored, because it overrides nothing. Its callers are checked as separate edits.
+ */
 function isOnlyAdded(member: Piece, owner: Piece, { evidence }: Search): boolean {
   const isPlain = owner.defines === "class" && owner.kind === "definition" && !isRegistered(member);
   const isAtStart = functionsIn(member).some((one) => evidence.runs.ranIn(one, "start"));

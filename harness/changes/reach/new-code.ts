@@ -1,10 +1,13 @@
-/** A new route needs a few lines in old code. They change no other route, because coverage shows where new code runs. */
+/**
+ * Recognises the lines that register a new route in existing code. They affect no other route, and coverage shows which
+ * requests run the new code.
+ */
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
 import { isClass, type Piece, piecesIn, piecesRunWith } from "../syntax/piece.ts";
 import type { Evidence } from "./evidence.ts";
 import { mayHandleErrors } from "./roles.ts";
 
-/** Whether a new piece only sets up a new value, or adds new routes or classes: `app.use("/gifts", gifts)`. */
+/** Whether a new statement only sets up a new value, or registers new routes or classes: `app.use("/gifts", gifts)`. */
 export function onlyAddsNewCode(piece: Piece, evidence: Evidence): boolean {
   const { code, references } = evidence;
   const parts = piecesRunWith(piece);
@@ -32,13 +35,13 @@ export function onlyAddsNewCode(piece: Piece, evidence: Evidence): boolean {
     (all) => all.length > 0 && all.every(isAddition),
   );
   if (piecesIn(piece).some(({ kind }) => kind === "function")) return false;
-  // `addGifts(app)` runs new code at the start, and each of its statements is judged on its own.
+  // A call such as `addGifts(app)` runs a new function at startup. Its statements are checked as separate edits.
   if (receiver?.defines === "function" && hasOnlyNewRoutes(receiver, evidence)) return true;
   return passed.includes(true) && (!passed.includes(false) || hasNewPrefix(piece, evidence));
 }
 
 function isNewClass(piece: Piece, { code }: Evidence): boolean {
-  // A subclass may inherit the behaviour of a library's middleware, which coverage does not show.
+  // Accept only a class without a parent. A subclass may inherit library code, which coverage does not show.
   return (
     piece.defines === "class" &&
     code.isNew(piece) &&
@@ -57,7 +60,7 @@ function hasOnlyNewRoutes(piece: Piece, { code, references }: Evidence): boolean
   return (piece.kind === "file" ? isNewFile : code.isNew(piece)) && near.some(declaredRoutesOf);
 }
 
-/** Middleware below a prefix concerns only the requests with that prefix. */
+/** Whether middleware is mounted under a new path prefix. It then affects only requests with that prefix. */
 function hasNewPrefix({ strings, file }: Piece, { requests, runs, code }: Evidence): boolean {
   const prefix = strings.find((text) => /^\/[\w/-]+$/.test(text));
   if (prefix === undefined || code.changes.oldTextOf(file)?.includes(prefix)) return false;

@@ -1,23 +1,23 @@
-/** Decides whether a definition matters beyond the code of the project that uses its name. */
+/** Decides whether a definition has effects beyond the project code that refers to it, for example in a framework. */
 import { declaredRoutesOf, methodsAmong } from "../syntax/declared-routes.ts";
 import { functionsIn, isRemoved, type Piece, piecesIn, piecesRunWith, scopeOf } from "../syntax/piece.ts";
 import { bindingsOf } from "./bindings.ts";
 import type { Evidence } from "./evidence.ts";
 import { isRegistered, isSetting, onlyLogs } from "./roles.ts";
 
-/** `const timer = setInterval(job)` does more than define a name. */
+/** Matches calls that start background work or register something, as in `const timer = setInterval(job)`. */
 const STARTS_WORK = /^(setInterval|setTimeout|use|on|listen|schedule|add_job|CronJob|Worker)$/;
-/** A library keeps what such a call tells it. */
+/** Matches calls that change the configuration of a library. */
 const SETS_UP = /^(set|patch|register|install|config(ure)?|enable|disable)([A-Z_]|$)/;
 
-/** Without `isEdited`, the definition only uses something that has changed. */
+/** `isEdited` is true if the definition itself has changed, and false if it only uses something that has changed. */
 export function isUsedElsewhere(piece: Piece, users: readonly Piece[], isEdited: boolean, evidence: Evidence): boolean {
   const { code, references, runs } = evidence;
   const hasRun = functionsIn(piece).some((one) => runs.requestsOf(one).length > 0);
   const isNew = code.isNew(piece);
   if (isSetting(piece)) return !isNew || references.usersOfMember(piece, "anywhere").length + users.length === 0;
   if (callsOf(piece).some((chain) => STARTS_WORK.test(chain.at(-1) ?? ""))) return !(hasRun && isEdited && isNew);
-  // A function such as `POST` is the handler of a route in its own file.
+  // An exported function named like an HTTP method, such as `POST`, is a route handler in file-based routing.
   if (users.length > 0 || methodsAmong(piece.names).length > 0) return false;
   if ((isRegistered(piece) && !hasRun) || piece.awaits || callsOldValue(piece, evidence)) return true;
   if (isNew || isRemoved(piece))
@@ -29,7 +29,7 @@ function callsOf(piece: Piece): Piece["calls"] {
   return piece.defines ? [] : piecesRunWith(piece).flatMap(({ calls }) => calls);
 }
 
-/** If no code uses the result of `app.configure()`, that call stands there for its effect. */
+/** Whether a definition calls existing code for its side effect, as in an unused `const x = app.configure()`. */
 function callsOldValue(piece: Piece, evidence: Evidence): boolean {
   const called = callsOf(piece)
     .flatMap((chain) => bindingsOf(chain, piece, evidence))

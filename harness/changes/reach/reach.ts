@@ -1,9 +1,9 @@
 /**
- * Follows one edit to the requests that it can change.
+ * Follows one edit to the requests that it can affect.
  *
- * Take `const FEE = 3`. It runs at the start, so the search goes on to each piece that uses `FEE`. One is in a function
- * that `POST /orders` ran, which selects that route. One is in a function that never ran, so the search goes on to its
- * callers. If a path ends in a statement such as `app.use(…)`, the edit may concern any route.
+ * Example: `const FEE = 3` changes. That line runs at startup, so the search continues at each use of `FEE`. A use in a
+ * function that `POST /orders` ran selects that route. For a use in a function that never ran, the search continues at
+ * its callers. If it ends in a statement such as `app.use(…)`, the edit may affect any route.
  */
 import type { CoveredRequest } from "../../model/target/selection.ts";
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
@@ -53,7 +53,7 @@ export class Reach implements Search {
     else if (!hasRun) this.follow(scope.parent, { step: trail.step });
   }
 
-  /** Follows the functions of a piece that have run. */
+  /** Continues the search at the functions inside this piece that ran during the recording. */
   followFunctionsIn(piece: Piece, trail: Trail): void {
     for (const one of functionsIn(piece)) if (this.#hasRunAfterStart(one)) this.#addRuns(one, trail);
   }
@@ -62,7 +62,9 @@ export class Reach implements Search {
     return [...this.evidence.runs.windowsOf(scope)].some(({ kind }) => kind !== "start");
   }
 
-  /** A slow replica or worker may still be starting during the first requests. */
+  /**
+   * Whether a function may be startup code. A slow replica or worker may still be starting during the first requests.
+   */
   #mayBeSetup(scope: Piece): boolean {
     return !this.evidence.runs.ranIn(scope, "request");
   }
@@ -83,7 +85,7 @@ export class Reach implements Search {
       const isAtStart =
         caller.kind === "file" || (evidence.runs.ranIn(caller, "start") && !this.#hasRunAfterStart(caller));
       if (isAtStart) followStored(call, ran, isCalledByName, this);
-      // A method that the project calls itself is no hook of a framework, whatever its name.
+      // Skip a method that the project calls by name. It is not a framework's hook, even if it is named like one.
       if (isAtStart && call === ran.parent && isClass(ownerOf(call)) && isCalledByName && call.names[0] !== "catch")
         continue;
       if (isAtStart) this.#addRegistered(call);
@@ -96,9 +98,12 @@ export class Reach implements Search {
     if (ran.parent && isRegistered(ran.parent)) this.#addRegistered(ran.parent);
   }
 
-  /** One refusal in the test runs an error handler, but each route needs it. */
+  /**
+   * Selects the routes of a registered function. An error handler selects all routes, although the test may run it only
+   * once.
+   */
   #addRegistered(piece: Piece): void {
-    // A job that first runs at the start registers nothing with `settle().catch(…)`.
+    // In `settle().catch(…)`, `catch` only handles the errors of that job. It registers no error handler for routes.
     if (this.#hasRunAfterStart(scopeOf(piece)) && piece.calls[0]?.join(".") === ".catch") return;
     const declared = declaredRoutesOf(piece);
     if (declared) this.add(piece.defines ? [] : declaredRequests(piece, declared, this.evidence));
@@ -129,7 +134,7 @@ export class Reach implements Search {
   #followStatement(piece: Piece): void {
     if (onlyLogs(piece) || onlyAddsNewCode(piece, this.evidence)) return;
     this.addAll(piece, "runs at the start");
-    // The service may load this file later, as on an error path.
+    // Continue at the importers of this file, because the service may load it later, for example after an error.
     for (const one of this.doubt ? [] : this.evidence.references.usersOfFile(piece.file))
       this.follow(one, { step: "user" });
   }

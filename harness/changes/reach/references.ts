@@ -1,4 +1,4 @@
-/** Finds the pieces that use a name. It reads no types, so it may find too many. */
+/** Finds the code that uses a name. It does not check types, so it may find too much. */
 
 import { onceFor } from "../../core/once-for.ts";
 import { moduleNameOf, type ProjectCode } from "../project-code.ts";
@@ -11,13 +11,13 @@ export class References {
   readonly #code: ProjectCode;
   readonly #importers: Importers;
 
-  /** Searches only the files that may run. */
+  /** `importers` limits the search to the files that the service may run. */
   constructor(code: ProjectCode, importers: Importers) {
     this.#code = code;
     this.#importers = importers;
   }
 
-  /** The users of a definition or an import. With `member`, it leaves out those that read only other members. */
+  /** Lists the uses of a definition or an import. With `member`, it omits uses that read only other members. */
   usersOf(definition: Piece, member?: string): readonly Piece[] {
     return member === undefined ? this.#allUsersOf(definition) : this.#search(definition, member);
   }
@@ -37,7 +37,7 @@ export class References {
     return [...users].filter((user) => !piecesAround(user).includes(definition));
   }
 
-  /** The pieces that read a member of this name from any value. `near` keeps to files that name its class or its file. */
+  /** Lists the code that reads a member of this name. `near` searches only files that mention its class or its file. */
   usersOfMember(member: Piece, where: "near" | "anywhere"): readonly Piece[] {
     return this.#memberUsers(member)[where];
   }
@@ -53,7 +53,7 @@ export class References {
     return { anywhere, near: isUnique ? anywhere : anywhere.filter(isNear) };
   });
 
-  /** The pieces that read a field in its class, or in a file that names the class or its file. */
+  /** Lists the code that reads a field: in its own class, or in a file that mentions that class or its file. */
   usersOfField(name: string, owner: Piece): readonly Piece[] {
     const words = [...owner.names.slice(0, 1), moduleNameOf(owner.file)];
     const isNear = ({ file }: Piece): boolean =>
@@ -61,7 +61,7 @@ export class References {
     return this.mentionsOf(name, owner.file).filter((one) => readsMember(one, name) && isNear(one));
   }
 
-  /** All pieces of the files that contain a word, in the language of the file `like`. */
+  /** Lists all pieces of the files that contain `word`, and that have the same language as the file `like`. */
   mentionsOf(word: string, like: string): readonly Piece[] {
     return this.#filesWith(word, like).flatMap((file) => this.#code.piecesOf(file));
   }
@@ -70,7 +70,7 @@ export class References {
     return this.#importers.of(file).filter((one) => this.#importers.mayRun(one.file));
   }
 
-  /** What a name means where `user` stands: a definition, a whole file, or nothing for a name of a library. */
+  /** Resolves a name as `user` sees it, to a definition or a whole file. A library's name resolves to nothing. */
   meaningsOf(name: string, user: Piece): readonly Piece[] {
     const scopes = piecesAround(user).filter((one) => one === scopeOf(one));
     const found = scopes.map((scope) => definitionsIn(scope, name)).find((all) => all.length > 0) ?? [];
@@ -91,7 +91,7 @@ export class References {
         : [];
     });
     if (name === "default" || definition.kind === "import") return direct;
-    // The name may also come through a file that exports all names of another, or through an unknown alias.
+    // Also search other files, because the name may be imported through `export *` or through an unknown alias.
     const others = this.#filesWith(name, file).filter((one) => one !== file);
     return [...direct, ...others.flatMap((one) => this.#indirectUsers(one, name, member))];
   }
@@ -144,10 +144,10 @@ function usersIn(scope: Piece, name: string, member: string | undefined): readon
   return piecesIn(scope).filter((one) => one.uses.some((chain) => reads(one, chain)) && !isHidden(name, one, scope));
 }
 
-/** Whether a parameter or a local variable has the same name. */
+/** Whether a parameter or a local variable shadows the name. */
 function isHidden(name: string, user: Piece, scope: Piece): boolean {
   const around = piecesAround(user.parent);
-  // In Python, a function may assign to a global name.
+  // In Python, an assignment in a function may set a global variable, so it does not count as shadowing.
   const hasLocal = ({ children }: Piece): boolean =>
     !isPython(user.file) && children.some((one) => one.kind === "definition" && one.names.includes(name));
   return (
@@ -158,7 +158,7 @@ function isHidden(name: string, user: Piece, scope: Piece): boolean {
   );
 }
 
-/** A piece that passes the whole module on may use any of its names. */
+/** Finds the uses of `name` through an imported module. Code that passes the whole module on counts as a use. */
 function usersOfModule(imported: Piece, alias: string, name: string): readonly Piece[] {
   const reads = (chain: Chain): boolean =>
     chain[0] === alias && (chain.includes(name, 1) || (chain.length === 1 && imported.imported !== "default"));

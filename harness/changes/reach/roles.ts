@@ -1,10 +1,10 @@
-/** Signs that a framework uses a piece, although no code of the project does. */
+/** Recognises code that a framework calls or reads, although no code of the project refers to it. */
 import { isPython } from "../syntax/languages.ts";
 import { type Chain, isClass, ownerOf, type Piece, piecesRunWith, scopeOf } from "../syntax/piece.ts";
 import { tablesOfModel } from "./tables.ts";
 
 const ERROR_WORD = /error|exception|catch|fail|teardown|rollback/i;
-/** These decorators leave it to the project to call what they decorate. */
+/** Decorators that do not register a function with a framework. Only the project's code calls such a function. */
 const PLAIN_DECORATOR =
   /^((static|class|abstract)method|(cached_|hybrid_)?property|setter|(async)?contextmanager|(lru_)?cache|wraps|over(load|ride)|atomic|Transactional)$/;
 const LOGGER = /^(console|print|log|logger|logging)$/;
@@ -16,12 +16,12 @@ export function mayHandleErrors({ names, decorators, calls, children }: Piece): 
   return [...names, ...decorators, ...calls.map((chain) => chain.at(-1) ?? "")].some((word) => ERROR_WORD.test(word));
 }
 
-/** Whether a decorator may give this function to a framework, as a task, a listener, or an error handler. */
+/** Whether a decorator may register this function with a framework, as a task, a listener, or an error handler. */
 export function isRegistered({ defines, decorators }: Piece): boolean {
   return defines === "function" && decorators.some((one) => !PLAIN_DECORATOR.test(one));
 }
 
-/** Whether each user of a class may need this member. A framework reads those of an error, such as its status. */
+/** Whether a member may be used without being named, such as a constructor, or the `status` of an error class. */
 export function isCalledImplicitly(member: Piece): boolean {
   const owner = ownerOf(member);
   const isOfError =
@@ -30,7 +30,7 @@ export function isCalledImplicitly(member: Piece): boolean {
   return isOfError || /^(constructor|toJSON|toString|valueOf|__\w+__)$/.test(member.names[0] ?? "");
 }
 
-/** Django, Celery, and Gunicorn read the values of such files by their names. */
+/** Whether the piece is in a settings file, from which Django, Celery, or Gunicorn reads values by name. */
 export function isSetting(piece: Piece): boolean {
   const isInSettings = /(^|\/)(\w*settings\w*(\/\w+)?|[\w.]*conf|celeryconfig)\.py$/.test(piece.file);
   const isHandler = isPython(piece.file) && /^handler\d{3}$/.test(piece.names[0] ?? "");

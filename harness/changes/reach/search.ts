@@ -1,16 +1,18 @@
-/** The search of `reach.ts`, as its rules see it. */
+/** The interface through which the rules of this folder continue the search in `reach.ts`. */
 import type { CoveredRequest } from "../../model/target/selection.ts";
 import type { Piece } from "../syntax/piece.ts";
 import type { Evidence } from "./evidence.ts";
 
-/** How the search came to a piece. */
+/** Says how the search has reached a piece of code. */
 export interface Trail {
   /**
-   * `edit`: the piece contains the edit. `user`: it uses a piece that has changed. `further`: the recording has shown
-   * where the changed code runs, and the search only looks for more routes. An unknown end then selects nothing.
+   * `edit`: the piece contains the edit.
+   * `user`: the piece uses code that has changed.
+   * `further`: coverage has already shown some affected routes, and the search only looks for more. Code with unknown
+   * users then selects no route.
    */
   readonly step: "edit" | "user" | "further";
-  /** Only this member of the piece's value has changed. */
+  /** If set, only this member of the piece's value has changed. */
   readonly member?: string | undefined;
 }
 

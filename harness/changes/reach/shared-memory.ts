@@ -1,4 +1,4 @@
-/** Code that changes a value in memory also changes the routes that read it: `policy.keyless = true`. */
+/** Finds the code that reads an in-memory value which an edit writes, as in `policy.keyless = true`. */
 import { type Piece, piecesAround, piecesIn, piecesRunWith, scopeOf } from "../syntax/piece.ts";
 import { ANY, type Write } from "../syntax/values.ts";
 import { functionsCalled, SELF } from "./bindings.ts";
@@ -6,10 +6,12 @@ import type { Evidence } from "./evidence.ts";
 import type { Search, Trail } from "./search.ts";
 import { SharedValues } from "./shared-values.ts";
 
-/** Enough for a setter and its wrapper. Deeper calls reach the caches and counters that all routes share. */
+/** How many nested calls to follow: a setter and its wrapper. Deeper calls reach caches that all routes share. */
 const CALLS_MAX = 2;
 
-/** Follows what either version of an edited piece writes. Without `isReached`, no request can run it. */
+/**
+ * Follows the in-memory writes of edited code to their readers. `isReached` is false if no request can run that code.
+ */
 export function followEditedWrites(edited: Piece, isReached: boolean, search: Search): void {
   const { runs, references } = search.evidence;
   const scope = scopeOf(edited);
@@ -24,7 +26,7 @@ export function followEditedWrites(edited: Piece, isReached: boolean, search: Se
     if (one.kind === "definition" && !one.defines && scope.kind === "function")
       for (const user of references.usersOf(one)) pieces.add(user);
   }
-  // An edit may also decide whether the other writes of its function happen.
+  // Also follow the function's other writes, because the edit may decide whether they happen.
   if (isReached && !isAtStart(edited)) for (const one of piecesIn(scope)) followWrites(one, "further", search);
 }
 
@@ -32,13 +34,13 @@ export function followWrites(writer: Piece, step: Trail["step"], search: Search)
   for (const write of writer.writes) {
     const { readers, isGlobal } = new SharedValues(write, writer, [], search.evidence);
     if (isGlobal && step !== "further") search.addAll(writer, "changes a global value");
-    // A new reader is an edit of its own.
+    // A newly added reader is checked as a separate edit, so here it only adds further routes.
     for (const one of readers)
       if (one !== writer) search.follow(one, { step: search.evidence.code.isNew(one) ? "further" : step });
   }
 }
 
-/** The readers of what the functions write that the last of these pieces calls. */
+/** Finds the code that reads the in-memory values which are written by the last call in `calls`. */
 export function readersAfterCalls(calls: readonly Piece[], evidence: Evidence): readonly Piece[] {
   const call = calls.at(-1);
   if (call === undefined || calls.length > CALLS_MAX) return [];
@@ -52,12 +54,14 @@ export function readersAfterCalls(calls: readonly Piece[], evidence: Evidence): 
             .flatMap((write) => [...new SharedValues(write, one, calls, evidence).readers]),
           ...readersAfterCalls([...calls, one], evidence),
         ])
-        // A function that reads its own writes keeps a cache or a pool, and one more call changes neither.
+        // Skip reads inside the writing function. It manages a cache or a pool, which one more call does not affect.
         .filter((reader) => reader !== call && !piecesAround(reader).includes(called)),
     );
 }
 
-/** Entries that several routes add and drop through one function are data, as the rows of a table are. */
+/**
+ * Whether several routes add or remove entries of a collection through this function. That is data, not configuration.
+ */
 function isRoutine({ path }: Write, called: Piece, { runs }: Evidence): boolean {
   const isGiven = called.names.some((name) => name === path[0] && !SELF.test(name));
   return path.at(-1) === ANY && !isGiven && new Set(runs.requestsOf(called).map(({ route }) => route)).size > 1;

@@ -1,4 +1,7 @@
-/** Traces a write through aliases, parameters, and results to the values that outlive a request, and finds their readers. */
+/**
+ * Traces a write through aliases, parameters, and return values to the values that outlive a request. Then finds the
+ * code that reads those values.
+ */
 import { isPython } from "../syntax/languages.ts";
 import {
   functionsIn,
@@ -15,12 +18,12 @@ import { type Binding, bindingsOf, functionsCalled, SELF, selfOf } from "./bindi
 import { callersOf } from "./callers.ts";
 import type { Evidence } from "./evidence.ts";
 
-/** `node = node.next` would make a path grow without end. */
+/** Limits the length of a traced expression, because `node = node.next` would make it grow forever. */
 const STEPS_MAX = 8;
-/** A framework hands these to each request, as in `request.app.state`. */
+/** Names of application-wide objects that a framework attaches to each request, as in `request.app.state`. */
 const OF_APPLICATION = /^(app|server|config|settings)$/;
 const GIVES_ENTRY = /^(get|at|find(Last)?|values|items|entries|setdefault)$/;
-/** These names of Flask stand for values of one request. */
+/** Flask's global names whose values belong to a single request. */
 const OF_REQUEST = /^(g|request|session|current_user)$/;
 
 export class SharedValues {
@@ -32,7 +35,9 @@ export class SharedValues {
   readonly #calls: readonly Piece[];
   readonly #traced = new Map<Piece, Set<string>>();
 
-  /** If `calls` lead to the writer, only they give values to its parameters. */
+  /**
+   * `calls` are the calls that lead to `writer`. If there are any, only their arguments are traced to its parameters.
+   */
   constructor({ path, needsCollection = false }: Write, writer: Piece, calls: readonly Piece[], evidence: Evidence) {
     this.#evidence = evidence;
     this.#needsCollection = needsCollection;
@@ -119,7 +124,7 @@ export class SharedValues {
         (rest.length > 0 &&
           piecesRunWith(owner).some((one) => one.kind === "member" && !one.defines && isCollection([field], one)))
       : scopeOf(user).code.includes("static:true");
-    // A constructor fills a value that no other code has yet.
+    // Ignore a write in a constructor, because no other code has the new object yet.
     const isFresh = rest.length === 0 && /^(constructor|__init__)$/.test(scopeOf(user).parent?.names[0] ?? "");
     if (isFresh || !(isOfClass || this.#isSingleton(owner)) || !this.#mayChange(path, owner)) return;
     if (rest.some(isName)) this.#addMemberReaders(rest, owner);

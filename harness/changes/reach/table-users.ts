@@ -1,4 +1,6 @@
-/** A route may use a table only in a replay or after an error, so the recording shows too few of its users. */
+/**
+ * Finds the routes that use a table. It also searches the code, because the recording misses replays and error paths.
+ */
 import type { Search } from "./search.ts";
 import { mayName, requestsUsing, tablesInCallsOf, tablesInQueries } from "./tables.ts";
 

@@ -2,7 +2,7 @@
 import type { CoveredRecording, CoveredRequest } from "../../model/target/selection.ts";
 import { type Piece, piecesIn } from "../syntax/piece.ts";
 
-/** The tables whose exact names are words of the text. */
+/** Lists the tables whose exact names occur as words in the SQL. */
 export function tablesInSql(sql: string, tables: readonly string[]): readonly string[] {
   const words = new Set(sql.toLowerCase().match(/[\p{L}\d_$]+/gu));
   return tables.filter((table) => words.has(plainName(table)));
@@ -24,7 +24,7 @@ export function tablesInCallsOf({ uses, calls, strings }: Piece, tables: readonl
   ];
 }
 
-/** Whether a text may name a table or its model. This spares the parsing of most files. */
+/** A quick check whether a file's text may mention a table or its model. It saves parsing most files. */
 export function mayName(text: string, tables: readonly string[]): boolean {
   const words = text.toLowerCase();
   return tables.some((table) => words.includes(stemOf(plainName(table).replace(/.*_/, ""))));
@@ -65,7 +65,7 @@ function stemOf(name: string): string {
     .replace(/s+$/, "");
 }
 
-/** Without its database, its schema, and its quotes. */
+/** Returns the name of a table without its database, its schema, and its quotes. */
 function plainName(table: string): string {
   return table
     .toLowerCase()

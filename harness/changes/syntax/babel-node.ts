@@ -1,4 +1,4 @@
-/** Reads the nodes of Babel's syntax tree without a case for each of their types. */
+/** Helpers that read the nodes of Babel's syntax tree generically, whatever their types. */
 import type { Chain, Span } from "./piece.ts";
 
 export interface BabelNode {
@@ -15,7 +15,7 @@ export function isNode(value: unknown): value is BabelNode {
   return typeof value === "object" && value !== null && "type" in value;
 }
 
-/** The nodes in a field, without the type casts around them. */
+/** Returns the child nodes in one field of a node, unwrapped from any type casts. */
 export function nodesAt(node: BabelNode | undefined, field: string): readonly BabelNode[] {
   const nodes = [node?.[field]].flat().filter(isNode);
   return nodes.flatMap((one) => (TYPE_CAST.test(one.type) ? nodesAt(one, "expression") : one));

@@ -1,4 +1,4 @@
-/** Notes where the calls and the branches of a piece are. */
+/** Records the positions of the calls and the branches in a piece of code. */
 import { type BabelNode, chainOf, isMemberAccess, nodeAt, spanOf } from "./babel-node.ts";
 import type { Piece, Span } from "./piece.ts";
 import type { PythonNode } from "./python-tree.ts";

@@ -3,9 +3,9 @@ import { onceFor } from "../../core/once-for.ts";
 import { type Piece, piecesRunWith } from "./piece.ts";
 
 export interface DeclaredRoutes {
-  /** In upper case. Empty for any method. */
+  /** The HTTP methods, in upper case. An empty list means any method. */
   readonly methods: readonly string[];
-  /** The ends of their paths, because a router may add a prefix. */
+  /** The declared paths. Each may be only the end of the full path, because a router may add a prefix. */
   readonly paths: readonly string[];
 }
 
@@ -13,7 +13,7 @@ const METHOD = /^(get|post|put|patch|delete|head|options)$/i;
 const METHOD_AND_PATH = /^([A-Z]+) (\/\S*)$/;
 const ROUTE_DECORATOR = /^(all|route|api_route|api_view|action|websocket|sse|query|mutation|subscription)$/i;
 const ROUTE_CALL = /^(path|re_path|url|add_url_rule|add_api_route|add_route|Route)$/;
-/** These calls also concern other routes, or send a request. */
+/** Calls that take a path but declare no single route: they add middleware, or send a request. */
 const WIDER_CALL = /^(use|include|addHook|onError|fetch|inject)$/;
 
 export const declaredRoutesOf = onceFor((piece: Piece): DeclaredRoutes | undefined => {
@@ -48,7 +48,7 @@ function isPath(text: string): boolean {
   return /^\/\S*$/.test(text);
 }
 
-/** Whether a declared path can be the end of a request's path. A part that is no plain word matches anything. */
+/** Whether a request's path can end with a declared path. A segment that is not a plain word matches anything. */
 export function endsPath(declared: string, path: string): boolean {
   const [wanted, found] = [partsOf(declared), partsOf(path.replace(/\?.*/, ""))];
   if (/[*+?([]|\{\/|path[:}]/.test(declared)) return wanted.filter(isWord).every((word) => found.includes(word));

@@ -5,7 +5,7 @@ import type { Piece } from "./piece.ts";
 
 export interface Edit {
   readonly kind: "added" | "changed" | "removed";
-  /** Its parent is in the new version, also if it was removed. */
+  /** The edited piece. Its `parent` is always in the new version of the file, even if the piece was removed. */
   readonly piece: Piece;
   /** The old version of a changed piece. */
   readonly was?: Piece;
@@ -26,7 +26,7 @@ export function editsBetween(old: Piece, now: Piece): readonly Edit[] {
   return [...edits, ...removed.map((one): Edit => ({ kind: "removed", piece: { ...one, parent: now } }))];
 }
 
-/** Two pieces with one key are versions of each other. */
+/** Returns the key that pairs the old version of a piece with its new version. */
 function keyOf(piece: Piece): string {
   const { kind, names, code } = piece;
   if (kind === "function" || kind === "list") return kind;
@@ -35,7 +35,7 @@ function keyOf(piece: Piece): string {
   return routes ? JSON.stringify(routes) : `${kind} ${code}`;
 }
 
-/** The order of all other pieces matters, as that of middleware does. */
+/** Whether a piece can move without changing behaviour. The order of other pieces, such as middleware, matters. */
 function mayMove({ kind, names, defines, decorators }: Piece): boolean {
   return names.length > 0 && (kind === "import" || (defines !== undefined && decorators.length === 0));
 }

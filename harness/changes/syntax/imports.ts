@@ -1,10 +1,10 @@
-/** The piece of one imported name. */
+/** Creates the piece that stands for one imported name. */
 import { addPiece, type Piece, type Span } from "./piece.ts";
 
 interface Imported {
   readonly module: string;
   readonly imported: string;
-  /** The name in the importing file. `*` takes over all names. Absent if the module is only loaded. */
+  /** The local name of the import, or `*` for all names of the module. Absent for an import without names. */
   readonly name?: string;
 }
 

@@ -1,9 +1,9 @@
-/** Gives each name that a JavaScript statement imports a piece of its own, so that a new name changes no other. */
+/** Creates a separate piece for each imported name, so that adding a name does not change the other imports. */
 import { type BabelNode, loadedModule, namesIn, nodeAt, nodesAt, spanOf, wordOf } from "./babel-node.ts";
 import { addImport } from "./imports.ts";
 import type { Piece } from "./piece.ts";
 
-/** For `import … from` and `export … from`. */
+/** Adds the pieces for `import … from` and `export … from`. */
 export function addImports(node: BabelNode, parent: Piece): void {
   const module = wordOf(nodeAt(node, "source"));
   const specifiers = nodesAt(node, "specifiers");
@@ -15,7 +15,7 @@ export function addImports(node: BabelNode, parent: Piece): void {
   }
 }
 
-/** For `const … = require("…")`. Returns false for any other declarator. */
+/** Adds the pieces for `const … = require("…")`. Returns false for any other declarator. */
 export function addRequired(declarator: BabelNode, parent: Piece): boolean {
   const [module, pattern] = [loadedModule(nodeAt(declarator, "init")), nodeAt(declarator, "id")];
   if (module === undefined || pattern === undefined) return false;

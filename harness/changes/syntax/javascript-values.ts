@@ -4,7 +4,7 @@ import type { Piece } from "./piece.ts";
 import { ANY, noteCall, type Path, RESULT } from "./values.ts";
 
 const COLLECTION = /^((Weak)?(Map|Set)|Array|Object|JSON|LRU\w*|NodeCache|split)$/;
-/** The fields that may give an expression its value. */
+/** For each type of expression, the fields from which its value may come. */
 const SOURCES: Readonly<Record<string, readonly string[]>> = {
   AwaitExpression: ["argument"],
   ConditionalExpression: ["consequent", "alternate"],

@@ -65,14 +65,14 @@ function addVariable(declaration: BabelNode, declarator: BabelNode, parent: Piec
   const piece = addDefinition(declarator, patterns.flatMap(namesIn), nodeAt(declarator, "init"), parent);
   piece.code += declaration["kind"];
   for (const one of patterns.filter(({ type }) => type !== "Identifier")) {
-    // These names hold parts of the value, and not the whole.
+    // Destructured names hold only parts of the value, so they are not aliases of the whole value.
     piece.holds.length = 0;
     noteBinding(one, nodeAt(declarator, "init"), piece);
     read(one, piece);
   }
 }
 
-/** For `module.exports = …` and `exports.name = …`. Returns false for any other expression. */
+/** Adds the pieces for `module.exports = …` and `exports.name = …`. Returns false for any other expression. */
 function addCommonExports(node: BabelNode | undefined, parent: Piece): boolean {
   const [isExport, name] = /^(?:module\.)?exports(?:\.([\w$]+))?$/.exec(chainOf(nodeAt(node, "left")).join(".")) ?? [];
   if (node?.type !== "AssignmentExpression" || !isExport) return false;
@@ -84,7 +84,7 @@ function addCommonExports(node: BabelNode | undefined, parent: Piece): boolean {
   return true;
 }
 
-/** An export under the same name needs no piece, because any definition counts as exported. */
+/** Adds a piece only for a renamed export, because every definition already counts as exported. */
 function addExport(node: BabelNode, name: string, value: BabelNode | undefined, parent: Piece): void {
   if (value?.type !== "Identifier" || wordOf(value) !== name) addDefinition(node, [name], value, parent);
 }
@@ -135,7 +135,7 @@ function readFields(node: BabelNode, piece: Piece, skipped: readonly string[]): 
   piece.code += ")";
 }
 
-/** A decorator can read the types of its class at run time, as those of NestJS do. */
+/** Whether the piece's type annotations matter at run time, because a decorator can read them, as in NestJS. */
 function readsTypes(piece: Piece): boolean {
   const declared = piece.kind === "function" ? piece.parent : piece;
   return (
@@ -150,7 +150,7 @@ function noteFacts(node: BabelNode, piece: Piece): void {
   const [callee, module] = [nodeAt(node, "callee") ?? nodeAt(node, "tag"), loadedModule(node)];
   if (callee) piece.calls.push(chainOf(callee));
   if (module !== undefined) piece.modules.push(module);
-  // `const { free } = keys` and `keys["free"]` read a member too.
+  // Treat `const { free } = keys` and `keys["free"]` as reads of the member `free`.
   const key = node.type === "ObjectProperty" ? keyOf(node) : nodeAt(node, "property")?.["value"];
   if (typeof key === "string") piece.uses.push(["", key]);
   if (node.type === "AwaitExpression") piece.awaits = true;
@@ -180,7 +180,7 @@ function readDecorator(decorator: BabelNode, piece: Piece): void {
 }
 
 function addFunction(node: BabelNode, parent: Piece): void {
-  // A source map may point at the `export` or the name before a function.
+  // Start the piece at its declaration, because a source map may point at the `export` or at the function's name.
   const piece = addPiece(parent, "function", {
     ...spanOf(node),
     ...(parent.defines === "function" && node.type !== "ArrowFunctionExpression" && { from: parent.from }),

@@ -1,4 +1,4 @@
-/** The languages whose functions a recording can see. */
+/** The languages for which a recording can collect coverage. */
 import { javascriptPieces } from "./javascript.ts";
 import type { Piece } from "./piece.ts";
 import { pythonPieces } from "./python.ts";

@@ -1,4 +1,7 @@
-/** A source file as a tree of pieces. Comments, layout, and types that a compiler erases are no part of it. */
+/**
+ * A source file as a tree of pieces: functions, definitions, statements, and so on. The tree omits comments,
+ * whitespace, and types that the compiler erases.
+ */
 import { onceFor } from "../../core/once-for.ts";
 import type { ValueFacts } from "./values.ts";
 
@@ -32,43 +35,43 @@ export interface CallSite extends Span {
   readonly chain: Chain;
   /** The offset at which the callee ends. */
   readonly calleeTo: number;
-  /** It sets a field, which an ORM may then save. The callee is that field. */
+  /** True if this is an assignment to a field, which an ORM may save later. The field then counts as the callee. */
   readonly isAssignment?: true;
 }
 
 /** Code that runs only under a condition. */
 export interface Branch extends Span {
-  /** Such as `if`, `unless`, `case`, or `catch`. */
+  /** The keyword that begins the branch, such as `if`, `unless`, `case`, or `catch`. */
   readonly keyword: string;
   readonly test?: Span | undefined;
 }
 
-/** Only the parser of a language changes a piece. Its lists leave out what its children have. */
+/** A node in the tree of a source file. Only parsers change it. Its lists exclude the content of its children. */
 export interface Piece extends Span, ValueFacts {
   readonly kind: PieceKind;
   readonly file: string;
   readonly parent: Piece | undefined;
   readonly children: Piece[];
-  /** Equal for two pieces that differ only in their children. */
+  /** The piece's normalised code, without that of its children. */
   code: string;
-  /** The names that it defines. For a function, its parameters. */
+  /** The names that the piece defines. For a function, these are its parameters. */
   readonly names: string[];
   readonly uses: Chain[];
   readonly calls: Chain[];
   readonly sites: CallSite[];
   readonly branches: Branch[];
   readonly strings: string[];
-  /** The last name of each decorator. */
+  /** The last segment of each decorator's name, such as `task` for `@app.task`. */
   readonly decorators: string[];
-  /** The modules that it loads. */
+  /** The modules that the piece imports. */
   readonly modules: string[];
-  /** For an import: the name in its module, or `*` for the whole module. */
+  /** For an import: the name that the module exports, or `*` for the whole module. */
   imported?: string;
   defines?: "function" | "class" | "subclass";
-  /** It is a `catch`, an `except`, or a `finally`. */
+  /** Whether the piece is a `catch`, `except`, or `finally` block. */
   handlesErrors?: boolean;
   awaits?: boolean;
-  /** For a file: the parser did not understand all of it. */
+  /** For a file: whether the parser failed on a part of it. */
   hasErrors?: boolean;
 }
 
@@ -106,7 +109,7 @@ export const piecesIn: (piece: Piece) => readonly Piece[] = onceFor((piece) => [
   ...piece.children.flatMap(piecesIn),
 ]);
 
-/** The piece and what runs with it: its lists, but not its functions. */
+/** Lists the piece and the nested pieces that run with it. That excludes nested functions. */
 export function piecesRunWith(piece: Piece): readonly Piece[] {
   return [piece, ...piece.children.filter(({ kind }) => kind !== "function").flatMap(piecesRunWith)];
 }
@@ -115,7 +118,7 @@ export function functionsIn(piece: Piece): readonly Piece[] {
   return piecesIn(piece).filter(({ kind }) => kind === "function");
 }
 
-/** The piece and all pieces around it, from the inside. */
+/** Lists the piece and all pieces that enclose it, innermost first. */
 export function piecesAround(piece: Piece | undefined): readonly Piece[] {
   return piece ? [piece, ...piecesAround(piece.parent)] : [];
 }
@@ -125,7 +128,7 @@ export function scopeOf(piece: Piece): Piece {
   return piece.kind === "function" || piece.parent === undefined ? piece : scopeOf(piece.parent);
 }
 
-/** For a member or an item: the piece that has its list. */
+/** Returns the class, object, or other piece to which a member or a list item belongs. */
 export function ownerOf({ parent }: Piece): Piece | undefined {
   return parent?.parent;
 }

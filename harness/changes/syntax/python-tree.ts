@@ -10,7 +10,7 @@ export interface PythonNode {
   readonly children: readonly PythonNode[];
 }
 
-/** Valid Python that the parser refuses, and a text of equal length that it accepts. The nodes keep the true text. */
+/** Replacements for valid Python that the parser rejects. Each has the same length, so that offsets stay correct. */
 const STAND_INS: readonly (readonly [RegExp, string])[] = [
   [/\byield(?=[ \t]*([)#]|$))/gm, "YIELD"],
   [/(?<=^\s*case .*)\(\)/gm, "  "],

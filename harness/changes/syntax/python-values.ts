@@ -40,7 +40,7 @@ function noteAssignment(nodes: readonly PythonNode[], piece: Piece): void {
   for (const path of nodes.slice(0, Math.max(at, 0)).flatMap(pathsOf)) {
     const name = path.at(-1) ?? "";
     if (path.length > 1 || isOuterName(name, scopeOf(piece))) piece.writes.push({ path });
-    // `states += […]` changes the list itself.
+    // Count `states += […]` as a write, because it changes the list in place.
     if (nodes[at]?.name === "UpdateOp") piece.writes.push({ path: [...path, ANY], needsCollection: true });
     else piece.holds.push({ name, paths, isCollection });
   }

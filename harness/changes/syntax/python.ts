@@ -32,7 +32,7 @@ function addStatement(node: PythonNode, parent: Piece): void {
   else read(node, addPiece(parent, node.name === "ReturnStatement" ? "return" : "statement", node.span));
 }
 
-/** `node` is `defined` with its decorators. */
+/** `defined` is the function or the class. `node` is the same definition, including its decorators. */
 function addDefinition(node: PythonNode, defined: PythonNode, parent: Piece): void {
   const piece = addPiece(parent, parent.kind === "list" && isClass(parent.parent) ? "member" : "definition", node.span);
   piece.names.push(...namesDefinedBy(defined));
@@ -138,7 +138,7 @@ function readDecorator({ children }: PythonNode, piece: Piece): void {
 }
 
 function addFunction({ name, children, span }: PythonNode, parent: Piece): void {
-  // The interpreter gives a function the line of its first decorator.
+  // Start the piece at the first decorator, because Python reports that line for the function.
   const piece = addPiece(parent, "function", name === "LambdaExpression" ? span : { ...span, line: parent.line });
   for (const one of children) {
     if (one.name === "ParamList")

@@ -1,6 +1,6 @@
-/** How a piece handles values in memory, in the same terms for each language. */
+/** Language-independent facts about how a piece of code stores, passes, and changes values in memory. */
 
-/** The way to a value: `a.b[c].d()` is `["a", "b", ANY, "d", RESULT]`. */
+/** An expression as a list of steps: `a.b[c].d()` is `["a", "b", ANY, "d", RESULT]`. */
 export type Path = readonly string[];
 
 export const ANY = "[]";
@@ -8,25 +8,25 @@ export const RESULT = "()";
 
 export interface Write {
   readonly path: Path;
-  /** `seen.add(…)` changes memory, but `session.add(…)` does not. */
+  /** True if the call is a write only on a collection: `seen.add(…)` changes memory, but `session.add(…)` does not. */
   readonly needsCollection?: boolean;
 }
 
 export interface Held {
-  /** A variable, a member, or `RESULT` for a returned value. */
+  /** The name of the variable or member that holds the value, or `RESULT` for a return value. */
   readonly name: string;
-  /** The values for which it may be another name. */
+  /** The expressions of which this name may be an alias. */
   readonly paths: readonly Path[];
-  /** The values of which it is a shallow copy. */
+  /** The expressions of which the held value is a shallow copy. */
   readonly copied?: readonly Path[];
   readonly isCollection?: boolean;
-  /** The piece declares this variable, as a loop does. */
+  /** Whether the piece itself declares this variable, as a `for` loop does. */
   readonly isDeclared?: boolean;
 }
 
 export interface Call {
   readonly callee: Path;
-  /** The values that each argument may be. */
+  /** For each argument of the call, the expressions from which its value may come. */
   readonly given: readonly (readonly Path[])[];
 }
 

@@ -9,7 +9,7 @@ import { functionNameOf } from "./block-names.ts";
 import { sqlIn } from "./sql-texts.ts";
 
 const START_CHARACTERS = 3;
-/** A variable begins in lower case. A member, a key, and a named argument are none. */
+/** Matches a string literal, or a variable that begins in lower case. It skips members, keys, and named arguments. */
 const TEXT_OR_VARIABLE = /(["'`])(?:\\.|(?!\1)[^\\])*\1|(?<![.\w$])[a-z_$][\w$]*(?![\w$]|\s*(?::|=(?![=>])))/g;
 
 export class AddedCalls {
@@ -38,8 +38,8 @@ export class AddedCalls {
   }
 
   /**
-   * The edited calls that replace no removed one. Those that ran get the removed ones first, so that a copy of an old
-   * call in a new branch counts as added.
+   * Lists the edited calls that have no counterpart in the old code. Calls that ran are matched first, so that a copy
+   * of an old call in a new branch counts as added.
    */
   without(hasRun: (site: CallSite) => boolean): readonly CallSite[] {
     const oldTextOf = onceForFile((file) => this.#code.changes.oldTextOf(file) ?? "");
@@ -62,12 +62,12 @@ function sitesIn(piece: Piece, isWhole: boolean): readonly CallSite[] {
   return (isWhole ? piecesIn(piece) : [piece]).flatMap(({ sites }) => sites).filter(({ chain }) => !isLogger(chain));
 }
 
-/** Equal for one call in two places, whatever its layout and its quotes. */
+/** A key that stays equal when a call moves, or when its whitespace or quotes change. */
 function movedKeyOf({ from, to }: CallSite, text: string): string {
   return text.slice(from, to).replace(/[\s"'`,;]/g, "");
 }
 
-/** Equal for two calls of one function that have one callee, and write the same tables. */
+/** A key that stays equal when a call gets other arguments, but keeps its function, its callee, and its tables. */
 function editedKeyOf({ piece, chain, from, to }: CallSite, text: string): string {
   return JSON.stringify([piece.file, functionNameOf(piece), chain.at(-1), sqlIn(text.slice(from, to))]);
 }

@@ -1,12 +1,12 @@
-/** Names a block by its function and its condition. The name has no line and no number, so it survives most edits. */
+/** Names a block of code by its function and its condition. The name contains no numbers, so it survives most edits. */
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
 import { type Branch, type CallSite, isClass, type Piece, piecesAround } from "../syntax/piece.ts";
 
-/** Longer conditions would make the accepting line hard to read. */
+/** Limits the words of a condition in a block's name, which the user must be able to read in the target file. */
 const WORDS_MAX = 6;
 const CONDITION_CHARACTERS_MAX = 100;
 
-/** Such as `POST /orders` or `Wallet.pay`. Undefined outside a function. */
+/** Names the function around a piece, such as `POST /orders` or `Wallet.pay`. Undefined outside a function. */
 export function functionNameOf(piece: Piece): string | undefined {
   const around = piecesAround(piece);
   const inner = around.find((one) => one.defines === "function" || declaredRoutesOf(one));
@@ -28,13 +28,13 @@ export function branchOf({ piece, from, to }: CallSite): Branch | undefined {
     .sort((a, b) => b.from - a.from)[0];
 }
 
-/** As the source has it, such as `if amount > 100`. */
+/** Returns a branch's condition as written in the source, such as `if amount > 100`. */
 export function conditionOf({ keyword, test }: Branch, text: string): string {
   const whole = `${keyword} ${test ? text.slice(test.from, test.to) : ""}`.replace(/\s+/g, " ").trim();
   return whole.length > CONDITION_CHARACTERS_MAX ? `${whole.slice(0, CONDITION_CHARACTERS_MAX)}…` : whole;
 }
 
-/** Only its words, such as `if amount` or `if status not paid`. */
+/** Returns only the words of a branch's condition, such as `if amount` or `if status not paid`. */
 export function conditionNameOf({ keyword, test }: Branch, text: string): string {
   const condition = text.slice(test?.from ?? 0, test?.to ?? 0).replace(/!==?|(?<![\w)\]!])!(?!!)/g, " not ");
   const words = condition.replaceAll("?.", ".").match(/(?<![\p{L}\d_$])[\p{L}_$][\p{L}\d_$]*(\.[\p{L}\d_$]+)*/gu);

@@ -1,10 +1,10 @@
 /**
- * Says whether a call that never ran would write, or call a provider.
+ * Decides whether a call that never ran would write to a store, or call a provider.
  *
- * 1. Its own SQL decides first, because one helper such as `query` sends both reads and writes.
- * 2. A function of the project has the effect of the calls in it.
- * 3. A method of a library has the effect that the recording saw from a call like it.
- * 4. An assignment writes if it sets a field of a model.
+ * 1. SQL in the call decides first, because a helper such as `query` sends both reads and writes.
+ * 2. A call of a project function has the effects of the calls in that function.
+ * 3. A call of a library method has the effect that a similar call had during the recording.
+ * 4. An assignment counts as a write if it sets a field of an ORM model.
  */
 
 import { onceFor } from "../../core/once-for.ts";
@@ -18,10 +18,12 @@ import { effectOfAssignment } from "./model-fields.ts";
 import { hasWritingName, methodOf, receiversOf, type SeenCall, seenCallsOf } from "./seen-calls.ts";
 import { sqlIn } from "./sql-texts.ts";
 
-/** Collections, hashes, responses, and routers have these methods too, so the receiver must match. */
+/** Method names that collections, hashes, responses, and routers also have. For these, the receiver must match too. */
 const COMMON_METHOD =
   /^(add|set|get|delete|update|insert|remove|push|pop|append|clear|send|post|put|patch|run|write|end|json)$/;
-/** Makes a write of a callee that may also read, as in `execute(update(…))` or `fetch(url, { method: "POST" })`. */
+/**
+ * Matches arguments that turn a generic call into a write: `execute(update(…))` or `fetch(url, { method: "POST" })`.
+ */
 const WRITING_ARGUMENTS = /^\s*\(\s*(\w+\.)*\w*(insert|update|delete)\(|["'](POST|PUT|PATCH|DELETE)["']/i;
 
 export class CallEffects {
@@ -35,7 +37,7 @@ export class CallEffects {
     this.#seen = seenCallsOf(evidence);
   }
 
-  /** Such as `writes wallets`. Undefined for a read, a log, and a call that sends nothing. */
+  /** Describes the effect of a call, such as `writes wallets`. Undefined if it only reads, logs, or sends nothing. */
   of(site: CallSite): string | undefined {
     for (const one of this.#sitesBelow(site)) {
       const effect = this.#ownEffectOf(one);
@@ -79,7 +81,7 @@ export class CallEffects {
       methodOf(one.site) === method &&
       (sharesReceiver(one) || !COMMON_METHOD.test(method) || site.chain.join() === one.site.chain.join());
     const alike = this.#seen.filter(isAlike);
-    // SQL that is passed in says nothing about the next call.
+    // Ignore similar calls that were given their SQL as an argument, because this call may pass other SQL.
     const writing = alike.find((one) => one.effect && this.#sqlOf(one.site) === undefined);
     const onlyWrites = hasWritingName(site) || !alike.some(({ hasRead }) => hasRead);
     if (writing && onlyWrites) return writing.effect?.startsWith("writes") ? "may write" : writing.effect;
@@ -108,7 +110,7 @@ export class CallEffects {
     if (isAssignment) return [];
     const bound = functionsCalled(chain, piece, this.#evidence);
     if (bound.length > 0 || chain.length < 2) return bound;
-    // The class of an injected value is unknown, but its name is often in the name of the value.
+    // The class of an injected object is unknown, so guess it from the object's name: `orders.save` means `Orders`.
     const [method, receivers] = [methodOf(site), receiversOf(site).map(stemOf)];
     const methods = this.#evidence.references
       .mentionsOf(method, piece.file)
@@ -124,7 +126,7 @@ export class CallEffects {
     return found.flatMap(({ children }) => children.filter(({ kind }) => kind === "function"));
   }
 
-  /** Whether the class of one piece inherits from that of the other. */
+  /** Whether the classes of two pieces are related by inheritance. */
   #areRelated(one: Piece, other: Piece): boolean {
     const inherits = (child: Piece, parent: Piece): boolean => {
       const classes = new Set(piecesAround(child).filter(isClass));
@@ -141,7 +143,7 @@ export class CallEffects {
   }
 }
 
-/** `const row = await one(db, "update …")` holds a result, and no statement. */
+/** Whether a definition holds an SQL statement. `const row = await one(db, "update …")` holds only its result. */
 function holdsSql({ kind, defines, calls, awaits }: Piece, text: string): boolean {
   const isStatement = calls.every((chain) => /^(prepare|text|sql|SQL|dedent)$/.test(chain.at(-1) ?? ""));
   return kind === "definition" && !defines && !awaits && isStatement && sqlIn(text) !== undefined;

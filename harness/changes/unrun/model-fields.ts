@@ -1,4 +1,4 @@
-/** Says whether an assignment sets a field of a model. An ORM saves that with a later call, which may be old. */
+/** Decides whether an assignment sets a field of an ORM model. That is a new write even if the `save` call is old. */
 import { bindingsOf, SELF } from "../reach/bindings.ts";
 import type { Evidence } from "../reach/evidence.ts";
 import { tablesDefinedBy } from "../reach/roles.ts";

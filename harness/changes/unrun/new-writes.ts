@@ -71,7 +71,7 @@ export function newWritesOf(added: AddedCalls, evidence: Evidence, given: Watche
   return { ids: writes.map(({ site }) => ids.get(site) ?? -1), leftAfter };
 }
 
-/** A new function that only an unrun block calls needs no question of its own. */
+/** Drops the writes in a new function that only another unrun block calls, so that the user gets only one question. */
 function outermost(all: readonly Write[], effects: CallEffects, hasRun: (scope: Piece) => boolean): readonly Write[] {
   const below = new Map(all.map((one) => [one, effects.functionsBelow(one.site)]));
   const leadsTo = (caller: Write, { site }: Write): boolean => below.get(caller)?.has(scopeOf(site.piece)) === true;
@@ -92,7 +92,7 @@ function blockOf(
   const hasRun = (one: Piece): boolean => one.kind === "function" && evidence.runs.windowsOf(one).size > 0;
   const isEntered = piecesAround(piece).some((one) => hasRun(one) && functionNameOf(one) === within);
   const calls = chain[0] === "" ? (chain.at(-1) ?? "") : text.slice(from, calleeTo).replace(/\s+/g, "");
-  // A function that never ran is one block.
+  // If the whole function never ran, name only the function, so that it gets a single question.
   const part = isEntered || within === undefined ? (branch ? conditionNameOf(branch, text) : calls) : undefined;
   const name = [piece.file, within, part].filter(Boolean).join(" > ");
   const nearestRequest = nearestRequestOf(piece, evidence);

@@ -1,4 +1,4 @@
-/** What the recording shows about the calls that send statements: which of them wrote, and on which receivers. */
+/** Collects the calls that sent statements during the recording: whether they wrote, and on which objects. */
 
 import { grouped } from "../../core/grouped.ts";
 import { LineStarts } from "../../core/line-starts.ts";
@@ -8,14 +8,14 @@ import type { Evidence } from "../reach/evidence.ts";
 import { isCode } from "../syntax/languages.ts";
 import type { CallSite } from "../syntax/piece.ts";
 
-/** Such a method counts only on a receiver that we saw send a statement or a call. */
+/** Method names that suggest a write. They count only on an object that sent a statement or a call in the recording. */
 const WRITING_METHOD =
   /^(a?(save|create|update|delete)|insert|upsert|destroy|remove|persist|add|set|incr|increment|decr|decrement|send|post|put|patch|publish|enqueue|flush|commit|(bulk|(get|find)_?or)_?\w+)([A-Z_]|$)/;
 const OF_ANY_OBJECT = /^(this|self|cls|await|new|super|)$/;
 
 export interface SeenCall {
   readonly site: CallSite;
-  /** That of its first write. Undefined if it only read, or wrote a log. */
+  /** The effect of the call's first write. Undefined if the call only read, or only wrote a log. */
   readonly effect: string | undefined;
   readonly hasRead: boolean;
 }
@@ -42,7 +42,7 @@ function seenCallOf(site: CallSite, steps: readonly SentStep[]): SeenCall {
   return { site, effect: steps.find(({ effect }) => effect)?.effect, hasRead: steps.some(({ effect }) => !effect) };
 }
 
-/** A stack names only the line. In `res.json(await Order.create(body))`, `json` must not count as a write. */
+/** Picks the calls of a line that sent its statement. In `res.json(await Order.create(body))`, `json` is not one. */
 function sendersAmong(sites: readonly CallSite[], code: ProjectCode): readonly CallSite[] {
   const innermost = (all: readonly CallSite[]) => all.filter((one) => !all.some((other) => isInArguments(other, one)));
   const isAwaited = ({ piece, from }: CallSite) => /\bawait\s+$/.test(code.textOf(piece.file).slice(from - 12, from));
@@ -50,7 +50,7 @@ function sendersAmong(sites: readonly CallSite[], code: ProjectCode): readonly C
   const named = innermost(sites.filter(hasWritingName));
   const outermost = sites.filter((one) => !sites.some((other) => isInArguments(one, other)));
   const chain = [awaited, named, outermost].find((all) => all.length > 0) ?? [];
-  // In `knex("orders").where(…).update(…)`, one method decides.
+  // In a chain such as `knex("orders").where(…).update(…)`, prefer the method whose name suggests a write.
   const deciding = chain.filter(hasWritingName);
   return deciding.length > 0
     ? deciding
@@ -69,7 +69,7 @@ export function hasWritingName(site: CallSite): boolean {
   return WRITING_METHOD.test(methodOf(site));
 }
 
-/** The names before the method, such as `prisma` and `order`. For `knex("orders").update`, that is `knex`. */
+/** Returns the names before the method: `prisma` and `order` in `prisma.order.create`, `knex` in `knex("a").update`. */
 export function receiversOf(site: CallSite): readonly string[] {
   const first = site.piece.sites.filter(({ from, to }) => from === site.from && to < site.to).at(-1);
   return [...(first?.chain ?? []), ...site.chain.slice(0, -1)].filter((name) => !OF_ANY_OBJECT.test(name));

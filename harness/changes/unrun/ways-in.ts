@@ -5,7 +5,9 @@ import { callersOf } from "../reach/callers.ts";
 import type { Evidence } from "../reach/evidence.ts";
 import { functionsIn, type Piece, piecesAround, scopeOf } from "../syntax/piece.ts";
 
-/** A request that ran the block's function, or else a caller, or else the nearest function of its file. */
+/**
+ * Finds a request that ran the block's function. Falls back on its callers, and then on nearby functions of its file.
+ */
 export function nearestRequestOf(piece: Piece, evidence: Evidence): string | undefined {
   const distanceOf = ({ line }: Piece): number => Math.abs(line - piece.line);
   const neighbours = functionsIn(evidence.code.treeOf(piece.file)).toSorted((a, b) => distanceOf(a) - distanceOf(b));
@@ -17,12 +19,12 @@ export function nearestRequestOf(piece: Piece, evidence: Evidence): string | und
   return undefined;
 }
 
-/** Those of these routes whose declaration or handler leads to the block. */
+/** Returns the routes whose declaration or handler leads to this piece of code. */
 export function routesTo(piece: Piece, routes: readonly ServiceRoute[], evidence: Evidence): string[] {
   const calls = callsAbove(piece, evidence);
   const unrun = calls.map(scopeOf).filter((scope) => evidence.runs.windowsOf(scope).size === 0);
   const spans = [...calls, ...unrun.flatMap(({ parent }) => parent ?? [])];
-  // A router that is written by hand declares a route in a condition.
+  // A hand-written router declares its routes in `if` conditions, so check those lines too.
   const conditions = calls.flatMap((call) =>
     piecesAround(call)
       .flatMap(({ branches }) => branches)
@@ -38,7 +40,7 @@ export function routesTo(piece: Piece, routes: readonly ServiceRoute[], evidence
   return routes.filter(isOnWay).map(({ route }) => route);
 }
 
-/** The piece, and the calls that lead to it through functions that never ran. The nearest come first. */
+/** Lists the piece, and the calls that lead to it through functions that never ran. The nearest come first. */
 function callsAbove(piece: Piece, evidence: Evidence): readonly Piece[] {
   const calls = new Set([piece]);
   for (const call of calls) {

@@ -27,7 +27,7 @@ function ofFailures(report: Report): readonly string[] {
     });
 }
 
-/** If there are too many, the job's summary has the rest. */
+/** Creates annotations for the first new routes without a test. The job's summary lists the rest. */
 function ofNewRoutes({ routeList, target, weakEvidence }: Report): readonly string[] {
   const questions = singleQuestions(weakEvidence);
   return newRoutesIn(routeList)

@@ -1,17 +1,20 @@
-/** Says when a stored run of journeys made each of its distinct findings. This build judges the histories of all builds. */
+/**
+ * Measures when a stored run of journeys made each distinct finding. The current build judges the history, whichever
+ * build wrote it.
+ */
 
 import { storedRun } from "../../api/stored-run.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 
 export interface Moment {
-  /** Since the service was ready, which starts the clock of a history. */
+  /** The seconds since the service became ready. */
   readonly seconds: number;
-  /** The plays that had sent a request, in all environments. Busy cores change this less than the time. */
+  /** The number of plays so far, in all environments. It depends less on CPU load than the time does. */
   readonly plays: number;
 }
 
 export interface FindingsOverTime {
-  /** The earliest first. Each counts from the last response of the first play that confirmed it. */
+  /** The findings in order of time. A finding's time is the last response of the first play that confirmed it. */
   readonly findings: readonly (Moment & { readonly title: string })[];
   readonly end: Moment;
 }

@@ -1,6 +1,6 @@
 /**
- * Measures the order of trials as distinct findings over time, and over plays.
- * It reads each given history, and makes a quick run of each given target file, with `--beside` also in another build.
+ * Measures how early a run makes its findings, in time and in plays. It takes histories, and target files, for which it
+ * makes a quick run. `--beside` repeats that run with another build.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";

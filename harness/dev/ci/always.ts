@@ -29,7 +29,9 @@ interface Twins {
   readonly correct: string;
 }
 
-/** A broken and a correct service for each part of the choice of trials. */
+/**
+ * For each way of choosing trials, two live tests that CI always runs: one on a broken service, one on a correct one.
+ */
 export const TWINS: Readonly<Record<string, Twins>> = {
   ...Object.fromEntries(
     SITUATION_IDS.map((id) => [

@@ -14,7 +14,7 @@ const OTHER_STEPS_SECONDS = 680;
 /** The worker time for the files without a cost, and for the imports of all files. */
 const FAST_FILES_SECONDS = 600;
 const WORKERS = 3;
-/** A run that these figures put at 38 minutes has taken 48. */
+/** How much longer CI takes than the recorded costs predict. One run took 48 minutes, where they predicted 38. */
 const SLOWER_TIMES = 1.28;
 
 const costs = readCosts(PROJECT);
@@ -31,7 +31,7 @@ function scheduleOf(some: TestCosts, firstSeed = 0) {
   }));
 }
 
-/** A new test has no cost yet, so its name is only in its file. */
+/** Whether a test exists. It also searches the file, because a new test has no recorded cost yet. */
 function hasTest(path: string, words: string): boolean {
   const texts = [...Object.keys(costs[path] ?? {}), readFileSync(join(PROJECT, path), "utf8")];
   return texts.some((text) => text.includes(words));

@@ -10,7 +10,9 @@ import { sumOf, type TestCosts } from "./test-costs.ts";
 /** The full names of the tests that a run leaves out, by the path of the built file. */
 export type LeftOut = ReadonlyMap<string, readonly string[]>;
 
-/** More turns make a run shorter, and leave each test out for longer. The engine of journeys changes most often. */
+/**
+ * A slow test runs in one of this many CI runs. Tests of the journey engine run more often, because it changes most.
+ */
 export const TURNS = { engine: 10, rest: 40 };
 
 export function turnsOf(path: string): number {

@@ -23,7 +23,7 @@ export interface Mutant {
   readonly missed?: string | undefined;
   /** For a mutant in another style: the mutant before that rewrite. */
   readonly original?: Mutant;
-  /** The same mutant without the rewrites that may hide a defect. Its failed cells must get no tick here. */
+  /** The same mutant without the rewrites that may hide a defect. A cell that fails there must not get a tick here. */
   readonly unhidden?: Mutant;
   /** The seed of its style, which is also that of its run. */
   readonly seed?: number;

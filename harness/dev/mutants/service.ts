@@ -14,7 +14,7 @@ const SERVICES = join(PROJECT, "harness", "dev", "mutants", "services");
 const TEXTS = z.record(z.string(), z.string());
 const WORDS = z.array(z.string()).default([]);
 
-/** The rewrites that a service spells out, because they depend on what its routes and numbers mean. */
+/** Rewrites that each service defines itself, because they depend on the meaning of its routes and numbers. */
 export const SCALES = ["more-routes", "smaller-amounts", "larger-limits"] as const;
 
 /** README.md explains each key. */

@@ -99,7 +99,7 @@ export function judgementOf(output: string): Judgement {
   const verdict = VERDICTS[/^(PASS|SKIP|FAIL|INCONCLUSIVE) /m.exec(output)?.[1] ?? ""];
   if (verdict)
     return { verdict, line: lineOf(output, verdict === "fail" ? /^✗.*/m : /^(question:|inconclusive|PASS).*/m) };
-  // A statement outside its transaction may wait for the lock of that transaction.
+  // A mutant is invalid if its own test fails or hangs, as when a moved statement waits for its transaction's lock.
   const [assertion] = /(?:Assertion|Timeout)Error.*|the test of the journey \S+ hangs/.exec(output) ?? [];
   return assertion
     ? { verdict: "invalid", line: assertion }

@@ -1,4 +1,4 @@
-/** Lets the real choice of pauses race two simulated handlers. Only the plays are stand-ins. */
+/** Races two simulated handlers at the pauses that the real planner chooses. Only the plays are simulated. */
 
 import { candidateIdOf, type PlannedTrial } from "../../journeys/plans/planned-trial.ts";
 import type { ObservedStep } from "../../journeys/plans/route-plans.ts";

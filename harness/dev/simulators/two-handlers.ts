@@ -17,7 +17,7 @@ type Rows = Readonly<Record<string, readonly string[]>>;
 interface Progress {
   readonly at: number;
   readonly seen: string;
-  /** The rows that the handler has locked, with its own changes. */
+  /** The rows that the handler has locked, including its uncommitted changes. */
   readonly locked: Rows;
 }
 
@@ -42,13 +42,13 @@ export function paused(pair: Pair, who: Who, index: number): State {
   return advance(pair, advance(pair, START, who, index), otherOf(who));
 }
 
-/** Lets both run in turns until they end or deadlock. */
+/** Runs both handlers alternately, until they end or deadlock. */
 export function finish(pair: Pair, state: State, who: Who): State {
   const next = advance(pair, advance(pair, state, who), otherOf(who));
   return next === state ? state : finish(pair, next, who);
 }
 
-/** Whether both have ended, and left what neither order leaves. */
+/** Whether both handlers have ended with rows that neither sequential order produces. */
 export function isWrong(pair: Pair, { handlers, rows }: State): boolean {
   const textOf = (some: Rows): string => JSON.stringify(Object.entries(some).sort());
   const hasEnded = handlers.every(({ at }, who) => at === pair[who]?.length);

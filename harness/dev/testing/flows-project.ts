@@ -1,6 +1,7 @@
 /**
- * A service whose requests run one at a time, so only whole flows can race. Unless FIXED is set, four flows trust
- * their early step. Each has another kind of repair. The edits of a page are always correct.
+ * A service that handles one request at a time, so only whole flows of requests can race. Unless FIXED is set, four
+ * flows rely on an outdated check of an earlier request, and each needs another kind of repair. The flow that edits a
+ * page is always correct.
  */
 
 const SERVER = `import { createServer } from "node:http";

@@ -1,4 +1,4 @@
-/** A service whose defects a short list of trials misses. `BROKEN=1` switches them on. */
+/** A service with defects that only a complete list of trials finds. `BROKEN=1` switches them on. */
 import { type Call, query, type Routes, refusal, serve, transaction } from "./studio-kit.ts";
 
 const isBroken = process.env["BROKEN"] === "1";
@@ -24,7 +24,7 @@ const routes: Routes = {
   "PUT /boats/:id/name": edit("name"),
   "PUT /boats/:id/flag": edit("flag"),
   "PUT /boats/:id/colour": edit("colour"),
-  // Without its lock, a boat both departs and is scrapped. The two routes write no common row.
+  // Without the lock, a boat can both depart and be scrapped. The two routes write no common row.
   "POST /boats/:id/depart": ({ id }) =>
     transaction(async (sql) => {
       if (!isBroken) await sql("select from boats where id = $1 for update", id);
@@ -37,14 +37,14 @@ const routes: Routes = {
       if (!boat || (await sql("select boat from departures where boat = $1", id))) throw refusal(409);
       await sql("insert into scrap values ($1, 900)", id);
     }),
-  // The check for the only berth is inside the write.
+  // Only one berth exists. The write itself contains the check that it is free.
   "POST /berths": async ({ key }) => {
     const insert = "insert into berths select $1, 300 where not exists (select from berths) on conflict do nothing";
     if (isBroken) await query(insert, key);
     else await transaction((sql) => sql("select pg_advisory_xact_lock(2)").then(() => sql(insert, key)));
     if (!(await query("select cents from berths where owner = $1", key))) throw refusal(409);
   },
-  // One of many reads ignores its error, so the commit rolls back.
+  // The handler ignores the error of one of its many reads, so its commit rolls back.
   "PUT /boats/:id/fuel": ({ id, body }) =>
     transaction(async (sql) => {
       await sql("update boats set fuel = $2 where id = $1", id, body["amount"]);

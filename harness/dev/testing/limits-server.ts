@@ -1,6 +1,7 @@
 /**
- * Each route checks a distant limit of another shape without a lock. With `FIXED`, each takes that lock.
- * `/tickets`, `/units`, and `/stages` are always correct. They would fail if one of their numbers were edited alone.
+ * A service whose routes each check another kind of large limit without a lock. With `FIXED`, each takes the lock.
+ * `/tickets`, `/units`, and `/stages` are always correct, but would look broken if an experiment edited only one of
+ * their related numbers.
  */
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
@@ -12,7 +13,7 @@ pool.on("connect", (client) => client.on("error", () => {}));
 const hasBudget =
   "select from budgets where cap >= $amount + (select coalesce(sum(cost), 0) from trips) + (select coalesce(sum(cost), 0) from meals)";
 
-/** A request is refused at the first statement that finds no row. */
+/** The statements of each route. The service refuses a request at the first statement that finds no row. */
 const routes: Record<string, readonly string[]> = {
   "/licences": [
     "select from teams t join firms f on f.id = t.firm join plans p on p.id = f.plan where used < quota",

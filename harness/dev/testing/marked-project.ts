@@ -1,7 +1,7 @@
 /**
- * Runs the selection of `--since` on files in memory. Comments give the coverage: `@pay,start` in a function says that
- * it ran for `POST /pay`, and at the start. In Python, the comment ends the first line of the function.
- * The comments `sent reads` and `sent writes orders` say what a line has sent.
+ * Runs the route selection of `--since` on files in memory. Comments in those files supply the coverage: `@pay,start`
+ * in a function says that it ran for `POST /pay`, and at startup. In Python, the comment ends the function's first
+ * line. The comments `sent reads` and `sent writes orders` say which statements a line has sent.
  */
 import { routeSelector } from "../../changes/select-routes.ts";
 import type {
@@ -16,19 +16,23 @@ import type {
 import type { ServiceRoute } from "../../model/target/service-routes.ts";
 
 type Files = Readonly<Record<string, string>>;
-/** A pair replaces a text of the file, a text replaces the file, and null deletes it. */
+/**
+ * The change of each file: a pair `[old, new]` replaces a text in it, a string replaces it whole, and null deletes it.
+ */
 export type Edits = Readonly<Record<string, string | readonly [string, string] | null>>;
 
 export interface MarkedProject {
   readonly files: Files;
   /** For each route of the test, the table that it writes and then those that it reads. */
   readonly routes: Readonly<Record<string, readonly string[]>>;
-  /** The service loads all other code. */
+  /** Matches the files that the service does not load. It loads all others. */
   readonly unloaded: RegExp;
   readonly coverage?: Partial<Coverage>;
 }
 
-/** Such as `pay ship`. `all` means all routes, and `no start` that no service has to start. */
+/**
+ * Returns the routes that the edits select, such as `pay ship` or `all`. `no start` means that no service must start.
+ */
 export function selectedAfter(project: MarkedProject, edits: Edits): string {
   const selection = selectionAfter(project, edits);
   if (selection === undefined) return "no start";
@@ -42,7 +46,7 @@ export function selectionAfter(project: MarkedProject, edits: Edits): Selection 
   return since.selectRoutes?.(recording).selection;
 }
 
-/** The added blocks that may write, and that never ran. A new call has run if its line has the comment `ran`. */
+/** Lists the added blocks that may write but never ran. A comment `ran` on a line marks its new calls as having run. */
 export function unrunAfter(
   project: MarkedProject,
   edits: Edits,

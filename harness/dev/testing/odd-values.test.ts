@@ -1,4 +1,4 @@
-/** No value of a service may crash a reporter. `ODD_RUNS=300` searches for longer. */
+/** Checks that no unusual value from a service crashes a reporter. `ODD_RUNS=300` tries more values. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
@@ -53,7 +53,7 @@ async function eventsOf(folder: string): Promise<readonly unknown[]> {
   return JSON.parse(`[${bytes.toString().trim().split("\n")}]`);
 }
 
-/** Resolves to the page. */
+/** Writes the report of these events in each format, and resolves to the HTML page. */
 async function reportInEachFormat(events: readonly unknown[]): Promise<string> {
   const text = events.map((one) => `${JSON.stringify(one)}\n`).join("");
   const path = join(await temporaryFiles({ "history.ndjson": text }), "history.ndjson");

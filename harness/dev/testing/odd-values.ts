@@ -8,15 +8,15 @@ const TEXTS = [
   "</script><x-odd>", "`|`", "\u0000\u001b[2J\r\n", "\ud800", "👩‍👩‍👧 é\u202e", "0000-00-00 00:00:00", "x ".repeat(1_500),
 ];
 const NUMBERS = [0, -1, 0.1 + 0.2, 1e-9, 2 ** 31, 1e21];
-/** A name is never empty. */
+/** Unusual names to try. The empty string is not among them, because a name is never empty. */
 const NAMES = ["__proto__", "constructor", "toString", "a(b[*", "a.b/c d", "%", "$&", "<x-odd>", "7", "注文\\"];
 
 export interface OddPlaces {
-  /** Each pattern matches the path of a value, in which `*` stands for an index. */
+  /** Matches the paths of the values that may be replaced. In a path, `*` stands for an array index. */
   readonly values: RegExp;
-  /** These values may also be null, which is how JSON stores NaN and Infinity. */
+  /** Matches the paths of values that may also become null, which is how JSON stores NaN and Infinity. */
   readonly nulls?: RegExp;
-  /** The words of these values and paths are names, which change everywhere at once. */
+  /** Matches the paths at which names occur, such as those of tables. A renamed name changes at all of them. */
   readonly names?: RegExp;
 }
 
@@ -50,7 +50,7 @@ export function oddities(data: unknown, { values, names }: OddPlaces): fc.Arbitr
   });
 }
 
-/** A name changes in the keys below `values`, and in the texts at `values` and `names`. */
+/** Returns a copy of the data with unusual values and names. It renames in both keys and strings. */
 export function withOddity<Data>(data: Data, { edits, renamed }: Oddity, { values, nulls, names }: OddPlaces): Data {
   const rename = (text: string): string =>
     renamed.reduce((rest, [from, to]) => rest.replace(new RegExp(`\\b${from}\\b`, "g"), () => to), text);

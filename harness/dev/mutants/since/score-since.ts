@@ -1,6 +1,6 @@
 /**
- * Scores the selection of `run --since`. The correct service is a commit, and each mutant is an uncommitted change.
- * A mutant escapes if only the whole run fails.
+ * Scores the route selection of `run --since`. The correct service is committed, and each mutant is an uncommitted
+ * change. A mutant escapes if a whole run fails, but a run with `--since` does not.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
@@ -29,7 +29,7 @@ export const SINCE_SERVICES = [
 
 const IGNORED = ["node_modules", ".venv", "__pycache__", "reports", ".idemproof"];
 
-/** The harmful mutants, without harmless changes, which would select further routes. */
+/** Lists the names of the harmful mutants. It adds no harmless changes, because those would select further routes. */
 export function sinceNames(services: readonly Service[], random: Random): readonly string[] {
   const names = services.flatMap(({ name, mutations, harmless, unrelated, missed }) =>
     mutations.flatMap(({ id }) => (harmless[id] || unrelated[id] || missed[id] ? [] : `${name}/${id}`)),

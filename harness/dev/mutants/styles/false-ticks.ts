@@ -1,4 +1,7 @@
-/** A run may fail for another reason, so its verdict cannot show that a rewrite has hidden a defect. Its cells can. */
+/**
+ * Finds out whether a rewrite has hidden a defect. It compares cells, because the run may still fail for another
+ * reason.
+ */
 import type { CellState } from "../../../model/run/scorecard.ts";
 import type { Report } from "../../../report/report.ts";
 
@@ -11,7 +14,7 @@ export function cellsIn({ routes = [] }: Pick<Report, "routes">): Cells {
   );
 }
 
-/** Lists the cells that failed before a rewrite, and after it have a tick or are said to be impossible. */
+/** Lists the cells that failed before a rewrite, but have a tick or count as impossible after it. */
 export function falseTicks(before: Cells, after: Cells): readonly string[] {
   return [...after]
     .filter(([cell, state]) => before.get(cell) === "fail" && (state === "pass" || state === "impossible"))

@@ -1,8 +1,8 @@
-/** Lets a service read the same rows, with the same locks, through a view or a common table expression. */
+/** Rewrites a service so that it reads through a view or a common table expression, with the same rows and locks. */
 
-/** The one string that creates all tables, under a lock that replicas share. */
+/** Matches the string that creates all tables. It begins with an advisory lock, because replicas start together. */
 const SCHEMA = /(?<=`)\s*select pg_advisory_xact_lock\(1\);[^`]*/;
-/** A whole string that reads from one table. */
+/** Matches a string literal that is a `select` from a single table. */
 const READ = /(["`])(select [\w*, ]+ from (?:\w+|\$\{\w+\}))( where (?:(?!\1).)*)\1/g;
 
 export const OTHER_SQL = [throughViews, throughCtes] as const;

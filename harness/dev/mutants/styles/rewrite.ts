@@ -30,7 +30,7 @@ const SHARES = {
 };
 type Rewrite = keyof typeof SHARES;
 
-/** These leave a defect in place, but put more candidates or more work before it. */
+/** The rewrites that may hide a defect. They keep the defect, but add candidates or work that come before it. */
 const HIDING: readonly string[] = [...SCALES, "other-sql"];
 
 /** Every third mutant of a service is harmless. */

@@ -1,21 +1,23 @@
-/** Lets real plays talk to a function, which stands for a service with its stores. */
+/** Runs real plays against a function that simulates a service with its stores. */
 
 import type { ObservedStep } from "../../../journeys/plans/route-plans.ts";
 import type { Breakpoint } from "../../../journeys/play/gate/breakpoints.ts";
 import { tableOf } from "../../../model/run/table-state.ts";
 import { sketchedHandler } from "../../testing/handler-sketch.ts";
 
-/** Gives the status and the steps of a request, such as `201 select keys`. `nth` counts from the last restore. */
+/**
+ * Returns a request's status and steps, such as `201 select keys`. `nth` numbers the requests since the last restore.
+ */
 export type Serve = (now: { ageMs: number; nth: number }) => string;
 
-/** Adds the verb `lookup` to a sketched handler. */
+/** Parses steps as `sketchedHandler` does, and also accepts the verb `lookup`. */
 export function stepsOf(text: string): readonly ObservedStep[] {
   return (text ? sketchedHandler(text).points : []).map((one) =>
     one.at.statement?.name.startsWith("lookup") ? { ...one, at: { ...one.at, kind: "lookup" } } : one,
   );
 }
 
-/** Reads a text such as `insert orders, call bank amount`. A third word names a cell. Reads and commits change nothing. */
+/** Parses a text such as `insert orders, call bank amount` into changes. An optional third word names a column. */
 export function changesOf(text: string) {
   return [...text.matchAll(/(insert|update|delete|call) ([^ ,]+) ?(\w*)/g)].map(([, kind, place, cell]) => ({
     kind,

@@ -12,7 +12,7 @@ const UUID = "3f2b8c1e-7a4d-4e9b-9c55-0d1e2f3a4b5c";
 
 type Job = Sketch & { row?: object; sent?: readonly object[]; status?: number; oldId?: string };
 
-/** Its request queues `row`, and its job then makes the calls in `sent`. */
+/** Builds a route whose request queues `row` as a job. That job then makes the calls in `sent`. */
 function routeOf(name: string, { row, sent = [{}], status = 202, oldId = "0", ...sketch }: Job = {}) {
   const [jobs, calls] = [[] as Record<string, string>[], [] as object[]];
   const users = tableOf([{ id: oldId }], ["id"]);

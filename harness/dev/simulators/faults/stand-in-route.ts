@@ -12,7 +12,7 @@ import { sketchedRequests } from "../../testing/recording-sketch.ts";
 import { VirtualTime } from "../schedule/virtual-time.ts";
 import { changesOf, responseOf, type Serve, scriptedService, stepsOf } from "./scripted-service.ts";
 
-/** Each of these overrides members of the object with its name. `play` and `review` are the result of each trial. */
+/** The parts of the simulated route whose members a test can override. `play` and `review` are each trial's result. */
 type Part =
   | "request"
   | "run"
@@ -46,7 +46,7 @@ export const RUNS_AGAIN = { facts: { repeat: { effect: "runs-again" } } };
 
 type FlatStep = Partial<HandlerFault> & { do: string; member?: string; members?: readonly string[]; fault?: object };
 
-/** Spells out each step of a plan with all of its options. */
+/** Formats a plan as one line, with each step and all of its options. */
 function lineOf({ steps, expects, patienceMs, start }: PlannedTrial): string {
   const optionsOf = (all: object) =>
     Object.entries(all).flatMap(([key, value]) =>
@@ -161,7 +161,7 @@ export function standInRoute(sketch: Sketch, situation = "") {
   return { route: { request, run, contract, all: [request, other] } as unknown as JourneyRoute, played, gaps };
 }
 
-/** Lists the played trials, with `?` after a guess. The other candidates follow, each after its rule or its kind of gap. */
+/** Runs a phase, and lists its played trials (`?` marks a guess). Each other candidate follows with its rule or gap. */
 export async function playPhase(title: string, sketch: Sketch) {
   const phase = PHASES.find((one) => one.title === title);
   if (!phase) throw new Error(`no phase is called ${title}`);

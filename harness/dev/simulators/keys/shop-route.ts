@@ -1,4 +1,4 @@
-/** A route whose clean plays go to the shop in memory, and whose trials are only written down. */
+/** A route whose clean plays go to the in-memory shop. Its trials are only listed, not played. */
 
 import { isDeepStrictEqual } from "node:util";
 import { fieldsOf } from "../../../actions/request/exact-request.ts";
@@ -16,9 +16,9 @@ import { ID_PADDING, recordingOn, type Shop, type Sketch, serve } from "./shop.t
 export const KEY = "key-of-the-route";
 export const PAY = { path: "/pay", key: KEY };
 
-/** The objects overrule the parts of the route that have their names. */
+/** The options of a simulated route. `request`, `facts`, and the other objects override those parts of the route. */
 export interface Setting extends Shop {
-  /** The route is the first request with `KEY`, or else the first one. */
+  /** The requests of the test. The route under test is the first request that has `KEY`, or else the first request. */
   readonly test?: readonly Sketch[];
   readonly request?: Partial<JourneyRequest>;
   readonly contract?: object;
@@ -101,7 +101,7 @@ function playsOn(setting: Setting, main: JourneyRequest) {
   };
 }
 
-/** Names a request by the values in which it differs from the recorded one, which is `A`. */
+/** Describes a request by the values in which it differs from the recorded request, which is called `A`. */
 function wordsOf(sent: JourneyRequest, recorded: JourneyRequest): string {
   const partsOf = ({ request }: JourneyRequest): Record<string, string | undefined> => ({
     user: request.headers["authorization"]?.replace("Bearer ", ""),
@@ -151,8 +151,8 @@ export function shopRoute(setting: Setting) {
 }
 
 /**
- * Lists the trials of a phase, and then its other candidates. `variation A, amount=6 → 1|2` sends the recorded request and
- * one with another amount, and may end as a baseline of one or of two requests does.
+ * Lists the trials of a phase, and then its other candidates. For example, `variation A, amount=6 → 1|2` sends the
+ * recorded request and one with another amount. It must end like one or like two clean requests.
  */
 export async function candidatesOf(phase: Phase, setting: Setting): Promise<readonly string[]> {
   const { route, tried } = shopRoute(setting);

@@ -11,16 +11,16 @@ type Cells = Readonly<Record<string, unknown>>;
 
 export interface Call extends Pick<HttpRequest, "path" | "headers"> {
   readonly body: Cells;
-  /** The owner of a session, or a fixed token without its digits. */
+  /** The user who owns the session, or the text of a fixed token without its digits. */
   readonly user: string;
   readonly key: string | undefined;
   has(place: string, cells?: Cells): boolean;
 }
 
 export interface Shop {
-  /** Gives the row of a payment, or a status without an effect. By default, it stores the body. */
+  /** Returns the row that a payment stores, or an error status. By default, a payment stores its body. */
   pay?(call: Call): Cells | number;
-  /** What makes a request a repeat. By default, that is its user and its key. */
+  /** Returns the value by which the shop recognises a repeat. By default, that is the user and the key. */
   identify?(call: Call): unknown;
   /** The status for a repeat with another body. */
   readonly onMismatch?: number;

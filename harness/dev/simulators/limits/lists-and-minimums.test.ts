@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { tryLastAllowed, tryOtherObjects } from "../../../journeys/trials/columns/races/limit-trials.ts";
 import { type Call, KEY, QUICK, racesOf, routeIn, type World } from "./route.ts";
 
-/** Three of the 20 seeded admins must stay. */
+/** Builds a team with 20 seeded admins, of whom `least` must remain. */
 function team(cells: { role: string } | undefined, least = 3): World {
   const join: Call = {
     path: "/members",
@@ -58,7 +58,7 @@ test.for<[string, (names: string[]) => string, (text: string) => string[]]>([
     handle,
   };
   const { route, tried } = routeIn({ seed: { posts: [{ tags: write([]) }] }, calls: [call] });
-  // The real judge may not take another text in one cell for a second effect.
+  // Simulate a judge that does not count a changed text in one cell as a second effect.
   Object.assign(route.run.judge, { runsAgain: () => false });
   await tryLastAllowed(route, QUICK, [route]);
   expect([...new Set(tried.map(({ story }) => story))]).toEqual([

@@ -11,7 +11,7 @@ interface Case extends Partial<World> {
   readonly isQuick?: boolean;
 }
 
-/** A is the last allowed request, and B the next one. */
+/** Lists the races at a limit. In each of them, A is the last allowed request, and B is the next request. */
 async function trialsOf({ limit, call, balance = 20, isQuick = true, ...world }: Case) {
   const calls = [{ path: "/pay", key: KEY, body: { amount: 10 }, ...payment(), ...call }];
   const { route, tried, unplayed } = routeIn({ seed: { wallets: [{ balance }] }, calls, ...world });

@@ -6,7 +6,9 @@ import type { JourneyRoute } from "../../../journeys/trials/journey-route.ts";
 import { type Call, routeIn, type World } from "./route.ts";
 import type { Store } from "./service.ts";
 
-/** Adds its amount to each of these columns of one row, unless that exceeds the column's cap. */
+/**
+ * Builds a request that adds its amount to several columns of one row. It is refused if that exceeds a column's cap.
+ */
 function spend(path: string, caps: Record<string, number>, { amount = 10, max = 10, refusal = 403 } = {}): Call {
   const sites = Object.entries(caps).map(([column, cap]) => [`usage.${column}`, cap] as const);
   return {

@@ -1,4 +1,4 @@
-/** Records requests to a service in memory, and gives the last one a route. Its trials are listed, and not played. */
+/** Records requests to an in-memory service, and builds a route for the last one. Its trials are listed, not played. */
 
 import { isDeepStrictEqual } from "node:util";
 import { bodyTextOf } from "../../../actions/request/exact-request.ts";
@@ -21,7 +21,7 @@ export interface World {
   readonly runsAgain?: boolean;
   readonly restarts?: boolean;
   readonly failedFamily?: string;
-  /** What the store does with an edit. */
+  /** Decides how the store reacts when an experiment edits its rows. */
   edit?(wanted: Checkpoint): "written" | "refused" | "skipped";
   brokenRules?(store: Store): readonly string[];
 }
@@ -29,7 +29,7 @@ export interface World {
 export const KEY = "key-of-the-test";
 export const QUICK = { isQuick: true } as Extent;
 
-/** The table `logs` is a record, and a worker polls `jobs`. */
+/** Builds the route. In its service, the table `logs` counts as a log, and a worker polls the table `jobs`. */
 export function routeIn(world: World) {
   const store = new Store(world.seed ?? {});
   const sketches = sketchedRequests(world.calls);

@@ -10,7 +10,7 @@ type Cells = Readonly<Record<string, string | number>>;
 export type Seed = Readonly<Record<string, readonly Cells[]>>;
 
 export interface Endpoint {
-  /** Statements that each end with their table, such as `select sum(amount) from bills, insert bills, commit bills`. */
+  /** The handler's statements. Each ends with its table, as in `select sum(amount) from bills, insert bills`. */
   readonly sql: string;
   /** `id` is the number in the path. Returns the body of a success, or a status. */
   handle(store: Store, input: { id: number; amount: number; name: string }): object | number;
@@ -42,7 +42,7 @@ export class Store {
     return {};
   }
 
-  /** Without `cells`, it deletes the row. */
+  /** Replaces a row, or deletes it if `cells` is absent. */
   replace(place: string, id: number, cells?: Row) {
     const old = this.#table(place).rows.get(String(id)) ?? {};
     this.#write(place, [old], ...(cells ? [{ ...old, ...cells }] : []));
@@ -90,7 +90,7 @@ export function stepsOf(sql: string): readonly ObservedStep[] {
   return points.map((one, at) => ({ ...one, at: { ...one.at, statement: { name: names[at] ?? "", nth: 1 } } }));
 }
 
-/** Takes the amount from a balance. `max` is the largest amount of one request. */
+/** Builds an endpoint that subtracts the amount from a balance. `max` is the largest amount that it accepts. */
 export function payment({ refusal = 402, max = Infinity } = {}): Endpoint {
   return {
     sql: "select wallets, update wallets, commit wallets",

@@ -3,7 +3,7 @@ import { bodyTextOf } from "../../../actions/request/exact-request.ts";
 import { distinctSiblingsOf, secondOperationsOf } from "../../../journeys/trials/experiments/requests/siblings.ts";
 import { type Call, KEY, routeIn } from "./route.ts";
 
-/** Invites each name once. */
+/** Builds a request that invites a name, and that is refused if the name is already invited. */
 const invite = (refusal = 409): Call => ({
   path: "/invite",
   token: "token-of-ann",

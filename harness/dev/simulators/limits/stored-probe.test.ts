@@ -9,7 +9,7 @@ import { rowsOf } from "../../../model/run/table-state.ts";
 import { type Call, routeIn, type World } from "./route.ts";
 import { type Endpoint, payment, type Store, stepsOf } from "./service.ts";
 
-/** Two users send the same request, after `world.calls`. */
+/** Runs the probe on a test that sends `world.calls`, and then the same request for each of two users. */
 async function probed(endpoint: Endpoint, world: Partial<World> = {}) {
   const two = ["/users/1/pay", "/users/2/pay"].map((path) => ({ path, body: { amount: 10 }, ...endpoint }));
   const made = routeIn({

@@ -99,7 +99,9 @@ test("only records, ignored and varying writes, and side tables of other request
   ]);
 });
 
-/** Each object is a row of `a`, with the cells that the request has changed from 5. */
+/**
+ * Builds a request with these steps. Each object in `written` has the new cells of one row of `a`; all were 5 before.
+ */
 function writerOf(text: string, ...written: object[]) {
   const [steps, before] = [sketchedHandler(text).points, { n: "5", m: "5" }];
   const rows = written.map((cells, id) => ({ place: "a", id, before, after: { ...before, ...cells } }));

@@ -10,7 +10,7 @@ import { extentOf, type StandIn, standIn } from "./stand-in-route.ts";
 const SETUP = { name: "B", anchor: "A", action: "A", prerequisites: [] };
 const AIMED = { ...SETUP, aim: { from: { place: "a", nth: 0 }, to: { place: "a", nth: 1 } } };
 
-/** Without a handler of its own, B is a copy of A. */
+/** Builds two requests A and B from their handlers. Without `theirs`, B has the same handler as A. */
 function twoOf(ours: string, theirs?: string, more: Partial<Script> = {}) {
   const route = standIn([script("A", ours), script(theirs ? "B" : "A", theirs ?? ours, more)]);
   join(route, { ...(route.all[1] as JourneyRequest), name: "B", ...(!theirs && { response: route.request.response }) });

@@ -142,7 +142,7 @@ test.for<[string, Script[], Record<string, string>, string]>([
     "open, 1 between",
   ],
 ])("a rival that %s", async ([, later, handlers, expected]) => {
-  // The answer keeps copies of the anchor out of the setups.
+  // Mark A as `untested`, so that no setup sends a copy of it.
   const route = standIn([
     script("A", `select b, select log, ${move("a", "new", "new+")}`, { answer: "untested" }),
     ...later,

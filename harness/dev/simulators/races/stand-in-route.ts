@@ -1,4 +1,4 @@
-/** Routes whose clean plays and setups run on a scripted service. Their trials are only written down. */
+/** Routes whose clean plays and setups run on a scripted service. Their trials are only listed, not played. */
 import { candidateIdOf, type PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
 import { CandidateLog } from "../../../journeys/play/candidate-log.ts";
 import type { Start } from "../../../journeys/play/clean/clean-plays.ts";
@@ -22,7 +22,7 @@ export const extentOf = (isQuick: boolean): Extent => ({
   },
 });
 
-/** Returns the route of the script at this index. The table `log` is a record. */
+/** Builds a route for each script, and returns the one at index `at`. The table `log` counts as a log. */
 export function standIn(scripts: readonly Script[], at = 0): StandIn {
   const [service, routes] = [new ScriptedService(scripts), [] as StandIn[]];
   for (const request of service.all) {
@@ -59,7 +59,7 @@ export function openOf({ run }: JourneyRoute) {
   );
 }
 
-/** One line for each request or job that was paused for another one, and for each sequence. */
+/** Lists the played trials, one line each, such as `A waits for B`. It leaves out bursts. */
 export function racesOf({ played }: StandIn): readonly string[] {
   const lines = played.flatMap(({ kind, words, steps: [step] }) => {
     if (step?.do !== "overtake") return kind === "at-once" ? [] : words;

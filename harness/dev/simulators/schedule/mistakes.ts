@@ -1,4 +1,4 @@
-/** What a schedule must never do. Each function lists the trials that it has treated wrongly. */
+/** The invariants of the scheduler. Each function lists the trials for which a simulation has broken its invariant. */
 
 import { CELLS, PHASES } from "../../../journeys/trials/columns/list.ts";
 import { REPEATS } from "../../../journeys/trials/columns/retry/phases.ts";
@@ -9,20 +9,22 @@ import { routeName, type WorldTrial } from "./world.ts";
 
 export type Mistakes = (simulation: Simulation) => readonly string[];
 
-/** A trial did not run, or was only refused, and no candidate of its cell is open. */
+/** Finds trials that never ran or were only refused, although their cell has no open candidate. */
 export const falseTicks = ofTrials(
   "has a false tick",
   (all, trial) => playsOf(all, trial) === 0 && gapsOf(all, trial).length === 0,
 );
 
-/** An option leaves a phase out. It must then be open under its title, play nothing, and let the run pass. */
+/** If an option excludes a phase, the phase must play nothing, stay open under its title, and not block a pass. */
 export const wronglyLeftOut = ofTrials(
   "is not left out as the options say",
   (all, trial) =>
     isLeftOut(all, trial) && (playsOf(all, trial) > 0 || !hasGap(all, trial, trial.phase.title, "limit", "listed")),
 );
 
-/** Only kills may stay open, and only if a session has ended. A missed breakpoint must keep the run from passing. */
+/**
+ * Finds trials that should have run. Kills may stay open if a session has ended. A missed breakpoint must block a pass.
+ */
 export const unplayed = ofTrials("was not played", (all, trial) => {
   const mayEndSession = all.world.restartEndsSessions || all.world.tokensMs.some(Number.isFinite);
   const isExcused = trial.phase.restarts && mayEndSession && hasGap(all, trial, trial.phase.title, "limit");
@@ -66,20 +68,20 @@ export const tooEarly = ofTrials("ran before a trial that it must follow", (all,
     return [REPEATS, phase.after, simpler].flat().includes(other.title);
   };
   const first = all.log.findIndex((one) => one.trial === trial);
-  // The later phases of its own cell do not wait for a postponed confirmation.
+  // Ignore postponed confirmations in the same cell, because the cell's later phases do not wait for them.
   const later = all.log
     .slice(first)
     .filter((one) => !(isPostponable(one) && one.trial?.phase.situation === phase.situation));
   return first >= 0 && later.some((one) => one.trial && mustFollow(one.trial));
 });
 
-/** Holds for one environment with much work, and without minor routes. */
+/** Finds trials that ran before a more urgent one. Use it only with one environment, much work, and no minor routes. */
 export const overtaken: Mistakes = ({ log }) => {
   const plays = log.flatMap(({ trial, isSecondPlay }) => (trial && !isSecondPlay ? trial : []));
   const stageOf = ({ phase, isOfOpening }: WorldTrial): number =>
     phase.title === REPEATS ? 0 : isOfOpening ? 1 : phase.restarts || phase.title.includes("states") ? 3 : 2;
   return plays.flatMap((one, at) => {
-    // Later turns of the opening races compete with the rest.
+    // After their first turn, the races of the opening are no more urgent than ordinary trials.
     const isLaterRace =
       one.phase.situation === "races" &&
       plays.slice(0, at).some(({ phase, route }) => phase === one.phase && route === one.route);
@@ -92,7 +94,7 @@ function isPostponable({ trial, isSecondPlay }: Simulation["log"][number]): bool
   return isSecondPlay === true && trial?.outcome === "minor" && trial.phase.mayPostpone === true;
 }
 
-/** Other work, or the end of the run, would erase the late write of an error. */
+/** Finds errors that no wait for late writes followed. Other work, or the end of the run, would erase such a write. */
 export const unawaited: Mistakes = ({ log }) =>
   log.flatMap(({ trial, environment }, at) => {
     if (!trial?.phase.awaitsLateWrites) return [];

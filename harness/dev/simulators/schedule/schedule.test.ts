@@ -22,7 +22,7 @@ import { momentMs, type World, worlds } from "./world.ts";
 const OF_ANY_RUN = [falseTicks, keptRefused, wronglyLeftOut, unplayed, needlesslyOpen, misplaced];
 const tokensMs = fc.array(fc.oneof(fc.constant(Infinity), momentMs), { minLength: 1, maxLength: 4 });
 
-/** A world is not shrunk, because that takes minutes. Each mistake names its trial. */
+/** Asserts that no generated world shows these mistakes. It skips fast-check's shrinking, which would take minutes. */
 function assertNone(mistakes: readonly Mistakes[], all: fc.Arbitrary<World>, numRuns: number): Promise<void> {
   const property = fc.asyncProperty(all, async (world) => {
     const simulation = await simulate(world);

@@ -1,4 +1,4 @@
-/** Runs the real rounds, agenda, turns, helpers, and control runs on the trials of a world, in virtual time. */
+/** Runs the real scheduler on the trials of a generated world, in virtual time. */
 
 import { randomOf } from "../../../core/random.ts";
 import type { RouteRun } from "../../../journeys/play/route-run.ts";
@@ -15,12 +15,12 @@ import { type Environment, environmentOf, routeIn, type Stage, standIn } from ".
 import { VirtualTime } from "./virtual-time.ts";
 import { routeName, trialsOf, type World } from "./world.ts";
 
-/** No world has this much work, so a longer run hangs. */
+/** A simulation that runs longer than this counts as hanging, because no generated world has so much work. */
 const HANGS_AFTER_MS = 1_500_000;
 
 export interface Simulation extends Stage {
   readonly agenda: Agenda;
-  /** Each route in each environment and recording. */
+  /** One run for each combination of route, environment, and recording. */
   readonly runs: RouteRun[];
 }
 
@@ -89,7 +89,7 @@ async function playJourney(simulation: Simulation): Promise<void> {
   await Promise.all([playFirst(), ...helpers]);
 }
 
-/** The token of a later recording does not expire. */
+/** Simulates the first environment. The first recording's token expires after `tokenMs`, and later tokens never do. */
 function journeyOf(simulation: Simulation, tokenMs: number): JourneyRun {
   const [{ agenda }, target] = [simulation, environmentOf(0)];
   const routes = new Map(recordedIn(simulation, target, tokenMs).map((one) => [one.run.name, one]));

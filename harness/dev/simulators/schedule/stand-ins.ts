@@ -1,4 +1,4 @@
-/** Stands in for a service, and for the code that plays one trial on it. `RouteRun` and all above it are real. */
+/** Simulates a service, and the code that plays one trial on it. `RouteRun` and the scheduler are real. */
 
 import type { Random } from "../../../core/random.ts";
 import { LATE_WRITE_MS, StrayWrites } from "../../../journeys/play/background/stray-writes.ts";
@@ -21,7 +21,7 @@ export interface Stage {
   readonly trials: ReadonlyMap<string, WorldTrial>;
   readonly time: VirtualTime;
   readonly random: Random;
-  /** Each play as it begins. An entry without a trial is a wait for late writes. */
+  /** One entry for each play, in the order in which they begin. An entry without a trial is a wait for late writes. */
   readonly log: { readonly environment: number; readonly trial?: WorldTrial; readonly isSecondPlay?: boolean }[];
 }
 
@@ -39,7 +39,7 @@ export function environmentOf(index: number) {
   };
 }
 
-/** Gives an object with only some members the type of the whole. A missing member fails the simulation when it is used. */
+/** Casts a partial object to its full type. If the code uses a missing member, the simulation fails. */
 export function standIn<Whole>(members: { readonly [Key in keyof Whole]?: unknown }): Whole {
   return members as Whole;
 }

@@ -3,7 +3,9 @@
 import { syncBuiltinESMExports } from "node:module";
 import timers from "node:timers/promises";
 
-/** The scheduler sleeps only to poll. Rarer polls keep a simulation short. */
+/**
+ * The scheduler sleeps only to poll. Its sleeps are stretched by this factor, so that a simulation needs fewer steps.
+ */
 const POLL_TIMES = 40;
 
 export class VirtualTime {
@@ -14,7 +16,7 @@ export class VirtualTime {
     return new Promise((wake) => this.#sleepers.push({ atMs: this.nowMs + ms, wake }));
   }
 
-  /** Resolves to false if the work has not ended by `limitMs`. It then sleeps for ever. */
+  /** Runs `work` in virtual time. Resolves to false if it has not ended by `limitMs`, and then abandons it. */
   async run(work: () => Promise<unknown>, limitMs: number): Promise<boolean> {
     const { setTimeout } = timers;
     const { now } = performance;

@@ -5,7 +5,10 @@ import { PHASES } from "../../../journeys/trials/columns/list.ts";
 import type { ListedPhase } from "../../../journeys/trials/columns/listed-phase.ts";
 import type { ScenarioChoice } from "../../../model/run/route-choice.ts";
 
-/** `unreached` never hits its breakpoint, and `unlucky` misses it once. `minor` loses a notification. */
+/**
+ * The result of a simulated trial. `unreached` never hits its breakpoint, and `unlucky` misses it once. `minor` loses a
+ * notification.
+ */
 type Outcome = "right" | "wrong" | "minor" | "unreached" | "unlucky";
 
 export interface WorldTrial {
@@ -17,7 +20,7 @@ export interface WorldTrial {
 }
 
 export interface World {
-  /** `isMinor`: it writes only logs. `trials` has the outcomes by the title of their phase. */
+  /** A route with `isMinor` writes only logs. `trials` maps the title of each phase to the outcomes of its trials. */
   readonly routes: readonly { readonly isMinor: boolean; readonly trials: Readonly<Record<string, Outcome[]>> }[];
   /** How long the token of the first recording works in each environment. The first entry is the first environment. */
   readonly tokensMs: readonly number[];
@@ -26,11 +29,11 @@ export interface World {
   readonly isQuick: boolean;
   readonly choice: Omit<ScenarioChoice, "headings"> | undefined;
   readonly budgetMs: number | undefined;
-  /** Decides how long each play takes, and whether its request takes effect. */
+  /** The random seed, which decides how long each play takes, and whether its request takes effect. */
   readonly seed: number;
 }
 
-/** How many of the first trials of a phase belong to its opening. */
+/** For each phase with an opening (its likeliest trials, which run early): how many trials the opening has. */
 const OPENINGS: Readonly<Record<string, number>> = { "held duplicates": 5, errors: 2, "races with other requests": 2 };
 
 const seldom = <Usual, Rare>(usual: Usual, rare: fc.Arbitrary<Rare>, weight = 3) =>
@@ -43,7 +46,7 @@ const scenarios = fc.subarray([...new Set(PHASES.flatMap((one) => one.scenarios 
 
 export const momentMs = fc.noBias(fc.nat(120_000));
 
-/** Nothing expires in these worlds, unless `more` says so. */
+/** Generates worlds in which no token, session, or budget ends. `more` overrides the generators of single fields. */
 export function worlds(more: { readonly [Key in keyof World]?: fc.Arbitrary<World[Key]> } = {}): fc.Arbitrary<World> {
   const trials = fc.record(Object.fromEntries(PHASES.map((one) => [one.title, outcomesOf(one)])));
   return fc.record<World>({

@@ -12,7 +12,7 @@ interface Setting extends Options {
   readonly supplies?: readonly string[];
 }
 
-/** Each way to send `pay` does what the plain one does. */
+/** Searches the states of a machine in which every variant of `pay` behaves like the plain request. */
 async function statesOf(machine: Machine, { limit, supplies = [], ...options }: Setting) {
   const [walker, { route }] = [walkerOn(machine, { actions: ["pay"], ...options }), shopRoute({})];
   const action = Object.assign(walker.kind.actions[0] as ObjectAction, { request: route.request });

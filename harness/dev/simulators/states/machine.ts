@@ -1,4 +1,4 @@
-/** A state machine that stands in for the walker, so that the search and the replay of lines need no service. */
+/** A state machine that replaces `Walker`, so that tests can search states and replay saved ones without a service. */
 
 import type { ObjectAction, ObjectKind } from "../../../journeys/trials/experiments/states/object-kinds.ts";
 import { searchOf } from "../../../journeys/trials/experiments/states/search.ts";
@@ -6,13 +6,13 @@ import type { Step } from "../../../journeys/trials/experiments/states/steps.ts"
 import type { Passage, Visit, Walker } from "../../../journeys/trials/experiments/states/walker.ts";
 import type { SavedState } from "../../../model/target/saved-state.ts";
 
-/** For each state, the actions that it accepts, with their next states. It begins in `new`. */
+/** Maps each state to the actions that it accepts, and each action to the next state. The first state is `new`. */
 export type Machine = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 export interface Options {
   readonly actions?: readonly string[];
   readonly saved?: readonly SavedState[];
-  /** Overrules what a step does. */
+  /** Lets a test override the result of a step. */
   readonly facts?: (step: Step, from: Visit) => Partial<Passage> | false;
 }
 

@@ -1,4 +1,4 @@
-/** The routes of one order, whose walker is a state machine, and whose trials are only written down. */
+/** The routes of one order, with a state machine in place of the service. Their trials are only listed, not played. */
 
 import type { PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
 import { objectKindsOf } from "../../../journeys/trials/experiments/states/object-kinds.ts";
@@ -12,11 +12,11 @@ import { type Machine, type Options, walkerOn } from "./machine.ts";
 export interface OrderSetting extends Setting, Pick<Options, "saved"> {
   readonly machine: Machine;
   readonly steps?: Options["facts"];
-  /** Overrules parts of the runs of `cancel` and `ship`. */
+  /** Overrides members of the runs of the routes `cancel` and `ship`. */
   readonly otherRuns?: object;
   readonly hasFailedRace?: boolean;
   readonly shipsOther?: boolean;
-  /** Overrules the end of each clean play. */
+  /** Overrides members of the result (`end`) of each clean play. */
   readonly end?: object;
 }
 
@@ -40,7 +40,9 @@ function recording({ shipsOther }: OrderSetting) {
   ]);
 }
 
-/** Runs a phase on `pay`. Lists each distinct trial by its state and its steps, and then the other candidates. */
+/**
+ * Runs a phase on the route `pay`. Lists each distinct trial with its state and steps, and then the other candidates.
+ */
 export async function candidatesInStates(phase: Phase, setting: OrderSetting): Promise<readonly string[]> {
   const [all, lines, { run }] = [recording(setting), new Set<string>(), shopRoute(setting).route];
   const route = { request: Object.assign(all[2], setting.request), all, run } as unknown as JourneyRoute;

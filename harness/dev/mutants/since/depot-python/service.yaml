@@ -1,4 +1,4 @@
-# Changes that the functions of a clean play do not show, in Python.
+# A Python service for changes that the coverage of a clean play does not show.
 copy:
   schema.sql: harness/dev/mutants/since/schema.sql
   smoke.mjs: harness/dev/mutants/since/smoke.mjs
