@@ -71,7 +71,7 @@ export class Commands {
     return exchangeOf(settlement, limit, { atBarrier: Promise.resolve(), wake: () => undefined, sendRest: start });
   }
 
-  /** A command needs the start-up time of a replica plus the time of a request. */
+  /** Returns the time limit for a command: the startup time of a replica plus the time of a request. */
   limitMs(requestMs: number): number {
     return Math.max(LIMIT_MS, this.#options.start.readyMs + requestMs);
   }

@@ -12,13 +12,13 @@ export interface EnvironmentOptions extends ServerOptions {
    * If true, replicas and workers preload the hook that maps statements to source lines. The hook starts switched off.
    */
   readonly hasLineHook?: boolean;
-  /** That hook also reports which functions run, for `--since`. */
+  /** Whether the line hook also reports which functions run, for `--since`. */
   readonly hasCoverage?: boolean;
-  /** The hook reports when each of these first runs. */
+  /** The calls that the changes have added. The line hook reports when each one first runs. */
   readonly newCalls?: NewCalls | undefined;
   /** The `start.env` of earlier tries of `init`, whose migration may serve again. */
   readonly triedVariables?: readonly object[] | undefined;
-  /** The environment serves only for a look at the service, and no verdict rests on it. */
+  /** True if the service is started only to inspect it, so that no verdict depends on this environment. */
   readonly isFirstLook?: boolean;
   /**
    * Called twice: before `start.prepare` with empty `urls`, and before `start.seed` with the replica URLs. An error

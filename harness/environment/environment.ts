@@ -204,7 +204,7 @@ async function startTarget(
   };
   const prepare = (route: Names = {}) =>
     options.preparation.apply(reaper, { ...migrating, names: { ...names, ...route } }, beforeData);
-  // An installer may store its address for the service, whose statements a journey must see.
+  // Give the installer the proxy's address, because it may store that address for the service, whose SQL we must see.
   const proxy = file.journeys && stack === null ? storeProxies[0] : undefined;
   await (proxy ? proxy.withoutReading(() => prepare(routes[0])) : prepare());
   await options.beforeReplicas?.();

@@ -5,7 +5,10 @@ import { messageOf } from "../core/fail.ts";
 import { warn } from "../core/warning.ts";
 import { linesOf, textOf } from "./lines.ts";
 
-/** Yields each whole line with the offset behind it. A kill may have torn the last line. Throws for other damage. */
+/**
+ * Yields each complete line with its end offset. It skips a last line that a kill has cut off, and throws for other
+ * damage.
+ */
 export function* progressIn(path: string): Generator<{ readonly entry: unknown; readonly endsAt: number }> {
   const size = existsSync(path) ? statSync(path).size : 0;
   let endsAt = 0;
@@ -16,8 +19,8 @@ export function* progressIn(path: string): Generator<{ readonly entry: unknown; 
 }
 
 /**
- * Returns the function that writes entries behind the first `keptBytes` of the file. The file stays as it is until the
- * first call. After an error it writes no more, because later entries build on earlier ones.
+ * Returns a function that appends entries after the first `keptBytes` of the file. The file is unchanged until the
+ * first call. After a write error, it stops writing, because later entries depend on earlier ones.
  */
 export function progressWriter(path: string, keptBytes: number): (entries: readonly object[]) => void {
   let state: "unused" | "open" | "failed" = "unused";

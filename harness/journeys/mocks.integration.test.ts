@@ -67,7 +67,7 @@ test("a service that passes its key on to the team's own mock passes", async () 
 });
 
 test("a mock whose balance may hide a second payout leaves only that route undecided", async () => {
-  // A race of both routes would rightly be undecided for both.
+  // Leave out races, because a race between the two routes would be undecided for both.
   const { code, output } = await runWith(await teamsBank(2), { BUG: "1" }, "--except", "race");
   expect(code, output).toBe(3);
   expect(output).toMatch(/a trial of POST \/payouts was not judged: .* its 422 to POST \/v1\/payouts/);

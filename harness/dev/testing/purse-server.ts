@@ -1,10 +1,10 @@
 /**
- * A test service whose installer stores the address of the database. Its argument may be `install` or `test`.
- * `BUG` chooses a defect:
+ * A test service whose installer stores the address of the database. Its argument may be `install` or `test`. `BUG`
+ * chooses a defect:
  *
- * - `impatient`: a second claim sleeps in place of waiting for the lock, and then goes on.
+ * - `impatient`: a second claim sleeps instead of waiting for the lock, and then continues.
  * - `keyless`: a gift stores no key for the job that it shares with a wage.
- * - `direct`: claims and the worker go around the address that the service was given.
+ * - `direct`: claims and the worker bypass the database address that the service was given.
  */
 import { randomUUID } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";

@@ -1,9 +1,9 @@
 /**
- * A test service whose queue frees no job during a test, and has no telling names. A job credits a wallet.
- * With an argument, it runs as its own smoke test. `BUG` chooses a defect:
+ * A test service with a job queue whose names reveal nothing, and whose leases never expire during a test. A job
+ * credits a wallet. With an argument, the file runs as its own smoke test. `BUG` chooses a defect:
  *
  * - `unguarded`: each run of a job credits again.
- * - `no-lease`: a claim stores no time, so no sweep could free it.
+ * - `no-lease`: a claim stores no time, so no sweep could release the job.
  * - `one-try`: a job gets only one attempt.
  * - `mails`: one job sends two mails.
  */

@@ -1,4 +1,4 @@
-/** Writes down a recording as plain data, for the tests of the functions that derive candidates from it. */
+/** Builds a recording from plain data, for tests of the functions that derive candidates from a recording. */
 import { exactRequest } from "../../actions/request/exact-request.ts";
 import type { JourneyRequest } from "../../journeys/record/journey-requests.ts";
 import { tableOf } from "../../model/run/table-state.ts";
@@ -6,14 +6,14 @@ import { tableOf } from "../../model/run/table-state.ts";
 type Row = { readonly id: string } & Readonly<Record<string, string>>;
 
 export interface RequestSketch {
-  /** Each segment with a digit is an id. */
+  /** The request's path. Each segment with a digit counts as an id. */
   readonly path: string;
   readonly token?: string;
   readonly key?: string;
   readonly body?: object;
   readonly reply?: object;
   readonly reads?: readonly string[];
-  /** The row that it inserts or replaces in each table. Null empties the table. */
+  /** The row that the request inserts or replaces in each table. Null empties the table. */
   readonly writes?: Readonly<Record<string, Row | null>>;
 }
 

@@ -1,4 +1,7 @@
-/** A school. The `VERSION` `broken` does harm that is easy to take for noise, and `twin` has correct look-alikes. */
+/**
+ * A test service for a school. With `VERSION=broken`, it has defects that are easy to mistake for noise. With
+ * `VERSION=twin`, it has correct behaviour that looks similar.
+ */
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 import pg from "pg";
@@ -43,7 +46,7 @@ const HANDLERS: Record<string, Handler> = {
     return [200];
   },
   async archive(id, { check }, key) {
-    // No copy with a new key can pass this check.
+    // The body contains a checksum of the key, so a copy of this request with a new key is refused.
     if (check !== [...key].reverse().join("").replaceAll("-", " ")) return [400];
     const sql = "update courses set status = 'archived' where id = $1 and status <> 'open' returning id";
     return [(await one(sql, id)) ? 200 : 409];
@@ -51,7 +54,7 @@ const HANDLERS: Record<string, Handler> = {
   async fees(_, { amount }, key) {
     if (await one("select from fees where key = $1", key)) return [201];
     await call("/charges", { amount }, key);
-    // Stands for a timeout that comes now and then.
+    // Every third fee calls the provider twice, to simulate an occasional timeout.
     if (++fees % 3 === 0) await call("/charges", { amount }, isBroken ? undefined : key);
     await one("insert into fees values ($1, $2) on conflict do nothing", key, amount);
     return [201];

@@ -1,6 +1,6 @@
 /**
- * A stall whose requests need a filled cart. Each route checks its object before it looks at the key.
- * With `BROKEN`, orders share their keys among users, and the other routes do not compare the id of their object.
+ * A test service whose requests need a filled cart. Each route checks its object before it looks at the key. With
+ * `BROKEN`, orders share their keys among users, and the other routes do not compare the id of their object.
  */
 import { type Call, type Query, refusal, serve, transaction } from "./studio-kit.ts";
 

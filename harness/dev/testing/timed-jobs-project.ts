@@ -1,4 +1,7 @@
-/** A service with timed jobs, none of which gets work from its test. Unless FIXED is set, each has one defect. */
+/**
+ * A test service with timed jobs, for which its smoke test creates no due work. Unless FIXED is set, each job has one
+ * defect.
+ */
 
 const JOBS = `import pg from ${JSON.stringify(import.meta.resolve("pg"))};
 const FIXED = process.env.FIXED === "1";
@@ -123,7 +126,7 @@ interface Choice {
   readonly isFixed: boolean;
   /** The paths to which the test posts. `/holds:confirm` then confirms the new hold. */
   readonly paths: string;
-  /** Code that schedules some of `jobs`. */
+  /** The source code that schedules some of the functions in `jobs`. */
   readonly schedule: string;
   readonly commands?: readonly string[];
 }

@@ -6,7 +6,7 @@ import { expect } from "vitest";
 import { LineHook } from "../../environment/lines/line-hook.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 
-/** Each job must print one letter on a line of its own. All are woken three times. Returns their names. */
+/** Wakes each timed job three times, and returns the jobs' names. Each job must print one letter on a separate line. */
 export async function expectWokenThrice(directory: string, command: string, letters: string): Promise<string[]> {
   const log = join(directory, "log");
   await using reaper = new Reaper();
@@ -24,7 +24,7 @@ export async function expectWokenThrice(directory: string, command: string, lett
   await expect.poll(() => hook.timers.list(), { timeout: 20_000 }).toHaveLength(letters.length);
   const timers = await hook.timers.list();
   const names = timers.map(({ name }) => name);
-  // A job whose time comes during the test must wait too.
+  // Hold the timers, so that no job runs by itself during the test.
   hook.timers.hold(names);
   for (const timer of [...timers, ...timers, ...timers]) await hook.timers.wake(timer, AbortSignal.timeout(20_000));
   const printed = () => readFileSync(log, "utf8").match(/\b[a-z]$/gm) ?? [];

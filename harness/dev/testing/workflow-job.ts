@@ -65,7 +65,7 @@ function cacheCommand({ uses = "", with: settings = {} }: Step, archive: string)
   return uses.startsWith("actions/cache/save@") ? `tar -cf '${archive}' $(ls -d ${paths} 2>/dev/null)` : undefined;
 }
 
-/** Returns the shell command that replaces the upload or download of an artifact, which `folder` keeps. */
+/** Returns a shell command that simulates the upload or download of an artifact, which is stored in `folder`. */
 function artifactCommand({ uses = "", with: settings = {} }: Step, folder: string): string | undefined {
   const { name, pattern } = settings;
   const path = `"$GITHUB_WORKSPACE/${settings["path"]}"`;

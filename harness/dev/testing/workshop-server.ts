@@ -1,4 +1,7 @@
-/** A correct service in which a seeded part, four benches, and the first ticket all have the id 1. No name says which one a number means. */
+/**
+ * A correct service in which a seeded part, four benches, and the first ticket all have the id 1. The names of its
+ * fields do not reveal to which table an id belongs.
+ */
 import { query, refusal, serve } from "./studio-kit.ts";
 
 await query(`create table if not exists parts (id serial primary key, used boolean);

@@ -9,7 +9,9 @@ import { Reaper } from "../process/reaper.ts";
 import { CallWatch } from "./call-watch.ts";
 import { LineHook } from "./line-hook.ts";
 
-/** Each call whose name begins with `yes` runs, and none that begins with `not`. Then the process kills itself. */
+/**
+ * A program that runs each call whose name begins with `yes`, and none that begins with `not`. It then kills itself.
+ */
 const NODE = `import { yes, not } from "./parts.js";
 const db = { yes: () => db, not: () => db };
 async function pay(isGift) {

@@ -1,8 +1,9 @@
 /**
  * Collects which new calls have run, in all environments of a run.
  *
- * Each hook gets a folder. `calls.json` lists the calls. `states` has two bytes for each: the first half says that the
- * call is done, and the second that a process has loaded it. A process sets its byte at once, so a kill loses nothing.
+ * Each hook gets a folder. `calls.json` lists the calls. The file `states` has two arrays, with one byte for each call.
+ * The first marks the calls that need no more watching, and the second those that a process has loaded. A process
+ * writes its byte immediately, so a kill loses nothing.
  */
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
@@ -45,12 +46,12 @@ export class CallWatch {
     return { ran: new Set(this.#ran), watched: new Set(this.#watched) };
   }
 
-  /** Takes over the calls that an earlier part of a resumed run has run. */
+  /** Marks the calls that already ran before the run was resumed. */
   addRan(ids: readonly number[]): void {
     for (const id of ids) this.#ran.add(id);
   }
 
-  /** Lets the hooks drop all other calls, because watching slows Python down. */
+  /** Tells the hooks to watch only these calls, because watching slows Python down. */
   keepOnly(ids: readonly number[]): void {
     this.#collect();
     this.#wanted = new Set(ids);

@@ -1,17 +1,17 @@
-/** Turns the logs of the hooks into positions in the project's source files. */
+/** Converts the coverage logs of the hooks into positions in the project's source files. */
 import type { Coverage, CoverageWindow, RanFunction } from "../../model/target/selection.ts";
 import { type MappedScript, mappedScript } from "./mapped-script.ts";
 
 interface Ran {
   readonly sender: string;
   readonly path: string;
-  /** The first and the last window. A negative one stands for the end of the recording. */
+  /** The first and the last coverage window of this entry. A negative number means the end of the recording. */
   readonly windows: readonly [number, number];
 }
 
 interface OfNode extends Ran {
   readonly script: string;
-  /** The code that the engine runs. Only the first entry of a script has it. */
+  /** The script's code as V8 runs it, after any compilation. Only the first entry for a script has it. */
   readonly source?: string;
   readonly spans: readonly (readonly [number, number])[];
 }

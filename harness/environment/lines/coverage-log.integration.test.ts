@@ -6,7 +6,7 @@ import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { Reaper } from "../process/reaper.ts";
 import { LineHook } from "./line-hook.ts";
 
-/** Runs `pay` when the file `1` appears, and `ship` when `2` does. */
+/** A program that runs `pay` when the file `1` appears, and `ship` when the file `2` appears. */
 const NODE = `class Shop { async pay() {} }
 export const ship = () => 2;
 export function never() {}

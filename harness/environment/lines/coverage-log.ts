@@ -1,8 +1,9 @@
 /**
- * Divides a recording into windows, so that the hooks can report which functions ran in each.
+ * Divides a recording into time windows, so that the hooks can report which functions ran in each window.
  *
- * The file `window` has the number of the current window, or -1 after the recording. Each process appends to a log of
- * its own. Python does so at each call. Node.js does so at the end of a window, and confirms the next one in `*.seen`.
+ * The file `window` contains the number of the current window, or -1 after the recording. Each process appends to its
+ * own log. Python writes when a function is called. Node.js writes at the end of a window, and then confirms the next
+ * window in a `*.seen` file.
  */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +13,9 @@ import { until } from "../until.ts";
 import { type CoverageEntry, coverageOf } from "./coverage-entries.ts";
 import type { LineNote } from "./line-notes.ts";
 
-/** A blocked thread reports later, and its functions then count for all windows that it has missed. */
+/**
+ * How long to wait for a process to confirm a new window. If it is later, its functions count for all missed windows.
+ */
 const CONFIRMS_WITHIN_MS = 3_000;
 const LOOK_EVERY_MS = 2;
 const OVER = -1;
@@ -44,7 +47,9 @@ export class CoverageLog {
     writeFileSync(join(folder, "window"), Buffer.alloc(4));
   }
 
-  /** Begins a window. After `end`, only a `start` does so, and only processes that start then report. */
+  /**
+   * Begins a coverage window. After `end`, only a `start` window begins, and only newly started processes report to it.
+   */
   async enter(kind: CoverageWindow["kind"]): Promise<CoverageWindow> {
     const window = { kind };
     if (kind === "request" && this.#current !== OVER && !this.#isNoting) {

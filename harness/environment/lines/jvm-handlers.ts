@@ -10,7 +10,7 @@ interface Text {
 }
 
 interface Handler {
-  /** Empty if it accepts each method. */
+  /** The HTTP methods of the handler. An empty list means that it accepts every method. */
   readonly methods: readonly string[];
   readonly segments: readonly string[];
   readonly line: SourceLine;
@@ -18,7 +18,7 @@ interface Handler {
 
 const STRING = String.raw`"(?:[^"\\\n]|\\.)*"`;
 const STRING_OR_COMMENT = new RegExp(String.raw`"""[^]*?"""|${STRING}|'\\?.'|//.*|/\*[^]*?\*/`, "g");
-/** Parentheses may nest three deep, as in the annotations of OpenAPI. */
+/** Matches an annotation's arguments, with up to three levels of nested parentheses, as in OpenAPI annotations. */
 const ARGUMENTS = [1, 2, 3].reduce((inner) => String.raw`\((?:${STRING}|[^()"]|${inner})*\)`, String.raw`\(\)`);
 const ANNOTATION = new RegExp(String.raw`@(\w+)\s*(${ARGUMENTS})?\s*`, "g");
 const ANNOTATIONS = new RegExp(`(?:${ANNOTATION.source})+`, "g");
@@ -28,10 +28,10 @@ const WITH_PATH = /^((Get|Post|Put|Patch|Delete)(Mapping)?|RequestMapping|Path)$
 const PATHS = new RegExp(
   String.raw`(?:^\(|\b(?:value|path|uri)\s*=)\s*(?!\s|\w+\s*=)((?:${STRING}|[^"=)])*?)(?:,\s*\w+\s*=|\))`,
 );
-/** These declare the routes of another service. */
+/** Matches HTTP client interfaces. Their annotations describe the routes of another service. */
 const CLIENT = /@(FeignClient|RegisterRestClient|Client)\b|import retrofit2/;
 
-/** The function takes a route such as `POST /orders/:id/pay`. It returns undefined unless one handler fits best. */
+/** Returns a function that finds the handler of a route such as `POST /orders/:id/pay`, if exactly one fits best. */
 export function handlerFinder(texts: readonly Text[]): (route: string) => SourceLine | undefined {
   const handlers = texts
     .filter(({ path, text }) => /\.(java|kt)$/.test(path) && !CLIENT.test(text))
@@ -69,7 +69,7 @@ function handlersIn({ path: file, text }: Text): readonly Handler[] {
   });
 }
 
-/** Empty if a constant hides the path. */
+/** Extracts the paths from an annotation's arguments. Returns an empty list if the path is a constant. */
 function pathsIn(given: string): readonly string[] {
   const [, list = ""] = PATHS.exec(given) ?? [];
   if (/[\w+]/.test(list.replace(new RegExp(STRING, "g"), ""))) return [];
@@ -85,7 +85,9 @@ function endOfBlock(code: string, from: number): number {
   return code.length;
 }
 
-/** A setting may put a prefix without ids before all paths. A longer match wins, and then one with more fixed words. */
+/**
+ * Scores how well a handler fits a path, which may have an extra prefix. Longer matches win, then more literal ones.
+ */
 function fitOf({ methods, segments }: Handler, method: string, sent: readonly string[]): number {
   const skipped = sent.length - segments.length;
   if (skipped < 0 || (methods.length > 0 && !methods.includes(method))) return 0;

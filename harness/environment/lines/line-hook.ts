@@ -34,7 +34,7 @@ const NAMES_HOOK = new RegExp(`${PREFIX}\\S*/hook\\.cjs(?!:\\d)|in NODE_OPTIONS`
 export class LineHook implements Disposable {
   /** The user's folder to which the paths in the notes are relative. */
   readonly root: string;
-  /** Set by `addCoverage`. */
+  /** The log of the functions that ran. It is undefined until `addCoverage` is called. */
   coverage: CoverageLog | undefined;
   readonly timers: TimerSockets;
   readonly routers: RouterLists;
@@ -96,7 +96,7 @@ export class LineHook implements Disposable {
 
   /** Makes the processes that start from now on report which functions they run. Call `watchCalls` first. */
   addCoverage(): void {
-    // Only new calls need to know which lines write.
+    // Collect the source lines of statements only if new calls are watched, because only that feature needs them.
     const notes = this.#watchedCalls && this;
     this.coverage = new CoverageLog(join(this.#directory, "coverage"), this.#roots, this.#started, notes);
   }

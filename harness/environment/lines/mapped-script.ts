@@ -1,4 +1,4 @@
-/** Finds the source of the functions in a script that Node.js runs. */
+/** Maps the functions of a script that Node.js runs back to their source files. */
 import { readFileSync } from "node:fs";
 import { createRequire, type SourceMap } from "node:module";
 import { fileURLToPath } from "node:url";
@@ -15,14 +15,18 @@ interface Position {
 
 export interface MappedScript {
   readonly files: readonly string[];
-  /** Where the function with these offsets begins. Undefined for the script itself, and for a compiler's own code. */
+  /**
+   * Returns the source position of the function at these offsets. Undefined for the whole script and generated code.
+   */
   readonly startOf: (from: number, to: number) => Position | undefined;
 }
 
-/** A compiler may map nothing before the first parameter or statement of a function. */
+/**
+ * How far to search for a mapped position. A source map may have none before a function's first parameter or statement.
+ */
 const UNMAPPED_CHARACTERS_MAX = 200;
 
-/** Undefined if a loader has changed the code, and has left no source map. */
+/** Maps a script to its sources. Returns undefined if a loader has changed the code without leaving a source map. */
 export function mappedScript(path: string, code: string): MappedScript | undefined {
   const lines = new LineStarts(code);
   const positionAt = (offset: number): Position => {
@@ -46,7 +50,7 @@ export function mappedScript(path: string, code: string): MappedScript | undefin
   return { files: map.payload.sources.map(fileOf), startOf };
 }
 
-/** Node.js replaces the types of TypeScript with spaces, and adds a comment at the end. */
+/** Whether the running code has the same line lengths as its file, as when Node.js replaces types with spaces. */
 function keepsLines(path: string, code: string): boolean {
   const lengthsOf = (text: string): string =>
     text

@@ -11,7 +11,7 @@ const CACHE = join(PROJECT, "node_modules", ".cache", "routers");
 const OF_NODE = "express4@npm:express@4.22 express@5.3 koa@3.3 @koa/router@15.7 koa-mount@4.2 hono@4.13";
 const OF_PYTHON = "django==5.2.* djangorestframework==3.18.* flask==3.1.* fastapi==0.170.*";
 
-/** Each program sends one request to itself, and ends. */
+/** The code with which each test program sends one request to itself, and then exits. */
 const ASK = `const server = app.listen(0, "127.0.0.1", () =>
   fetch("http://127.0.0.1:" + server.address().port).then(() => process.exit()));`;
 const EXPRESS = `const [app, sub, api, orders] = [express(), express(), express.Router(), express.Router()];

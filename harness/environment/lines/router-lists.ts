@@ -10,18 +10,18 @@ import { pathOfPattern, routePath } from "../../model/target/route-path.ts";
 import { type ServiceRoute, WRITING_METHODS } from "../../model/target/service-routes.ts";
 
 interface Declared {
-  /** In upper case. `ALL` or `TRACE` means that it accepts each method. */
+  /** The HTTP methods, in upper case. `ALL` or `TRACE` means that the route accepts every method. */
   readonly methods: readonly string[];
-  /** The paths of its mounts, and then its own. */
+  /** The paths of the routers under which the route is mounted, followed by its own path. */
   readonly parts: readonly (string | { readonly pattern: string })[];
-  /** Equal for the entries that are one route under several paths. */
+  /** Entries with the same id are one route that is registered under several paths. */
   readonly id?: number;
   readonly code?: ServiceRoute["code"] | null;
 }
 
 interface RouterFile {
   readonly routes: readonly Declared[];
-  /** Sentences about what the hook has left out. */
+  /** Messages about routes that the hook could not list. */
   readonly uncounted?: readonly string[];
 }
 
@@ -35,7 +35,7 @@ export class RouterLists {
   read(): { readonly routes: readonly ServiceRoute[]; readonly uncounted: readonly string[] } {
     const names = orElse(() => readdirSync(this.folder), []).filter((name) => name.endsWith(".json"));
     const files = names.sort().flatMap((name) =>
-      // The service can write to this folder, so a file may hold anything.
+      // Ignore an invalid file, because the service itself can write to this folder.
       orElse(() => {
         const { routes, uncounted = [] } = JSON.parse(readFileSync(join(this.folder, name), "utf8")) as RouterFile;
         return [{ routes: withAliases(routes), uncounted: uncounted.map(String) }];
@@ -61,6 +61,6 @@ function writingRoutesOf({ methods, parts, code }: Declared): readonly ServiceRo
   const place = code && { code: { file: String(code.file), line: Math.trunc(code.line) || 1 } };
   if (!methods.includes("ALL") && !methods.includes("TRACE"))
     return WRITING_METHODS.filter((one) => methods.includes(one)).map((one) => ({ route: `${one} ${path}`, ...place }));
-  // A handler of each method and of many paths is a guard, a proxy, or the 404 page.
+  // Skip a handler for all methods with a wildcard path. It is a guard, a proxy, or the 404 page.
   return path.endsWith("*") ? [] : [{ route: `POST ${path}`, isAnyMethod: true, ...place }];
 }

@@ -62,7 +62,7 @@ test("the slow jobs of each cron library run whenever they are woken", async () 
     "app.mjs": NODE,
     "older/index.cjs": `module.exports = require("node-cron");`,
   };
-  // The hook knows a library by its path, so the older version needs its own name back.
+  // Install the older version under its real name, because the hook recognises a library by its path.
   const install = `npm install --ignore-scripts --no-audit --no-fund && mkdir older/node_modules && mv node_modules/node-cron-3 older/node_modules/node-cron`;
   const names = await expectWokenThrice(await installed(files, install), "node app.mjs", "abcde");
   expect(names).toEqual(["bill", "expire", "node-cron", "purge", "remind"].map((one) => `${one} in app.mjs`));

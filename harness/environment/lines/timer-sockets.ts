@@ -12,13 +12,13 @@ import { parseJson } from "../../core/json.ts";
 import { senderOf } from "./line-notes.ts";
 
 export interface LongTimer {
-  /** Such as `expireOrders in server.mjs`. It has no line number, so that it survives edits. */
+  /** The job's name, such as `expireOrders in server.mjs`. It has no line number, so that it survives edits. */
   readonly name: string;
-  /** The one-shot timer that has set this one, as a delayed start does. */
+  /** The name of the one-shot timer that has set this timer, as when a job starts after a delay. */
   readonly startedBy?: string;
-  /** Its interval is so short that a slow run may meet the next one. */
+  /** Whether the interval is so short that a slow run may overlap the next one. */
   readonly mayOverlap?: boolean;
-  /** When it was first set, as a `Date.now()` value. */
+  /** When the timer was first set, as a `Date.now()` value. */
   readonly sinceMs: number;
   /** The number of a replica, or the name of a worker. */
   readonly process: number | string;
@@ -26,12 +26,12 @@ export interface LongTimer {
 }
 
 interface Woken {
-  /** The process knows that the job has ended. Otherwise it may go on. */
+  /** True if the process knows that the job has ended. Otherwise the job may still be running. */
   readonly hasEnded?: boolean;
   readonly error?: string;
 }
 
-/** A paused or blocked process lists nothing. */
+/** How long to wait for a process to list its timers. A paused or blocked process does not respond. */
 const LIST_MS = 2_000;
 
 export class TimerSockets {
@@ -41,7 +41,7 @@ export class TimerSockets {
     this.folder = folder;
   }
 
-  /** The timers that are set now. */
+  /** Lists the timers that are currently set, in all processes. */
   async list(): Promise<readonly LongTimer[]> {
     const sockets = readdirSync(this.folder).filter((name) => /\.\d+$/.test(name));
     const lists = sockets.sort().map(async (socket) => {
@@ -52,7 +52,7 @@ export class TimerSockets {
     return (await Promise.all(lists)).flat();
   }
 
-  /** Undefined if the process has ended. */
+  /** Fires a timer early. Resolves to undefined if its process has ended. */
   wake({ socket, name }: LongTimer, signal: AbortSignal): Promise<Woken | undefined> {
     return this.#ask(socket, { wake: name }, signal);
   }

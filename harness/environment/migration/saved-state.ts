@@ -19,7 +19,7 @@ export interface MigrationOptions extends StepOptions {
   readonly databases: readonly StartedDatabase[];
   /** The `start.env` of earlier tries of `init`. Their migration is reused if its code names no variable that differs. */
   readonly triedVariables?: readonly object[] | undefined;
-  /** No verdict rests on this start, so an added secret or mock does not count as such a variable. */
+  /** True if no verdict depends on this start. An added secret or mock then does not invalidate the saved migration. */
   readonly isFirstLook?: boolean | undefined;
 }
 

@@ -7,7 +7,7 @@ export type TextOf = (path: string) => string;
 
 /** A versioned migration or a baseline. */
 export const FLYWAY_NAME = /^[VB]\d+([._]\d+)*__/;
-/** Lists the migrations of its parent folder. */
+/** Drizzle's journal, which lists the migrations in the folder above `meta/`. */
 export const DRIZZLE_JOURNAL = "meta/_journal.json";
 export const TERN_DOWN = "---- create above / drop below ----";
 export const CREATED_TABLE = /create table (?:if not exists )?(?:\S+\.)?\W?(\w+)/g;

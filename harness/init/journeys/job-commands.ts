@@ -1,4 +1,4 @@
-/** Proposes the commands that a scheduler may run. They stay comments, because a command may do anything. */
+/** Proposes commands that may be scheduled jobs. They are written as comments, because running them may be unsafe. */
 
 import { parseAllDocuments } from "yaml";
 import { parseJson } from "../../core/json.ts";
@@ -43,7 +43,7 @@ function ofDjango({ paths }: ProjectFiles, python: string): readonly Found[] {
   });
 }
 
-/** The command calls the task itself, so it needs neither beat nor a worker. */
+/** Proposes a command for each Celery schedule. It calls the task directly, so it needs neither beat nor a worker. */
 function ofCelery(files: ProjectFiles, python: string): readonly Found[] {
   const sources = files.paths.filter((path) => path.endsWith(".py"));
   const manage = sources.find((path) => MANAGE.test(path));
@@ -103,7 +103,7 @@ function containersIn(text: string) {
       (one) => valueIn(one.toJS(), ["spec", "jobTemplate", "spec", "template", "spec", "containers"]) ?? [],
     );
   } catch {
-    // A template need not be valid YAML.
+    // Skip a file that cannot be parsed, such as a template.
     return [];
   }
 }

@@ -22,7 +22,9 @@ import type { Summary } from "../summary.ts";
 
 type Survey = Pick<Summary, "notes" | "refusal" | "advice" | "lacksSnapshots">;
 
-/** A snapshot needs another start, and several plays of each request. So it takes some times as long as the test. */
+/**
+ * `init` skips the snapshots if the test takes longer than this, because they take several times as long as the test.
+ */
 const TEST_MS_MAX = 20_000;
 const SURVEY_MS_MAX = 60_000;
 

@@ -9,7 +9,7 @@ export interface TestProxy extends AsyncDisposable {
   readonly url: string;
   readonly silentMs: number;
   readonly requests: readonly Recorded[];
-  /** The method and path of the request that waits for its response. */
+  /** The method and path of the request that is still waiting for its response. */
   readonly pending?: string | undefined;
   /** Set if the test has exceeded a recording limit. */
   readonly refusal: string | undefined;

@@ -26,7 +26,7 @@ const PATHS = [
   "/docs",
 ];
 const HINTS_MAX = 4;
-/** After this many 401 or 403 and nothing else, a sign-in guards all paths. Such services often limit strangers. */
+/** After this many probes that all get 401 or 403, assume that all paths need a sign-in. More may hit a rate limit. */
 const GUARDED_MAX = 5;
 /**
  * The delay before each round of probes. Several rounds are needed, because a service may respond with 503 while it

@@ -54,7 +54,7 @@ async function starts(failure: Failure, code: string, sample = "", env: string[]
     throw failure;
   };
   const output = await Output.at(join(directory, "target.yaml"), null);
-  // No change gets further, so each is undone, and the first failure is the result.
+  // No change helps, so each one is undone, and the first failure is reported.
   await expect(withObservation(given, service, output, attempt, () => [])).rejects.toBe(failure);
   return tried;
 }

@@ -12,7 +12,9 @@ import type { Given } from "../proposal/proposal.ts";
 import type { Ready } from "../proposal/ready.ts";
 import { causesOf, changed, type Lead } from "./lead.ts";
 
-/** The test got 429. `ready` is set if `init` had searched for it before, with requests that may have counted. */
+/**
+ * The test got 429. `ready` is set if `init` had probed for a readiness path, which may have used up the rate limit.
+ */
 export class LimitedTest extends Failure {
   readonly ready: Ready | undefined;
 
@@ -25,7 +27,7 @@ export class LimitedTest extends Failure {
   }
 }
 
-/** After a 429, starts once more without the probes of `init`, and with the variables that lift the limit. */
+/** Proposes retries after a 429: without the probes of `init`, and with the variables that raise the rate limit. */
 export function rateLimitLeads(failure: Failure, given: Given, files: ProjectFiles): readonly Lead[] {
   const limited = causesOf(failure).find((one) => one instanceof LimitedTest);
   if (limited === undefined) return [];

@@ -51,8 +51,8 @@ export function withheldLeads(failure: Failure, given: Given, service: Service):
 }
 
 /**
- * The leads for an error that describes a variable without its name: a refused secret, a disabled feature, or the
- * missing address or key of a provider.
+ * Proposes fixes for an error that describes a variable without naming it: a rejected secret, a disabled feature, or a
+ * provider's missing address or key.
  */
 export function variableLeads(failure: Failure, given: Given, service: Service): readonly Lead[] {
   const [test, unset] = [testOf(failure), unsetOf(failure, given, service)];
@@ -60,7 +60,10 @@ export function variableLeads(failure: Failure, given: Given, service: Service):
   const isOfSecret = isUnauthorized(failure) || WRONG_SECRET.test(error);
   const isMissing = COMPLAINT.test(error);
   const [words, trace] = [wordsOf(error), wordsOf(errorsOf(failure))];
-  /** An error that names only the kind of a variable must leave no choice. The stack trace may name its provider. */
+  /**
+   * If the error names only a kind of variable, accept the single candidate, or those whose provider is in the stack
+   * trace.
+   */
   const meant = (all: readonly Variable[], namesKind: boolean) =>
     all.filter(({ name }) =>
       namesKind ? all.length === 1 || trace.includes(partyOf(name)) : isMissing && words.includes(partyOf(name)),

@@ -12,7 +12,7 @@ import { type Step, verbatim } from "./step.ts";
 /** A quick run of ten routes takes up to an hour in a large product. A full run gets five times as long. */
 const ROUTES_PER_SHARD = 10;
 
-/** Its output `shards` is a list such as `[1,2,3]`. Without snapshots, there is one shard. */
+/** Builds the step whose output `shards` is a list such as `[1,2,3]`. Without snapshots, there is one shard. */
 export function planStep({ journeys, target, file }: CiProject): Step {
   const snapshots = journeys.map((journey) => {
     const snapshot = valueIn(target, ["journeys", journey, "snapshot"]);

@@ -16,11 +16,11 @@ export const WORKFLOW = ".github/workflows/idemproof.yml";
 
 const CACHE = "~/.cache/idemproof";
 const CHECKOUT = "actions/checkout@v5";
-/** Not at a full hour, when GitHub may delay or drop scheduled runs. */
+/** The nightly schedule. It avoids the full hour, when GitHub may delay or drop scheduled runs. */
 const NIGHTLY = "17 2 * * *";
-/** GitHub ends any job after six hours. */
+/** The time budgets of the runs. They stay below six hours, after which GitHub ends any job. */
 const BUDGET_MINUTES = { pullRequest: 60, shard: 300 };
-/** What a job gets beside its budget, to install packages and to write and upload its report. */
+/** The extra time that a job gets beyond its budget, to install packages and to upload its report. */
 const OVERHEAD_MINUTES = 30;
 
 export function workflowText(project: CiProject, source: PackageSource): string {
@@ -40,7 +40,7 @@ export function workflowText(project: CiProject, source: PackageSource): string 
 
 function pullRequestJob(project: CiProject, source: PackageSource) {
   const minutes = BUDGET_MINUTES.pullRequest;
-  // Only the routes of journeys can be selected.
+  // Use `--since` only if the target has journeys, because it cannot select operations.
   const selects = project.journeys.length > 0;
   // The name of a branch may contain shell code, so it goes through a variable.
   const base = { IDEMPROOF_BASE: "origin/${{ github.base_ref || github.event.repository.default_branch }}" };
@@ -67,7 +67,7 @@ function planJob(project: CiProject) {
   };
 }
 
-/** It runs on the default branch, so each pull request can read the cache that it saves. */
+/** Builds the nightly job. It runs on the default branch, so every pull request can read the cache that it saves. */
 function shardJob(project: CiProject, source: PackageSource) {
   const minutes = BUDGET_MINUTES.shard;
   const flags = `--shard "$IDEMPROOF_SHARD" --run-name "$GITHUB_RUN_ID" --budget ${minutes}m`;
@@ -80,7 +80,8 @@ function shardJob(project: CiProject, source: PackageSource) {
       { uses: CHECKOUT },
       ...runSetup(project, source),
       ...withCache(project, run, "matrix.shard == 1"),
-      // "Re-run failed jobs" adds an artifact, so the merge still sees the earlier result.
+      // Name the artifact after the attempt, so that the merge still sees the earlier result after "Re-run failed
+      // jobs".
       uploadStep(project, "idemproof-shard-${{ matrix.shard }}-${{ github.run_attempt }}", "reports/latest"),
     ],
   };

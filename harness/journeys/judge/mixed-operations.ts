@@ -28,7 +28,7 @@ export function mixedOperationsIn(comparison: Comparison): Finding | null {
   );
 }
 
-/** Whether a request under a used key did nothing, and the owner has not said what its response means. */
+/** Whether a request with a reused key had no effect, and the target file does not say what its response means. */
 export function hasUnclearRefusal(group: RouteGroup, trial: RouteTrial): boolean {
   if (group.facts.differentRequest !== "open" || !mayRefuseInside(group, trial)) return false;
   return candidatesFor(group, trial).some(replayOfOtherRequest);

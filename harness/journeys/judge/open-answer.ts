@@ -28,8 +28,8 @@ export const SECOND_CALL = {
 } as const;
 
 /**
- * Whether these differences from one request are only the calls that its repeats make anyway. A payment that the
- * service has not stored is wrong under each answer, and so is a call that `tables.count` names.
+ * Whether the differences are only the calls that each repeat makes anyway. That never excuses a payment that the
+ * service has not stored, or a call that `tables.count` names.
  */
 export function areCallsOfRepeats(group: RouteGroup, { sent }: RouteTrial, wrong: readonly StateDifference[]): boolean {
   const repeats = sent.filter((member) => member === group.name).length - 1;

@@ -44,7 +44,7 @@ export function repeatedEffect(group: RouteGroup, again: StateDifference): strin
   return `${differenceInWords(again)}${amount}${uniqueRow ? `, and ${uniqueRow.because}` : ""}`;
 }
 
-/** The snapshot's `accepted` does not cover another request of the route that was safe. */
+/** Whether the snapshot accepts this route's repeat. That does not apply to a request that used to be safe. */
 function isAccepted({ facts }: RouteGroup): boolean {
   return facts.isAccepted === true && facts.wasSafe === undefined;
 }

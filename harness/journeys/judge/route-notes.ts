@@ -67,7 +67,9 @@ function unsaved({ facts: { isUnsaved, route } }: RouteGroup): readonly string[]
   return isUnsaved ? [`${route} is new or has changed. To save what its repeat does, run with --update-routes`] : [];
 }
 
-/** Names a status that a kill leaves in a trial that passes. A client with a key retries, so its claim is no such status. */
+/**
+ * Lists the statuses that a kill leaves behind in passed trials. Routes with a key are skipped, because clients retry.
+ */
 function strandedByKill(group: RouteGroup): readonly string[] {
   const all = [...assessmentsOf(group)].flatMap(([{ fault, end, words }, assessment]) => {
     if (fault?.id !== "kill" || isWrong(assessment) || group.name in group.facts.onceBy) return [];

@@ -29,7 +29,7 @@ import { routeJudge } from "./route-judge.ts";
 import { assessmentsOf, routeLineOf } from "./route-tallies.ts";
 import { findingInWords, type TrialResult, trialResults } from "./trial-results.ts";
 
-/** The id of a candidate that stands for a whole cell. */
+/** The id of a placeholder candidate that represents all trials of a cell. */
 const ANY_TRIAL = "any trial";
 const NOT_PROVED = "it writes nothing that counts as an effect";
 /** This message names no route, so the report prints it once for all unfinished routes. */
@@ -74,7 +74,7 @@ export function racesWith(group: RouteGroup, other: string) {
 
 function candidateOf({ id, state, rule, reason, rank }: Evidence): Candidate {
   return {
-    // Rivals with equal names get their numbers in the order in which they are built.
+    // Strip the numbers from rivals' names, because they depend on the order in which the rivals were built.
     id: plainRequests(id).replace(/ \(\d+\)/g, ""),
     ...AS_CANDIDATE[state],
     ...(rule && { rule }),
@@ -136,7 +136,7 @@ function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evi
   };
 }
 
-/** A listed candidate is open only if nothing else has its id. */
+/** Drops each announced (`listed`) candidate that has since got a trial or another entry. */
 function withoutFinished(gaps: readonly CellGap[], { trials }: RouteGroup): readonly CellGap[] {
   const others = gaps.filter(({ kind }) => kind !== "listed");
   const finished = new Set(

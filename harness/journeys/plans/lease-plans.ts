@@ -21,7 +21,7 @@ export interface LeaseFacts {
   readonly isLate: boolean;
   readonly pauseMs: number;
   readonly isOnce: boolean;
-  /** The real tables that the request and its job leave unchanged. A view is not among them. */
+  /** The tables that the request and its job leave unchanged, excluding views. */
   readonly unchanged: readonly string[];
 }
 
@@ -38,7 +38,7 @@ export function leaseTrials(handler: Handler, facts: LeaseFacts): readonly Plann
     !point.isLocking &&
     point.tables.every((table) => unchanged.includes(table) && !written.includes(table)) &&
     held.some((next) => next === points[points.indexOf(point) + 1]);
-  // The other steps come last, so that a defect keeps its name in known-failures files.
+  // Plan the less likely steps last, so that a defect keeps the trial name that known-failures files use.
   const others = held.filter((point) => !likely.includes(point));
   return [
     ...likely.map((point) => leaseTrial(member, point, pauseMs)),
@@ -48,8 +48,8 @@ export function leaseTrials(handler: Handler, facts: LeaseFacts): readonly Plann
 }
 
 /**
- * Lists the steps at which an expired lease does most harm: the first one, where the holder has read nothing yet, and
- * each write or call, where it has passed its checks.
+ * Lists the steps at which an expired lease does most harm: the first step, before the lease holder has read anything,
+ * and each write or call, after it has passed its checks.
  */
 export function leasePoints(handler: Handler, isLate: boolean): readonly ObservedStep[] {
   return heldPoints(handler, isLate).filter(

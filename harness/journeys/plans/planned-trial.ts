@@ -1,10 +1,10 @@
-/** A candidate with its plan. The planners return each one, also those that a rule spares from being played. */
+/** A candidate trial with its plan. Planners return all candidates, including those that a rule makes unnecessary. */
 
 import type { CandidateRule } from "../../model/run/candidates.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 
 export interface PlannedTrial extends TrialPlan {
-  /** `RouteRun.try` records such a candidate, and does not play it. */
+  /** The rule that makes this trial unnecessary. `RouteRun.try` then records the candidate without playing it. */
   readonly settledBy?: CandidateRule;
 }
 
@@ -16,7 +16,7 @@ export function toPlay(plans: readonly PlannedTrial[]): readonly TrialPlan[] {
   return plans.filter(({ settledBy }) => settledBy === undefined);
 }
 
-/** The rounds of a burst are one candidate. */
+/** Returns the id of a plan's candidate. All rounds of one burst share an id. */
 export function candidateIdOf({ words, story }: TrialPlan): string {
   const isSaid = story === undefined || words.includes(story.replace(/^after (the setup of )?/, ""));
   return isSaid ? words : `${words} (${story})`;

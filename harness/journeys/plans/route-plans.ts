@@ -5,9 +5,9 @@ import type { HandlerFault, HandlerPoint, TrialPlan } from "../../model/run/tria
 import { inTurn, trialOf } from "../../plan/trials/trial-steps.ts";
 import { type PlannedTrial, settled } from "./planned-trial.ts";
 
-/** A statement that comes more often than this is taken for the body of a loop. */
+/** A statement that occurs more often than this is treated as the body of a loop. */
 const LOOP_TURNS = 5;
-/** The same, where different lines of code may well send equal statements. */
+/** A higher threshold for loops, used where different lines of code are likely to send equal statements. */
 export const LONG_LOOP_TURNS = 25;
 /**
  * The rounds of concurrent duplicates.
@@ -29,7 +29,7 @@ export interface ObservedStep {
   readonly at: HandlerPoint;
   /** The tables that the step reads or writes. `*` stands for any table. */
   readonly tables: readonly string[];
-  /** The tables that it may also use through a view, a trigger, a cascade, or a function. */
+  /** The tables that the statement may also use through a view, a trigger, a cascade, or a function. */
   readonly unnamed?: readonly string[];
   /** Whether the step commits, or has an effect at an external service. */
   readonly isDurable: boolean;
@@ -60,10 +60,11 @@ export function burstTrials({ member, points }: Handler, other = member): readon
 }
 
 /**
- * Plans a pause of `held` before each of its steps, while `other` runs. `--quick` plays those after a step that `other` can
- * see. Unless it `trustsNames` of tables, it also plays those before the first write of a transaction, and before its commit.
+ * Plans a pause of the request `held` before each of its steps, while `other` runs. `--quick` plays only the pauses
+ * after a step that `other` can see. Without `trustsNames`, it also pauses before a transaction's first write and
+ * before its commit.
  *
- * A pause right after a step finds state in the memory of one process. `--quick` has only the last one.
+ * A pause right after a step finds state in the memory of one process. `--quick` plays only the last of these.
  */
 export function heldTrials(
   held: Handler,
@@ -83,14 +84,14 @@ export function heldTrials(
     !trustsNames &&
     !one.at.isLate &&
     (one.at.kind === "commit" || (one.at.kind === "write" && !followsOpenWrite(one, all)));
-  // A write outside a transaction may contain its own check, which holds only until its commit.
+  // Also pause before the implicit commit of a single write, because a check inside that write holds only until then.
   const endsSeenWrite = (one: ObservedStep, write = all[all.indexOf(one) - 1]): boolean =>
     one.at.isImplicit === true &&
     write !== undefined &&
     (hasQuery(write) || (!one.at.isLate && conflicts(write, other)));
   const replies = isQuick ? sent.filter(({ at }) => !at.isLate).slice(-1) : sent;
   const holdAt = (one: ObservedStep) => settled(holdTrial(members, one), loopRuleOf(one, all));
-  // The pauses after a conflict go first, because their failure points at the check that is wrong.
+  // Put the pauses after a conflict first, because a failure there shows which check is wrong.
   return [
     ...seen.map(holdAt),
     ...all
@@ -102,11 +103,14 @@ export function heldTrials(
   ];
 }
 
-/** Plans races between the background jobs of two requests. One job pauses after each step that concerns the other. */
+/**
+ * Plans races between the background jobs of two requests. One job pauses after each step that conflicts with the
+ * other.
+ */
 export function twoJobTrials(held: Handler, other: Handler): readonly PlannedTrial[] {
   const jobOf = ({ points }: Handler) => points.filter(({ at }) => at.isLate && at.statement);
   const [ours, theirs] = [jobOf(held), { ...other, points: jobOf(other) }];
-  // The commands of a job queue in Redis are no checks.
+  // Find the reads that conflict with the other job. The commands of a Redis job queue do not count.
   const isCheck = (one: ObservedStep): boolean =>
     (one.at.kind === "read" || hasQuery(one)) &&
     (one.unnamed !== undefined || !one.tables.includes("*")) &&
@@ -172,7 +176,10 @@ export function faultTrial(member: string, fault: HandlerFault): TrialPlan {
   return trialOf("fault", [{ do: "fail", member, fault }]);
 }
 
-/** Returns the rule for a step in the middle of a loop with more than `turns` turns. A command of Redis has no text to tell. */
+/**
+ * Returns the rule that skips a step in the middle of a loop with more than `turns` iterations. Redis commands are
+ * never skipped, because they have no text to compare.
+ */
 export function loopRuleOf(
   step: ObservedStep,
   all: readonly ObservedStep[],

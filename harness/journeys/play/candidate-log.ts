@@ -1,4 +1,4 @@
-/** Records what becomes of the candidates of one route that get no trial. A trial records itself. */
+/** Records why candidates of one route get no trial. Candidates with a trial are recorded by that trial. */
 
 import type { CandidateRule } from "../../model/run/candidates.ts";
 import type { CellGap, SituationId } from "../../model/run/scorecard.ts";
@@ -8,7 +8,7 @@ export type CandidateName = Pick<CellGap, "situation" | "partner"> & { readonly 
 
 interface Bound<Item> {
   readonly most: number;
-  /** The items in the plural, such as `fields of a payload`. */
+  /** A plural name for the listed items, used in messages, such as `fields of a payload`. */
   readonly what: string;
   idOf(item: Item): string;
 }
@@ -18,7 +18,10 @@ export interface Cut<Item> extends Bound<Item> {
   readonly rest: readonly Item[];
 }
 
-/** The first half of `cut`, for a list that routes share, or of which one success is enough. `leaveRest` is the second. */
+/**
+ * Splits a list at its limit without recording anything. Call `leaveRest` later if the dropped items turn out to
+ * matter.
+ */
 export function cutOf<Item>(items: readonly Item[], bound: Bound<Item>): Cut<Item> {
   return { ...bound, kept: items.slice(0, bound.most), rest: items.slice(bound.most) };
 }
@@ -26,7 +29,7 @@ export function cutOf<Item>(items: readonly Item[], bound: Bound<Item>): Cut<Ite
 export class CandidateLog {
   readonly #gaps: CellGap[];
   readonly #redacted: (text: string) => string;
-  /** The entries so far. Other code appends to `gaps` too, and an interrupted phase takes its entries back. */
+  /** An index of the entries in `gaps`. It can get stale, because other code adds and removes entries too. */
   readonly #keys = new Set<string>();
   #indexed: { readonly length: number; readonly last?: CellGap | undefined } = { length: 0 };
 
@@ -40,7 +43,10 @@ export class CandidateLog {
     this.#add(name, "listed", reason);
   }
 
-  /** Takes the tick from the cell. The reason says what the user can do, and omits the route. */
+  /**
+   * Records a candidate as untested, so that its cell gets no tick. `reason` tells the user what to do, without the
+   * route.
+   */
   leaveOpen(name: CandidateName, reason: string, { blocksPass = false } = {}): void {
     this.#add(name, blocksPass ? "undecided" : "limit", reason);
   }
@@ -49,7 +55,7 @@ export class CandidateLog {
     this.#add(name, state, because, id);
   }
 
-  /** The one way to cut a list of candidates: returns the first ones, and leaves the rest open. */
+  /** Returns the first candidates of a list, and records the rest as untested. Always shorten such lists with this. */
   cut<Item>(items: readonly Item[], bound: Bound<Item> & Pick<CellGap, "situation">): readonly Item[] {
     const cut = cutOf(items, bound);
     this.leaveRest(cut, bound.situation);
@@ -71,7 +77,7 @@ export class CandidateLog {
 
   #add({ situation, id, partner }: CandidateName, kind: CellGap["kind"], reason: string, rule?: string): void {
     const candidate = this.#redacted(id);
-    // A phase that was interrupted derives its candidates again.
+    // Skip a duplicate entry, because an interrupted phase derives its candidates again.
     if (this.#has(keyOf({ situation, kind, candidate }))) return;
     this.#gaps.push({
       situation,

@@ -46,9 +46,11 @@ export interface FixedRequest extends MemberFacts, Caller {
   readonly sign?: (copy: HttpRequest) => HttpRequest;
   /** For a request about an object that another member creates: makes it from that member's response in this play. */
   readonly follows?: { readonly member: string; after(response: Responded): HttpRequest };
-  /** Set if this is no request, but one run of a timed job. */
+  /** Set if this is one run of a timed job, and not an HTTP request. */
   readonly job?: TimedJob;
-  /** The other jobs that use its tables, and have no work unless it fails. They run whenever a trial lets time pass. */
+  /**
+   * Other jobs that use this job's tables, and have work only if it fails. They run whenever a trial lets time pass.
+   */
   readonly rescuers?: readonly TimedJob[];
   /** Extra fields to store in the history with each attempt. Used only by the checks of an idempotency contract. */
   readonly attempt?: Partial<Attempt>;
@@ -77,7 +79,7 @@ export interface PlaySetting {
   readonly results: ResultFields;
   /** The timestamp columns that must not be backdated, because the service derives keys or signatures from them. */
   readonly keptTimes: ReadonlySet<string>;
-  /** Whether edited rows have caused a 429 that outlasted a restart. On such rows, a 429 is then a plain refusal. */
+  /** True if edited rows caused a 429 that survived a restart. A 429 on such rows is then a quota, not a rate limit. */
   readonly hasQuota?: boolean;
   requestOf(member: string): FixedRequest;
   /** How long the request takes without a fault, at the present load of the machine. */
@@ -100,7 +102,7 @@ export class Play {
   /** Whether the second request got its response while the first one was paused. */
   hasRivalEnded = false;
   readonly stalls: Stall[] = [];
-  /** The least time for which a pause waits for a competitor that stalls. */
+  /** The minimum time that a paused request waits for a competing request that makes no progress. */
   rivalPatienceMs = 0;
   /** Whether so much time was simulated after a success that the idempotency key may have expired. */
   hasAgedSuccess = false;
@@ -126,9 +128,9 @@ export class Play {
   readonly sitesOnTheWay = new Set<string>();
   /** The rows that had changed at the latest call of `look`. */
   rows: readonly ChangedRow[] = [];
-  /** Gets each reading of `look`, with the time at which it began. */
+  /** Called with each snapshot of the stores that `look` takes, and the time at which it began. */
   onLook: ((at: number, checkpoint: Checkpoint) => void) | undefined;
-  /** A job could not be woken, so its missing work proves nothing. */
+  /** True if a timed job could not be woken. Its missing work is then no evidence of a defect. */
   #hasMissedJob = false;
   readonly #members = new Map<string, Member>();
   readonly #successes = new Map<string, Responded>();

@@ -41,7 +41,7 @@ import { type Facts, groupOf, trialsApart } from "./recorded-group.ts";
 import { type Played, TrialPlayer } from "./trial-player.ts";
 import { Turn } from "./turn.ts";
 
-/** The columns that earn no tick while a call is not compared. */
+/** The scorecard columns that get no tick if a provider call is excluded from the comparison. */
 const COMPARING = ["retry", "at-once", "races", "errors", "crash"] as const;
 
 interface Controlling {
@@ -178,7 +178,7 @@ export class RouteRun {
     if (this.needsControl && (target.hasMemory || !mayWait?.())) await this.control();
   }
 
-  /** Makes a trial of each clean sequence that has doubled a call, or has seemed to break one of the target file's `rules`. */
+  /** Plays a trial for each clean sequence that doubled a call, or seemed to break one of the target file's `rules`. */
   async tryCleanBreaches(): Promise<void> {
     const { plays } = this;
     await this.#judgeDoubledCalls();
@@ -194,8 +194,8 @@ export class RouteRun {
   }
 
   /**
-   * Runs and judges a trial. Null if it missed its breakpoint, would hang, or is settled by a rule.
-   * `isGuess`: a miss is acceptable.
+   * Runs and judges a trial. Returns null if it missed its breakpoint, would hang, or is settled by a rule. With
+   * `isGuess`, a missed breakpoint is not reported.
    */
   async try(plan: PlannedTrial, { isGuess = false } = {}): Promise<Played | null> {
     if (plan.settledBy) this.candidates.settle(this.candidateOf(plan), plan.settledBy);
@@ -214,7 +214,7 @@ export class RouteRun {
     return this.#postpones(plan, first) ? first : this.#conclude(plan, first);
   }
 
-  /** A postponed trial is not recorded yet, so its candidate stays open if the run ends. */
+  /** Postpones the confirmation of a minor loss, and returns whether it did. Its candidate stays open until then. */
   #postpones(plan: TrialPlan, first: Played): boolean {
     const { postponed } = this.turn;
     if (postponed === undefined || !isWrong(first.review)) return false;

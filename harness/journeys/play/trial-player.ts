@@ -104,7 +104,7 @@ export class TrialPlayer {
       play: (rivalPatienceMs) => this.#play(plan, isSecond, { ...options, rivalPatienceMs }),
       stallsOf: async (one) => {
         if (!one?.play.stalls.length) return [];
-        // Further baselines would overwrite the state that explains a confirmed failure.
+        // Skip this for a confirmed failure, because further plays would overwrite the state that explains it.
         const hasFailed = isWrong(one.review) && (isSecond || isWrong(await this.reviewInFull(one)));
         return hasFailed ? [] : one.play.stalls;
       },
@@ -137,7 +137,7 @@ export class TrialPlayer {
     if (!isReached && play.hasMetRateLimit && !options.restarts)
       return this.#play(plan, isSecond, { ...options, restarts: true });
     if (!isReached) return null;
-    // The client of a flow gives up at a refusal, and each step has waited for its jobs.
+    // A flow needs no retries or waits: its client gives up at a refusal, and each step has waited for its jobs.
     if (play.end.hasLookedUp || plan.flow) return { play, review: this.review(play) };
     const isRepeated = facts.isScheduled && facts.repeat?.effect !== "runs-again";
     const review = await playToTheEnd({

@@ -8,7 +8,7 @@ interface Slice {
   readonly title: string;
   isOver(): boolean;
   onTrial?(): void;
-  /** Takes slow work that the phase will do at the end of the run. Without it, nothing may wait. */
+  /** Collects slow work that the phase will do at the end of the run. If it is absent, nothing may be postponed. */
   readonly postponed?: (() => Promise<unknown>)[] | undefined;
 }
 

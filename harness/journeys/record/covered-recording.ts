@@ -1,4 +1,4 @@
-/** Describes a recording for `run --since`. */
+/** Converts a recording into the data from which `run --since` selects routes. */
 import type { CoverageLog } from "../../environment/lines/coverage-log.ts";
 import { isRecordTable } from "../../model/run/usual-names.ts";
 import { isListed } from "../../model/run/writes.ts";
@@ -31,7 +31,7 @@ export function coveredRecording(
 }
 
 function sentStep({ note, text, writes, source }: NotedSent, isLog: (table: string) => boolean): SentStep {
-  // The path of a call may have a secret, such as the token of a webhook.
+  // Leave out the path of a call, because it may contain a secret, such as a webhook's token.
   if (note.kind === "call") return { source, effect: /^(GET|HEAD) /.test(text) ? undefined : "calls a provider" };
   const written = writes.filter((table) => !isLog(table));
   return { source, effect: written.length > 0 ? `writes ${written.join(", ")}` : undefined };

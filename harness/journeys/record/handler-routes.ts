@@ -10,7 +10,7 @@ import { EVENT_ROUTE, onceEvidenceOf } from "./once-evidence.ts";
 import type { Exchanged } from "./record-test.ts";
 import { isName, type Selector, selectorsIn } from "./selectors.ts";
 
-/** A table that this many handlers all write is taken for their log. */
+/** If at least this many handlers all write a table, it counts as their shared log. */
 const SHARING_MIN = 3;
 
 export interface RoutedRequest
@@ -21,9 +21,9 @@ export interface RoutedRequest
 interface Use extends Selector {
   readonly exchange: RoutedRequest;
   readonly merged: string;
-  /** The name of the route if the word selects its handler. */
+  /** The name that the route gets if this word selects its handler, such as `POST /json save`. */
   readonly split: string;
-  /** Equal for the uses whose words compete. */
+  /** A key that is equal for requests whose words are alternatives for the same position. */
   readonly choice: string;
 }
 
@@ -33,7 +33,7 @@ interface Work {
   readonly touched: readonly string[];
 }
 
-/** Returns the route of each request. `kept` has the routes that the user's files name, which stay as they are. */
+/** Returns the route name of each request. Routes in `kept`, which the user's files name, are never split. */
 export function handlerRoutesOf(all: readonly RoutedRequest[], kept: readonly string[]): readonly string[] {
   const routes = new Map(all.map((one) => [one, one.route]));
   const names = kept.map(plainRoute);
@@ -51,7 +51,7 @@ function possibleSelectorsOf(exchange: RoutedRequest): readonly Selector[] {
   const { request, route, pathTokens } = exchange;
   const [, path = "", operation] = route.split(" ");
   if (operation !== undefined) return [];
-  // The events of one webhook share their ids and their order, so they stay one route.
+  // Do not split a webhook by event type, because its events share their ids and their order.
   const isEvent = EVENT_ROUTE.test(route) || onceEvidenceOf(exchange, route).onceBy === "event";
   const query = new URLSearchParams(request.path.split("?")[1]);
   return selectorsIn(request).filter(({ slot, word, hint }) => {
@@ -61,7 +61,7 @@ function possibleSelectorsOf(exchange: RoutedRequest): readonly Selector[] {
   });
 }
 
-/** A likely selector goes first, so that a field which only varies with it names nothing. */
+/** Ranks the likeliest selector first, so that a field that merely varies with it does not name the route. */
 function rankOf({ slot, hint }: Selector): number {
   return typeof slot === "number" ? 0 : hint ? 1 : 2;
 }
@@ -72,7 +72,8 @@ function useOf(selector: Selector, exchange: RoutedRequest, merged: string): Use
     typeof slot === "string"
       ? `${merged} ${text}`
       : merged.replace(/(?<= )\S+/, (path) => path.split("/").with(slot, text).join("/"));
-  // One dispatcher serves all methods. Without a hint, the method alone would explain other work.
+  // Group all HTTP methods if the field's name suggests a dispatcher. Otherwise the method could explain the
+  // difference.
   const choice = hint === "slot" ? merged.replace(/\S+/, "") : withWord(":id");
   return { ...selector, exchange, merged, split: withWord(word), choice };
 }
@@ -84,11 +85,13 @@ function usesToSplit(uses: readonly Use[], kept: readonly string[]): readonly Us
   if (open.length === 0 || isMerged) return [];
   const accepted = uses.filter(({ exchange: { outcome } }) => outcome?.kind === "responded" && outcome.status < 400);
   if (selectsHandlers(accepted)) return open.filter(({ word }) => accepted.some((one) => one.word === word));
-  // An older file may have a slug in a path, which `formerRoute` matches.
+  // Ignore a plain path segment, because in an older file it may be a slug, which `formerRoute` matches.
   return saved.filter(({ slot, hint }) => typeof slot === "string" || hint);
 }
 
-/** The less a word looks like the name of a handler, the more the work of its requests must differ. */
+/**
+ * Whether these words select different handlers. The less they look like function names, the more the work must differ.
+ */
 function selectsHandlers(uses: readonly Use[]): boolean {
   const isUsualSlot = uses.every(({ hint }) => hint === "slot");
   const byWord = [...grouped(uses, ({ word }) => word).values()];
@@ -102,7 +105,7 @@ function selectsHandlers(uses: readonly Use[]): boolean {
     byWord.some(([{ word, exchange }]) => [word, word.toLowerCase()].some((one) => holds(exchange[when], `"${one}"`)));
   const areAlike = new Set(works.map(({ statements }) => String(statements.toSorted()))).size === 1;
   if (isUsualSlot) return !areAlike && (haveOwn("written") || !byWord.every(isData));
-  // A word that is stored already names a user or an object.
+  // A word that was stored before the request names a user or an object, not a handler.
   if (!haveOwn("statements") || isStored("before")) return false;
   const areFunctions = byWord.filter(([{ hint }]) => hint).length > 1;
   if (areFunctions && !isStored("settled")) return true;
@@ -119,7 +122,9 @@ function isData(uses: readonly Use[]): boolean {
   return uses.some(({ word, exchange }) => holds(exchange.settled, `"${word}"`));
 }
 
-/** Leaves out `words`, because one handler may put the name of a tenant into a schema, a Redis key, or a call. */
+/**
+ * Summarises what these requests do. It removes `words`, because a tenant's name may appear in a schema, key, or call.
+ */
 function workOf(uses: readonly Use[], words: readonly string[]): Work {
   const steps = uses.flatMap(({ exchange }) => stepsOf(exchange));
   const plain = (names: readonly string[]): readonly string[] =>
@@ -133,7 +138,7 @@ function workOf(uses: readonly Use[], words: readonly string[]): Work {
   };
 }
 
-/** The changed rows replace the statements that no proxy sees, such as those of SQLite. */
+/** Lists a request's steps. For a store without a proxy, such as SQLite, it uses the changed rows instead. */
 function stepsOf({ steps, before, settled }: RoutedRequest) {
   const own = steps.filter(({ at }) => !at.isLate && at.kind !== "commit");
   const rows = steps.some(({ at }) => at.kind === "write") ? [] : changedRows(before, settled);

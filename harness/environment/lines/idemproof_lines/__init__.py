@@ -35,7 +35,7 @@ PATCHES = {
 
 
 def start() -> None:
-    """Tell Idemproof that this process has loaded the hook, and report coverage if it asks for that."""
+    """Tell Idemproof that this process has loaded the hook, and start coverage if it is requested."""
     with contextlib.suppress(Exception):
         open(SETTINGS["loaded"], "w").close()
         if "timers" in SETTINGS:

@@ -16,7 +16,7 @@ PACKAGE = re.compile(r"-packages/(\w+)")
 
 
 class Coverage:
-    """Writes a function to the log at its first call in each window. It needs no thread, so it survives a fork."""
+    """Logs each function at its first call in a coverage window. It uses no thread, so it survives a fork."""
 
     def __init__(self, folder: str) -> None:
         self.folder = folder
@@ -31,7 +31,8 @@ class Coverage:
         return int.from_bytes(self.shared[:4], "little", signed=True)
 
     def note(self, code: CodeType) -> bool:
-        """Note a call, and tell whether later calls of this code matter. No error may reach the service."""
+        """Log a call, and return whether later calls of this function still matter. Errors must not reach the service.
+        """
         with contextlib.suppress(Exception):
             path, window = code.co_filename, self.window()
             if path not in self.is_own:
@@ -54,6 +55,6 @@ class Coverage:
             self.write(package=found.group(1))
 
     def write(self, **entry: object) -> None:
-        """Append one line in one write, because threads share the file."""
+        """Append one line with a single write, because several threads share the file."""
         with open(os.path.join(self.folder, f"{os.getpid()}.jsonl"), "ab", buffering=0) as file:
             file.write((json.dumps(entry) + "\n").encode())

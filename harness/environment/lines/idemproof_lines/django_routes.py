@@ -1,4 +1,6 @@
-"""Lists the views of Django that accept a writing method. Its URLs name no methods, so each kind of view has a rule."""
+"""Lists the Django views that accept a writing method. Django's URL patterns name no methods, so each kind of view
+needs its own rule.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +14,7 @@ from typing import Any, Iterator
 from .routers import declared, line_of, list_once
 
 WRITING = ("post", "put", "patch", "delete")
-# A plain function accepts each method. It counts if it reads a body, or calls a writing method of the ORM.
+# A function view accepts every method. It counts as writing if it reads the body, or calls a writing ORM method.
 READS_BODY = {"POST", "FILES", "body"}
 WRITES = {"save", "create", "delete", "get_or_create", "update_or_create", "bulk_create", "bulk_update"}
 ADMIN = "the views of Django's admin site are not counted as routes"
@@ -20,7 +22,7 @@ PLAIN = "Django's function views that name no writing method, read no body, and 
 
 
 def patch_django(module: Any) -> None:
-    """List the URLs after the first request has loaded them."""
+    """Patch Django so that its routes are listed once the first request has loaded them."""
     original = module.URLResolver.resolve
 
     @functools.wraps(original)
@@ -35,7 +37,7 @@ def patch_django(module: Any) -> None:
 
 
 def content_of(resolver: Any) -> dict[str, object]:
-    """Return the routes, and the sentences about the views that are left out."""
+    """Return the routes, and messages about the views that are left out."""
     routes: list[dict[str, object]] = []
     uncounted: set[str] = set()
     for parts, view, is_of_admin in views_in(resolver, [], False):
@@ -47,7 +49,8 @@ def content_of(resolver: Any) -> dict[str, object]:
 
 
 def views_in(resolver: Any, above: list[object], is_of_admin: bool) -> Iterator[tuple[list[object], Any, bool]]:
-    """Yield the parts of each path with its view. A language prefix is left out, because it differs by request."""
+    """Yield the parts of each path with its view. A language prefix is left out, because it differs between requests.
+    """
     for entry in resolver.url_patterns:
         kind, text = type(entry.pattern).__name__, str(entry.pattern)
         parts = [*above, {"pattern": text} if kind == "RegexPattern" else "" if kind == "LocalePrefixPattern" else text]
@@ -67,7 +70,7 @@ def handlers_of(view: Any) -> dict[str, Any] | None:
     allowed = options.get("http_method_names", owner.http_method_names)
     names = getattr(view, "actions", None) or {one: one for one in WRITING}
     handlers = {one: getattr(owner, names.get(one, ""), None) for one in WRITING if one in allowed}
-    # `api_view` hides its function in a closure.
+    # DRF's `api_view` keeps the decorated function in a closure, so look for it there.
     return {
         method: closure_of(one).get("func", one)
         for method, one in handlers.items()
@@ -76,7 +79,7 @@ def handlers_of(view: Any) -> dict[str, Any] | None:
 
 
 def is_alias(owner: type, method: str, handler: Any) -> bool:
-    """Tell whether a generic view only passes this method on to another one."""
+    """Return whether a generic view only forwards this HTTP method to another one, as `put` does to `post`."""
     if getattr(handler, "__qualname__", "").startswith("RedirectView."):
         return True
     deletes = getattr(sys.modules.get("django.views.generic.edit"), "DeletionMixin", ())
@@ -85,7 +88,7 @@ def is_alias(owner: type, method: str, handler: Any) -> bool:
 
 
 def handlers_of_function(view: Any) -> dict[str, Any] | None:
-    """Read the methods from a decorator such as `require_POST`, from Django Ninja, or else from the code."""
+    """Find a view's HTTP methods: from a decorator such as `require_POST`, from Django Ninja, or else from its code."""
     layers = [view]
     while hasattr(layers[-1], "__wrapped__") and len(layers) < sys.getrecursionlimit():
         layers.append(layers[-1].__wrapped__)
@@ -102,19 +105,19 @@ def handlers_of_function(view: Any) -> dict[str, Any] | None:
     named = [one for one in WRITING if one.upper() in words]
     if named or words & READS_BODY:
         return dict.fromkeys(named or ["post"], view)
-    # A dictionary has `update` too.
+    # `update` counts as an ORM write only together with `filter`, because dictionaries have `update` too.
     writes = own & WRITES or {"filter", "update"} <= own
     return {"all": view} if writes or getattr(view, "csrf_exempt", False) else None
 
 
 def with_helpers(functions: list[Any]) -> list[Any]:
-    """Add the functions with a parameter `request` that these call, by their own name or by that of their module."""
+    """Return these functions, and the helper functions with a parameter `request` that they call."""
     found = list(functions)
     for function in found:
         names = set(words_in(function.__code__))
         values = [function.__globals__.get(name) for name in names]
         values += [vars(one).get(name) for one in values if type(one) is ModuleType for name in names]
-        # `isinstance` would evaluate a lazy object.
+        # Compare with `type`, because `isinstance` would evaluate a lazy object.
         helpers = {inspect.unwrap(one) for one in values if type(one) is FunctionType}
         found += [one for one in helpers if one not in found and line_of(one) and "request" in one.__code__.co_varnames]
     return found
@@ -128,7 +131,7 @@ def closure_of(function: Any) -> dict[str, Any]:
 
 
 def words_in(code: CodeType) -> Iterator[str]:
-    """Yield the attributes and texts of a function."""
+    """Yield the attribute names and the string constants in a function's code."""
     yield from code.co_names
     for constant in code.co_consts:
         if isinstance(constant, CodeType):

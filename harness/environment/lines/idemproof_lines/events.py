@@ -12,14 +12,14 @@ from .coverage import Coverage
 from .new_calls import NewCalls
 from .settings import SETTINGS
 
-# Debuggers, coverage tools, and profilers have the ids below this one.
+# Our tool id for `sys.monitoring`. The lower ids are used by debuggers, coverage tools, and profilers.
 TOOL_ID = 4
-# Asking whether all is done costs more than an event.
+# Check only after this many events whether tracing can stop, because the check costs more than an event.
 EVENTS_BETWEEN_CHECKS = 500
 
 
 class Events:
-    """No error may reach the service."""
+    """Receives the interpreter's tracing events. Errors in it must not reach the service."""
 
     def __init__(self) -> None:
         self.coverage = Coverage(SETTINGS["coverage"]) if "coverage" in SETTINGS else None
@@ -28,7 +28,7 @@ class Events:
         self.events = 0
 
     def start(self) -> None:
-        """Prefer the events of Python 3.12, which can be switched off for the code of libraries."""
+        """Start tracing. Prefer `sys.monitoring` of Python 3.12, which can be switched off for library code."""
         if self.is_done():
             return
         monitoring = self.monitoring
@@ -44,11 +44,11 @@ class Events:
         monitoring.set_events(TOOL_ID, monitoring.events.PY_START | monitoring.events.PY_RESUME)
 
     def is_done(self) -> bool:
-        """Tell whether the recording is over, and no new call is left."""
+        """Return whether tracing can stop: the recording is over, and no new call is still watched."""
         return (self.coverage is None or self.coverage.window() < 0) and (self.calls is None or self.calls.is_done())
 
     def on_start(self, code: CodeType, _offset: int) -> object:
-        """Note a function, and switch on the events inside it if it has a new call."""
+        """Record that a function starts, and trace its body if it contains a new call."""
         with contextlib.suppress(Exception):
             watch = self.calls.watch_of(code) if self.calls else None
             if watch:
@@ -57,19 +57,19 @@ class Events:
         return None if self.coverage and self.coverage.note(code) else self.monitoring.DISABLE
 
     def on_line(self, code: CodeType, line: int) -> object:
-        """Note a line, only once."""
+        """Record that a line runs, and switch off further events for it."""
         if self.calls:
             self.calls.note(code, line)
         return self.monitoring.DISABLE
 
     def on_instruction(self, code: CodeType, offset: int) -> object:
-        """Note an instruction, only once."""
+        """Record that an instruction runs, and switch off further events for it."""
         if self.calls:
             self.calls.note(code, offset=offset)
         return self.monitoring.DISABLE
 
     def trace(self, frame: FrameType, _event: str, _argument: object) -> Any:
-        """Note a function. The result None asks for no events of its lines."""
+        """Record that a function starts. Returning None switches off the events for its lines."""
         code = frame.f_code
         self.events += 1
         try:
@@ -87,7 +87,7 @@ class Events:
             return None
 
     def trace_line(self, frame: FrameType, event: str, _argument: object) -> Any:
-        """Note a line or an instruction of a function with new calls."""
+        """Record that a line or an instruction runs, in a function with new calls."""
         if self.calls and event == "line":
             self.calls.note(frame.f_code, frame.f_lineno)
         if self.calls and event == "opcode":

@@ -65,7 +65,7 @@ def origin() -> Frames:
 
 
 def with_subclass(frames: Frames, methods: Sequence[Method]) -> Frames:
-    """Add the outermost class that has only inherited frames, after the innermost of them."""
+    """Add a frame for the project's subclass if all of its code on the stack is inherited."""
     for owner in dict.fromkeys(one.owner for one in reversed(methods)):
         file = file_of(owner)
         lines = lines_of(file, owner.__name__) if file and path_in_project(file) else range(0)

@@ -13,19 +13,19 @@ from .frames import path_in_project
 
 
 def in_bytes(code: CodeType, position: list[int]) -> tuple[int, int]:
-    """Convert a position, because Python counts columns in bytes."""
+    """Convert a position's column from characters to bytes, which is how Python counts columns."""
     line, column = position
     text = linecache.getline(code.co_filename, line).encode("utf-16-le")[: 2 * column].decode("utf-16-le", "ignore")
     return line, len(text.encode()) if text else column
 
 
 class Watch:
-    """The ids of the calls in one function, by the offset of an instruction of their callee, or else by their line."""
+    """Maps the instruction offsets of one function, or else its lines, to the ids of its new calls."""
 
     def __init__(self, code: CodeType, calls: list[Any]) -> None:
         self.offsets: dict[int, list[int]] = {}
         self.lines: dict[int, list[int]] = {}
-        # Python 3.11 gives each instruction its columns. So `pay() if tip else None` can be told from its line.
+        # Since Python 3.11, instructions have columns. They show whether `pay()` ran in `pay() if tip else None`.
         positions = list(getattr(code, "co_positions", list)())
         by_line: dict[int, list[tuple[int, int, int, int]]] = {}
         for index, position in enumerate(positions):
@@ -41,7 +41,7 @@ class Watch:
 
 
 class NewCalls:
-    """Sets the bytes of the calls in a file that all processes share."""
+    """Marks the new calls that have run, in a file that all processes share."""
 
     def __init__(self, folder: str) -> None:
         with open(os.path.join(folder, "calls.json"), encoding="utf-8") as text:
@@ -51,17 +51,18 @@ class NewCalls:
         self.count = len(calls)
         self.by_file: dict[str | None, list[Any]] = {}
         self.by_path: dict[str, list[Any]] = {}
-        # Equal code in two files is one key, so this goes by identity, and keeps the code alive.
+        # Key by `id(code)`, because equal code objects from two files would collide. Storing the code keeps its id
+        # valid.
         self.watches: dict[int, tuple[CodeType, Watch]] = {}
         for number, call in enumerate(calls):
             self.by_file.setdefault(call["file"], []).append(dict(call, id=number))
 
     def is_done(self) -> bool:
-        """Tell whether each call has run, or no longer matters."""
+        """Return whether every new call has run, or no longer needs watching."""
         return self.states.find(b"\0", 0, self.count) < 0
 
     def watch_of(self, code: CodeType) -> Watch | None:
-        """Return None if this code has no new call."""
+        """Return the positions of the new calls in this function, or None if it has none."""
         path = code.co_filename
         if path not in self.by_path:
             self.by_path[path] = self.by_file.get(path_in_project(path), [])
@@ -75,7 +76,7 @@ class NewCalls:
         return watch if watch.offsets or watch.lines else None
 
     def note(self, code: CodeType, line: int = 0, offset: int = -1) -> None:
-        """Note that a line or an instruction runs."""
+        """Mark the new calls at this line or instruction as having run."""
         watch = self.watches[id(code)][1]
         for number in watch.lines.get(line) or watch.offsets.get(offset) or []:
             self.states[number] = 1

@@ -1,4 +1,4 @@
-"""Writes the routes of each application that gets a request. `router-lists.ts` has the format."""
+"""Writes the routes of each application that gets a request to a file. `router-lists.ts` describes the format."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ listed: set[int] = set()
 
 
 def list_once(application: object, name: str, content_of: Callable[[], dict[str, object]]) -> None:
-    """Write the file, unless an earlier process has done so. No error may reach the service."""
+    """Write the file of routes, unless another process already has. Errors must not reach the service."""
     with contextlib.suppress(Exception):
         if id(application) in listed:
             return
@@ -31,19 +31,19 @@ def list_once(application: object, name: str, content_of: Callable[[], dict[str,
 
 
 def declared(methods: Iterable[str], parts: list[object], handler: Any) -> dict[str, object]:
-    """Describe one route. It has a line if its handler is a function of the project."""
+    """Describe one route. It includes a source line if its handler is a function of the project."""
     return {"methods": [one.upper() for one in methods], "parts": parts, "code": line_of(handler)}
 
 
 def line_of(handler: Any) -> dict[str, object] | None:
-    """Return None for a handler outside the project."""
+    """Return the source line of a handler, or None if the handler is outside the project."""
     code = getattr(inspect.unwrap(handler), "__code__", None)
     path = code and path_in_project(code.co_filename)
     return {"file": path, "line": code.co_firstlineno} if code and path else None
 
 
 def patch_flask(module: Any) -> None:
-    """List the URL map at the first request."""
+    """Patch Flask so that its routes are listed at the first request."""
     original = module.Flask.request_context
 
     @functools.wraps(original)
@@ -62,7 +62,7 @@ def routes_of_flask(app: Any) -> Iterator[dict[str, object]]:
 
 
 def patch_starlette(module: Any) -> None:
-    """List the outermost router at its first request. FastAPI builds on it."""
+    """Patch Starlette, and so FastAPI, to list the routes of the outermost router at its first request."""
     original = module.Router.__call__
 
     @functools.wraps(original)

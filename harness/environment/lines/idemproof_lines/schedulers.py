@@ -1,4 +1,6 @@
-"""Finds the jobs of APScheduler 3 and of `schedule`. Those check the clock, so a trial calls their functions itself."""
+"""Finds the jobs of APScheduler 3 and of `schedule`. These libraries check the clock when they wake, so a trial calls a
+job's function directly.
+"""
 
 from __future__ import annotations
 
@@ -12,12 +14,12 @@ from .frames import path_in_project, stack
 from .settings import SETTINGS
 from .timers import LONG_SECONDS, Timer, add_timer
 
-# `STATE_RUNNING` of APScheduler.
+# The value of APScheduler's constant `STATE_RUNNING`.
 RUNNING = 1
 
 
 class Task(Timer):
-    """A job of a library."""
+    """A job that a scheduling library runs."""
 
     def __init__(self, name: str, run: Callable[[], object], is_set: Callable[[], bool]) -> None:
         super().__init__(name)
@@ -25,17 +27,17 @@ class Task(Timer):
         self.look = is_set
 
     def is_set(self) -> bool:
-        """Tell whether its library would run it."""
+        """Return whether the job is still scheduled."""
         return self.look()
 
     def wake(self) -> bool:
-        """Run it to its end."""
+        """Run the job, and wait until it ends."""
         self.run()
         return True
 
 
 def add_task(key: object, function: Any, run: Callable[[], object], is_set: Callable[[], bool]) -> Timer | None:
-    """Return None for the job of another library."""
+    """Register a scheduled job. Return None if its function is outside the project."""
     path = next(filter(None, (path_in_project(frame.f_code.co_filename) for frame in stack())), None)
     while isinstance(function, functools.partial):
         function = function.func
@@ -46,10 +48,10 @@ def add_task(key: object, function: Any, run: Callable[[], object], is_set: Call
 
 
 def patch_apscheduler(module: Any) -> None:
-    """Note each job that repeats, and let a held one skip its runs."""
+    """Patch APScheduler to register each repeating job, and to skip the runs of a job that a trial holds."""
     scheduler_class, executor_class = module.BaseScheduler, module.BaseExecutor
     add_job, remove_job, submit_job = scheduler_class.add_job, scheduler_class.remove_job, executor_class.submit_job
-    # To ask a scheduler for its jobs might send a statement.
+    # Keep our own list of jobs, because asking the scheduler for them might query its database.
     timers: dict[tuple[int, str], Timer | None] = {}
 
     @functools.wraps(add_job)
@@ -77,7 +79,7 @@ def patch_apscheduler(module: Any) -> None:
 
 
 def is_slow(trigger: Any) -> bool:
-    """Tell whether a trigger fires again, and too seldom for a poll."""
+    """Return whether a trigger repeats, at an interval that is too long to count as polling."""
     datetime = sys.modules["datetime"]
     first = trigger.get_next_fire_time(None, datetime.datetime.now(datetime.timezone.utc))
     second = first and trigger.get_next_fire_time(first, first + datetime.timedelta(microseconds=1))
@@ -85,14 +87,14 @@ def is_slow(trigger: Any) -> bool:
 
 
 def run_job(scheduler: Any, job: Any) -> None:
-    """Run a coroutine in the event loop of its scheduler, whose connections it may share."""
+    """Run a job. A coroutine runs in its scheduler's event loop, because it may use that loop's connections."""
     result = job.func(*job.args, **job.kwargs)
     if inspect.iscoroutine(result):
         sys.modules["asyncio"].run_coroutine_threadsafe(result, scheduler._eventloop).result()
 
 
 def patch_schedule(module: Any) -> None:
-    """Do the same for `schedule`. A project may have a module of that name too."""
+    """Patch the library `schedule` like APScheduler. Skip a project's own module of the same name."""
     if not hasattr(module, "CancelJob"):
         return
     do, should_run = module.Job.do, module.Job.should_run

@@ -1,4 +1,4 @@
-"""Finds the class of the project that has inherited a handler, because no line of that class is on the stack."""
+"""Finds the project's subclass that has inherited a handler, because the stack shows no line of that subclass."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from typing import Any, NamedTuple
 
 
 class Method(NamedTuple):
-    """A frame that runs for a class. `depth` counts the project's lines up to here, from the innermost one."""
+    """A stack frame of a method. `depth` counts the project's frames from the innermost one up to this one."""
 
     owner: type
     file: str
@@ -24,15 +24,15 @@ def class_of(frame: FrameType) -> type | None:
     code = frame.f_code
     if code.co_argcount == 0 or code.co_varnames[0] not in ("self", "cls") or code.co_name == "__call__":
         return None
-    # `isinstance` would make a lazy object load itself.
+    # Avoid `isinstance` on the receiver, because that would evaluate a lazy object.
     receiver: Any = frame.f_locals.get(code.co_varnames[0])
     owner = receiver if issubclass(type(receiver), type) else type(receiver)
-    # The wrapper of a decorator gets `self` too, but no class declares it.
+    # Skip a decorator's wrapper: it also gets `self`, but no class has a method of its name.
     return owner if any(code.co_name in vars(one) for one in owner.__mro__) else None
 
 
 def file_of(owner: type) -> str:
-    """Return the file of the class's module, or an empty text."""
+    """Return the file of the class's module, or an empty string."""
     return getattr(sys.modules.get(owner.__module__), "__file__", None) or ""
 
 

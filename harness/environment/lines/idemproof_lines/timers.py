@@ -1,4 +1,4 @@
-"""Lets the long sleeps of the project end early. `timer-sockets.ts` has the protocol."""
+"""Lets a trial end the project's long sleeps early. `timer-sockets.ts` describes the protocol."""
 
 from __future__ import annotations
 
@@ -14,40 +14,40 @@ from typing import Any, Callable, Iterator
 from .frames import path_in_project
 from .settings import SETTINGS
 
-# Trials wait for a shorter sleep in real time.
+# Sleeps of at least this length can be ended early. Trials wait for shorter ones in real time.
 LONG_SECONDS = 3.001
-# A long sleep consists of naps, so that it needs no lock of its thread or event loop.
+# A long sleep is split into naps of this length, so that another thread can end it without a lock.
 NAP_SECONDS = 0.025
-# A run that takes longer than so many naps ends when its process is silent.
+# How many naps `wake` waits for a job to end. After that, the job counts as ended when its process is idle.
 RUN_NAPS = 40
 
 real_sleep = time.sleep
 
 
 class Timer:
-    """Something that a trial can wake."""
+    """A timed job that a trial can start early."""
 
     def __init__(self, name: str) -> None:
         self.name = name
         self.since_ms = time.time() * 1000
 
     def is_held(self) -> bool:
-        """Tell whether only a trial may wake it."""
+        """Return whether this timer is held, so that only a trial may wake it."""
         with contextlib.suppress(OSError), open(os.path.join(SETTINGS["timers"], "held"), encoding="utf-8") as file:
             return self.name in file.read().split("\n")
         return False
 
     def is_set(self) -> bool:
-        """Tell whether it can be woken now."""
+        """Return whether this timer can be woken now."""
         raise NotImplementedError
 
     def wake(self) -> bool:
-        """Begin one run, and tell whether that has certainly ended."""
+        """Start one run of the job, and return True if that run has certainly ended."""
         raise NotImplementedError
 
 
 class Loop(Timer):
-    """A line of the project that sleeps."""
+    """A loop of the project that sleeps between its runs. It is identified by the line of its sleep."""
 
     def __init__(self, name: str) -> None:
         super().__init__(name)
@@ -56,7 +56,7 @@ class Loop(Timer):
         self.is_woken = False
 
     def naps(self, seconds: float) -> Iterator[float]:
-        """Yield the naps of one sleep."""
+        """Yield the durations of the short naps that make up one sleep."""
         end = time.monotonic() + seconds
         self.sleepers += 1
         self.sleeps += 1
@@ -68,11 +68,11 @@ class Loop(Timer):
             self.is_woken = False
 
     def is_set(self) -> bool:
-        """Tell whether it sleeps."""
+        """Return whether the loop is sleeping now."""
         return self.sleepers > 0
 
     def wake(self) -> bool:
-        """End the sleep, and tell whether the next one has begun."""
+        """End the current sleep, and return whether the loop has reached its next sleep."""
         before = self.sleeps
         self.is_woken = True
         for _ in range(RUN_NAPS):
@@ -85,7 +85,7 @@ timers: dict[object, Timer] = {}
 
 
 class Sleep:
-    """Replaces `time.sleep`. A function would become a method in a class that stores it."""
+    """Replaces `time.sleep`. It is an object, because a function stored in a class would become a method."""
 
     def __call__(self, seconds: Any) -> None:
         """Sleep as usual, unless a trial wakes the caller."""
@@ -103,7 +103,7 @@ def start() -> None:
 
 
 def patch_threading(module: Any) -> None:
-    """Let `Event.wait` time out early."""
+    """Patch `Event.wait` so that a trial can make it time out early."""
     original = module.Event.wait
 
     @functools.wraps(original)
@@ -115,7 +115,7 @@ def patch_threading(module: Any) -> None:
 
 
 def patch_asyncio(module: Any) -> None:
-    """Let `asyncio.sleep` end early."""
+    """Patch `asyncio.sleep` so that a trial can end it early."""
     original = module.sleep
 
     @functools.wraps(original)
@@ -129,7 +129,7 @@ def patch_asyncio(module: Any) -> None:
 
 
 def loop_of_caller(seconds: float) -> Loop | None:
-    """Return None for a short sleep, and for that of a library."""
+    """Return the loop that calls sleep, or None if the sleep is short or comes from a library."""
     with contextlib.suppress(Exception):
         frame = sys._getframe(2)
         path = "timers" in SETTINGS and seconds >= LONG_SECONDS and path_in_project(frame.f_code.co_filename)
@@ -141,7 +141,7 @@ def loop_of_caller(seconds: float) -> Loop | None:
 
 
 def add_timer(key: object, name: str, make: Callable[[str], Timer]) -> Timer:
-    """Return the timer of this key. The first one opens the socket."""
+    """Return the timer for this key, and create it if needed. The first timer also opens this process's socket."""
     same = sum(one.name.startswith(name) for one in list(timers.values()))
     new = make(f"{name} ({same + 1})" if same else name)
     timer = timers.setdefault(key, new)
@@ -151,8 +151,8 @@ def add_timer(key: object, name: str, make: Callable[[str], Timer]) -> Timer:
 
 
 def listen() -> None:
-    """Serve the socket of this process."""
-    # gevent must be the first to import these.
+    """Listen on this process's socket for requests to list or wake timers."""
+    # Import these modules late, because gevent must patch them before their first use.
     import socket
     from urllib.parse import quote
 
@@ -166,7 +166,7 @@ def listen() -> None:
 
 
 def reply(connection: Any) -> None:
-    """List the timers that are set, or wake one."""
+    """Handle one request on the socket: list the active timers, or wake one."""
     with contextlib.suppress(Exception), connection, connection.makefile("rb") as file:
         name = json.load(file).get("wake")
         ready = [one for one in list(timers.values()) if one.is_set()]

@@ -12,7 +12,7 @@ const LOOK_EVERY_MS = 4;
 const PACKAGE = /^.*\/node_modules\/((?:@[^/]+\/)?[^/]+)/;
 
 const thread = `${process.pid}-${threadId}`;
-/** The ids of the scripts, and the names of the packages, that are in the log. */
+/** The script ids and package names that are already in the log. */
 const described = new Set<string>();
 
 function reportCoverage(folder: string): void {
@@ -55,18 +55,18 @@ function entriesOf(scripts: readonly Script[], windows: readonly number[], ask: 
     if (name !== undefined) return isNew(name) ? [{ package: name }] : [];
     const path = safely(() => pathOf(url)) ?? "";
     if (!settings.roots.some((root) => path.startsWith(root))) return [];
-    // The engine's own functions, such as the initialiser of a class, have names in angle brackets.
+    // Skip V8's internal functions, such as class initialisers. Their names are in angle brackets.
     const ran = functions.filter(({ functionName, ranges }) => ranges[0]?.count && !functionName.startsWith("<"));
     const spans = ran.map(({ ranges }) => [ranges[0]?.startOffset, ranges[0]?.endOffset]);
     const source = isNew(scriptId) ? sourceOf(scriptId, ask) : undefined;
     return [{ sender: settings.sender, path, script: `${thread}-${scriptId}`, source, spans, windows }];
   });
-  // A `debugger` statement must not stop the service.
+  // Switch the debugger off again, so that a `debugger` statement does not stop the service.
   ask("Debugger.disable");
   return entries;
 }
 
-/** Only the engine has the code that a loader has compiled. */
+/** Asks V8 for a script's code, because the file on disk lacks what a loader has compiled. */
 function sourceOf(scriptId: string, ask: Ask): string | undefined {
   ask("Debugger.enable");
   return ask<{ scriptSource: string }>("Debugger.getScriptSource", { scriptId })?.scriptSource;

@@ -79,7 +79,10 @@ function carryThrough(pool: Fields, method: string): void {
   );
 }
 
-/** In a transaction, Waterline defers each statement. Other callers may batch the statements of several lines. */
+/**
+ * Keeps the caller's stack across `setImmediate`, with which Waterline defers each statement of a transaction. It does
+ * so only for Waterline, because other callers may batch the statements of several lines.
+ */
 function carryThroughImmediates(): void {
   const isOfAdapter = () => callSites(CALLER_DEPTH).some((site) => DEFERS.test(site.getFileName() ?? ""));
   // A proxy keeps the properties that `util.promisify` needs.

@@ -1,4 +1,7 @@
-/** Lists the routes of Express 4 and 5. A router keeps no text of the paths at which it mounts others, so `use` notes them. */
+/**
+ * Lists the routes of Express 4 and 5. A router does not keep its mount paths as text, so a patch of `use` records
+ * them.
+ */
 const { after, safely, wrap }: import("./patch.cts").Exports = require("./patch.cjs");
 const {
   declaringSite,
@@ -39,14 +42,14 @@ function patchRouter(router: Fields): void {
 }
 
 function patchApplication(application: Fields): void {
-  // An application hides another one from its router, in a function.
+  // Record mounted applications here, because Express wraps them in a function before its router sees them.
   after(application, "use", (given, _, self) => noteMounts(routerOf(self), given, isApplication));
   wrap(
     application,
     "handle",
     (original) =>
       function (...given) {
-        // The outermost router sets `originalUrl`.
+        // List the routes only for the outermost router, which is the one that finds `originalUrl` still unset.
         safely(() => (given[0] as Fields)["originalUrl"] ?? listOnce(this, () => routesOf(this, [])));
         return original.apply(this, given);
       },
@@ -66,7 +69,7 @@ function isApplication(one: Fields): boolean {
   return Boolean(one["handle"] && one["set"]);
 }
 
-/** In Express 4, reading `router` throws. */
+/** Returns an application's router. It must avoid the property `router` in Express 4, where reading it throws. */
 function routerOf(one: Fields): Fields {
   if (!isApplication(one)) return one;
   return (("lazyrouter" in one ? one["_router"] : one["router"]) ?? {}) as Fields;
@@ -78,7 +81,7 @@ function routesOf(owner: Fields, above: readonly Fields[]): readonly Declared[] 
   const own = ((router["stack"] ?? []) as readonly Layer[]).flatMap(({ route }) => {
     if (route === undefined) return [];
     const { _all, ...named } = route.methods;
-    // Beside other methods, `all` adds a middleware.
+    // If a route has named methods too, its `all` handler is only a middleware.
     const methods = Object.keys(named).length === 0 && _all ? ["ALL"] : Object.keys(named);
     return partsOf(route.path).map((part) => ({ methods, parts: [part], ...declarations.get(route) }));
   });

@@ -1,4 +1,4 @@
-/** A session with the engine of this thread. It responds at once. */
+/** Opens a V8 inspector session in this thread. Its requests are answered synchronously. */
 export type Ask = <Result>(method: string, parameters?: object) => Result | undefined;
 
 function openInspector(): { readonly ask: Ask; readonly session: import("node:inspector").Session } {

@@ -14,13 +14,15 @@ export interface Job {
   wake(): Promise<boolean>;
 }
 
-/** Requests may set any number of timers. The jobs of the start come before those. */
+/**
+ * Limits the list, because requests may set any number of timers. Jobs from startup are added first, so they are kept.
+ */
 const JOBS_MAX = 500;
 const FRAMES = 30;
 
 const jobs: Job[] = [];
 
-/** The callers, without those of Node.js and of this hook. */
+/** Returns the current stack frames, without those of Node.js and of this hook. */
 function callSites(): readonly NodeJS.CallSite[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
   Object.assign(Error, { prepareStackTrace: (_: Error, sites: unknown) => sites, stackTraceLimit: FRAMES });
@@ -50,12 +52,12 @@ function addJob(title: string, sites: readonly NodeJS.CallSite[], starter?: Job)
   return job;
 }
 
-/** The name of the last named function, because a wrapper comes before the job that it runs. */
+/** Names a job after the last named function among these values, because wrappers come before the job itself. */
 function titleAmong(values: readonly unknown[]): string | undefined {
   return values.flatMap((one) => (typeof one === "function" && /^(?:bound )?(\w+)$/.exec(one.name)?.[1]) || []).pop();
 }
 
-/** While a trial wakes the jobs, none may also run by itself. */
+/** Whether a job must not run by itself now, because a trial controls when it runs. */
 function isHeld({ name }: Job): boolean {
   return safely(() => fs.readFileSync(`${settings.timers}/held`, "utf8").split("\n").includes(name)) ?? false;
 }
@@ -68,7 +70,7 @@ function listen(): void {
       socket.end(JSON.stringify(reply));
     });
   });
-  // In a sandbox, two processes may have the same id.
+  // Do not rely on the process id for a unique name, because two sandboxed processes may have the same one.
   const path = `${settings.timers}/${encodeURIComponent(settings.sender)}.${Math.floor(Math.random() * 1e9)}`;
   server
     .on("error", () => undefined)

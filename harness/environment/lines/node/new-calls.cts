@@ -38,7 +38,7 @@ function watchNewCalls(folder: string): void {
   session.on("Debugger.scriptParsed", ({ params }) =>
     safely(() => addBreakpoints(params.scriptId, params.url, Boolean(params.sourceMapURL))),
   );
-  // A session in the same thread never blocks the service, also at a `debugger` statement.
+  // A session in the same thread never blocks the service, not even at a `debugger` statement.
   session.on("Debugger.paused", ({ params }) => {
     for (const breakpointId of params.hitBreakpoints ?? []) {
       for (const { id } of breakpoints.get(breakpointId) ?? []) safely(() => set(id));
@@ -62,7 +62,7 @@ function plainCalls(
   return found;
 }
 
-/** A call gets the first token of the script that comes from its callee. */
+/** Finds each call's position in a compiled script: the first token that the source map assigns to its callee. */
 function mappedCalls(
   calls: readonly Call[],
   lines: readonly string[],

@@ -102,7 +102,7 @@ const inPackage = remembered((name): string | undefined => {
   return root === undefined ? inside : path.slice(root.length);
 });
 
-/** Whether the frame only hands control back to a library, as the hook of a model does before each write. */
+/** Whether the frame only returns control to a library, as an ORM hook does with `next()`. */
 function handsBack(site: NodeJS.CallSite): boolean {
   return CONTINUATION.test(linesOf(site.getFileName() ?? "")[(site.getLineNumber() ?? 0) - 1] ?? "");
 }

@@ -1,4 +1,4 @@
-/** Writes the routes of each application that gets a request. `../router-lists.ts` has the format. */
+/** Writes the routes of each application that gets a request to a file. `../router-lists.ts` describes the format. */
 const fs: typeof import("node:fs") = require("node:fs");
 const { callSites }: import("./job-list.cts").Exports = require("./job-list.cjs");
 const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
@@ -32,7 +32,7 @@ function listOnce(application: object, routesOf: () => readonly Declared[]): voi
       code: site && safely(() => frameOf(site)[0]),
     }));
     const text = JSON.stringify({ routes });
-    // The name depends on the text, so that a restart adds no file.
+    // Name the file after a hash of its content, so that a restart does not add a second copy.
     const name = require("node:crypto").createHash("sha256").update(text).digest("hex");
     const draft = `${settings.routes}/${name}.${Math.random()}`;
     fs.writeFileSync(draft, text);
@@ -40,12 +40,12 @@ function listOnce(application: object, routesOf: () => readonly Declared[]): voi
   });
 }
 
-/** The caller of the router. It is in a library if that declares the route, as NestJS does. */
+/** Returns the stack frame that declares a route. With a framework such as NestJS, that frame is in a library. */
 function declaringSite(): NodeJS.CallSite | undefined {
   return callSites().find((site) => !ROUTER.test(site.getFileName() ?? ""));
 }
 
-/** A router accepts a text, a regular expression, or a list of them. */
+/** Normalises a route's path, which may be a string, a regular expression, or a list of them. */
 function partsOf(path: unknown): readonly Part[] {
   return [path].flat(Infinity).map((one) => (one instanceof RegExp ? { pattern: one.source } : `/${one}`));
 }

@@ -1,4 +1,4 @@
-/** Lists the routes of Fastify, Koa, and Hono. The last two may be ES modules, which no patch reaches directly. */
+/** Lists the routes of Fastify, Koa, and Hono. Koa and Hono may be ES modules, which cannot be patched directly. */
 const modules: typeof import("node:module") = require("node:module");
 const express: import("./express-routes.cts").Exports = require("./express-routes.cjs");
 const { after, safely }: import("./patch.cts").Exports = require("./patch.cjs");
@@ -27,7 +27,7 @@ interface Hono {
 }
 
 const fastifies = new Map<Fastify, Declared[]>();
-/** What `koa-compose` and `koa-mount` have put into a middleware. */
+/** For each middleware made by `koa-compose` or `koa-mount`: its mount path and the middleware inside it. */
 const wrapped = new WeakMap<object, { readonly path: unknown; readonly inner: readonly unknown[] }>();
 const { assign } = Object;
 let watchingAssign: unknown;
@@ -41,7 +41,7 @@ const DRIVERS: readonly import("./patch.cts").Driver[] = [
 ];
 
 function start(): void {
-  // An ES module would miss an export that is replaced after `load`.
+  // Patch right after compilation, because an ES module does not see an export that is replaced after `load`.
   after(modules.prototype, "_compile", ([, file], _, loaded) => {
     if (/\/koa-(compose|mount)\/index\.js$/.test(String(file))) after(loaded, "exports", noteWrapper);
   });
@@ -72,7 +72,7 @@ function noteFastify(message: unknown): void {
   });
 }
 
-/** Each application of Hono passes itself to `Object.assign` in its constructor. */
+/** Finds Hono applications by watching `Object.assign`, which Hono's constructor calls with the new application. */
 function watchHono(): void {
   require.resolve("hono", { paths: [process.cwd(), process.argv[1] ?? "."] });
   after(Object, "assign", ([target]) => {
@@ -83,7 +83,7 @@ function watchHono(): void {
   watchingAssign = Object.assign;
 }
 
-/** A middleware is a route for all methods whose handler takes `next`. */
+/** Lists Hono's routes without its middleware, which appears as a route for all methods whose handler takes `next`. */
 function routesOfHono({ routes }: Hono): readonly Declared[] {
   const isMiddleware = (handler: object): boolean =>
     ((Reflect.get(handler, "__COMPOSED_HANDLER") ?? handler) as () => unknown).length > 1;

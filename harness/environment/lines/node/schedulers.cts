@@ -1,6 +1,6 @@
 /**
- * Finds the jobs of cron libraries. Those check the clock when their timer fires, so an early timer would run nothing.
- * Each job is therefore woken through the method that its library calls when it is due.
+ * Finds the jobs of cron libraries. These check the clock when their timer fires, so firing it early would run nothing.
+ * Instead, a trial calls the method that the library itself calls when a job is due.
  */
 const { pathToFileURL }: typeof import("node:url") = require("node:url");
 const { addJob, callSites, isHeld, titleAmong }: import("./job-list.cts").Exports = require("./job-list.cjs");
@@ -15,7 +15,7 @@ interface Task {
   isSet(): unknown;
 }
 
-/** A job that runs every three seconds or more often is a poll. */
+/** Matches cron patterns that fire at least every three seconds. Such a job counts as polling, not as a timed job. */
 const QUICK = /^\*(\/[123])?( +\S+){5}$/;
 
 const adopted = new WeakSet<object>();
@@ -56,7 +56,7 @@ const DRIVERS: readonly import("./patch.cts").Driver[] = [
   ],
 ];
 
-/** croner and node-cron 4 may be ES modules, which no patch reaches. The callbacks of their timers lead to their jobs. */
+/** Finds the jobs of croner and node-cron 4 through their timers, because these ES modules cannot be patched. */
 function noteTimer(callback: () => unknown, timer: unknown): void {
   const isOfCroner = callback.name === "" && String(callback).includes("this._checkTrigger(");
   if (!isOfCroner && callback.name !== "heartBeat") return;
@@ -69,7 +69,7 @@ function noteTimer(callback: () => unknown, timer: unknown): void {
     .then(({ Cron, getTasks }) =>
       isOfCroner ? adoptOfCroner(Cron.prototype, callback, sites) : adoptOfNodeCron(getTasks(), timer, sites),
     )
-    // An unknown version must keep working.
+    // Ignore errors, so that the service keeps working with a version of the library that we do not know.
     .catch(() => undefined);
 }
 
@@ -103,7 +103,8 @@ function adopt(owner: Fields, method: string, { title, pattern, isSet }: Task, s
   owner[method] = (...given: unknown[]) => (isHeld(job) ? undefined : run.apply(owner, given));
   job.isSet = () => Boolean(isSet());
   job.wake = async () => {
-    // A job may lock on its scheduled time, which is the same in all replicas.
+    // Pass the current full hour as the scheduled time. A job may use it as a lock, so it must be equal in all
+    // replicas.
     await run.call(owner, new Date(new Date().setMinutes(0, 0, 0)));
     return false;
   };

@@ -1,4 +1,4 @@
-/** Keeps the long timers of the project, so that they can fire early. */
+/** Tracks the project's long timers, so that a trial can fire them early. */
 const timers: typeof import("node:timers") = require("node:timers");
 const promised: typeof import("node:timers/promises") = require("node:timers/promises");
 const { addJob, callSites, isHeld, titleAmong }: import("./job-list.cts").Exports = require("./job-list.cjs");
@@ -10,17 +10,21 @@ type Callback = (...values: unknown[]) => unknown;
 
 interface Loop {
   readonly job: import("./job-list.cts").Job;
-  /** The call that sets its timer. A job sets its next timer there too, or with the same callback. */
+  /**
+   * The source lines that set the timer. A later timer from the same lines or with the same callback is the same job.
+   */
   readonly site: string;
   readonly callback: Callback;
   firedAt: number;
 }
 
-/** Trials wait for a shorter timer in real time. */
+/** Timers of at least this length can be fired early. Trials wait for shorter ones in real time. */
 const LONG_MS = 3_001;
-/** A slow run may outlast such an interval. */
+/** With an interval up to this length, a slow run of a job may overlap the next run. */
 const OVERLAPS_MS_MAX = 60_000;
-/** A short callback that only gives up is a deadline. To fire it would cost a restart. */
+/**
+ * Matches a short callback that only exits or aborts. That timer is a deadline, not a job, so it is never fired early.
+ */
 const DEADLINE = /^(?!.*\b(await|catch|then)\b)(?=.{0,200}$).*\b(exit|kill|abort|reject)\(/s;
 
 const loops: Loop[] = [];
@@ -44,7 +48,7 @@ function keepTimers(): void {
     const own = (original as Callback)(ms, value, options);
     if (!(Number(ms) >= LONG_MS)) return own;
     let timer: NodeJS.Timeout | undefined;
-    // The original still rejects on an abort, and decides whether the process stays alive.
+    // Keep the original promise in use: it rejects on an abort, and decides whether the process stays alive.
     return new Promise((resolve, reject) => {
       timer = setTimeout(resolve, Number(ms), value).unref();
       (own as Promise<unknown>).then(() => timer?.ref(), reject);
@@ -75,7 +79,7 @@ function arm(loop: Loop, set: (run: unknown) => NodeJS.Timeout, isOnce: boolean,
       await result;
       return result instanceof Promise;
     } catch (error) {
-      // The error has ended the loop. It must reach the process as usual, whose restart sets the timer again.
+      // If the error has ended the loop, let it reach the process as usual. A restart then sets the timer again.
       if (!job.isSet()) void Promise.reject(error);
       throw error;
     }
@@ -83,13 +87,13 @@ function arm(loop: Loop, set: (run: unknown) => NodeJS.Timeout, isOnce: boolean,
   return timer;
 }
 
-/** Undefined for the timer of a library, and for a deadline. */
+/** Finds or creates the job for a timer. Returns undefined for a library's timer, and for a deadline. */
 function loopFor(callback: Callback, values: readonly unknown[]): Loop | undefined {
   const sites = callSites();
   const [caller] = sites;
   const isOwn = caller && (frameOf(caller).length > 0 || caller.getFileName()?.includes("/@nestjs/schedule/"));
   if (!isOwn || DEADLINE.test(String(callback))) return undefined;
-  // A helper such as `sleep` serves several loops.
+  // For a `sleep` helper, identify the job by its callers too, because several loops may share that helper.
   const isSleep = callback.name === "" && String(callback).includes("[native code]");
   const frames = sites.flatMap(frameOf).slice(0, isSleep ? 3 : 1);
   const site = frames.map(({ file, line }) => `${file}:${line},`).join("");

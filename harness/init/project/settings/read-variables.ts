@@ -9,7 +9,7 @@ export interface Read {
   readonly fallback: string | undefined;
   /** The code reads it as a boolean. */
   readonly isSwitch?: boolean;
-  /** The code reads it only as the default of this other variable. */
+  /** The name of another variable. The code reads this variable only if that one is unset. */
   readonly onlyWithout?: string;
 }
 

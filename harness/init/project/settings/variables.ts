@@ -92,11 +92,11 @@ export function variablesFor(
     if (OF_THE_MACHINE.test(name) || (OF_OTHERS.test(name) && !(isInherited && known.read))) return [];
     if (OF_TESTS.test(name) && !isInherited) return [];
     const upper = { ...known, name: upperName(name) };
-    // A switch without a usual value may count as on with any text, even "false".
+    // Do not set a switch with an empty default, because any value, even "false", may turn it on.
     const limit = raisedLimit(upper.name, value) ?? (value === "" ? undefined : limiterOff(upper.name, value));
     if (limit !== undefined && (limit !== value || assigned))
       return { name, value: limit, why: "a run sends many requests" };
-    // The code never looks at this one, because `init` sets the variable that it prefers.
+    // Skip a fallback variable, because `init` sets the variable that the code reads first.
     const preferred = known.read?.onlyWithout;
     const chosen =
       preferred && !OF_TESTS.test(preferred) && storeValue(preferred, byName.get(preferred) ?? "", usual, drivers);

@@ -4,7 +4,7 @@ import type { SqlKind } from "./stack.ts";
 
 const ENGINES = { postgres: "postgresql", mysql: "mysql", sqlite: "sqlite3" };
 const PARTS = { NAME: "database", USER: "user", PASSWORD: "password", HOST: "host", PORT: "port" };
-/** A read replica has the name of the main database. It must follow it, or it would keep the developer's address. */
+/** Python code that loops over the main database and its read replicas, so that none keeps the developer's address. */
 const EACH_REPLICA =
   'for db in [one for one in DATABASES.values() if one.get("NAME") == DATABASES["default"].get("NAME")]: db';
 

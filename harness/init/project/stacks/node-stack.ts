@@ -208,7 +208,7 @@ function otherMigration(files: ProjectFiles, scripts: Scripts, packages: readonl
   // Skips scripts that start a container or name a server, because they work on the developer's database.
   const [script] = ranked(
     names.filter((name) => !/docker|psql|mysql /.test(scripts[name] ?? "")),
-    // A push makes the schema from the models, which may have constraints that the migrations of production lack.
+    // A schema push builds the tables from the models, so it may add constraints that production's migrations lack.
     (name) =>
       4 * Number(/\bpush\b/.test(`${name} ${scripts[name]}`)) -
       2 * Number(/migrat/.test(name)) -

@@ -9,7 +9,7 @@ import { keyUseIn, plainRequests } from "../../../model/run/key-use.ts";
 import type { ReadResponse } from "../../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
 
-/** Whether the last response of a trial with a reused key is unlike each replay and each first success. */
+/** Whether the response to a reused key differs from every replay and first success, and so may be a refusal. */
 export function mayRefuseInside(group: RouteGroup, trial: RouteTrial): boolean {
   const [{ differentRequest = "runs" }, last] = [group.facts, trial.end.responses.at(-1)];
   const isOfOwnUser = (keyUseIn(group, trial)?.by ?? "user") !== "user";
@@ -32,10 +32,10 @@ export function reusedKeyQuestion({ facts }: RouteGroup, { words, end }: RouteTr
 function usualResponses(group: RouteGroup, trial: RouteTrial, last: ReadResponse): readonly ReadResponse[] {
   const { responses, earlier = [], repeat = [], otherRepeats = [] } = trial.end;
   const own = [responses, earlier, repeat, otherRepeats].flat().filter(({ member }) => member !== last.member);
-  // Other baselines may reuse a key too, and so have the same refusal.
+  // Compare only with this route's own responses, because other baselines may reuse a key and get the same refusal.
   const owners = [group.name, ...own.map(({ member }) => member)];
   const baselines = group.trials.filter(({ kind }) => kind === "clean");
-  // A replay may echo the new payload. It then looks like the success that this request gets under an unused key.
+  // Also compare with this request's success under an unused key, because a replay may echo the new payload.
   const withUnusedKey = baselines.filter(
     ({ sent, story }) => responses.length > 1 && story === trial.story && sent[0] === last.member,
   );

@@ -1,6 +1,6 @@
 /**
- * Finds the sign of a likely defect among repeats without a key: the first request marks an existing row, and the repeat
- * leaves that mark alone but has its effect again. A "send again" button looks the same, so the sign fails nothing.
+ * Recognises a likely defect in a repeat without a key: the first request marks a row, as with `paid = true`, and the
+ * repeat ignores that mark and has its effect again. A "send again" button looks the same, so this alone fails nothing.
  */
 
 import type { RouteGroup } from "../../../model/run/route-group.ts";
@@ -17,7 +17,7 @@ import { roleOf } from "./roles.ts";
 export type Mark = Extract<StateDifference, { side: "other" }>;
 
 const FLAG = /^(true|false|[tf01])$/i;
-/** Such a column is meant to be overwritten. */
+/** Matches columns that are meant to be overwritten, such as `last_login` or `token`. */
 const OF_LATEST = /(^|_)(last|latest|current|token|otp|nonce|secret|expires?|expiry)(_|$)/;
 
 export function ignoredMarkOf(group: RouteGroup): Mark | undefined {
@@ -30,13 +30,13 @@ export function ignoredMarkOf(group: RouteGroup): Mark | undefined {
   return marks.find(({ column }) => isState(column)) ?? marks[0];
 }
 
-/** A status, a flag, or a time or an id in an empty cell. An edit of a text or an amount is no mark. */
+/** Whether a change marks a row as done: it sets a status or a flag, or fills an empty cell with a time or an id. */
 function isMark({ change, column, actual, expected }: Mark): boolean {
-  // In a queue, `claimed_at` is a lease. Here a request has set it, as on a reward.
+  // Ignore retry bookkeeping, except `claimed_at`: when a request sets it, it marks something such as a claimed reward.
   const isOfTries = isBookkeeping(column) && !/claimed/i.test(column);
   if (change.expires || actual === null || isOfTries || OF_LATEST.test(snakeCased(column))) return false;
   if (isState(column) || (FLAG.test(actual) && FLAG.test(expected ?? actual))) return true;
   if (expected === null) return actual.startsWith("<") || (isNumeric(actual) && isNamedAsCode(column));
-  // A name has a capital letter before small ones.
+  // A capitalised word, such as `Alice`, is a name and not a state.
   return stateColumnsOf(change).includes(column) && !/\p{Lu}\p{Ll}/u.test(actual);
 }

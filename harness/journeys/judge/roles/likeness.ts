@@ -210,7 +210,7 @@ function likeBestEffort(difference: StateDifference, { group, trial, clean }: Co
   }
   const isCaught = trial.fault.id === "write-refused" && trial.end.responses[0]?.reading === "success";
   if (isCaught && !trial.end.isInJob) return "the service goes on without this row";
-  // A request that has failed for good must not keep the price of the missing row.
+  // Check whether an amount has moved. If the request failed, the missing row is then not harmless.
   const hasPaid = trial.end.changes.some(({ cells, was = {} }) =>
     Object.keys(was).some((column) => isNamedAsQuantity(column) && isNumeric(cells[column])),
   );

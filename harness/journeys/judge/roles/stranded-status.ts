@@ -1,4 +1,4 @@
-/** Finds a status that an interrupted request has left, such as `running` where each finished request leaves `done`. */
+/** Finds a status that an interrupted request leaves behind, such as `running` where finished requests leave `done`. */
 
 import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
 import { isNumeric, type StateChange, type StateDifference, valueInWords } from "../../../model/run/state-changes.ts";
@@ -20,7 +20,7 @@ export function strandedStatusAt(
   difference: StateDifference,
 ): StrandedStatus | undefined {
   const { change, column } = difference;
-  // A difference of a write that is missing has the change of the baseline.
+  // Skip a change that the trial has not made itself. For a missing write, `change` comes from the baseline.
   if (trial.fault === undefined || !trial.end.changes.includes(change)) return undefined;
   return strandedStatusIn(group, change, column === undefined ? undefined : [column]);
 }

@@ -1,4 +1,4 @@
-/** Tells a job's count of attempts from its lease. A sweep releases only the lease, so a last attempt stays the last. */
+/** Separates a job's attempt counter from its lease. A sweep resets only the lease, so the counter must stay. */
 
 import type { JobClaim } from "./job-claims.ts";
 
@@ -9,7 +9,9 @@ interface Evidence {
   readonly finishing: readonly string[];
 }
 
-/** The columns that the claim has counted up or down. A numeric state may also go from 0 to 1, but is set to a value. */
+/**
+ * Lists the columns that claiming a job increments or decrements. A numeric state that is set to a value is not one.
+ */
 export function countersOf(
   { claimed, waiting = {} }: Pick<JobClaim, "claimed" | "waiting">,
   { polls, finishing }: Evidence,

@@ -60,7 +60,9 @@ interface Poll extends Pace {
 
 export class Polls {
   readonly heartbeats = new Heartbeats();
-  /** Set while trials wake the slow jobs. A statement that such a job sent at its start is then a step like any other. */
+  /**
+   * True while trials wake the slow jobs. A statement that such a job sent at startup is then not treated as a poll.
+   */
   skipsSlowOnes = false;
   readonly #polls = new Map<string, Poll>();
   /** The polls that have found work. */
@@ -112,19 +114,19 @@ export class Polls {
     return [...this.#polls.values()].some(({ tables, isChore }) => tables.includes(table) && !isChore);
   }
 
-  /** The tables in which a quick poll compares values, as it would to find rows that are due. */
+  /** The tables in which a frequent poll compares values, as in `due_at < now()`. */
   get timedTables(): readonly string[] {
     return [...this.#polls].flatMap(([name, { tables }]) => (this.isQuick(name) && comparesValues(name) ? tables : []));
   }
 
-  /** Those of these polls that have never found a row. */
+  /** The frequent polls that compare values, and that have never found a row. */
   get timedAndIdle(): readonly { readonly name: string; readonly tables: readonly string[] }[] {
     return [...this.#polls].flatMap(([name, poll]) =>
       this.isQuick(name) && comparesValues(name) && !this.#fruitful.has(poll) ? { name, tables: poll.tables } : [],
     );
   }
 
-  /** By default: whether trials wait for this poll. */
+  /** Whether a poll repeats at least every `periodMsMax`. With the default, that means that trials wait for it. */
   isQuick(name: string, periodMsMax = POLL_MS_MAX): boolean {
     return (this.#polls.get(name)?.periodMs ?? Infinity) <= periodMsMax;
   }

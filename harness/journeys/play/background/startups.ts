@@ -1,4 +1,4 @@
-/** Tells the job of a starting process from what comes before it, such as migrations. Only the job gets breakpoints. */
+/** Separates a starting process's job from the work before it, such as migrations. Only the job gets breakpoints. */
 
 import type { Process } from "./job-pace.ts";
 
@@ -6,7 +6,7 @@ export interface Startup {
   readonly process: Process;
   /** The job begins with one of these statements. */
   readonly statements: readonly string[];
-  /** The sessions of the replica whose store proxy the new process shares. */
+  /** The database sessions that were open before the new process started. It shares a store proxy with a replica. */
   readonly olderSessions: ReadonlySet<unknown>;
   hasBegun: boolean;
 }
@@ -14,7 +14,10 @@ export interface Startup {
 export class Startups {
   readonly all = new Set<Startup>();
 
-  /** Call this for each statement, because it also notes the beginning of a job. */
+  /**
+   * Whether a starting process sends this statement before its job. Call it for each statement: it detects the job's
+   * start.
+   */
   precedesJob(session: unknown, process: Process, text: string): boolean {
     const own = [...this.all].find((one) => one.process === process && !one.olderSessions.has(session));
     if (own === undefined) return false;

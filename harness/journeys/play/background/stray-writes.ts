@@ -46,7 +46,7 @@ export class StrayWrites {
     if (seen.wrong.length > 0 && suspects.length > 0) this.observations.push({ ...seen, suspects });
   }
 
-  /** Keeps the trials that are suspects now, for a write that is noted only after `work`. */
+  /** Runs `work` without letting recent trials expire as suspects for a late write. */
   async keepingSuspects<Result>(work: () => Promise<Result>): Promise<Result> {
     const fromMs = Date.now();
     const result = await work();

@@ -1,4 +1,6 @@
-/** Finds what the store proxies cannot show about a route. Only clean plays count, because a test may write directly. */
+/**
+ * Finds a route's writes that bypass the store proxies. It uses only clean plays, because the test may write directly.
+ */
 
 import type { RunningTarget } from "../../../environment/running-target.ts";
 import { baseNameOf, isInRedis } from "../../../model/run/writes.ts";
@@ -7,7 +9,7 @@ import type { PlaySetting } from "../play.ts";
 import { type Checkpoint, changedRows, tablesIn } from "../state/checkpoint.ts";
 
 export interface Reading {
-  /** When the reading began, by `performance.now()`. */
+  /** When this snapshot of the stores began, as a `performance.now()` value. */
   readonly at: number;
   readonly checkpoint: Checkpoint;
 }
@@ -17,7 +19,7 @@ export interface UnseenWrite {
   readonly place: string;
 }
 
-/** Lists the places that have changed between the readings of a play, without a statement that could explain it. */
+/** Lists the tables that changed during a play, although the proxies saw no statement that could have changed them. */
 export async function unseenWritesIn(
   { target, tools }: PlaySetting,
   readings: readonly Reading[],
@@ -26,7 +28,7 @@ export async function unseenWritesIn(
   const [proxy] = tools.stage.running.storeProxies;
   const suspects = readings.flatMap(({ at: since, checkpoint: from }, index) => {
     const to = readings[index + 1]?.checkpoint ?? from;
-    // Keys of Redis expire by themselves, and no statement names the large objects of PostgreSQL.
+    // Skip Redis keys, which expire by themselves, and PostgreSQL's large objects, which no statement names.
     const rows = changedRows(from, to).filter(
       ({ place, before }) => !(isInRedis({ table: place }) && before?.["expires"]) && place !== "pg_largeobject",
     );
@@ -37,7 +39,7 @@ export async function unseenWritesIn(
     });
   });
   if (suspects.length === 0) return [];
-  // A reading may show a commit before its result has reached the proxy.
+  // Wait for open statements, because a commit may be visible before its result has reached the proxy.
   await target.settle(0);
   const catalogues = await target.catalogues();
   return suspects.flatMap((change) => {
@@ -55,7 +57,7 @@ export function unseenInWords({ store, place }: UnseenWrite): string {
   );
 }
 
-/** Whether the second replica, which has served a request, uses the proxy of the first. An installer may store that address. */
+/** Whether the second replica uses the store proxy of the first, as when an installer has stored that address. */
 export function sharesOneProxy({ storeProxies: [first, second] }: RunningTarget): boolean {
   return Boolean(first?.logins.size) && second?.logins.size === 0;
 }

@@ -88,7 +88,7 @@ export class CleanPlays implements PlaySetting {
   isInstallerOrSignIn = false;
   /** Keeps polls out of a baseline until its last response. A job that met a request by chance would put their race into it. */
   delaysPolls = false;
-  /** The writes of the request, or of its job, that go around the store proxies. */
+  /** The writes of the request or its job that bypass the store proxies. */
   unseenWrites: readonly UnseenWrite[] = [];
   /** Whether the route has a job whose statements do not show which process runs it. */
   hasUnknownWorker = false;
@@ -205,7 +205,7 @@ export class CleanPlays implements PlaySetting {
     if (this.#hasTriedStart) return false;
     this.#hasTriedStart = true;
     const play = await this.begin(sequenceTrial("clean", []));
-    // A timed job may run at each start. Its work is no routine write, so it must be done before.
+    // Run a timed job first. It may also run at startup, and its writes must not be learned as routine startup writes.
     if (this.main.job) await play.send([this.main.name], 0).then(() => this.target.settle(this.quietMs, POLL_MS_MAX));
     const base = this.main.job ? await this.target.checkpoint() : play.base;
     await this.target.restartSpare(true);

@@ -1,6 +1,6 @@
 /**
- * Finds a call that some clean plays of a request make twice, as after a timeout with a new provider key.
- * Each comparison of that call would pass or fail by chance, so it gets a finding of its own.
+ * Finds a provider call that only some clean plays make twice, for example after a timeout. Trials that compare that
+ * call would pass or fail by chance, so it is reported as a separate finding.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -12,7 +12,10 @@ import type { Play, PlaySetting } from "../play.ts";
 import { POLL_MS_MAX } from "../service/restorable-target.ts";
 import type { DoubledCall } from "./noise.ts";
 
-/** The limits of a series of clean plays: after one has doubled a call, and after only a trial has. */
+/**
+ * Limits on extra clean plays. `confirming` applies after a clean play has doubled a call, and `probing` after a trial
+ * has.
+ */
 const SERIES = { confirming: { plays: 30, ms: 20_000 }, probing: { plays: 6, ms: 600 } };
 
 type Changes = readonly StateChange[];
@@ -22,7 +25,9 @@ interface Plays extends Pick<PlaySetting, "target" | "main" | "tools" | "quietMs
   send(plan: TrialPlan, work: (play: Play) => Promise<unknown>): Promise<Play>;
 }
 
-/** The calls that both plays make, but not equally often. A call that one of them lacks may be a sample, or fill a cache. */
+/**
+ * Lists the calls that both plays make, but not equally often. A call that only one makes may be sampling or caching.
+ */
 export function doubledCallsIn(
   one: Changes,
   other: Changes,
@@ -34,7 +39,9 @@ export function doubledCallsIn(
   });
 }
 
-/** Call this with two clean plays of the request. `mayBeStray`: a timer of an earlier trial may have made the call. */
+/**
+ * Compares two clean plays, and records doubled calls. `mayBeStray`: an earlier trial's timer may have made the call.
+ */
 export async function learnDoubledCalls(plays: Plays, one: Changes, other: Changes, mayBeStray = false): Promise<void> {
   const { main, target, varying } = plays;
   const known = target.noise.doubledCallsOf(main.name);
@@ -42,7 +49,8 @@ export async function learnDoubledCalls(plays: Plays, one: Changes, other: Chang
     const { place } = call;
     const earlier = known.get(place);
     if (target.noise.isIgnored(place) || earlier?.recurs) continue;
-    // As its last resort, the run would take the call for noise.
+    // A call that was doubled before counts as recurring in the last resort, when the run would otherwise treat it as
+    // noise.
     const recurs = earlier
       ? target.isLastResort
       : await target.strays.keepingSuspects(() => comesAgain(plays, call, usual));
@@ -51,7 +59,7 @@ export async function learnDoubledCalls(plays: Plays, one: Changes, other: Chang
   }
 }
 
-/** A trial has another number of calls. A few clean plays show whether it needs its disturbance for that. */
+/** Runs a few clean plays to check whether a trial's extra call also occurs without any disturbance. */
 export async function probeCalls(plays: Plays, baseline: Changes): Promise<void> {
   for await (const changes of seriesOf(plays, SERIES.probing)) await learnDoubledCalls(plays, changes, baseline, true);
 }
@@ -61,7 +69,7 @@ async function comesAgain(plays: Plays, call: StateChange, usual: number): Promi
   const counts = new Set<number>();
   for await (const changes of seriesOf(plays, SERIES.confirming, POLL_MS_MAX)) {
     const count = countOf(call, changes, plays.varying);
-    // A call that comes too late for one play would count in the next one.
+    // Give up if a play has too few calls: the missing call may arrive late, and look doubled in the next play.
     if (count < usual) return false;
     if (counts.add(count).size > 1) return true;
   }

@@ -59,7 +59,7 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs, steps }: Reco
   if (second.play.open.length > 0) return refused(second);
   plays.learnNoise(second.play.end.changes, changes);
   await learnDoubledCalls(plays, second.play.end.changes, changes);
-  // The end of the recording may have the late call of an earlier request.
+  // Compare with the recording, whose end may also contain a late call of an earlier request.
   await learnDoubledCalls(plays, whole, changes, !plays.isEqual(ends[0] ?? [], whole));
   plays.learnCounters(changes, whole);
   target.noise.leaveOutFilled(main, plays.differences(changes, whole), changes);
@@ -103,7 +103,7 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs, steps }: Reco
   // Use one replica if the request fails on the second, as when the login session is in the memory of the first.
   if (plays.replicas > 1 && !(await plays.control({}, 1))) plays.replicas = 1;
   plays.hasUnknownWorker = first.isPolled && plays.replicas > 1 && sharesOneProxy(plays.tools.stage.running);
-  // A timer inside the database may meet one play by chance.
+  // Keep only the unseen writes of both plays, because a scheduled task inside the database may hit one by chance.
   plays.unseenWrites = first.unseen.filter(({ place }) => second.unseen.some((one) => one.place === place));
   return { result: "equal", isWhole };
 }

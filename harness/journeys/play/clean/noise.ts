@@ -16,11 +16,11 @@ type Growing = Record<string, Varying[string]>;
 /** A call that some clean plays of a request make more often than others. */
 export interface DoubledCall {
   readonly call: StateChange;
-  /** How often the other plays make it. */
+  /** How often the other clean plays make the call. */
   readonly usual: number;
-  /** Further clean plays have shown it again, so the trials of its route do not compare the call. */
+  /** True if further clean plays have doubled the call again. The route's trials then do not compare it. */
   readonly recurs: boolean;
-  /** It still has to be judged. */
+  /** True until the doubled call has been judged. */
   isOpen: boolean;
 }
 
@@ -42,7 +42,7 @@ export class Noise {
   readonly rivalWaits = new RivalWaits();
   readonly doubts = new Doubts();
   readonly guesses = new GuessedReplies();
-  /** For each route of a dependency: the first request that has waited longer for it than a trial does. */
+  /** Maps each route of a dependency to the first request that waited for it longer than a trial waits. */
   readonly outwaited = new Map<string, string>();
   /** Each route with the places that it has left wrong in a race. Plain races have shown how likely that is. */
   readonly racedPlainly = new Set<string>();
@@ -80,7 +80,7 @@ export class Noise {
     return own;
   }
 
-  /** The doubled calls of a recorded request, by their places. */
+  /** Returns the doubled calls of a recorded request, keyed by the dependency's route. */
   doubledCallsOf(request: string): Map<string, DoubledCall> {
     const own = this.#doubledCalls.get(request) ?? new Map();
     this.#doubledCalls.set(request, own);

@@ -66,7 +66,7 @@ async function putBack({ end, setting }: Play, jobs: readonly AbandonedJob[]): P
   return true;
 }
 
-/** The second attempt is no effect, whatever its column is called. */
+/** Resets the attempt counters of abandoned jobs, so that a second attempt does not count as an effect. */
 async function forgetFurtherAttempts(play: Play, jobs: readonly AbandonedJob[]): Promise<void> {
   if (jobs.every(({ counters }) => counters.length === 0)) return;
   await play.setting.target.rewrite((now) => jobs.reduce((state, job) => withCells(state, job, countsOf(job)), now));

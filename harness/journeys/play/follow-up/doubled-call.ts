@@ -10,10 +10,10 @@ import type { DoubledCall } from "../clean/noise.ts";
 import { groupOf } from "../recorded-group.ts";
 import type { Played, TrialPlayer } from "../trial-player.ts";
 
-/** So many plays try to catch the second call with its trace. */
+/** How many plays may try to reproduce the doubled call, to get its trace for the report. */
 const PLAYS_MAX = 30;
 
-/** Returns the failed play or the question. A call that may be no effect stays noise. */
+/** Returns a failed play or a question for a doubled call, or undefined if the call may be harmless noise. */
 export async function judgeDoubledCall(
   player: TrialPlayer,
   doubled: DoubledCall,

@@ -1,12 +1,12 @@
-/** Only a restart shows whether missing work is lost or late. If that is slow, a minor loss must not delay other trials. */
+/** Recognises minor losses. Confirming a loss needs a restart, so with slow restarts these are confirmed last. */
 
 import type { EffectPattern } from "../../../model/run/effect-bound.ts";
 import type { TrialReview } from "../../../model/run/route-facts.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 
 /**
- * Whether a trial lacks only calls or new rows without an amount, such as a notification, and has done other work.
- * `clean` are the changes of a clean play, and `bookings` its calls and amounts.
+ * Whether a trial did its main work, and lacks only calls or new rows without an amount, such as a notification.
+ * `clean` has the changes of a clean play, and `bookings` has its calls and amounts.
  */
 export function isMinorLoss(
   { level, sites, places }: Pick<TrialReview, "level" | "sites" | "places">,

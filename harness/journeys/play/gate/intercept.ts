@@ -34,7 +34,7 @@ export function intercept(running: RunningTarget, interceptor: Interceptor): () 
       return action === "go" || action === "cut" || action === "deadlock" ? action : "refuse";
     },
     failed: ({ step }) => {
-      // A part of a failed batch may have been committed.
+      // Record the write although it failed, because a part of a failed batch may have been committed.
       interceptor.seenWrites.note(step.session, step.statement);
       interceptor.statementFailed(step.session);
     },

@@ -17,7 +17,7 @@ export interface Flight {
   readonly statement: Numbered | undefined;
   readonly outline: Numbered | undefined;
   readonly timed: TimedStep | undefined;
-  /** A starting process has sent it before its job. */
+  /** True if a starting process sent this statement before its job began, as in a migration. */
   readonly precedesJob?: true;
 }
 

@@ -4,10 +4,13 @@ import { type Catalogue, linkedTables } from "../../../store-proxy/catalogue.ts"
 import type { Statement } from "../../../store-proxy/statement.ts";
 import { ANY_TABLE } from "../background/polls.ts";
 
-/** These functions only take a lock. */
+/** Matches SQL functions that only take a lock, and use no table. */
 const LOCKS = /^(pg_(try_)?advisory_\w+|(get|release)_lock|hashtext(extended)?)$/;
 
-/** Follows views, triggers, and cascades. `*` stands for the tables of a function, or of another body that we do not read. */
+/**
+ * Lists the tables that a statement uses through views, triggers, and cascades. `*` means unknown tables, as in a
+ * function.
+ */
 export function unnamedTablesOf(statement: Statement, catalogue: Catalogue): readonly string[] {
   const { reads, writes, namesKeys, touchesAll, calls = [] } = statement;
   if (namesKeys) return [];

@@ -1,6 +1,6 @@
 /**
- * Runs the job of a start in one more process, as a rolling deployment does. The replicas go on, so they keep their
- * sessions, and a request can race with that job.
+ * Runs a startup job by starting one more process, as a rolling deployment does. The replicas keep running, so they
+ * keep their sessions, and a request can race with that job.
  */
 
 import { accepts } from "../../../environment/network/port.ts";
@@ -12,9 +12,11 @@ import type { Outcome } from "../../../model/target/operation.ts";
 import type { Startup } from "../background/startups.ts";
 import type { Gate } from "../gate/gate.ts";
 
-/** The idle service was observed for so long. A job that has not begun by then has left its work to another process. */
+/**
+ * How long to wait for the startup job to begin. If it has not begun by then, it leaves its work to another process.
+ */
 const BEGINS_MS_MAX = 2_400;
-/** The process stays until the service has been silent for so long, in case its job goes on. */
+/** Keep the extra process until the service has been idle for this long, in case its job continues. */
 const STAYS_MS = 600;
 const LOOK_EVERY_MS = 10;
 
@@ -30,18 +32,18 @@ export class ExtraStarts {
     this.#gate = gate;
   }
 
-  /** Resolves when the job has begun and `isOver` holds, or when the process has ended. */
+  /** Starts the extra process. Resolves when its job has begun and `isOver` returns true, or when the process exits. */
   async run(job: JobOfStart, replica: number, signal: AbortSignal, isOver: () => boolean): Promise<Outcome> {
     const { commands, storeProxies, folder } = this.#running();
     const { startups, open } = this.#gate;
     if (!commands || !folder) return { kind: "refused", reason: "no further process can be started" };
-    // Two processes behind one store proxy cannot be told apart.
+    // Start at most one extra process for each store proxy, because the statements of two could not be told apart.
     if ([...startups.all].some(({ process }) => process === replica)) return DONE;
     const proxy = storeProxies[replica];
     const olderSessions = new Set(proxy?.sessions);
     const startup: Startup = { process: replica, statements: job.statements, olderSessions, hasBegun: false };
     startups.all.add(startup);
-    // The lock of a migration would be taken for that of the job.
+    // Do not trace statements before the job, because a migration's lock would be mistaken for the job's lock.
     if (proxy)
       proxy.isUntraced = (session) => startups.all.has(startup) && !startup.hasBegun && !olderSessions.has(session);
     const stop = new AbortController();
@@ -55,7 +57,7 @@ export class ExtraStarts {
       this.#processes.set(stop, ended.then(forget));
       const wait = (isMet: () => boolean | Promise<boolean>, ms = Infinity) =>
         until(() => exit !== undefined || signal.aborted || isMet(), ms, LOOK_EVERY_MS);
-      // After an error in its job, a process may neither listen nor end.
+      // Also stop when the process is idle, because after an error in its job it may neither listen nor exit.
       const hasGivenUp = () => startup.hasBegun && isOver() && this.#gate.isQuiet(BEGINS_MS_MAX);
       if (job.listens) await wait(() => hasGivenUp() || accepts(port));
       await wait(() => startup.hasBegun, BEGINS_MS_MAX + (job.listens ? 0 : folder.startMs));

@@ -14,7 +14,7 @@ const POLL = "select id from holds where ends_at < now()";
 const WORK = "update holds set ends_at = null";
 const POLLS: TimedJob = { kind: "polls", name: "polls" };
 
-/** Sends one statement on a connection of its own. `execute` stands for the database. */
+/** Sends one statement through the proxy on a new connection. `execute` simulates the database. */
 function send(proxy: StoreProxy, sql: string, execute: () => string): Promise<string> {
   return new Promise((resolve) => {
     let result = "";

@@ -1,4 +1,4 @@
-/** Starts timed jobs when a trial says so, and keeps them from starting by themselves on aged rows. */
+/** Starts timed jobs when a trial asks for it, and keeps them from starting by themselves on backdated rows. */
 
 import { type Exchange, exchangeOf } from "../../../burst/exchange.ts";
 import { Settlement } from "../../../burst/settlement.ts";
@@ -14,15 +14,15 @@ import type { Gate } from "../gate/gate.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
 import { ExtraStarts } from "./extra-starts.ts";
 
-/** A job that returns no promise has ended when its process has been silent for so long. */
+/** A job that returns no promise counts as ended when its process has been idle for this long. */
 const SILENT_MS = 150;
-/** A process that has just started, or whose job still runs, sets its timer within this time. */
+/** How long to wait for a job's timer to be set, after a restart or while the job still runs. */
 const UNTIL_SET_MS = 5_000;
-/** A loop sets its next timer within this time after its last statement. */
+/** How long to wait after a loop's last statement for the loop to set its next timer. */
 const SET_AGAIN_MS = 1_000;
-/** A process that has crashed may need a poll to start again. */
+/** Polls are held for at most this long, because a crashed process may need one to start again. */
 const POLLS_HELD_MS_MAX = 10_000;
-/** A job that is no member of a trial has no baseline from which to take its timeout. */
+/** The timeout for a job that is not part of the trial, and so has no baseline from which to derive one. */
 const ASIDE_MS_MAX = 10_000;
 const LOOK_EVERY_MS = 10;
 
@@ -49,7 +49,7 @@ export class JobClock {
     return this.#held;
   }
 
-  /** Call this with each restore, while the gate is paused. */
+  /** Keeps these jobs from starting by themselves. Call it at each restore, while the gate is paused. */
   hold(jobs: Checkpoint["waitingJobs"]): void {
     if (jobs === undefined && this.#held === undefined) return;
     this.#held = jobs;
@@ -63,14 +63,14 @@ export class JobClock {
     setTimeout(() => this.#gate.heldPolls === held && this.#gate.releasePolls(), POLLS_HELD_MS_MAX).unref();
   }
 
-  /** Whether the timer that was woken last belongs to a loop. */
+  /** Whether the job that was woken last has set its timer again, which shows that it repeats. */
   async isSetAgain(): Promise<boolean> {
     const isSet = async () => (await this.#timers()).some((one) => isSame(one, this.#lastWoken));
     await until(isSet, SET_AGAIN_MS, LOOK_EVERY_MS);
     return isSet();
   }
 
-  /** Runs a job that is no member of the trial. */
+  /** Runs a job that is not part of the trial's plan. */
   async runAside(job: TimedJob): Promise<void> {
     const exchange = this.exchange(job, 0, ASIDE_MS_MAX);
     await this.#gate.asking(() => {
@@ -79,7 +79,7 @@ export class JobClock {
     });
   }
 
-  /** The job starts when the exchange is released. Its outcome looks like that of a command. */
+  /** Wraps one run of a job as an exchange, like a request. The job starts when the exchange is released. */
   exchange(job: TimedJob, replica: number, timeoutMs: number): Exchange {
     const { commands } = this.#running();
     if (job.kind === "command" && commands) return commands.exchange(job.name, replica, timeoutMs, true);
@@ -105,7 +105,7 @@ export class JobClock {
     if (job.ofStart) return this.starts.run(job.ofStart, replica, signal, this.#silenceOf(replica));
     const timer = await this.#timerOf(job, replica, signal);
     if (timer === undefined) return { kind: "refused", reason: "its timer is not set" };
-    // An hourly job cannot meet itself in one process.
+    // Skip a job with a long interval that is already running in this process, because it could not overlap itself.
     if (!timer.mayOverlap && [...this.#awake].some((one) => isSame(one, timer))) return DONE;
     const { length } = this.#gate.observed;
     this.#lastWoken = { ...timer, name: job.name };
@@ -126,7 +126,9 @@ export class JobClock {
     return DONE;
   }
 
-  /** Call this before a job begins. The function tells whether that job has ended. */
+  /**
+   * Returns a function that tells whether a job has ended, judged by its process being idle. Call this before the job.
+   */
   #silenceOf(process: LongTimer["process"]): () => boolean {
     const { flights } = this.#gate.open;
     const ofOthers = new Set(flights.values());
@@ -138,7 +140,7 @@ export class JobClock {
   async #timerOf(job: TimedJob, replica: number, signal: AbortSignal): Promise<LongTimer | undefined> {
     let own: LongTimer | undefined;
     const isFound = async (): Promise<boolean> => {
-      // A loop has no timer while it runs.
+      // Include the jobs that are running now, because a loop has no timer while it runs.
       const timers = [...this.#awake, ...(await this.#timers())].filter(
         ({ name }) => name === job.name || name === job.startedBy,
       );

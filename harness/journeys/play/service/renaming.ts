@@ -12,7 +12,7 @@ export function renaming(pairs: readonly (readonly [from: string, to: string])[]
   return (text) => text.replace(pattern, (value) => names.get(value) ?? value);
 }
 
-/** Returns the same object if nothing changes. */
+/** Replaces the tokens and ids in a request. Returns the same object if nothing changes. */
 export function renamedRequest(request: HttpRequest, rename: Rename): HttpRequest {
   if (rename(textOf(request)) === textOf(request)) return request;
   const text = bodyTextOf(request);

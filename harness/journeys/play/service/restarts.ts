@@ -73,7 +73,7 @@ export class Restarts {
   }
 
   async #starting(work: () => Promise<void>): Promise<void> {
-    // A process may poll once before it is ready.
+    // Release held polls, because a starting process may need one to become ready.
     this.#gate.releasePolls();
     await this.#rights.setStarting(true);
     await this.#gate.asking(work);

@@ -1,6 +1,6 @@
 /**
- * Notes the writes that pass the store proxies. A row that changes without such a write shows a connection that goes
- * around them, so that no trial can hold or fail its statements.
+ * Records the writes that pass through the store proxies. If a row changes without such a write, a connection bypasses
+ * the proxies, and no trial can pause or fail its statements.
  */
 
 import { type Catalogue, linkedTables } from "../../../store-proxy/catalogue.ts";
@@ -13,7 +13,7 @@ type Session = Pick<HeldSession, "database" | "isInTransaction">;
 export interface TableChange {
   readonly store: string;
   readonly table: string;
-  /** The table was still unchanged at this time, by `performance.now()`. */
+  /** A time at which the table was still unchanged, as a `performance.now()` value. */
   readonly since: number;
 }
 
@@ -22,7 +22,7 @@ export class SeenWrites {
   readonly #times = new Map<string, Map<string, number>>();
   readonly #uncommitted = new WeakMap<Session, ReadonlySet<string>>();
 
-  /** Call this with each statement that has ended. */
+  /** Records the tables that a statement writes. Call it for each statement that has ended. */
   note(session: Session, statement: Statement, result = "", at = performance.now()): void {
     const tables = new Set([...(this.#uncommitted.get(session) ?? []), ...tablesWrittenBy(statement, result)]);
     const times = this.#times.get(session.database) ?? new Map<string, number>();
@@ -32,7 +32,9 @@ export class SeenWrites {
     else this.#uncommitted.delete(session);
   }
 
-  /** Whether a statement has named the table. One connection may reach several stores of its server. */
+  /**
+   * Whether a write has named the table, in any store, because one connection may reach several stores of its server.
+   */
   names({ table, since }: TableChange): boolean {
     return [...this.#times.keys()].some((store) => this.#written(store, since).includes(table));
   }
@@ -51,7 +53,7 @@ export class SeenWrites {
 function tablesWrittenBy(statement: Statement, result: string): readonly string[] {
   const { text, writes, touchesAll, namesKeys } = statement;
   if (touchesAll || namesKeys) return [ANY_TABLE];
-  // The result of a batch or a `with` says nothing about its other parts.
+  // Ignore a single update or delete that changed no row. The row count of a batch or a `with` covers only one part.
   const isIdle = /^(update|delete) [^;]*$/.test(text) && writes.length === 1 && rowsIn(result) === 0;
   return writes.length === 0 || isIdle ? [] : tablesOf(statement);
 }

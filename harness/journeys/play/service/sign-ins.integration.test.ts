@@ -2,7 +2,9 @@ import { expect, test } from "vitest";
 import { idemproof } from "../../../dev/testing/command.ts";
 import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
 
-/** Sessions and finished keys are in memory. With `FLAW`, the bank's key differs after a restart. */
+/**
+ * A service that keeps sessions and finished keys in memory. With `FLAW`, its key for the bank changes at a restart.
+ */
 const SERVICE = `import { createServer } from "node:http";
 const { FLAW, BANK, PORT } = process.env;
 const [sessions, done, prefix] = [new Set(), new Set(), FLAW ? crypto.randomUUID() : ""];

@@ -1,9 +1,9 @@
 /**
- * Signs in again after a restart, for a service that keeps its sessions in memory. The requests that have issued
- * credentials are sent again, and later requests get the new values. All other code sees only the recorded ones.
+ * Signs in again after a restart, for a service that keeps its sessions in memory. It resends the requests that issued
+ * credentials, and puts the new values into later requests. All other code sees only the recorded values.
  *
- * A signed cookie of a stored session looks the same in a recording, and a new one would not fit the restored rows. So
- * this stays off until a restart has broken a request, and a new sign-in has repaired it.
+ * This stays off until a restart has broken a request, and a new sign-in has repaired it. The reason: a session in a
+ * store looks the same in a recording, and a new cookie would not match its restored rows.
  */
 
 import { replyOf } from "../../../actions/action.ts";
@@ -16,16 +16,16 @@ import type { Exchange } from "./aliases.ts";
 import { renamedOutcome, renamedRequest, renaming, textOf } from "./renaming.ts";
 
 const CREDENTIAL_HEADER = /auth|cookie|token|session|[cx]srf/i;
-/** A shorter value may occur in a request by chance. */
+/** Shorter values do not count as credentials, because they may occur in a request by chance. */
 const CREDENTIAL_CHARACTERS_MIN = 16;
-/** Each sign-in costs a request after each restart. The routes of further users stay refused, and the report says so. */
+/** Limits the sign-ins, because each costs a request after every restart. The report names routes that stay refused. */
 const SIGN_INS_MAX = 8;
 
 interface SignIn extends Exchange {
   readonly credentials: readonly Offer[];
 }
 
-/** The retry of this play would be refused, so the play proves nothing. */
+/** Thrown if a play has lost its session. Its retry would be refused, so the play proves nothing. */
 export class SignedOut extends Error {}
 
 export class SignIns {
@@ -33,16 +33,16 @@ export class SignIns {
   #isOn = false;
   #recorded: readonly Exchange[] = [];
   #found: readonly SignIn[] | undefined;
-  /** The sign-ins that the running process has not seen. Undefined means all. */
+  /** The sign-ins whose sessions were lost in a restart. Undefined means all of them. */
   #lost: readonly SignIn[] | undefined = [];
-  /** The present value of each recorded credential. */
+  /** Maps each recorded credential to its current value. */
   readonly #renewed = new Map<string, string>();
 
   constructor(send: (request: HttpRequest) => Promise<Outcome>) {
     this.#send = send;
   }
 
-  /** Takes a new recording, whose sessions the running process knows. */
+  /** Finds the sign-ins in a new recording. Their sessions are still valid in the running process. */
   learn(recorded: readonly Exchange[]): void {
     [this.#recorded, this.#found, this.#lost] = [recorded, undefined, []];
     this.#renewed.clear();
@@ -56,12 +56,12 @@ export class SignIns {
     this.#lost = undefined;
   }
 
-  /** Whether new sign-ins are off so far, and would change this request. */
+  /** Whether signing in again is still switched off, and would give this request new credentials. */
   mayHelp(request: HttpRequest): boolean {
     return !this.#isOn && this.#all.some((one) => uses(request, one));
   }
 
-  /** Whether they could also help its retry after a crash. */
+  /** Whether signing in again could also help the retry of this request after a crash. */
   mayHelpRetry(request: HttpRequest): boolean {
     return this.mayHelp(request) && this.#all.every((one) => !uses(request, one) || fitsIntoPlay(one));
   }
@@ -74,7 +74,10 @@ export class SignIns {
     return this.#isOn;
   }
 
-  /** Repeats the lost sign-ins from before a checkpoint, each on its own rows. Returns whether the stores have changed. */
+  /**
+   * Repeats the lost sign-ins that precede a checkpoint, each on its recorded state. Returns whether it changed the
+   * stores.
+   */
   async renewUpTo({ atMs }: Checkpoint, restore: (checkpoint: Checkpoint) => Promise<unknown>): Promise<boolean> {
     const due = this.#due.filter(({ before }) => before.atMs < atMs);
     for (const one of due) {
@@ -84,7 +87,7 @@ export class SignIns {
     return due.length > 0;
   }
 
-  /** Repeats the sign-ins that these requests have lost during a play. Throws `SignedOut` if that fails. */
+  /** Repeats the sign-ins that these requests need after a restart during a play. Throws `SignedOut` if that fails. */
   async renewFor(requests: readonly HttpRequest[]): Promise<void> {
     for (const one of this.#due.filter((signIn) => requests.some((request) => uses(request, signIn))))
       if (!fitsIntoPlay(one) || !(await this.#repeat(one)))
@@ -143,7 +146,9 @@ function uses(request: HttpRequest, { credentials }: SignIn): boolean {
   return credentials.some(({ value }) => textOf(request).includes(value));
 }
 
-/** The writes of a sign-in would count as effects of the trial. One without fields would make another guest. */
+/**
+ * Whether a sign-in can be repeated in a trial: it writes nothing, and has a body, so it does not create a new guest.
+ */
 function fitsIntoPlay({ request, before, settled }: SignIn): boolean {
   return /\w/.test(bodyTextOf(request)) && changedRows(before, settled).length === 0;
 }

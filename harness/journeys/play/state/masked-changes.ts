@@ -21,7 +21,9 @@ const READABLE = /^([a-z_.-]{0,24}|[A-Z_]{1,24}|<[\w ]+>|20[2-9]\d-\d\d-\d\d)$/;
 const STATE = /(status|state)=[a-z_ -]{1,32}$/i;
 /** Timestamps are rounded to days. This odd fraction keeps the rounding boundary away from usual periods and simulated delays. */
 const DAY_OFFSET = 0.31;
-/** A number within this many days of now is read as a Unix time. For any other, its column must show that. */
+/**
+ * A number within this many days of now counts as a Unix time. Other numbers count only if their column suggests it.
+ */
 const DAYS_MAX = 400;
 
 export interface Masks {

@@ -1,19 +1,22 @@
 /**
- * In a new database, user 1, order 1, and a quantity of 1 are the same number. So each table counts from a number of its
- * own before the recording: the first order is 10713, and the first user 12713. An id then names its row by itself.
+ * Gives each table its own range of ids. In a new database, user 1, order 1, and a quantity of 1 are the same number.
+ * So before the recording, each id counter is moved: the first order gets 10713, and the first user 12713. An id then
+ * identifies its row.
  */
 import type { Checkpoint, IdSpread } from "./checkpoint.ts";
 
-/** Ids begin above this, and so above usual counts, codes, and years. */
+/** Moved ids begin above a multiple of this, so that they differ from usual counts, codes, and years. */
 const FLOOR_STEP = 10_000;
-/** Leaves room for the 1,000 ids that some clean plays skip. */
+/** The size of each table's range of ids. It leaves room for the 1,000 ids that some clean plays skip. */
 const IDS_PER_TABLE = 2_000;
-/** Keeps the ids away from round amounts. */
+/** Added to the first id, so that ids do not equal round amounts. */
 const OFFSET = 713;
-/** A larger counter is distinct already. Moving the others above it could overflow their columns. */
+/**
+ * Counters above this are left alone. They are distinct already, and moving others above them could overflow a column.
+ */
 const COUNTER_MAX = 1_000_000;
 
-/** The same schema and seed give the same ids. Returns undefined if no table has a counter that can move. */
+/** Returns the checkpoint with moved id counters, or undefined if none can move. The result is deterministic. */
 export function withSpreadIds(start: Checkpoint): Checkpoint | undefined {
   const movable = start.states.flatMap(({ counters, idTables = [] }) =>
     [...idTables]
@@ -31,13 +34,13 @@ export function withSpreadIds(start: Checkpoint): Checkpoint | undefined {
   return { ...start, states, spread };
 }
 
-/** The table that has issued this id after its counter was moved. */
+/** Returns the table whose moved range contains this id. */
 export function tableOfSpreadId({ spread, states }: Checkpoint, id: string | null | undefined): string | undefined {
   if (!id || spread === undefined || !(Number(id) > spread.floor)) return undefined;
   return [...spread.usualFirsts.keys()].find((table) => states.some(({ tables }) => tables.get(table)?.rows.has(id)));
 }
 
-/** Such a number is no amount, however large it is. */
+/** Whether a number is an id from a moved counter, and so not an amount. */
 export function isSpreadId(checkpoint: Checkpoint, value: string | null | undefined): boolean {
   return tableOfSpreadId(checkpoint, value) !== undefined;
 }

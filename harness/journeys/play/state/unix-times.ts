@@ -10,15 +10,17 @@ import { type ChangedRow, type Checkpoint, tablesIn } from "./checkpoint.ts";
 const OF_TIME =
   /(^|[_/.])(at|ts|until|since|epoch|expires|expiry|deadline|(pub)?date|(date|unix)?time|timestamp)(_(ms|millis|utc|unix))?$/;
 const OF_MONEY = /(^|[_/.])(amount|balance|total|price|cents)$/;
-/** So many stored rows are searched for a reading of the clock. */
+/** How many stored rows to search for a value near the current time, which shows that a column holds times. */
 const ROWS_MAX = 20;
 
-/** Whether the number is an amount even if it equals the present Unix time. */
+/** Whether the number is an amount of money, even if it happens to equal the current Unix time. */
 export function isMoney(column: string, value: string): boolean {
   return isNumeric(value) && OF_MONEY.test(snakeCased(column));
 }
 
-/** Whether the column of this number is named as a time, or also holds the time of `before`, to the day. */
+/**
+ * Whether a number is a Unix time: its column is named like a time, or holds other values near the time of `before`.
+ */
 export function isUnixTime(row: ChangedRow, column: string, value: string, before: Checkpoint): boolean {
   if (!hasTimeForm(value) || isMoney(column, value)) return false;
   if (OF_TIME.test(snakeCased(column))) return true;
@@ -29,7 +31,7 @@ export function isUnixTime(row: ChangedRow, column: string, value: string, befor
   return rows.some((one) => isNow(one?.[column] ?? ""));
 }
 
-/** Keeps the seconds, so that a period which was extended twice still differs. */
+/** Formats a Unix time as a date. It keeps the seconds, so that a period that was extended twice still differs. */
 export function unixTimeInWords(value: string): string {
   return `<${new Date(epochMsOf(value)).toISOString().replace(".000", "")}>`;
 }

@@ -1,4 +1,4 @@
-/** A breakpoint of one play, which knows whether it was hit. */
+/** A breakpoint that is set for one play, and that records whether it was hit. */
 
 import { until } from "../../../environment/until.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";

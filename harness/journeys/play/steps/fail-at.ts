@@ -91,7 +91,7 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
 }
 
 function noteCallsInDoubt({ end, setting, trial }: Play, id: HandlerFault["id"], at: HandlerPoint): void {
-  // The other disturbances of a generated sequence may excuse calls too.
+  // Do not narrow the uncertain calls in a fuzzed trial, because its other faults may make further calls uncertain.
   if (isGenerated(trial.plan)) return;
   end.callsInDoubt = [...(end.callsInDoubt ?? []), ...callsInDoubtOf(id, at, setting.target.gate.begunCalls)];
 }

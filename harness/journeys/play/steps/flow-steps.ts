@@ -1,13 +1,13 @@
-/** The requests of a flow depend on the responses before them, so its experiment registers the code that sends them. */
+/** Lets an experiment register the code that sends a flow's requests, because each depends on earlier responses. */
 
 import { onceFor } from "../../../core/once-for.ts";
 import type { FlowPlan } from "../../../model/run/flows.ts";
 import type { Play, PlaySetting } from "../play.ts";
 
-/** Resolves to false if the play cannot be judged. */
+/** Sends the flows of a trial. Resolves to false if the play cannot be judged. */
 type SendFlows = (play: Play, plan: FlowPlan) => Promise<boolean>;
 
-/** For each route, by the story of its trials. */
+/** The registered senders of each route, keyed by the `story` of their trials. */
 export const flowSendersOf = onceFor((_: PlaySetting) => new Map<string | undefined, SendFlows>());
 
 export function takeFlowSteps(play: Play, flow: FlowPlan): Promise<boolean> {

@@ -1,6 +1,6 @@
 /**
- * Decides how long a pause waits for the job of a competitor, while the service does not come to rest.
- * That job is not merely slow once each worker has had a poll, and it has been silent for longer than in a clean play.
+ * Decides how long a paused request waits for its competitor's job if the service never becomes idle. The job counts as
+ * stopped once each worker has polled, and the job has been silent for longer than in a clean play.
  */
 
 import { HOLD_MS } from "./rival-waits.ts";
@@ -14,7 +14,7 @@ export class RivalJob {
     this.#endsAt = now + Math.max(HOLD_MS.most, periodMs + HOLD_MS.least);
   }
 
-  /** `steps` counts distinct statements, so that a loop which asks for a lock is no progress. */
+  /** Whether the job has stopped. `steps` counts distinct statements, so a loop that retries a lock is not progress. */
   hasStopped(now: number, steps: number, silenceMs: number): boolean {
     if (steps > this.#steps) this.#endsAt = Math.max(this.#endsAt, now + Math.max(HOLD_MS.most, silenceMs));
     this.#steps = steps;

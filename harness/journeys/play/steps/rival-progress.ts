@@ -15,7 +15,7 @@ const COMPUTING_SHARE = 0.15;
 const endlessLoopsOf = onceFor((_: PlaySetting) => new Set<string>());
 
 export class RivalProgress {
-  /** Whether the request has stopped in a loop that asks for the same thing again and again. */
+  /** Whether the competing request is stuck in a loop that repeats the same statement. */
   isInLoop = false;
   readonly #play: Play;
   readonly #replica: number;
@@ -38,7 +38,7 @@ export class RivalProgress {
     this.#from = play.setting.target.gate.timeline.length;
   }
 
-  /** Names how far the request has come. */
+  /** A key for how far the competing request has come: its replica, and the statements that it has sent. */
   get place(): string {
     const sent = this.#play.setting.target.gate.timeline.slice(this.#from);
     return JSON.stringify([this.#replica, ...new Set(sent.flatMap((one) => (one.isHousekeeping ? [] : one.kind)))]);

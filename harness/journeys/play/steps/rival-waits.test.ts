@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { RivalWaits, type Stall } from "./rival-waits.ts";
 
-/** When a competitor responds, if the pause ends at `heldMs`. */
+/** Returns the time at which a simulated competitor responds, if the pause ends at `heldMs`. */
 type Competitor = (heldMs: number) => number;
 
 const behindLock: Competitor = (heldMs) => heldMs + 20;

@@ -1,8 +1,8 @@
 /**
- * Tells a competitor that waits for the paused request from one that is merely slow, and so has not raced.
+ * Decides whether a competing request is waiting for the paused one, or is only slow and so has not raced.
  *
- * Both stall without a sign in the store. So the trial is played again, with a pause that is much longer than the
- * competitor took. A slow one now finishes during the pause. One behind a lock in memory stalls again.
+ * The store shows no difference between the two. So the trial is played again, with a pause that is much longer than
+ * the competitor took. A slow competitor then finishes during the pause. One that waits for an in-memory lock does not.
  */
 
 /**
@@ -10,14 +10,14 @@
  * only a competitor that may still be at work gets more.
  */
 export const HOLD_MS = { least: 250, most: 1_300, atWork: 4_000 };
-/** The longer pause, in multiples of the time that the competitor took: what it aims at, and what proves a wait. */
+/** The longer pause, as a multiple of the competitor's time. We aim for `wanted`, and `enough` proves that it waits. */
 const LONGER = { wanted: 2, enough: 1.5 };
-/** A busy machine may stretch one measurement, so the experiment gets a second try. */
+/** The experiment gets a second try, because a busy machine may distort one measurement. */
 const TRIES = 2;
 
-/** A pause that has ended although its competitor had not finished, and showed no wait. */
+/** A pause that ended before the competing request finished, although that request was not seen waiting for a lock. */
 export interface Stall {
-  /** The competitor's route and replica, and its statements so far. */
+  /** Where the competitor stalled: its route, its replica, and its statements so far. */
   readonly place: string;
   /** The times from sending the competitor to the end of the pause, and to its response. */
   readonly heldMs: number;
@@ -27,12 +27,14 @@ export interface Stall {
 interface Race<Played> {
   /** Plays the trial, and waits at least this long for a competitor that stalls. */
   play(patienceMs: number): Promise<Played>;
-  /** Empty also for a play that is wrong, because that needs no proof of a race. */
+  /**
+   * Lists the stalls of a play. It is empty for a failed play, because a failure needs no proof that the race happened.
+   */
   stallsOf(played: Played): Promise<readonly Stall[]>;
 }
 
 export class RivalWaits {
-  /** The places at which a competitor is proved to wait, with the time that it needs after the pause. */
+  /** For each place at which a competitor is known to wait: the time that it needs after the pause ends. */
   readonly #restMs = new Map<string, number>();
 
   async race<Played>(race: Race<Played>, tries = TRIES): Promise<{ played: Played; hasRaced: boolean }> {

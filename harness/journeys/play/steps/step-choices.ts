@@ -1,4 +1,4 @@
-/** The choices within the steps of a trial that need no running service. */
+/** Pure functions for the decisions within a trial's steps, such as which replica gets a request. */
 
 import type { FaultStep } from "../../../model/run/fault.ts";
 import type { HandlerFault, HandlerPoint, ObjectStep, TrialPlan } from "../../../model/run/trial-plan.ts";
@@ -7,7 +7,9 @@ import type { Action } from "../gate/breakpoints.ts";
 
 export type StepOf<Kind> = Extract<ObjectStep, { do: Kind }>;
 
-/** A paused request runs on replica 0. A lock in its memory must not protect it from its competitor. */
+/**
+ * The competitor runs on replica 1, and the paused request on replica 0, so that an in-memory lock cannot hide a race.
+ */
 export const OTHER_REPLICA = 1;
 
 /** A pause after a statement tests in-memory state, so the competing request then goes to the paused process. */
@@ -15,19 +17,19 @@ export function replicaOfRival(paused: Process, isAfter = false): number {
   return isAfter ? Number(paused) || 0 : OTHER_REPLICA;
 }
 
-/** A repeat goes to another replica, which has nothing of the first request in its memory. */
+/** Chooses the replica for a request. A repeat goes to another replica, which does not remember the first request. */
 export function replicaOfDelivery(kind: TrialPlan["kind"], stepIndex: number): number {
   return kind === "repeat" ? stepIndex : 0;
 }
 
-/** The job of an earlier request may send a statement like the one to fail, and so take the fault of the handler. */
+/** Whether to wait for an earlier request's job first, because a similar statement of that job could take the fault. */
 export function awaitsEarlierJob(step: ObjectStep, previous: ObjectStep | undefined): boolean {
   return step.do === "fail" && !step.fault.at.isLate && previous?.do === "deliver";
 }
 
 /**
- * A fault at a call leaves only that call in doubt, and only if it took effect.
- * A kill or a failed statement may keep the service from recording any call that it has made.
+ * Lists the calls whose outcome the service cannot know after a fault. For a failed call, that is only the call itself,
+ * if it took effect. After a kill or a failed statement, it is every call made so far.
  */
 export function callsInDoubtOf(id: HandlerFault["id"], at: HandlerPoint, begun: readonly string[]): readonly string[] {
   if (at.kind !== "call" || id === "kill") return begun;

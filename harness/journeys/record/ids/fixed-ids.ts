@@ -1,6 +1,7 @@
 /**
- * A test may create an order, and then pay `/orders/1` without a look at the response. With distinct ids it still
- * passes, but the payment never runs. A wrong suspicion only costs a second recording, so one sign is enough.
+ * Detects a test with hard-coded ids. It may create an order, and then pay `/orders/1` without reading the response.
+ * With moved id counters, that test still passes, but the payment never runs. A false suspicion costs only a second
+ * recording, so one sign is enough.
  */
 import type { Slot } from "../../../actions/slots.ts";
 import { slotsIn } from "../../../actions/templates.ts";
@@ -21,7 +22,7 @@ const BY_ONE_COLUMN =
   /\bwhere \(?(?:\w+\.)*(\w+) ?= ?(?:\?|\$\d+)(?:::\w+)?\)?(?: (?:limit|for|order|returning)\b.*)?$/;
 const READS = /^(GET|HEAD|OPTIONS)$/;
 
-/** Says why the recording may have missed a row. The text has no value of a request. */
+/** Explains why the test seems to use hard-coded ids. The text contains no values from requests. */
 export function signOfFixedIds(all: readonly Sent[]): string | undefined {
   /** The number of rows that the test has created in each table. */
   const created = new Map<string, number>();
@@ -33,7 +34,7 @@ export function signOfFixedIds(all: readonly Sent[]): string | undefined {
     for (const [table, count] of created)
       if (sendsUsualId(one, table, count) || (!withDeletes.has(table) && missesRow(one, table)))
         return `request ${at + 1} may expect a fixed id in ${table}`;
-    // The id may be inside a token, or the service may give its rights to user 1.
+    // A refusal is a sign too: the id may be inside a token, or the service may grant rights only to user 1.
     if (created.size > 0 && neverAccepted.includes(one)) return `request ${at + 1} was refused with other ids`;
     for (const { place, id, before, after } of changedRows(one.before, all[at + 1]?.before ?? one.settled)) {
       if (!after) withDeletes.add(place);
@@ -44,7 +45,7 @@ export function signOfFixedIds(all: readonly Sent[]): string | undefined {
   return undefined;
 }
 
-/** Whether the request names an id that one of the new rows would usually have, and no seeded row explains that. */
+/** Whether the request sends an id that a new row would have had without the move, and that no seeded row has. */
 function sendsUsualId(one: Sent, table: string, count: number): boolean {
   const { request, before, settled, steps } = one;
   const first = before.spread?.usualFirsts.get(table) ?? 1;
@@ -62,7 +63,7 @@ function sendsUsualId(one: Sent, table: string, count: number): boolean {
     if (statusOf(one) >= 400) return true;
     if (READS.test(request.method)) return false;
     const written = changedRows(before, settled);
-    // No proxy sees the statements of SQLite, so an update may have been empty.
+    // Assume that an update in SQLite may have matched no row, because no proxy sees its statements.
     const mayHaveMissed =
       steps.length === 0 || steps.some(({ isEmpty, tables }) => isEmpty && tables.includes(baseNameOf(table)));
     return written.length === 0 || (mayHaveMissed && written.every(({ place }) => place !== table));
@@ -71,7 +72,7 @@ function sendsUsualId(one: Sent, table: string, count: number): boolean {
   return slots.some((slot) => storedFormsOf(slot.value).some((id) => isSuspect(slot, id)));
 }
 
-/** Whether an accepted request has looked for a primary key in vain, as for the id in a setting. */
+/** Whether a successful request looked up a primary key and found no row, as with an id from a setting. */
 function missesRow(one: Sent, table: string): boolean {
   const empty = one.steps.filter(
     ({ isEmpty, tables }) => isEmpty && String([...new Set(tables)]) === baseNameOf(table),
