@@ -159,7 +159,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
     if (wantsAllRoutes && journey.routes.size === 0) throw noWriter(name, target);
   };
   for (const one of journeys) if (!only || groups.length === 0) await runOne(one);
-  // Only now may the history say that no route was left, because a budget can end the run between two journeys.
+  // Record that no route was selected only after all journeys, because the budget can end the run between two of them.
   for (const one of selections) one.end();
   choice.check(since ? undefined : groups.map(({ facts }) => facts.route));
   // A history without a trial proves nothing, so a shard that got no route tests one of another shard.

@@ -33,7 +33,7 @@ export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence, T
   readonly changes: readonly StateChange[];
   /** A fingerprint that is equal for requests with the same route, status, and kinds of writes. */
   readonly shape: string;
-  /** For a timed job: the recorded request, the routes that were sent after it, and the time that then gave it work. */
+  /** For a timed job: what gave it work. That is a recorded request, further routes after it, and the elapsed time. */
   readonly dueAfter?: { readonly request: string; readonly steps: readonly string[]; readonly words: string };
   /** The secrets with which `sign` signs. */
   readonly signingSecrets?: readonly string[];
@@ -80,7 +80,10 @@ export function writesIn(changes: readonly StateChange[]): readonly string[] {
   return [...new Set(changes.map(({ kind, place, was = {} }) => `${kind} ${place} ${Object.keys(was)}`))].sort();
 }
 
-/** The recording as one request sees it. A job stands after the request that gave it work, and no other request sees it. */
+/**
+ * Returns the recording for one route. It omits timed jobs, but inserts the route's own job after its triggering
+ * request.
+ */
 export function recordingFor(request: JourneyRequest, all: readonly JourneyRequest[]): readonly JourneyRequest[] {
   const sent = withoutJobs(all);
   const at = sent.findIndex(({ name }) => name === request.dueAfter?.request);

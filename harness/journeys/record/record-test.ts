@@ -66,7 +66,7 @@ export interface Exchanged {
   readonly settled: Checkpoint;
   /** The request's writing statements and calls, joined into a fingerprint of its code path. */
   readonly way: string;
-  /** With `--since`: the windows of coverage that belong to the request. */
+  /** With `--since`: the coverage windows of the request and of its jobs. */
   readonly windows?: readonly CoverageWindow[];
   /** The tables that the request has read. */
   readonly reads: readonly string[];
@@ -76,7 +76,7 @@ export interface Exchanged {
   readonly dependencies: readonly string[];
   /** The tables and dependency routes that the request's background job wrote to. */
   readonly ofJobs?: readonly string[];
-  /** By the name of a slot: the table whose row it names, as far as plays have shown. Null if it names no row. */
+  /** Maps the name of each slot to the table whose row it refers to, as found by experiment. Null means no row. */
   readonly links?: ReadonlyMap<string, string | null | undefined> | undefined;
   /** Only for a request of a suite. Requests with the same `sequence` ran one after the other on the same stores. */
   readonly inSuite?: {

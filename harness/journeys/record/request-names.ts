@@ -22,7 +22,7 @@ type Settings = Pick<JourneyFile, "saved" | "routes" | "sentBy" | "differentRequ
   readonly failingRoutes?: readonly string[];
 };
 
-/** Lets the routes of known and saved failures keep their names. */
+/** Adds the routes of known and saved failures to the settings, so that those routes keep their names. */
 export function withFailingRoutes(file: JourneyFile, failingRoutes: readonly string[]): JourneyFile & Settings {
   return failingRoutes.length === 0 ? file : { ...file, failingRoutes };
 }
@@ -42,7 +42,7 @@ export function withNames<One extends Exchange & Pick<Exchanged, "outcome" | "st
   });
 }
 
-/** `withItem` keeps a word that selects a row, such as `mug` in `PUT /cart/items/mug`. */
+/** Names a request's route. The variant `withItem` keeps a word that selects a row, as in `PUT /cart/items/mug`. */
 export function namesOf(one: Exchange, all: readonly Exchange[], file: Settings): RouteNames & { withItem: string } {
   const { request, pathTokens, inSuite } = one;
   if (inSuite) {
@@ -62,7 +62,7 @@ export function namesOf(one: Exchange, all: readonly Exchange[], file: Settings)
     formerRoute: withoutEnvironment(withFormerIds(route === withItem ? routeOf(request, wasId) : withItem)),
     formerName: withFormerIds(routeOf(request, wasId, pathTokens)),
   };
-  // The route keeps a name that the user's files have, because saved states name their steps after it too.
+  // Keep the older name if the user's files use it, because the steps of saved states are named after it too.
   const staysOlder = !isNamedIn(file, route) && (isNamedIn(file, older.route) || isNamedIn(file, older.formerRoute));
   if (older.route === route || staysOlder) return older;
   return { route, withItem, formerRoute: withoutEnvironment(older.route), formerName: older.route };

@@ -94,7 +94,7 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     ...((valueFor(name, file?.accepted) ?? valueFor(request.formerRoute, file?.accepted)) && {
       isAccepted: true as const,
     }),
-    // The answer `once per key` lets the first request with a measured key win.
+    // With an answer such as `once per key`, a different request under the same measured key must be ignored.
     differentRequest: ofKey && request.scope ? ("ignored" as const) : differentRequest,
     ...(request.scope && { scope: request.scope }),
     ...(isScheduled && { isScheduled }),

@@ -7,7 +7,7 @@ import { type Checkpoint, changedRows, tablesIn } from "../play/state/checkpoint
 import type { Exchanged } from "./record-test.ts";
 
 const VERSION = /^(v\d[a-z\d.]{0,8}|\d\.\d|\d{4}-\d\d(-\d\d)?|oauth2|2fa|3ds|s3|i18n|b2[bc])$/;
-/** Ends a fixed word, as in `ship-v2`. */
+/** Matches a version at the end of a literal path segment, as in `ship-v2`. */
 const VERSION_SUFFIX = /(?<=\p{L}{2})[-_.,:;]v\d{1,2}$/u;
 const ID_SHAPE = /[\d%@]|^(?=.*[a-z])(.*[A-Z]){4}/;
 /** The first field of a GraphQL operation, after its alias. */
@@ -81,7 +81,7 @@ export function routeOf(request: HttpRequest, isIdWord: IsIdWord, tokens: readon
   return [request.method, path.join("/"), ...(operation ? [operation] : [])].join(" ");
 }
 
-/** The route's name up to 7ec009f5, where an escaped letter or a version made a word an id. */
+/** Returns the route's name up to 0.10.0, which treated a word with an escaped letter or a version as an id. */
 export function withFormerIds(route: string): string {
   const wasId = (part: string): boolean => /\P{ASCII}/u.test(part) || VERSION_SUFFIX.test(part);
   return route.replace(/ \S+/, (path) => path.replace(/[^/ ]+/g, (part) => (wasId(part) ? ":id" : part)));
@@ -91,7 +91,7 @@ export function segmentsOf({ path }: HttpRequest): readonly string[] {
   return path.replace(/\?.*/s, "").split("/").map(withLetters);
 }
 
-/** Decodes the letters that every client must escape. Other escapes stay, because they show an inserted value. */
+/** Decodes percent-encoded letters, such as `%C3%A9`. Other escapes stay, because they suggest an inserted value. */
 function withLetters(segment: string): string {
   return segment.replace(/(%[89a-f][\da-f])+/gi, (escaped) => {
     const text = percentDecoded(escaped);

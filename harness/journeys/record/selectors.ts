@@ -8,16 +8,19 @@ import { segmentsOf } from "./route-names.ts";
 const USUAL_FIELD =
   /^[_-]?(func(tion)?|fn|act(ion)?|op(eration)?|cmd|command|do|handler|intent|proc(edure)?)(_?name)?$/i;
 const HEADERS = ["soapaction", "x-amz-target"];
-/** A name in code. Digits may only give a version, because generated values have digits too. */
+/** Matches an identifier. It allows digits only in a version such as `v2`, because generated values have digits too. */
 const NAME = /^(?=.{2,80}$)\p{L}(?:[\p{L}_./:-]|(?<=[vV]\d?)\d)*$/u;
-/** Such as `ClaimReward`, `claimVIPRewardV2`, or `shop.v1.Orders`. Random letters seldom form such words. */
+/** Matches names such as `ClaimReward`, `claimVIPRewardV2`, or `shop.v1.Orders`, but seldom random letters. */
 const CAMEL_CASE = /^(?=.+[A-Z])[A-Za-z][a-z]+(?:\.?[A-Z]{1,5}[a-z]+|\.[a-z]{2,}|\.?[vV]\d+)+[A-Z]{0,4}$/;
 
 export interface Selector {
   /** A JSON pointer, the name of a header, or the index of a segment of the path. */
   readonly slot: string | number;
   readonly word: string;
-  /** `slot`: services usually name their handlers there. `word`: only the word looks like the name of a function. */
+  /**
+   * Why this may select a handler. `slot`: services often name handlers in this field. `word`: it looks like a
+   * function.
+   */
   readonly hint: "slot" | "word" | undefined;
 }
 
@@ -28,7 +31,7 @@ export function selectorsIn(request: HttpRequest): readonly Selector[] {
   const inFields = [...fieldsOf(request)].flatMap(([slot, word]): Selector | [] => {
     const name = slot.slice(1);
     if (name.includes("/") || isSecretOrCardField(name)) return [];
-    // A `method` may also be one of payment.
+    // Accept a field `method` only if its value looks like a function, because it may also be a payment method.
     const isFunction = name === "method" && isName(word) && (CAMEL_CASE.test(word) || word.includes("."));
     return { slot, word, hint: USUAL_FIELD.test(name) ? "slot" : isFunction ? "word" : undefined };
   });
@@ -43,7 +46,7 @@ export function isName(word: string): boolean {
   return NAME.test(word);
 }
 
-/** The words that look like the name of a handler, before any statement is known. */
+/** Returns the words of a request that look like a handler's name, judging by the request alone. */
 export function likelyHandlerOf(request: HttpRequest): string {
   return selectorsIn(request)
     .flatMap(({ word, hint }) => (hint && isName(word) ? word : []))

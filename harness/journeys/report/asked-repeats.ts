@@ -1,4 +1,4 @@
-/** Adds to each question about a repeat its row for the table. A likely defect also gets its trace and its repair. */
+/** Adds a table row to each question about a repeat. For a likely defect, it also adds a trace and a repair. */
 
 import { extended } from "../../judge/extended.ts";
 import type { Judgement } from "../../judge/judge.ts";
@@ -20,7 +20,7 @@ import { markRepair } from "./repairs/marks.ts";
 export function withAskedRepeats({ history }: Judgement, warnings: readonly Warning[]): readonly Warning[] {
   const all = history.scenarios.flatMap((one) => routeGroupsIn([one]).flatMap((group) => askedRepeats(group, one)));
   return warnings.map((warning) => {
-    // One question stands for all requests of a route.
+    // Collect all requests of the route, because they share one question.
     const own = all.filter(({ name }) => name === warning.name);
     const same = own.find(({ message }) => message === warning.message);
     return same ? { ...(own.find(({ repeat }) => repeat?.likely) ?? same), harms: warning.harms } : warning;
@@ -42,7 +42,7 @@ function askedRepeats(group: RouteGroup, history: History): readonly Warning[] {
   }));
 }
 
-/** Reduces the history to the traced repeat. It has no request if the run has not traced one. */
+/** Reduces the history to the requests of the traced repeat. The result has no requests if no repeat was traced. */
 function tracedRepeatIn({ trials }: RouteGroup, history: History): History {
   const trial: ConfirmedTrial | undefined = trials.find(({ kind, end }) => kind === "clean" && end.isSecondPlay);
   const attempts = history.attempts.filter(({ attempt }) => attempt.reference === trial?.reference);
@@ -62,7 +62,7 @@ function likelyDefect(group: RouteGroup, history: History, mark: Mark, again: St
   };
 }
 
-/** A trace reads the requests, the harm, and the places of its violation, and none of its texts. */
+/** Builds a placeholder violation for a trace. Its texts are empty, because a trace does not read them. */
 function asViolation({ facts }: RouteGroup, history: History, places: string[]): ReportedViolation {
   return {
     id: "",

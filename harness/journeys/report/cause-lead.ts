@@ -1,4 +1,4 @@
-/** Chooses the failure that stands for a cause, and gives it the repair for the whole cause. */
+/** Chooses the failure that represents a group with one cause, and gives it the repair for the whole group. */
 
 import { grouped } from "../../core/grouped.ts";
 import type { ReportedViolation } from "../../report/report.ts";
@@ -9,7 +9,10 @@ import { isFurtherStep, type Listed } from "./same-cause.ts";
 
 type Members = readonly [Listed, ...Listed[]];
 
-/** `members` begin with the widest repair. The worst one gives the headline, the harm, the trace, and the script. */
+/**
+ * Puts the worst failure first, because it gives the report its headline, harm, trace, and script. On input, `members`
+ * begin with the failure that has the widest repair.
+ */
 export function ledByWorst(members: Members): Members {
   const byRepair = ledByRepair(members);
   const worst = byRepair.reduce((best, one) => (severityOf(one.route) < severityOf(best.route) ? one : best));
@@ -35,7 +38,7 @@ function ledByRepair(members: Members): Members {
   return [lead, ...members.filter((one) => one !== lead)];
 }
 
-/** Completes a repair that rewrites the code for keys, so that it covers each failure of its cause. */
+/** Extends a repair of the idempotency-key code with further steps, so that it covers each failure of its cause. */
 function withFurtherSteps([lead, ...others]: Members, shown: Listed): Listed {
   const { repair } = lead;
   if (!repair?.isWholeClaim) return lead;

@@ -1,4 +1,4 @@
-/** Finds the statement whose error the service has ignored. The writes after it only show the harm. */
+/** Finds the statement whose error the service has ignored. That is the cause, and later writes only show the harm. */
 import type { Seen, Statement } from "./repairs/seen.ts";
 
 export function ignoredErrorIn({ trial, first }: Seen): Statement | undefined {

@@ -52,7 +52,9 @@ function resultsOf({ facts: { pairs = [] } }: RouteGroup, all: readonly RouteGro
   });
 }
 
-/** The trials of a pair that has raced are candidates themselves. */
+/**
+ * Converts the result of a pair into a candidate. A pair that has raced needs none, because its trials count instead.
+ */
 function candidateOf(
   { route, result, reason = "the run did not finish that pair" }: PairResult,
   own: string,

@@ -10,7 +10,7 @@ const ONCE = [row("orders", { total: "30" })];
 const TWICE = [...ONCE, ...structuredClone(ONCE)];
 const SETTLED = SITUATION_IDS.map((situation): CellGap => ({ situation, kind: "impossible", reason: "no key" }));
 
-/** Has one right repeat, and one race that leaves `raced`. */
+/** Builds a route with one correct repeat, and one race that ends with the changes in `raced`. */
 function routeOf({ gaps = [], ...facts }: Partial<RouteFacts> = {}, raced = ONCE) {
   return group({ A201: ONCE, "A201 A201": ONCE }, { ...KEYED, pairs: [], gaps: [...SETTLED, ...gaps], ...facts }, [
     played("A201 A201", ONCE, { kind: "repeat", reference: "repeat" }, { situation: "retry" }),
@@ -20,7 +20,7 @@ function routeOf({ gaps = [], ...facts }: Partial<RouteFacts> = {}, raced = ONCE
 
 const PASSED = reportOfGroup(routeOf());
 
-/** Gives the result of the first route, and its marks for retries and races. */
+/** Returns the result of the first route, and its marks in the columns `retry` and `races`. */
 function marksOf(own = routeOf(), others: (typeof own)[] = [], report = {}) {
   const { result, cells = [] } = rowOf(own, [own, ...others], { ...PASSED, ...report });
   return [result, ...["retry", "races"].map((id) => cells.find(({ situation }) => situation === id)?.state)].join(" ");

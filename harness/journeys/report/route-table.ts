@@ -46,7 +46,7 @@ function hasPassedTrial({ trials }: ScoreCell): boolean {
   return trials.some(({ result }) => result === "right");
 }
 
-/** A race is stored under one of its two routes, and is a candidate of both. Only the first one fails for it. */
+/** Adds to a cell the races that are stored under the other route of the pair. Only that other route fails for them. */
 function asPartner(cell: ScoreCell, { facts }: RouteGroup, all: readonly RouteGroup[]): ScoreCell {
   // Up to 0.9.0, no route left a race to its partner.
   if (cell.situation !== "races" || (facts.pairs === undefined && cell.state !== "impossible")) return cell;

@@ -102,7 +102,7 @@ const inPackage = remembered((name): string | undefined => {
   return root === undefined ? inside : path.slice(root.length);
 });
 
-/** Whether the frame only returns control to a library, as an ORM hook does with `next()`. */
+/** Whether the frame only returns control to a library, as an ORM hook does with `proceed()`. */
 function handsBack(site: NodeJS.CallSite): boolean {
   return CONTINUATION.test(linesOf(site.getFileName() ?? "")[(site.getLineNumber() ?? 0) - 1] ?? "");
 }

@@ -1,6 +1,7 @@
 /**
- * Where several tables count from 1, plays show which row a number names. The request is sent with an unused number in
- * its place, and loses some of its work. Then one row after another gets that number as its id, until the work is back.
+ * Finds out by experiment which row a small id in a request refers to, if several tables have that id. First, the
+ * request is sent with an unused id, so that it loses some of its effects. Then each possible row in turn gets that
+ * unused id, until the effects return.
  */
 import { requestFor } from "../../../actions/action.ts";
 import type { Slot } from "../../../actions/slots.ts";
@@ -14,10 +15,10 @@ import { exchangeOf } from "../journey-actions.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import { sequenceOf } from "../record-test.ts";
 
-/** The numbers that may serve as the unused id. They fit each integer type, and do little harm as a count. */
+/** Candidates for the unused id. They fit every integer type, and do little harm if the field is really a count. */
 const SPARE_IDS = ["97", "113", "127"];
 
-/** The stores are then in an undefined state. */
+/** Adds the links that experiments find to each request. It leaves the stores in an undefined state. */
 export async function withPlayedLinks(
   service: Service,
   all: readonly JourneyRequest[],
@@ -26,7 +27,7 @@ export async function withPlayedLinks(
   const byShape = new Map<string, Map<string, string | null | undefined>>();
   for (const one of all) {
     if (one.changes.length === 0 || one.answer === "untested" || meantStatus(one.response) >= 400) continue;
-    // A mock that the user runs cannot be restored.
+    // Skip a request that calls the user's own mock, because that mock's state cannot be restored.
     if (one.dependencies.some((name) => dependencies[name]?.forward !== undefined)) continue;
     const links = byShape.get(one.shape) ?? new Map();
     byShape.set(one.shape, links);
@@ -40,7 +41,7 @@ export async function withPlayedLinks(
   return all.map((one) => ({ ...one, links: byShape.get(one.shape) }));
 }
 
-/** The likeliest table comes first. */
+/** Lists the tables to which an ambiguous id may refer, likeliest first. Empty if the id is not ambiguous. */
 function doubtfulTables(one: JourneyRequest, slot: Slot, sequence: readonly JourneyRequest[]): readonly string[] {
   const rows = exchangeOf(one, sequence.slice(0, sequence.indexOf(one))).rowsWithId(slot.value);
   if (rows.every(({ createdIn, isCertain }) => isCertain || createdIn === undefined)) return [];
@@ -49,13 +50,15 @@ function doubtfulTables(one: JourneyRequest, slot: Slot, sequence: readonly Jour
   return rows.toSorted((first, second) => rankOf(second) - rankOf(first)).map(({ table }) => table);
 }
 
-/** Null if the number names no row. Undefined if the plays do not tell. */
+/**
+ * Finds the table to which a number refers. Null if it refers to no row, and undefined if the experiment cannot tell.
+ */
 async function tableNamedBy(service: Service, one: JourneyRequest, slot: Slot, places: readonly string[]) {
   const tables = tablesIn(one.before);
   const spare = SPARE_IDS.find((id) => places.every((place) => !tables.get(place)?.rows.has(id)));
   if (spare === undefined) return undefined;
   const copy = withSlot(one.request, slot, spare);
-  // A play does not wait for jobs, so their writes would count by chance.
+  // Compare only the writes before the response, because this experiment does not wait for background jobs.
   const early = changedRows(one.before, one.responded).map(({ place }) => place);
   const prompt = one.changes.filter(({ place }) => early.includes(place) && !one.ofJobs?.includes(place));
   const play = async (from: Checkpoint) => {
@@ -65,7 +68,7 @@ async function tableNamedBy(service: Service, one: JourneyRequest, slot: Slot, p
   };
   const without = await play(one.before);
   if (without.work === prompt.length) {
-    // A service may store a reference without a look at its row, or copy a value from the row if it finds one.
+    // If the unused id was stored, it may still be a reference: the service may store it without checking its row.
     const isStored = changedRows(one.before, without.end).some(({ after }) =>
       Object.values(after ?? {}).includes(spare),
     );
@@ -73,7 +76,8 @@ async function tableNamedBy(service: Service, one: JourneyRequest, slot: Slot, p
   }
   for (const place of places) {
     const moved = withCells(one.before, { place, id: slot.value }, { [String(tables.get(place)?.key)]: spare });
-    // A constraint may refuse the id. A failed restore would restart the service, so this tries the rows first.
+    // Try the edit before restoring it, because a constraint may reject the id, and a failed restore restarts the
+    // service.
     if ((await service.target.rewrite(() => moved)) && (await play(moved)).work > without.work) return place;
   }
   return undefined;

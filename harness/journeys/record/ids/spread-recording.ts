@@ -1,4 +1,7 @@
-/** Records a test with distinct ids. If the test may rely on the usual ids, it is recorded again with those. */
+/**
+ * Records a test with a separate range of ids for each table. If the test seems to rely on ids that start at 1, it is
+ * recorded again with those.
+ */
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import { withSpreadIds } from "../../play/state/spread-ids.ts";

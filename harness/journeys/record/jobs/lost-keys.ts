@@ -3,13 +3,13 @@ import type { ChangedRow } from "../../play/state/checkpoint.ts";
 
 type Change = Pick<ChangedRow, "before" | "after">;
 
-/** Whether a row held one of the idempotency keys, and no longer does. A cleanup may delete the row, or empty a column. */
+/** Whether a change removes one of the idempotency keys from a row, by deleting the row or by clearing a column. */
 export function losesKey({ before, after }: Change, keys: readonly string[]): boolean {
   const holds = (row: Row | undefined, key: string) => Object.values(row ?? {}).some((cell) => cell?.includes(key));
   return keys.some((key) => holds(before, key) && !holds(after, key));
 }
 
-/** Whether a row is deleted, or only gets empty cells. */
+/** Whether a change only deletes a row, or only clears some of its cells. */
 export function isOnlyCleared({ before = {}, after = {} }: Change): boolean {
   return Object.entries(after).every(([column, cell]) => cell === null || cell === before[column]);
 }

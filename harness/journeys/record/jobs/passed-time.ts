@@ -1,15 +1,15 @@
-/** Lets time pass in a checkpoint: each time that the test has stored moves back. */
+/** Simulates the passing of time in a checkpoint, by moving back each timestamp that the test has stored. */
 
 import { DAY_MS } from "../../../core/duration.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import { withShiftedTimes } from "../../play/state/stored-times.ts";
 
 const HOUR_MS = 3_600_000;
-/** A job that waits for exactly an hour must find the row too. */
+/** Extra time for each jump, so that a job that waits for exactly one hour also finds the row. */
 const MARGIN_MS = 120_000;
-/** A ten-digit number that is further from now is no Unix time. */
+/** A ten-digit number does not count as a Unix time if it is further than this from now. */
 const TIME_MS_MAX = 800 * DAY_MS;
-/** The requests that race with a job need their sessions. */
+/** Matches the names of sessions and tokens. They are not aged, because requests that race with a job need them. */
 const OF_SESSION = /session|token/i;
 
 export const AGES = [

@@ -1,4 +1,4 @@
-/** Learns what each start writes even without a due row, such as a line in a log. That is no work of its job. */
+/** Learns what every start of the service writes, such as a log row. Those writes are not effects of a startup job. */
 
 import { differencesBetween, type StateChange, siteOfDifference } from "../../../model/run/state-changes.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";
@@ -10,7 +10,7 @@ export class RoutineWrites {
   readonly ignored = new Set<string>();
   #changes: readonly StateChange[] | undefined;
 
-  /** It takes two starts, because the first may find seeded rows that are due. */
+  /** Learns the routine writes from the second of two starts, because the first one may also process seeded rows. */
   async learn([first]: readonly JourneyRequest[], start: (from: Checkpoint) => Promise<JourneyRequest>): Promise<void> {
     if (first) this.#changes ??= (await start((await start(first.before)).settled)).changes;
   }
@@ -20,7 +20,9 @@ export class RoutineWrites {
     return changes.filter((one) => writesIn([one]).some((write) => !routine.includes(write)));
   }
 
-  /** Two starts rightly make these writes twice. The tables of requests stay compared. Returns true for a new one. */
+  /**
+   * Excludes the routine writes from comparisons, except in tables that requests write. Returns true if it added any.
+   */
   ignoreIn(target: RestorableTarget, all: readonly JourneyRequest[]): boolean {
     const { size } = this.ignored;
     const ofRequests = new Set(all.flatMap(({ changes }) => changes.map(({ place }) => place)));

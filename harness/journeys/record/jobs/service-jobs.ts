@@ -1,4 +1,4 @@
-/** Lists the timed jobs of a service. Each long timer fires once, which shows whether it belongs to a job. */
+/** Lists the timed jobs of a service. It fires each long timer once, to see whether that timer runs a job. */
 
 import { grouped } from "../../../core/grouped.ts";
 import type { RouteGap } from "../../../model/run/route-facts.ts";
@@ -13,10 +13,10 @@ import { unwokenJobs } from "./unwoken-jobs.ts";
 
 export const POLLS: TimedJob = { kind: "polls", name: "polls" };
 export const LEFT_OUT = "the target file leaves it out";
-/** These libraries maintain their queues by themselves. */
+/** Matches the statements of queue libraries, which maintain their own tables. */
 export const OF_QUEUE = /\b(pgboss|graphile_worker)\./;
 
-/** `timers` also has those that get no trials, because they must not run on aged rows either. */
+/** Finds the timed jobs. The result's `timers` also includes those without trials, because all must be held back. */
 export async function jobsOf(service: Service, file: JourneyFile, first: JourneyRequest, ofStart: readonly TimedJob[]) {
   const { target } = service;
   const [jobs, gaps]: [TimedJob[], RouteGap[]] = [[], []];
@@ -28,7 +28,8 @@ export async function jobsOf(service: Service, file: JourneyFile, first: Journey
     if (valueFor(route, file.routes) === "untested") gaps.push({ route, reason: LEFT_OUT });
     else if (job.kind !== "timer") jobs.push(job);
     else {
-      // The first replica may hold sessions, so the last one takes the risk.
+      // Fire unknown timers in the last replica, because one may end its process, and the first replica may hold
+      // sessions.
       const spare = service.tools.stage.running.urls.length - 1;
       const { steps } = await runJob(service, job, { ...first.before, waitingJobs: [...timers] }, spare);
       const started = (await timersOf(service, Infinity)).filter(
@@ -36,13 +37,13 @@ export async function jobsOf(service: Service, file: JourneyFile, first: Journey
       );
       for (const list of [timers, queue])
         list.push(...started.map((one) => ({ ...job, name: one.name, startedBy: job.name })));
-      // No proxy sees the reads of SQLite.
+      // Assume that the timer uses the store if that is SQLite, because no proxy sees its reads.
       const mayUseStore = steps.length > 0 || (await target.sqliteFiles()).length > 0;
       if (await target.jobClock.isSetAgain()) jobs.push(...(mayUseStore ? [job] : []));
       else if (started.length === 0) {
         if (steps.length > 0)
           gaps.push({ route, reason: "its timer fires only once. Name a command for it in `jobs`" });
-        // The timer may have begun a shutdown.
+        // Wait until the service is up again, in case the timer has shut it down.
         await target.untilUp();
         if (job.isOfFewProcesses) await target.restore(first.before, { restarts: true });
         else await target.restartSpare(true);
@@ -55,7 +56,7 @@ export async function jobsOf(service: Service, file: JourneyFile, first: Journey
   return { jobs, timers, gaps };
 }
 
-/** The polls of tables that the test never writes. Any other may get its work from a fault. */
+/** Reports the polls of tables that the test never writes as untested. Other polls may get work after a fault. */
 export function idlePollsOf({ target }: Service, all: readonly JourneyRequest[]): readonly RouteGap[] {
   const own = [...tablesIn(target.first).keys()].map(baseNameOf);
   const isUnwritten = (table: string): boolean =>
@@ -69,7 +70,7 @@ export function idlePollsOf({ target }: Service, all: readonly JourneyRequest[])
   }));
 }
 
-/** The timers that were first set before `untilMs`. One that a request sets, such as its timeout, is no job. */
+/** Lists the timers that were first set before `untilMs`. Later ones belong to requests, such as their timeouts. */
 export async function timersOf({ tools }: Service, untilMs: number): Promise<readonly TimedJob[]> {
   const { lineHook, urls } = tools.stage.running;
   const all = [...grouped((await lineHook?.timers.list()) ?? [], ({ name }) => name)];

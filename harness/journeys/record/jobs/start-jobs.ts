@@ -1,6 +1,6 @@
 /**
- * Finds the jobs that only a start runs, from the statements of the first start. So a service without one is not
- * started again.
+ * Finds the jobs that run only at startup, from the statements of the first start. So a service without such a job
+ * needs no extra start.
  */
 
 import type { TimedJob } from "../../../model/run/timed-job.ts";
@@ -15,22 +15,24 @@ import { AGES, afterTime } from "./passed-time.ts";
 import { OF_QUEUE } from "./service-jobs.ts";
 
 export interface TableFacts {
-  /** The tables of the service, without the catalogue of its database. */
+  /** The service's own tables, without the database's system tables. */
   readonly own: ReadonlySet<string>;
-  /** Those that the test writes, and those in which it stores a time. */
+  /** `written` has the tables that the test writes, and `timed` those in which it stores a timestamp. */
   readonly written: ReadonlySet<string>;
   readonly timed: () => ReadonlySet<string>;
-  /** Those into which a start inserts. It reads them to see whether its default rows exist. */
+  /** The tables into which the service inserts at startup. It reads them only to check that its default rows exist. */
   readonly seeded: ReadonlySet<string>;
 }
 
-/** `ofOthers` has the statements of the other jobs. Many of those also run at the start. */
+/**
+ * Lists the startup jobs. It ignores the statements in `ofOthers`, which belong to timed jobs that also run at startup.
+ */
 export function startJobsOf(service: Service, all: readonly JourneyRequest[], ofOthers: ReadonlySet<string>) {
   const { target, tools } = service;
   const { storeProxies, workers } = tools.stage.running;
   const { start, work } = tools.stage.target.file;
   const isOnlyReplica = storeProxies.length === 1;
-  // The first replica may have run the migrations and the seed.
+  // Look at the last replica, because the first one may also have run the migrations and the seed.
   const replica = { proxy: storeProxies.at(-1), command: start?.command, isAlone: isOnlyReplica, worker: undefined };
   const beside = (workers?.all ?? [])
     .filter(({ name, given }) => name === given)

@@ -39,7 +39,7 @@ test("a job that only a start runs is tested, in a state that the test leaves ou
   expect(triggers).toEqual([
     expect.stringMatching(/^40 days after POST \/orders\/:id\/pay, then POST \/orders\/:id\/cancel: JOB at start/),
   ]);
-  // The row that each start adds is no effect of the job.
+  // The log row that every start adds must not count as an effect of the job.
   expect(routes).toMatchObject([{ route: "JOB at start", repeat: "changes-nothing" }]);
 });
 

@@ -1,12 +1,11 @@
 /**
- * Gives the service's timed jobs work. A test ends within seconds, so it never does that.
+ * Creates work for the service's timed jobs. A test is too short for any of their rows to become due.
  *
  * Take a job that cancels unpaid orders after 30 minutes.
  *
- * 1. The hook lists its timer. The journey may name commands too, polls find due rows by themselves, and the
- *    statements of the first start show a job that runs there.
- * 2. After each writing request, and in each other state of its object, an hour, a day, and 40 days pass, and the job runs.
- * 3. An hour after `POST /orders`, it writes. That run joins the recording as the route `JOB expireOrders in server.mjs`.
+ * 1. The hook lists the job's timer. Other jobs are commands in the target file, polls, or code that runs at startup.
+ * 2. After each writing request, and in other states of its object, the job runs 1 hour, 1 day, and 40 days later.
+ * 3. An hour after `POST /orders`, the job writes. That run is recorded as the route `JOB expireOrders in server.mjs`.
  */
 
 import type { RouteGap } from "../../../model/run/route-facts.ts";
@@ -19,7 +18,7 @@ import { startJobsOf } from "./start-jobs.ts";
 import { type ObjectState, WorkSearch } from "./work-search.ts";
 
 export interface FoundJobs {
-  /** One for each way in which a job has written. */
+  /** The recorded runs of jobs, one for each distinct kind of write. */
   readonly runs: readonly JourneyRequest[];
   /** The jobs that a trial can wake. */
   readonly known: readonly {
@@ -29,11 +28,11 @@ export interface FoundJobs {
   }[];
   /** The jobs that get no trials. */
   readonly untested: readonly RouteGap[];
-  /** Those of them that have not run at all, so that each may be a cleanup of keys. */
+  /** The untested jobs that have never run. Any of them may be the cleanup of idempotency keys. */
   readonly unwoken: readonly string[];
-  /** What trials do not compare, in sentences. */
+  /** Messages that say what the trials of jobs do not compare. */
   readonly omitted: readonly string[];
-  /** A named command that fails by itself prevents a pass. */
+  /** Reasons that prevent a pass, such as a job's command that fails even without a fault. */
   readonly obstacles: readonly string[];
 }
 
@@ -46,7 +45,7 @@ interface Setting {
   readonly prefix: string;
   /** The timers that were set before the first request. */
   readonly ofStart: readonly TimedJob[];
-  /** Makes the states that the test leaves out, for the objects that concern these tables. */
+  /** Brings the objects in these tables into states that the test does not reach. */
   otherStates(tables: ReadonlySet<string>): Promise<OtherStates>;
 }
 
@@ -80,7 +79,7 @@ export async function findTimedJobs(
   for (const one of searches)
     for (const [at, run] of one.runs.entries())
       runs.push({ ...(await one.beside(woken, run)), name: `${prefix}${run.route}${at > 0 ? ` #${at + 1}` : ""}` });
-  // No aged row may stay behind, because the jobs now start by themselves again.
+  // Remove the backdated rows, because the jobs can now start by themselves again.
   if (searches.length > 0 || service.target.jobClock.held)
     await service.target.restore((all.at(-1) as JourneyRequest).after);
   return {

@@ -1,4 +1,4 @@
-/** Searches the source for slow schedules that no hook has found, so that a run lists them as not tested. */
+/** Searches the source for scheduled jobs that no hook has found, so that a run can list them as not tested. */
 
 import type { RouteGap } from "../../../model/run/route-facts.ts";
 import { beatTasksIn } from "../../../model/target/beat-tasks.ts";
@@ -15,7 +15,7 @@ const SCHEDULES: readonly (readonly [file: RegExp, code: RegExp])[] = [
 ];
 const COMMENT = /^\s*(#|\/[/*]|\*)/;
 
-/** `woken` has the names of the timers, each of which ends with its file, and the lines of the commands. */
+/** `woken` lists the jobs that were found: names of timers, which end with their file, and command lines. */
 export function unwokenJobs(files: readonly Source[], woken: readonly string[]): readonly RouteGap[] {
   return files.flatMap((file) => {
     const tasks = file.path.endsWith(".py") ? beatTasksIn(file.text) : [];

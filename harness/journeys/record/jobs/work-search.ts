@@ -17,11 +17,11 @@ import { AGES, afterTime } from "./passed-time.ts";
 import { RoutineWrites } from "./routine-writes.ts";
 import { POLLS } from "./service-jobs.ts";
 
-/** A weekly bill needs six runs to catch up with 40 days. */
+/** How often a job may run to catch up. A weekly billing job needs six runs for 40 days. */
 const PERIODS_MAX = 6;
 
 export interface ObjectState {
-  /** A recorded request. After further `steps`, it has the checkpoints and changes of the last one. */
+  /** A recorded request. If `steps` follow it, it has the checkpoints and changes of the last step. */
   readonly state: JourneyRequest;
   readonly steps: readonly string[];
 }
@@ -48,7 +48,7 @@ export class WorkSearch {
     for (const table of job.ofStart?.tables ?? []) this.tables.add(table);
   }
 
-  /** Why the job is not tested. Polls get their work from requests too, and a timer that uses no store is no job. */
+  /** Why the job is not tested. Undefined if it is tested, or if it needs no test, like a timer that uses no store. */
   get lack(): string | undefined {
     if (this.runs.length > 0 || this.#cleansUp || this.job.kind === "polls") return undefined;
     if ((this.job.kind === "timer" && this.tables.size === 0) || this.job.ofStart?.isGuess) return undefined;
@@ -67,10 +67,11 @@ export class WorkSearch {
     await this.inStates(states, all);
   }
 
-  /** The tables in which the states that the test leaves out may give it other work. */
+  /** Lists the tables whose objects may give the job other work in states that the test does not reach. */
   tablesWithStates(all: readonly JourneyRequest[]): readonly string[] {
     if (this.failure || (this.runs.length === 0 && (this.#cleansUp || this.job.ofStart?.isGuess))) return [];
-    // Most polls serve an outbox, to which requests only add.
+    // For polls, keep only tables that requests update. Most polls serve an outbox, whose rows have no states to
+    // explore.
     const updated = all.flatMap(({ changes }) => changes.flatMap((one) => (one.was ? baseNameOf(one.place) : [])));
     return [...this.tables].filter((table) => this.job.kind !== "polls" || updated.includes(table));
   }
@@ -79,7 +80,8 @@ export class WorkSearch {
     for (const one of states) {
       const uses = ({ place }: { place: string }): boolean => this.tables.has(baseNameOf(place));
       if (this.tables.size > 0 && !this.tables.has(ANY_TABLE) && !writtenRows(one.state).some(uses)) continue;
-      // A poll costs a wait, and a guess a start. They get the shorter times only where the longest one gives them work.
+      // Polls and guessed startup jobs are slow to run. So try the longest age first, and skip them if it gives no
+      // work.
       const isCostly = this.job.kind === "polls" || this.job.ofStart?.isGuess;
       if (isCostly && !(await this.#workAfter(one, AGES[2], all))) continue;
       for (const age of AGES) {
@@ -91,8 +93,8 @@ export class WorkSearch {
   }
 
   /**
-   * Lets the other jobs do their work first, unless that takes away the work of this one. A restart may then run them
-   * without an effect, and so may a trial that needs their help.
+   * Runs the other jobs first, unless that takes away this job's work. They then have no effect if a trial runs them
+   * again, for example at a restart.
    */
   async beside(all: readonly WorkSearch[], run: JourneyRequest): Promise<JourneyRequest> {
     const rescuers: TimedJob[] = [];
@@ -117,7 +119,9 @@ export class WorkSearch {
     return target.changes(before, settled).filter((change) => !target.isEqual([change], []));
   }
 
-  /** Returns the run if it has written in a new way. To delete old keys or logs is no effect, and `expiry` tests that. */
+  /**
+   * Ages the rows and runs the job. Returns the run if it made a new kind of write. Deleting old keys or logs is none.
+   */
   async #workAfter(
     { state, steps }: ObjectState,
     { ms, words }: (typeof AGES)[number],
@@ -125,7 +129,7 @@ export class WorkSearch {
   ) {
     const from = { ...afterTime(state.after, this.#service.target.first, ms), waitingJobs: this.#waiting };
     let ran = await this.#run(from);
-    // Quick polls find the aged rows too, and would have done their part long ago.
+    // Let frequent polls process the aged rows first, as they would have done in real time.
     if (this.job !== POLLS && ran.changes.length > 0 && this.#service.target.polls.timedTables.length > 0)
       ran = await this.#run((await runJob(this.#service, POLLS, from)).settled);
     const run = {
@@ -149,7 +153,7 @@ export class WorkSearch {
     return this.routine.ignoreIn(this.#service.target, all) ? { ...run, ...(await this.#run(run.before)) } : run;
   }
 
-  /** Two periods may rightly bill twice. So the trials get the state in which only one is still due. */
+  /** Runs the job until only one period is still due. With two due periods, a second run would rightly bill again. */
   async #lastPeriodOf(first: JourneyRequest): Promise<JourneyRequest> {
     let run = first;
     for (let period = 0; period < PERIODS_MAX; period += 1) {

@@ -7,7 +7,7 @@ import { routesServedBy } from "./documented.ts";
 const PATHS = { "/orders": { get: {}, post: {} }, "/orders/{id}": { parameters: [], delete: {} } };
 const SENT = ["GET /health", "POST /shop/v1/orders?a=1", "GET /shop/v1/orders/7"];
 
-/** The service answers each other path with its home page. */
+/** Lists the routes of a service that serves `document` at `path`, and its home page at every other path. */
 async function routesWith(path: string, document: object) {
   const text = JSON.stringify({ openapi: "3.0.3", paths: PATHS, ...document });
   await using server = createServer(({ url }, response) => response.end(url === path ? text : "<html>"));

@@ -10,14 +10,14 @@ import type { Stage } from "../../../runner/stage.ts";
 import { QUIET_MS, type RestorableTarget } from "../../play/service/restorable-target.ts";
 import { changedRows } from "../../play/state/checkpoint.ts";
 
-/** A service may build its document at the first request. */
+/** The timeout is long, because a service may build its OpenAPI document at the first request. */
 const TIMEOUT_MS = 20_000;
-/** As in `/shop/api/v1`. */
+/** The longest path prefix under which to look for the document, as in `/shop/api/v1`. */
 const PREFIX_SEGMENTS_MAX = 3;
 
 /**
- * Call this between two plays. It undoes what its requests write. `sent` has the method and the path of each recorded
- * request, which show a global prefix.
+ * Fetches the OpenAPI document, and undoes any writes of that request. Call this between two plays. `sent` has the
+ * method and path of each recorded request, from which it guesses a global prefix.
  */
 export async function documentedRoutes(
   { running, signal, target: { routesInCode } }: Stage,
@@ -25,7 +25,7 @@ export async function documentedRoutes(
   sent: readonly string[],
 ): Promise<readonly ServiceRoute[] | undefined> {
   const [[service], hints] = [running.urls, routesInCode?.().documentPaths];
-  // A bare server of Node.js or Python may crash at an unknown path.
+  // Do not probe a Node.js or Python server without a known framework, because it may crash at an unknown path.
   if (service === undefined || (hints === undefined && running.lineHook?.isLoaded)) return undefined;
   await target.untilUp();
   const before = await target.checkpoint();
@@ -55,7 +55,7 @@ export async function routesServedBy(
   return undefined;
 }
 
-/** The empty prefix, and those that most requests share. */
+/** Returns the path prefixes to try: the empty one, and those that most requests share. */
 function prefixesOf(sent: readonly string[]): readonly string[] {
   const paths = sent.map((line) => line.replace(/^\S+ /, "").replace(/\?.*/s, ""));
   const starts = paths.flatMap((path) => {
@@ -66,7 +66,9 @@ function prefixesOf(sent: readonly string[]): readonly string[] {
   return ["", ...[...new Set(starts)].filter(isShared)];
 }
 
-/** The document's `servers` may describe a proxy, so the base path that explains the most requests wins. */
+/**
+ * Lists the document's routes under the base path that matches the most requests. Its `servers` may describe a proxy.
+ */
 function routesOf(root: Written, prefixes: readonly string[], sent: readonly string[]): readonly ServiceRoute[] {
   const bases = [...listOf(root["servers"]).map((one) => pathIn(mapOf(one)["url"])), ...prefixes];
   const lists = bases.map((base) => {

@@ -33,7 +33,7 @@ interface Recorded extends SentRequest {
 }
 
 export class RouteCensus {
-  /** Empty until all journeys are recorded. */
+  /** The routes that no test sends. The list is empty until all journeys are recorded. */
   unreached: RouteList["unreached"] = [];
   readonly #stage: Stage;
   readonly #target: RestorableTarget;
@@ -46,7 +46,10 @@ export class RouteCensus {
     this.#journeys = Object.entries(stage.target.file.journeys ?? {});
   }
 
-  /** `unreplayed` has the routes that a suite has sent in its own process. */
+  /**
+   * Adds a recorded journey. `unreplayed` has the routes that a suite sent in its own process, and that were not
+   * replayed.
+   */
   async add(journey: string, all: readonly JourneyRequest[], unreplayed: readonly string[] = []): Promise<void> {
     const { journal, target } = this.#stage;
     if (target.routesInCode === undefined || this.#recordings.has(journey)) return;
@@ -85,7 +88,7 @@ export class RouteCensus {
     };
   }
 
-  /** Falls back on the source if none of these origins has a route. */
+  /** Returns the list of the first origin that has routes, or else the routes found in the source. */
   async #firstOf(origins: readonly RouteOrigin[], sent: readonly Recorded[]): Promise<Listed> {
     const { running, target } = this.#stage;
     const ofRouter = origins.includes("router") ? running.lineHook?.routers.read() : undefined;
@@ -96,7 +99,9 @@ export class RouteCensus {
     return this.#shown(listOfSource(target.routesInCode?.().routes ?? [], sent));
   }
 
-  /** Sorts the routes, and keeps one of each shape. A secret in a path becomes a parameter. */
+  /**
+   * Sorts the routes, and drops duplicates that differ only in parameter names. A secret in a path becomes a parameter.
+   */
   #shown(listed: Listed): Listed {
     const hidden = (segment: string): string =>
       withoutEnvironment(redacted(segment, this.#stage.secrets)) === segment ? segment : ":secret";
@@ -106,7 +111,7 @@ export class RouteCensus {
     return { ...listed, routes: routes.sort((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1)) };
   }
 
-  /** Takes a missing line from the search of the source, if only one declaration fits. */
+  /** Adds the source line to a route that lacks one, if exactly one declaration in the source matches. */
   #withCode<One extends ServiceRoute>(one: One): One {
     if (one.code) return one;
     const similar = this.#stage.target.routesInCode?.().routes.filter(({ route }) => differInPrefix(route, one.route));

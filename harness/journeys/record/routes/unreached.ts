@@ -8,14 +8,14 @@ import { routesBeside } from "../../../model/target/untested.ts";
 export interface Listed {
   readonly from: RouteOrigin;
   readonly routes: readonly ServiceRoute[];
-  /** Sentences about what the list leaves out. */
+  /** Messages that say which routes the list leaves out. */
   readonly uncounted?: readonly string[];
 }
 
 export interface SentRequest {
-  /** The method and the path. */
+  /** The request's method and path, such as `POST /orders/7/pay`. */
   readonly line: string;
-  /** Absent if this run has not sent it. */
+  /** The status of the response. It is absent if this run did not send the request. */
   readonly status?: number;
 }
 
@@ -23,18 +23,18 @@ export interface Knowledge {
   readonly sent: readonly SentRequest[];
   /** The routes with the answer `untested`. */
   readonly marked: readonly string[];
-  /** The routes that the test must send. Their absence keeps the run from passing already. */
+  /** The routes that the test must send. If one is missing, another check already keeps the run from passing. */
   readonly expected: readonly string[];
-  /** The unreached routes of the snapshot. */
+  /** The routes that the snapshot lists as unreached. */
   readonly saved: readonly string[];
 }
 
-/** Such a response may mean that the path is wrong, so only the whole path counts. */
+/** These statuses may mean that the path is wrong. Such a request reaches a route only if the whole path matches. */
 const NO_ROUTE = [404, 405];
 
 /**
- * `basis` is today's list from the origin of the snapshot's list. Only a route of that list can be new, because origins
- * differ in what they find. Without it, no route is new.
+ * Lists the routes that no test sends, and marks the new ones. `basis` is today's list from the same origin (router,
+ * OpenAPI, or source) as the snapshot's. Only its routes can be new, because origins find different routes.
  */
 export function unreachedIn(listed: Listed, basis: Listed | undefined, known: Knowledge): RouteList["unreached"] {
   const added = basis ? addedTo(basis, known) : [];
@@ -49,7 +49,7 @@ export function unreachedIn(listed: Listed, basis: Listed | undefined, known: Kn
   }));
 }
 
-/** The accepted requests with a writing method that no route of the list serves. */
+/** Lists the accepted writing requests that match no route in the list. */
 export function unlistedAmong<One extends SentRequest>(sent: readonly One[], { routes }: Listed): readonly One[] {
   const find = routeFinder(routes);
   return sent.filter(
@@ -57,7 +57,7 @@ export function unlistedAmong<One extends SentRequest>(sent: readonly One[], { r
   );
 }
 
-/** Leaves out each other program of the project, which shows in that it serves fewer requests than the service. */
+/** Lists the routes found in the source. It omits other programs in the project, which match fewer of the requests. */
 export function listOfSource(all: readonly DeclaredRoute[], sent: readonly SentRequest[]): Listed {
   const programs = [...grouped(all, ({ program }) => program)].map(([folder, routes]) => {
     const find = routeFinder(routes);
@@ -81,7 +81,9 @@ function withoutSent({ from, routes }: Listed, sent: readonly SentRequest[]): re
   return routes.filter((one) => !reached.has(one));
 }
 
-/** A name is that of a route, or of a request to it. It may also lack a prefix such as `/api`. */
+/**
+ * Finds the routes that these names refer to. A name may be a route or a request, and may lack a prefix such as `/api`.
+ */
 function namedBy(names: readonly string[], { routes }: Listed): ReadonlySet<ServiceRoute> {
   const find = routeFinder(routes);
   const withBraces = (route: string): string => route.replaceAll(/\/:(\w+)/g, "/{$1}");
@@ -98,7 +100,7 @@ function namedBy(names: readonly string[], { routes }: Listed): ReadonlySet<Serv
 function addedTo(basis: Listed, { sent, marked, expected, saved }: Knowledge): readonly string[] {
   const answered = namedBy([...marked, ...expected], basis);
   const [before, now] = [new Set(saved.map(shapeOf)), new Set(basis.routes.flatMap(namesOf).map(shapeOf))];
-  // A route that has only gained or lost a prefix is not new. Each line of the snapshot explains one route.
+  // A route that has only gained or lost a prefix is not new. Each saved route can excuse one such route.
   const gone = saved.filter((one) => !now.has(shapeOf(one)));
   const hasMoved = (route: string): boolean => {
     const at = gone.findIndex((one) => differInPrefix(one, route));

@@ -7,7 +7,7 @@ export interface NamedRequest extends SentRequest {
   readonly route: string;
   /** The name that earlier releases gave the route. A snapshot may still have it. */
   readonly formerRoute: string;
-  /** The name with the fixed words that `route` has as ids, such as `ship-v2`. */
+  /** The route's name with its literal words kept, such as `ship-v2`, where `route` treats them as ids. */
   readonly wordedRoute?: string;
   /** The words that may select one of several handlers of the route. The replay shows whether they do. */
   readonly handler?: string;

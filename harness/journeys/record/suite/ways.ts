@@ -29,7 +29,7 @@ export function chosenWays(all: readonly SuiteRequest[]): Pick<Harvest, "ways" |
   };
 }
 
-/** Differs for two requests that may get different routes after their replay. */
+/** Returns a key that differs for two requests if their replay may assign them to different routes. */
 export function useOf({
   route,
   wordedRoute = route,

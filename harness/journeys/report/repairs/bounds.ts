@@ -80,10 +80,10 @@ export function boundRepair(seen: Seen, { kind, effects, repeatsStep }: EffectBo
   };
 }
 
-/** Blames the read of the first flow, whose result the second flow has outdated. */
+/** Suggests a repair for the first flow's read, whose result the second flow has made stale. */
 function staleReadRepair({ first, effects }: Seen, places: readonly string[]): Repair {
   const reads = first.filter(({ step }) => step.reads.some((table) => places.map(baseNameOf).includes(table)));
-  // The lookup of a key may read the same table.
+  // Prefer a read without the idempotency key, because the lookup of that key may read the same table.
   const read = reads.find(({ step }) => !step.hasKey) ?? reads[0];
   return {
     id: "decide-in-writing-request",

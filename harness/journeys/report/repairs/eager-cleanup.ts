@@ -1,4 +1,4 @@
-/** The repair of a timed job that deletes a key which is still needed. */
+/** Suggests a fix for a timed job that deletes an idempotency key too early. */
 
 import { isCommand } from "../../../model/target/command.ts";
 import { note } from "../../../report/trace/timeline.ts";

@@ -31,7 +31,9 @@ function isMutex(one: Statement): boolean {
   return /^setnx |^set .* NX\b/i.test(one.step.text) && isChange(one);
 }
 
-/** The rival takes the same lock, or else it updates the table that the request has checked and locked. */
+/**
+ * Whether a lock covers a shared row: the rival takes the same lock, or updates the table that was checked and locked.
+ */
 function locksSharedRow(lock: Statement, { read, missed }: StaleCheck, all: readonly Statement[]): boolean {
   const { text, digest, reads } = lock.step;
   if (!isLock(lock) || reads.length === 0 || rowsOf(lock.step) === 0 || text.includes("skip locked")) return false;

@@ -1,4 +1,4 @@
-/** Suggests a fix for a repeat that ignores the mark of the first request. */
+/** Suggests a fix for a repeat that ignores a status or flag which the first request has set. */
 
 import type { Recorded } from "../../../model/run/history.ts";
 import { type StateDifference, siteOfDifference, valueInWords } from "../../../model/run/state-changes.ts";
@@ -41,7 +41,7 @@ export function markRepair(
   };
 }
 
-/** Prefers the statements that name the column. */
+/** Finds the statements that made this change, preferring those that name the column. */
 function writesOf({ change, column = "" }: StateDifference, deeds: readonly Deed[]): readonly Deed[] {
   const there = deeds.filter((one) => isAt(one, [change.place]));
   const named = there.filter((one) => column !== "" && mentions(one, column, / where .*/));

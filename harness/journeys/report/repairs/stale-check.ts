@@ -38,7 +38,7 @@ export function staleCheckIn(seen: Seen): StaleCheck | undefined {
   const all = staleReads(seen.deeds, contested)
     .map((one) => checkOf(seen, one, isLimit))
     .filter((one) => !isHarmless(seen, one) && !isOfLog(seen, one));
-  // Two requests that change different rows can conflict only in a value that both have found free.
+  // If two requests change different rows, they can conflict only over a value that both found unused.
   const [shared, ...others] = all.filter(({ isShared, kind }) => isShared && kind !== "other");
   const isOfOwnRows = all.some(({ isShared }) => !isShared) && others.every(({ kind }) => kind === "absence");
   if (shared && isOfOwnRows && takesFreeValue(shared)) return shared;
@@ -111,7 +111,7 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
     update.step.writes.includes(baseNameOf(worst.change.place));
   const isInserted = missed.step.text.startsWith("insert");
   const check = { ...stale, write: update ?? own[0] };
-  // An ORM inserts a row again if its update finds none.
+  // Detect a deleted row that comes back, because an ORM inserts a row again if its update finds none.
   const isRevived = missed.step.text.startsWith("delete") && rowsOf(read.step) === 1 && isAt(missed, worstPlaces);
   if (isRevived && own.some((one) => one.step.text.startsWith("insert") && isAt(one, missed.step.writes)))
     return { ...check, kind: "overwrite" };
@@ -125,7 +125,9 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
   return { ...check, kind: "other" };
 }
 
-/** Whether the read finds no row with a value, which both requests then set in a row, as in a rename. */
+/**
+ * Whether the read finds a value unused, and both requests then store it, as when both rename a row to the same name.
+ */
 function takesFreeValue({ read, missed, write }: Pick<StaleCheck, "read" | "missed" | "write">): boolean {
   const columnsIn = (text = ""): readonly string[] => text.match(/\w+(?= ?= ?[$?])/g) ?? [];
   const sought = columnsIn(/ where (.*)/.exec(read.step.text)?.[1]);

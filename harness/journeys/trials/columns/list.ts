@@ -26,8 +26,8 @@ import { RETRY } from "./retry/phases.ts";
 import { USER } from "./user/phases.ts";
 
 /**
- * Repeats and races have found most failures in real products. An error reveals the timestamps that must not be moved,
- * and the kills that would leave the same state.
+ * The columns with their priority. Repeats and races rank highest, because they have found most failures in real
+ * products. Errors go before kills, because they reveal redundant kills, and timestamps that must not be moved.
  */
 export const CELLS: Readonly<Record<SituationId, CellList>> = {
   retry: { worth: 3, phases: RETRY },

@@ -27,7 +27,7 @@ export interface ListedPhase {
   readonly size: (clean: CleanFacts) => number;
   /** How many plays one of its trials takes with its setups, baselines, and waits, until the run has measured that. */
   readonly effort?: number;
-  /** Whether its likeliest trials go before the other phases of all routes. `extent.opening` asks for them. */
+  /** Whether the phase has an opening: its likeliest trials, which run before the other phases of all routes. */
   readonly hasOpening?: (clean: CleanFacts) => boolean;
   /** The phase needs the search of states, which is slow, and goes last. */
   readonly searches?: true;
@@ -40,7 +40,7 @@ export interface ListedPhase {
    * installers and sign-ins that need slow restarts.
    */
   readonly isBasic?: true;
-  /** Like `isBasic`, for some routes. */
+  /** Says for which routes the phase counts as `isBasic`. */
   readonly isBasicFor?: (route: JourneyRoute) => boolean;
   /**
    * Keeps the phase out of the parallel copies of the service.
@@ -49,7 +49,9 @@ export interface ListedPhase {
   readonly needsFirstEnvironment?: true;
   /** The phase passes its parts to `extent.share`, so several environments can work on it. */
   readonly hasParts?: true;
-  /** The phase needs no result of its trials, so one that only a slow restart can decide may wait for the end. */
+  /**
+   * True if the phase does not use its trials' results. A trial that needs a slow restart may then wait until the end.
+   */
   readonly mayPostpone?: true;
   /** The phase shares its work among the routes, so it waits until all are known. */
   readonly needsAllRoutes?: true;
@@ -65,7 +67,10 @@ export interface ListedPhase {
 export interface CellList {
   /** How likely its trials find a defect that is worth fixing, compared with the other columns. */
   readonly worth: number;
-  /** The titles of simpler phases whose failure would explain its own. All but its opening wait until each has ended, or its cell has failed. */
+  /**
+   * The titles of simpler phases whose failure would also explain a failure here. This cell, except for its opening,
+   * waits until each of them has ended or failed.
+   */
   readonly follows?: readonly string[];
   readonly phases: readonly Omit<ListedPhase, "situation">[];
 }

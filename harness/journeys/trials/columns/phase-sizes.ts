@@ -1,18 +1,18 @@
-/** The parts that the lists of several columns share. */
+/** Size estimates and options that the phases of several columns share. */
 
 import type { CleanFacts, ListedPhase } from "./listed-phase.ts";
 
-/** The size of a phase that only few routes get, and whose clean play does not show which. */
+/** The estimated number of trials in a phase that applies to few routes, if the clean play does not show to which. */
 export const RARE = 0.1;
 export const rare = (): number => RARE;
 export const always = (): boolean => true;
 export const ifOnce = (size: number) => (clean: CleanFacts) => (clean.isOnce ? size : 0);
 export const ifKey = (size: number) => (clean: CleanFacts) => (clean.hasKey ? size : 0);
 export const hasJob = ({ handler }: CleanFacts): boolean => handler.points.some(({ at }) => at.isLate);
-/** Stands for the further trials that a full run derives from the same steps. */
+/** Estimates a phase's size: `size` trials with `--quick`, and four times as many in a full run. */
 export const scaled = (size: number) => (clean: CleanFacts) => (clean.isQuick ? size : 4 * size);
 
-/** The routes of an object share one search, whose checkpoints belong to one environment. */
+/** The options of phases that search states. They stay in one environment, which has the search's checkpoints. */
 export const OF_STATES = { searches: true, needsAllRoutes: true, needsFirstEnvironment: true } as const;
 
 /**

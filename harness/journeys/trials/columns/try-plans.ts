@@ -11,7 +11,7 @@ import type { Extent } from "../journey-route.ts";
 import { unlessPlayed } from "../resume/earlier-work.ts";
 import { tryThirdCopy } from "./at-once/third-copy.ts";
 
-/** Bounds the time for a request with very many steps. */
+/** Limits the trials in one list, so that a request with very many steps does not take forever. */
 const TRIALS_MAX = 400;
 
 const STILL_BLOCKED = implied(
@@ -23,7 +23,7 @@ export async function handlerOf({ plays }: RouteRun, member: string, start: Star
   return { member, points: (await plays.of([member], start)).points };
 }
 
-/** Announces the candidates, records those that a rule settles, and returns those to play. */
+/** Records all candidates, marks those that a rule makes unnecessary, and returns the ones to play. */
 export function listed(run: RouteRun, plans: readonly PlannedTrial[]): readonly TrialPlan[] {
   for (const plan of plans)
     if (plan.settledBy) run.candidates.settle(run.candidateOf(plan), plan.settledBy);
@@ -59,7 +59,7 @@ export async function tryHolds(
       return { wasBlocked: played?.play.wasBlocked, rivalCommits: played?.play.rivalCommits };
     });
     if (!isQuick || !wasBlocked || index < 0) continue;
-    // A later pause differs once the request has read what its rival commits before it blocks.
+    // Skip later pauses only until a commit, or a read of what the rival has committed. After that, they may differ.
     const end = points.findIndex(
       (one, later) => later >= index && (one.at.kind === "commit" || rivalCommits.some((table) => mayUse(one, table))),
     );

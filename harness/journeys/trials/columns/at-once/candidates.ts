@@ -1,4 +1,7 @@
-/** Derives the races of a job with its next run, and the likeliest pause. plans/ has the pauses and bursts that `races` uses too. */
+/**
+ * Plans the races of a job with its own next run, and picks the likeliest pause. plans/ has the other pauses and
+ * bursts.
+ */
 
 import { implied } from "../../../../model/run/candidates.ts";
 import { type PlannedTrial, settled, toPlay } from "../../../plans/planned-trial.ts";
@@ -14,8 +17,9 @@ import {
 const SAME_CLAIM = implied("job-keeps-its-claim", "the job has committed nothing since an earlier pause");
 
 /**
- * Finds the pause between a request's checks and its action: the last one after a read of what it writes, before it
- * writes, locks, or calls. `records` are logs, caches, and keys. Without such a read, it is the first pause.
+ * Finds the pause that most likely shows a check-then-act race: after the last read of a table that the request writes,
+ * and before it writes, locks, or calls. It ignores `records` (logs, caches, and keys). Without such a read, it returns
+ * the first pause.
  */
 export function likeliestHold(plans: readonly PlannedTrial[], handler: Handler, records: readonly string[]) {
   const { points } = handler;

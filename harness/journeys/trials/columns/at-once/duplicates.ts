@@ -10,7 +10,7 @@ import { jobRaces, likeliestHold } from "./candidates.ts";
 
 /** The rounds of concurrent duplicates under `--quick`, for a route that needs a service restart before each round. */
 const BURSTS_WITH_RESTARTS = 2;
-/** An opening plays this many trials in their order. With more, it looks at the likeliest one first. */
+/** An opening with at most this many trials plays them in order. With more, it tries the likeliest one first. */
 const IN_ORDER_MAX = 2;
 
 export async function tryDuplicates(run: RouteRun, extent: Extent): Promise<void> {
@@ -29,7 +29,9 @@ function upToLikeliest(run: RouteRun, plans: readonly PlannedTrial[], handler: H
   return likeliest ? plans.slice(0, plans.indexOf(likeliest) + 1) : [];
 }
 
-/** If the last trial looks wrong, all run in their order, because the first one that fails points at the wrong check. */
+/**
+ * Tries the last plan first. If it fails, the caller plays all in order, because the first failure locates the defect.
+ */
 async function passesLast(run: RouteRun, plans: readonly PlannedTrial[]): Promise<boolean> {
   const last = plans.at(-1);
   return last !== undefined && plans.length > IN_ORDER_MAX && run.tryUnlessWrong(last);

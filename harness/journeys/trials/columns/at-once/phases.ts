@@ -26,7 +26,7 @@ export const AT_ONCE: CellList["phases"] = [
     title: "bursts",
     play: ({ run }, extent) => tryBursts(run, extent),
     size: ({ handler }) => burstTrials(handler).length,
-    // No duplicate can be held without a statement, as with SQLite.
+    // Bursts go early if the request has no write that a proxy can pause, as with SQLite.
     hasOpening: ({ handler }) => !handler.points.some(({ at }) => at.statement && at.kind === "write"),
     scenarios: ["duplicates-at-once", "double-click", "scheduled-run"],
     isBasic: true,

@@ -39,7 +39,7 @@ export function killTrials(
   const isTried = (effect: ObservedStep): boolean =>
     stops.has(points.filter(({ isDurable }) => isDurable).indexOf(effect));
   const isCall = (one: ObservedStep | undefined): boolean => one?.at.kind === "call";
-  // Between a commit and a call no error stands for a kill, because the service may recover that work when it starts.
+  // Always kill between a commit and a call. An error cannot replace that kill, because a restart may recover the work.
   const isBesideCall = (one: ObservedStep, index: number): boolean =>
     effects.every(isCall) ? hasRows : index > 0 && isCall(one) !== isCall(effects[index - 1]);
   const ruleOf = (one: ObservedStep): CandidateRule | false => {

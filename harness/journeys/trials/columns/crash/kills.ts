@@ -18,7 +18,7 @@ export async function tryKills(run: RouteRun, extent: Extent): Promise<void> {
   const facts = { isOnce, stops: run.findings.stops, records, hasRows };
   const own = { ...handler, points: handler.points.filter(({ at }) => extent.triesJob || !at.isLate) };
   const plans = killTrials(own, extent.isQuick, facts);
-  // An error trial stands for the kill at the same step, but it earns no tick for that kill if it went wrong.
+  // An error trial can replace the kill at the same step, but only if that error trial has passed.
   const stops = new Set([...facts.stops].filter((one) => !run.findings.wrongStops.has(one)));
   const needed = toPlay(killTrials(own, extent.isQuick, { ...facts, stops }));
   for (const plan of plans.filter((one) => one.settledBy && needed.some(({ words }) => words === one.words)))

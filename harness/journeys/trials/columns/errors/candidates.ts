@@ -25,12 +25,12 @@ const LATER_DEADLOCK = implied(
 
 /** Plans an error at each statement and call, and the loss of the reply to each call. */
 export function errorTrials({ member, points }: Handler): readonly PlannedTrial[] {
-  // The service does not send an implicit commit, so that fails with its write.
+  // Skip implicit commits. The service does not send them, so they fail together with their write.
   return points
     .filter(({ at }) => !at.isImplicit)
     .flatMap((one) => {
       const { at } = one;
-      // One ignored error inside a transaction loses all of its writes.
+      // Inside a transaction, skip only steps of very long loops, because one ignored error loses all of its writes.
       const inLoop = loopRuleOf(one, points, followsOpenWrite(one, points) ? LONG_LOOP_TURNS : undefined);
       const rule = at.isLate && at.statement?.name === "eval" ? OF_QUEUE : inLoop;
       const faults: readonly HandlerFault[] =
@@ -40,8 +40,8 @@ export function errorTrials({ member, points }: Handler): readonly PlannedTrial[
 }
 
 /**
- * Chooses the errors that most likely leave work half done: those of each call, and the first one after each commit or call.
- * If no step follows a commit, the loss of its reply stands for that error.
+ * Chooses the errors that most likely leave work half done: those of each call, and the first one after each commit or
+ * call. If no step follows a commit, it chooses the loss of that commit's reply.
  */
 export function errorsAfterCommits(plans: readonly TrialPlan[], { points }: Handler): readonly TrialPlan[] {
   const faults = plans.flatMap((plan) => {

@@ -18,7 +18,7 @@ import {
   lostResponseTrial,
 } from "./candidates.ts";
 
-/** So few errors all belong to the opening, and keep the order of their steps. */
+/** If a request has at most this many error trials, all of them run in the opening, in the order of their steps. */
 const FEW_ERRORS = 8;
 
 const AS_REPEAT = implied("lost-response-as-repeat", "without Toxiproxy, the plain repeat stands for a lost response");
@@ -31,7 +31,8 @@ export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
   const early = withoutTriedJobs(mayBeEarly ? earlySuccessTrials(handler) : [], extent);
   // Lost commit replies come last, because a plain error explains the same defect better.
   const plans = [...plain, ...early, ...withoutTriedJobs(lostCommitTrials(handler), extent)];
-  // An error beside a duplicate must wait for the held duplicates, whose failure would explain its own.
+  // Keep errors with a duplicate out of the opening. They wait for the held duplicates, whose failure would explain
+  // theirs.
   const inOrder = toPlay(toPlay(early).length > 0 ? plain : plans);
   const first = toPlay(plain).length > FEW_ERRORS ? errorsAfterCommits(toPlay(plans), handler) : inOrder;
   const unobserved: Part = {
@@ -90,7 +91,7 @@ async function tryUnobservedWrites(run: RouteRun, { member, points }: Handler): 
   }
 }
 
-/** Accounts for the writes that no step names, such as those of triggers or to files. */
+/** Records a candidate for each write that no statement names, such as a trigger's write or a file. */
 async function noteUntriedWrites(run: RouteRun, { member, points }: Handler): Promise<void> {
   const { changes } = (await run.plays.of([member])).trial.end;
   const named = [...run.records, ...run.trials.flatMap(({ fault }) => fault?.place ?? [])];
@@ -105,7 +106,10 @@ async function noteUntriedWrites(run: RouteRun, { member, points }: Handler): Pr
   }
 }
 
-/** Says whether a step names this place, or writes it in another way. Undefined if no error can reach that write. */
+/**
+ * Returns `named` if a step names this place, or a rule if it is written indirectly. Undefined if no error can reach
+ * it.
+ */
 export function fateOfWrite(place: string, points: readonly ObservedStep[]): "named" | CandidateRule | undefined {
   if (isFile(place)) return undefined;
   const names = [place, baseNameOf(place), ANY_TABLE];

@@ -9,7 +9,7 @@ const call = (path: string, isLate?: true): ObservedStep => ({
   isDurable: true,
 });
 
-/** The rule of each trial, or else how long it holds the response. */
+/** Lists each planned trial by the rule that skips it, or else by how long it delays the response. */
 function planned(points: ObservedStep[], { isQuick = true, triesJob = true, outwaitedBy = "" } = {}) {
   const outwaited = new Map(outwaitedBy ? [["bank /a", outwaitedBy]] : []);
   return timeoutTrials({ member: "pay", points }, { isQuick, triesJob }, outwaited).map(

@@ -9,7 +9,7 @@ import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
 import { handlerOf, listed } from "../try-plans.ts";
 import { callsOf } from "./failure-trials.ts";
 
-/** The longest wait for the service's timeout. These bounds lie just above the common timeouts of 5 s and 30 s. */
+/** The longest wait for the service's timeout. These limits are slightly above the common timeouts of 5 s and 30 s. */
 const HOLDS_MS = { quick: 6_000, whole: 35_000 };
 
 const REPEATED_CALL = implied(
@@ -37,8 +37,8 @@ export const tryTimeouts: Phase = async (route, extent) => {
 };
 
 /**
- * Plans one trial for each call. Each route handles a timeout with its own code, so it gets its own trial.
- * The wait is real, so it is short once another request has outwaited the endpoint.
+ * Plans a timeout trial for each call, because each route handles timeouts with its own code. The wait takes real time,
+ * so it is shortened once another request has shown no timeout for that endpoint.
  */
 export function timeoutTrials(
   { member, points: calls }: Handler,
@@ -62,7 +62,9 @@ export function ruleOfLongerTimeout(end: { readonly hasOutwaitedProvider?: true 
   return end?.hasOutwaitedProvider && LONGER_TIMEOUT;
 }
 
-/** A mock may serve all paths under one route, such as `POST /*`. Each of them has its own code in the service. */
+/**
+ * Identifies a call's endpoint by its path too, because a mock may serve all paths under one route such as `POST /*`.
+ */
 function endpointOf({ at, path }: ObservedStep): string {
   return `${at.place} ${path}`;
 }

@@ -95,7 +95,7 @@ export function hasCleanupInSource(route: JourneyRoute): boolean {
   return tablesOfKey(route).some((table) => texts.some(({ text }) => deletesOldRows(text, table)));
 }
 
-/** If no table shows the key, any of them may hold its hash. */
+/** Lists the tables that hold the route's key. If none shows the key itself, any of them may hold its hash. */
 function tablesOfKey(route: JourneyRoute): readonly string[] {
   const holders = (route.run.facts.evidence?.holdsKey ?? []).filter((place) => placesOfKey(route).includes(place));
   return (holders.length > 0 ? holders : placesOfKey(route)).map(baseNameOf);

@@ -45,25 +45,28 @@ export async function cleanupPlans(route: JourneyRoute): Promise<readonly TrialP
     };
     const after = sequenceTrial("repeat", [name, cleanup, name], more);
     if (job.ofStart?.precedesRequests) return [after];
-    // A duplicate may store the key again. Without one, only the retry that ends each trial shows the loss.
+    // Also plan a trial without a duplicate, because a duplicate may store the deleted key again, and so hide its loss.
     return [
       after,
       ...during([name, cleanup, name], `${cleanup} and a duplicate`, more),
       ...during([name, cleanup], cleanup, more),
     ];
   });
-  // A pause without a rival lasts until each quick poll has run.
+  // For a cleanup that polls, pause the request without a competitor. That pause lasts until each frequent poll has
+  // run.
   const ofPolls = during([name], "the cleanup of keys", { cleanup: routeOfJob(POLLS), expects: [[name]] });
   return [...ofJobs, ...((await deletingSweepsOf(route)).quick ? ofPolls : [])];
 }
 
-/** The moments at which other processes see the key of the running request. */
+/** Lists the pauses at which other processes can see the key of the running request. */
 async function pausesOf({ run: { plays, name } }: JourneyRoute): Promise<readonly HandlerPoint[]> {
   const steps = (await plays.of([name])).points.filter(({ at }) => !at.isLate);
   return steps.filter(({ at }, index) => steps[index - 1]?.commits && !at.isImplicit).map(({ at }) => at);
 }
 
-/** A quick one runs within the pause of a request. */
+/**
+ * Says whether polls delete keys. A `quick` poll runs often enough to meet a paused request, and a `slow` one does not.
+ */
 async function deletingSweepsOf(route: JourneyRoute): Promise<{ readonly quick: boolean; readonly slow: boolean }> {
   const sweeps = (await sweepsOf(route)).filter(({ deletes }) => deletes);
   const areQuick = sweeps.map(({ name }) =>

@@ -1,4 +1,4 @@
-/** Decides what becomes of the candidate in which the service's cleanup meets an old key. */
+/** Decides whether the service's cleanup of old keys is tested, cannot occur, or stays untested. */
 
 import { type CandidateRule, impossible } from "../../../../model/run/candidates.ts";
 
@@ -13,16 +13,18 @@ const NO_CLEANUP = impossible(
 export interface CleanupSigns {
   /** Whether a background statement deletes from a table of keys. */
   readonly isPolled: boolean;
-  /** A job that did not run, and so may be the cleanup. */
+  /** The name of a timed job that did not run, and so may be the cleanup. */
   readonly unwokenJob?: string | undefined;
-  /** No experiment shows a script that a scheduler outside the service runs. */
+  /** Whether the source code deletes old keys. Experiments miss that if an external scheduler runs the code. */
   readonly isInSource: boolean;
   /** Whether a repeat with an old key has run again. */
   readonly forgetsKeys: boolean;
   readonly requestDeletes: boolean;
 }
 
-/** Returns its rule, or why it is open. Undefined if the repeat with an old key meets the cleanup. */
+/**
+ * Returns the rule that makes a cleanup trial unnecessary, or the reason why it is missing. Undefined if it is covered.
+ */
 export function unplayedCleanup(signs: CleanupSigns): CandidateRule | string | undefined {
   if (signs.isPolled || (signs.forgetsKeys && signs.requestDeletes)) return undefined;
   if (signs.isInSource) return SLOW_CLEANUP;

@@ -3,7 +3,7 @@
 import type { CellList } from "../listed-phase.ts";
 import { tryRetention } from "./retention-trials.ts";
 
-/** It uses the first environment, which has had the most time to observe a cleanup job. */
+/** These phases use the first environment, which has had the most time to observe a cleanup job. */
 export const EXPIRY: CellList["phases"] = [
   {
     title: "old keys",

@@ -19,7 +19,7 @@ const NO_PAUSE = "no lease expired while its owner was held, because pauseMs is 
 const IN_QUEUE = "no lease of a job expired while its worker was held, because a queue in Redis keeps those leases";
 
 interface Facts extends Omit<LeaseFacts, "isLate"> {
-  /** The longest pause after which the key is still known. Undefined if even `shortestMs` is too long. */
+  /** The longest pause after which the service still knows the key. Undefined if even `shortestMs` is too long. */
   readonly safeMs: number | undefined;
   readonly shortestMs: number;
   readonly hasQueue: boolean;
@@ -52,7 +52,7 @@ export function countLeaseTrials(handler: Handler): number {
   return 2 * leasePoints(handler, false).length + leasePoints(handler, true).length;
 }
 
-/** The pauses to choose from, longest first. Only a promised lease may outlast the time for which a key is kept. */
+/** Lists the possible pause lengths, longest first. Only a declared lease may be longer than the lifetime of a key. */
 export function pausesOf(pauseMs: number, leaseMs: number | undefined, keptMs = Infinity): readonly number[] {
   const promised = leaseMs === undefined ? [] : [leaseMs + AFTER_LEASE_MS];
   return [pauseMs, AGES_MS.lease, ...promised]

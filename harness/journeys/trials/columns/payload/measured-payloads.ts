@@ -1,6 +1,6 @@
 /**
- * Sends different requests under a used key. If that key was only measured, it may be the id of an event or an object,
- * whose first version rightly wins. So a success without an effect raises a question.
+ * Sends different requests under a used key that was found by experiment. Such a key may be the id of an event or an
+ * object, whose first version rightly wins. So a success without an effect raises only a question.
  */
 
 import { answerLine } from "../../../../model/run/answer-line.ts";

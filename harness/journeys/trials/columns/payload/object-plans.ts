@@ -31,7 +31,7 @@ export async function objectPlans(route: JourneyRoute): Promise<readonly TrialPl
   return plans;
 }
 
-/** The last id goes first. A path that holds the key has none. */
+/** Lists the ids in a request's path, last one first. It returns none if the path contains the idempotency key. */
 export function idsInPath({ route, request, key = "" }: JourneyRequest): readonly IdPlace[] {
   if (request.path.split(/[/?]/).includes(key)) return [];
   const segmentsOf = ({ path }: HttpRequest) => path.replace(/\?.*/s, "").split("/");
@@ -91,7 +91,7 @@ async function plansAt(route: JourneyRoute, place: IdPlace): Promise<readonly Tr
 async function namesOtherObject(route: JourneyRoute, id: string, words: string, guess: HttpRequest): Promise<boolean> {
   const copy = copyOf(route.request, words, guess);
   const effect = await effectAlone(route, copy);
-  // Comparisons mask a random id that the client has made up.
+  // The effects may look equal only because comparisons mask random ids, so check whether the request stores this id.
   if (effect !== "same" || !writesValue(route.request, id, route.run.records)) return effect === "other";
   return Boolean((await effectsOf(route, [join(route, copy)]))?.length);
 }

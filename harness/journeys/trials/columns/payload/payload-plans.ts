@@ -19,7 +19,7 @@ import { noteUnplayed, unsettled } from "../../keys/unplayed.ts";
 import { donorsIn, inPlaceOf, keyOwners, otherBodies, ruleOfBody } from "./recorded-payloads.ts";
 import { secondObject } from "./second-object.ts";
 
-/** A large test suite sends hundreds of bodies and keys. */
+/** Limits the recorded bodies and keys to try, because a large test suite sends hundreds. */
 const RECORDED = { situation: "payload", most: 40 } as const;
 
 /** Plans a trial for each field, and for each other body that was recorded for the route. */
@@ -84,7 +84,9 @@ async function bodyPlans(route: JourneyRoute, varied: readonly string[]): Promis
   return plans;
 }
 
-/** No guess has changed the effect of this field. It may name an object that the test has made. */
+/**
+ * Plans trials for a field in which no guessed value changed the effect. It may be the id of an object from the test.
+ */
 async function secondIdPlans(route: JourneyRoute, field: UnvariedField): Promise<readonly TrialPlan[]> {
   const [{ request, run }, { name }] = [route, field];
   const isRefused = field.invalid !== undefined;

@@ -6,7 +6,7 @@ import { ifKey } from "../phase-sizes.ts";
 import { mayMergeOperations, tryDifferentOperations } from "./different-operations.ts";
 import { tryOtherPayloads, tryUsedKeys } from "./other-payloads.ts";
 
-/** These share one search for other values, and add facts to the route. So one environment plays them all. */
+/** One environment plays all of these phases, because they share one search for other values. */
 export const PAYLOAD: CellList["phases"] = [
   {
     title: "other payloads",

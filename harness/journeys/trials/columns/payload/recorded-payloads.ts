@@ -12,7 +12,7 @@ import { copyOf, haveOneUser, withCredentialsOf } from "../../experiments/reques
 import { type JourneyRoute, join, laterThan } from "../../journey-route.ts";
 import { effectsIn } from "../../keys/second-request.ts";
 
-/** So many are played even if a rule would spare them, because saved failures name them. */
+/** This many bodies and keys are played even if a rule would skip them, because saved failures refer to them. */
 const ALWAYS = { bodies: 3, keys: 2 };
 
 const FIELD_BY_FIELD = implied("field-by-field", "each field in which this body differs has a trial of its own");
@@ -26,7 +26,9 @@ export function donorsIn(route: JourneyRoute): readonly JourneyRequest[] {
   return others.filter((one) => one.response.status < 400 && effectsIn(route, one).length > 0);
 }
 
-/** Copies the request with one body for each distinct set of differing fields. The `varied` fields have trials. */
+/**
+ * Copies the request with other recorded bodies, one for each set of differing fields. `varied` fields have own trials.
+ */
 export function otherBodies(request: JourneyRequest, donors: readonly JourneyRequest[], varied: readonly unknown[]) {
   const own = fieldsOf(request.request);
   const byFields = donors.flatMap((donor) => {

@@ -1,4 +1,4 @@
-/** Repeats the actions that made an object of a request, to get a second valid id for one of its values. */
+/** Repeats the requests that created an object, to get a second valid id for a field or a path segment. */
 
 import { type CandidateRule, implied } from "../../../../model/run/candidates.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
@@ -15,10 +15,10 @@ import { effectsOf, IN_MEMORY, joinSecond, type SecondRequest } from "../../keys
 import { objectSetups, sourcesOfValue } from "../../keys/second-setups.ts";
 import type { Unplayed } from "../../keys/unplayed.ts";
 
-/** A field, or a segment of the path. */
+/** The position of an id in a request: a field, or a segment of the path. */
 export interface IdPlace {
   readonly name: string;
-  /** Whether the service refuses a value that is made up. */
+  /** Whether the service refuses an invented value at this position. */
   readonly isChecked: boolean;
   valueIn(request: HttpRequest): unknown;
   /** Copies the recorded request with this value. */
@@ -28,11 +28,13 @@ export interface IdPlace {
 export interface SecondObject extends SecondRequest {
   /** The request for the second object, with the used key. It still needs a name. */
   readonly other: FixedRequest;
-  /** What the trial sends first. Empty if the setup has used the key. */
+  /** The requests that the trial sends first. The list is empty if the setup has already used the key. */
   readonly first: readonly string[];
 }
 
-/** With both, the second object refuses the request, as an empty wallet does. */
+/**
+ * The result of a search for a second object. Both fields are set if it exists but refuses, as an empty wallet does.
+ */
 export interface ObjectSearch {
   readonly second?: SecondObject;
   readonly unplayed?: Unplayed;
@@ -40,13 +42,13 @@ export interface ObjectSearch {
 
 const OF_USER = implied("id-of-user", "this id comes with the user's sign-in, and the column user tries another user");
 
-/** Applies once the service has refused such an id of another user. */
+/** Returns the rule that skips an id which belongs to the user, once the service has refused another user's id. */
 export function ruleOfRefusedId(recording: Recording, request: JourneyRequest, id: string): CandidateRule | undefined {
   const signIn = recording.signInOf(request);
   return sourcesOfValue(recording, request, id).some((one) => signIn.includes(one)) ? OF_USER : undefined;
 }
 
-/** Finds nothing if no request of the test has made the value. */
+/** Creates a second object for this id. It finds none if no request of the test has created the first one. */
 export async function secondObject(route: JourneyRoute, place: IdPlace): Promise<ObjectSearch> {
   const [{ request, run }, recording] = [route, recordingOf(route)];
   const id = String(place.valueIn(request.request));
@@ -79,7 +81,8 @@ async function objectIn(
   if (ours === undefined || used?.route !== request.route)
     return { unplayed: unbuilt(place, "the request is refused after that setup") };
   const withUsedKey = (one: JourneyRequest): FixedRequest => withKey(one, "", used.key ?? "");
-  // A second change could get the refusal that this one lacks. But two ids may be valid only together.
+  // Change only this id first, because a second change could cause a refusal. Then change all ids, which may belong
+  // together.
   const alone = { ...request, request: place.set(id) };
   const whole = { ...rival, request: withCredentialsOf(request, rival.request) };
   for (const copy of [alone, whole]) {

@@ -22,12 +22,14 @@ const INDEPENDENT = implied(
 );
 
 interface PairFacts {
-  /** Logs, caches, and keys. */
+  /** The tables that hold logs, caches, and idempotency keys. */
   readonly records: readonly string[];
   readonly orders: Orders;
 }
 
-/** If the requests are independent, `--quick` plays only the pause that finds shared memory. */
+/**
+ * Plans the races of two requests. If they are independent, `--quick` plays only the pause that finds shared memory.
+ */
 export function pairTrials(held: Handler, other: Handler, facts: PairFacts, isQuick: boolean): readonly PlannedTrial[] {
   const ofEffects = other.points.filter(
     ({ tables, unnamed }) => unnamed || tables.some((one) => !facts.records.includes(one)),
@@ -45,7 +47,7 @@ export function plainRaces(one: Handler, other: Handler, { orders }: PairFacts):
   return burstTrials(one, other.member).filter((_, round) => round === 0 || !(isHeld || orders === "independent"));
 }
 
-/** Pauses a request between its commits, where a guard may admit a rival that is refused before it. */
+/** Plans pauses between a request's commits. A rival that is refused before the request may be accepted there. */
 export function betweenCommitTrials(held: Handler, other: Handler, isQuick: boolean): readonly PlannedTrial[] {
   const ours = withoutJob(held);
   const gaps = afterFirstEffect(ours.points).map(({ at }) => at);

@@ -5,8 +5,8 @@ import type { UsedRow } from "../../experiments/rivals/recording.ts";
 import type { Pair } from "./pairs.ts";
 
 /**
- * A route that races its own kind counts apart, because two restocks that are safe say nothing about two checkouts.
- * A table stands for the columns of a row that both save, and change differently.
+ * Lists the columns that both requests change. A route's race with itself gets a separate entry, because safe restocks
+ * say nothing about checkouts. If both change different columns of one row, it lists the table.
  */
 export function contestedColumns(request: JourneyRequest, { other, conflicts }: Pair): readonly string[] {
   const columns = conflicts.flatMap(({ kind, sides: [ours, theirs] }) => {
@@ -19,8 +19,8 @@ export function contestedColumns(request: JourneyRequest, { other, conflicts }: 
 }
 
 /**
- * Plays the race unless other pairs have all of its columns. `race` says whether the two requests have met. If not, the
- * next pair gets its columns.
+ * Plays a race unless other pairs already cover all of its columns. If `race` returns false, the requests did not meet,
+ * and the next pair takes over those columns.
  */
 export async function raceIfFirst(
   pairsByColumn: Map<string, string>,

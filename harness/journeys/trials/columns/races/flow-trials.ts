@@ -44,7 +44,7 @@ interface FlowResult {
 
 export const flowsOf = onceFor((route: JourneyRoute) => flowsTo(route.request, conflictFactsOf(route)));
 
-/** A phase that was interrupted asks again. */
+/** Caches the prepared flows of each route, because an interrupted phase starts again. */
 const readyIn = onceFor((_: RouteRun) => new Map<string, ReadyFlows | string>());
 
 export const tryFlows: Phase = async (route, { isQuick }) => {
@@ -88,7 +88,7 @@ async function tryFlow(route: JourneyRoute, flow: Flow): Promise<FlowResult> {
     const result = await trySplits(two);
     if (result === "failed") return { hasFailed: true };
     played.push(two);
-    // The flows may have met in a cart that only one customer would share, so a farther customer follows.
+    // If both flows booked, they may have shared one cart, so also try a customer who shares less with the first.
     if (result === "both") whole.push(second);
     else if (bookedInTurn(two) === 2) continue;
     for (const edit of await limitsOfFlows(two)) {
@@ -100,7 +100,7 @@ async function tryFlow(route: JourneyRoute, flow: Flow): Promise<FlowResult> {
   return played.length > 0 ? { doubt: played.flatMap(({ doubts }) => [...doubts])[0] } : { problem: problems.at(-1) };
 }
 
-/** The second flow runs right after the early step, and right before the last one. A step between them may hold a place. */
+/** Runs the second flow at two points: right after the first flow's early step, and right before its last step. */
 async function trySplits(two: ReadyFlows): Promise<"failed" | "both" | "one"> {
   let hasBoth = true;
   for (const split of new Set([two.flow.steps.length - 1, 1])) {

@@ -77,7 +77,7 @@ function leaveOpen({ run }: JourneyRoute, problem: string): void {
   run.candidates.leaveOpen({ situation: "races", id: "a race on two objects" }, `not raced on two objects: ${problem}`);
 }
 
-/** Races two requests at each limit. With `maker`, each request has an object of its own. */
+/** Races two requests at each limit. If `maker` is given, it creates a separate object for each request. */
 async function raceForLast(route: JourneyRoute, extent: Extent, maker?: JourneyRequest): Promise<void> {
   const limits = await seriesLimits(route, {
     ...(maker && { maker }),

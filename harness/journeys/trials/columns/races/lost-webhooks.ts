@@ -1,4 +1,4 @@
-/** Lets the webhook of a request never arrive. */
+/** Trials in which the webhook that a request causes never arrives. */
 
 import { isStrict } from "../../experiments/bounds/answers.ts";
 import { tryKind } from "../../experiments/bounds/bound-trials.ts";

@@ -8,9 +8,10 @@ import { sets } from "../../experiments/rivals/conflicts.ts";
 type Changes = readonly StateChange[];
 
 /**
- * - `independent`: each does the same after the other as alone, on rows of its own.
+ * How the two sequential orders of a pair compare:
+ * - `independent`: each request does the same after the other as alone, on its own rows.
  * - `equal`: both write one row, and either order leaves the same data, as with two deposits.
- * - `different`: one changes what the other does.
+ * - `different`: one request changes what the other does.
  */
 export type Orders = "independent" | "equal" | "different";
 
@@ -32,7 +33,7 @@ export function ordersOf(pair: CleanPair, isEqual: (one: Changes, other: Changes
   return agree(...inTurn) && agree(insertsIn(inTurn[0]), insertsIn(alone.flat())) ? "equal" : "different";
 }
 
-/** A clean play may end before or after a poll, so what only jobs write is left out. Jobs have their own races. */
+/** Removes the changes that only jobs make, because a clean play may end before or after a poll. */
 function withoutJobs(changes: Changes, steps: readonly ObservedStep[]): Changes {
   const [job, handler] = [steps.filter(({ at }) => at.isLate), steps.filter(({ at }) => !at.isLate)];
   return changes.flatMap((change) => {

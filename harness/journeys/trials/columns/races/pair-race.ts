@@ -21,10 +21,10 @@ import { tryBesideJob, tryBetweenCommits, tryRace } from "./race.ts";
 export type Outcome = Pick<PairResult, "result" | "reason">;
 
 interface ConflictEnd {
-  /** Equal for the conflicts of one kind in one table. */
+  /** An id that is equal for all conflicts of one kind in one table. */
   readonly id: string;
   readonly hasRaced: boolean;
-  /** Why the conflict stays open. */
+  /** Why the conflict could not be tested. */
   readonly reason?: string | undefined;
 }
 
@@ -63,7 +63,10 @@ function settleAlikeRows(route: JourneyRoute, { sides }: Conflict): void {
   }
 }
 
-/** One open conflict leaves the pair open. But of several rows in one table, as in a transfer, a rival may reach only one. */
+/**
+ * Combines the results of a pair's conflicts. One untested conflict leaves the pair untested, but in each table, it is
+ * enough to reach one row.
+ */
 export function outcomeOf(ends: readonly ConflictEnd[]): Outcome {
   const { reason } = ends.find(({ id }) => ends.every((one) => one.id !== id || one.reason)) ?? {};
   if (reason) return { result: "unbuilt", reason };
@@ -85,7 +88,7 @@ async function mostDistantFirst(route: JourneyRoute, conflicts: readonly Conflic
   return conflicts.toSorted((one, other) => (ranks.get(one) ?? all.length) - (ranks.get(other) ?? all.length));
 }
 
-/** Says why a conflict of two different requests stays open. */
+/** Explains why a conflict between two different requests could not be tested. */
 export function lackOf(
   { kind, sides }: Conflict,
   { ready, isApart, problem, problemOfCustomer }: Meeting,

@@ -40,7 +40,7 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     one.answer !== "untested" &&
     !routes.some((other) => other.request.shape === one.shape && other.run.facts.notTested);
   if (!isTested(request)) return leaveOpen("any race", "another request of this route differs from its recording");
-  // The report leaves the cell open if the route may race, and has found no rival at all.
+  // Settle the placeholder race. The report still leaves the cell open if the route may race but has found no rival.
   run.candidates.settle(
     { situation: "races", id: "a race with any other request" },
     run.facts.mayRace ? NO_CONFLICT : ONLY_INSERTS,
@@ -83,7 +83,9 @@ async function tryContested(route: JourneyRoute, pairs: readonly Pair[], extent:
   }
 }
 
-/** A failure in one pair changes no trial of another pair, so a helper also confirms it. */
+/**
+ * Wraps a pair's trials as a part for other environments. They may also confirm a failure, as it affects no other pair.
+ */
 function partOf(route: JourneyRoute, pair: Pair, extent: Extent): Part {
   const { name } = pair.other;
   const help = async (helper: JourneyRoute): Promise<boolean> => {
@@ -113,7 +115,7 @@ function note(route: JourneyRoute, pair: Pair, { result, reason }: Outcome): voi
     result,
     ...(reason && { reason: redacted(reason, plays.tools.stage.secrets) }),
   };
-  // The pair with its own copy stands for each further request of its kind.
+  // Do not list further requests of the route's own kind, because its race with its own copy covers them.
   if (pair.other === route.request || pair.other.shape !== route.request.shape)
     facts.pairs = [...(facts.pairs ?? []).filter((one) => one.id !== id), entry];
 }
@@ -131,7 +133,7 @@ function obstacleOf({ request }: JourneyRoute, { other }: Pair, isTested: boolea
   return triggersWebhook(other, request) ? "that route causes this webhook, and is no part of the run" : undefined;
 }
 
-/** A pair is played once: by the route that the test sends first, if that is a part of the run. */
+/** Whether the other route plays this pair. Each pair is played once, by the tested route that the test sends first. */
 function isLeftToEarlier(
   route: JourneyRoute,
   { other }: Pair,
@@ -140,7 +142,8 @@ function isLeftToEarlier(
 ): boolean {
   const earlier = routes.find(({ request }) => request.shape === other.shape);
   if (earlier === undefined || !comesEarlier(route, other)) return false;
-  // A route that needed a restart may have been tested after this one.
+  // Do not rely on a route that needs restarts or gets few trials, because it may be tested later, or not play the
+  // pair.
   if (route.run.plays.target.hasMemory || earlier.run.writesOnlyRecords || earlier.run.plays.isCostly) return false;
   return pairsToPlay(earlier).some((pair, at) => pair.other.shape === route.request.shape && at < mostOf(extent));
 }
@@ -159,7 +162,9 @@ function mostOf({ isQuick }: Extent): number {
   return PARTNERS_MAX[isQuick ? "quick" : "whole"];
 }
 
-/** If a rival works only once, the service may cache its customer or its object. The work then begins again with aliases. */
+/**
+ * Runs `work`, and repeats it with new ids and tokens if a rival works only once, as when the service caches customers.
+ */
 async function withFreshCustomers<Result>({ run }: JourneyRoute, work: () => Promise<Result>) {
   const { plays } = run;
   const [usual, { aliases }] = [plays.restoring, plays.target];

@@ -7,7 +7,7 @@ import { ordersOf } from "./orders.ts";
 import { lackOf, outcomeOf } from "./pair-race.ts";
 import { pairsAmong, resultBeforePlays } from "./pairs.ts";
 
-/** An update changes the one row of its table, and an insert adds another. */
+/** Builds a request from a list of steps. An update changes the only row of its table, and an insert adds a row. */
 function requestOf(name: string, text: string): JourneyRequest {
   const steps = sketchedHandler(text).points;
   const changes = steps.flatMap(({ at }) =>
@@ -17,7 +17,7 @@ function requestOf(name: string, text: string): JourneyRequest {
   return { name, shape: name, steps, changes, reads, response: { status: 200 } } as unknown as JourneyRequest;
 }
 
-/** Gives the closest conflict of each pair of the first request, and its result if it needs no play. */
+/** For each pair of the first request, returns its closest conflict, and its result if that needs no play. */
 function pairsFor(own: string, others: readonly string[], { usesOthers = false } = {}) {
   const [request, rest] = [requestOf("own", own), others.map((text, at) => requestOf(`other ${at}`, text))];
   const recording = {

@@ -17,7 +17,7 @@ import { type Recording, recordingOf } from "../../experiments/rivals/recording.
 import type { JourneyRoute } from "../../journey-route.ts";
 
 export interface Pair {
-  /** The route's own request stands for a second operation of its kind. */
+  /** The competing request. If it is the route's own request, it means a second operation of the same kind. */
   readonly other: JourneyRequest;
   readonly conflicts: readonly Conflict[];
 }
@@ -39,7 +39,7 @@ export function pairsAmong(request: JourneyRequest, facts: ConflictFacts): reado
       other.shape !== request.shape && conflicts.some(({ kind }) => kind === "column" || kind === "job"),
   );
   const own = pairWith(request);
-  // The race of two customers for one stock is the most common one.
+  // Race the route against itself first if it updates a shared row, such as a stock. That is the most common race.
   const isFirst = own.conflicts.some(
     ({ kind, sides: [{ row }] }) => kind === "column" && row && !facts.recording.owns(request, row),
   );
@@ -61,7 +61,7 @@ export function resultBeforePlays(
   return isOneLook && conflicts.every(({ kind }) => kind === "read") ? "one-look" : undefined;
 }
 
-/** Whether `one` makes something out of nothing, in one commit, that `user` needs first. A sign-up does. */
+/** Whether `one` only creates, in a single commit, something that `user` needs first. A sign-up is an example. */
 function onlyCreatesFor(one: JourneyRequest, user: JourneyRequest, recording: Recording): boolean {
   const isAtomic = one.steps.filter(({ at, isDurable }) => isDurable && !at.isLate).length === 1;
   const isNew = recording.rowsOf(one).every(({ before }) => !before) && recording.sourcesOf(one).length === 0;
@@ -85,7 +85,7 @@ export function conflictFactsOf(route: JourneyRoute): ConflictFacts {
   return { recording: recordingOf(route), isEffect, isPolled: (table) => polls.reads(table) };
 }
 
-/** The closest conflict decides. Of two equal ones, that on the very same row goes first. */
+/** Ranks a pair by its closest conflict. Of two equal conflicts, the one on the same row goes first. */
 function rankOf({ conflicts: [closest] }: Pair): number {
   const [ours, theirs] = closest?.sides.map(({ row }) => row) ?? [];
   return 2 * CONFLICT_KINDS.indexOf(closest?.kind ?? "read") + Number(!ours || !theirs || !isSameRow(ours, theirs));

@@ -10,7 +10,7 @@ import { tryLostWebhook } from "./lost-webhooks.ts";
 import { countPairs, tryPairs } from "./pair-trials.ts";
 import { tryRacesInStates } from "./state-races.ts";
 
-/** A race of two requests goes before a race for a limit, which takes long to prepare. */
+/** Plain races of two requests go first, because a race for a limit takes long to prepare. */
 export const RACES: CellList["phases"] = [
   {
     title: "races with other requests",

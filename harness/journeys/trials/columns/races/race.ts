@@ -61,7 +61,8 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
     },
     (one, other) => plays.differences(one, other, [anchor, rival]).length === 0,
   );
-  // Two plain copies may compete for a value that no comparison shows, such as the next id.
+  // Never treat two plain copies as independent: they may compete for a value that is not compared, such as the next
+  // id.
   const isCopy = start.setup === undefined && runsSameCode;
   const facts = { records: start.setup ? run.records.map(baseNameOf) : [], orders: isCopy ? "different" : orders };
   for (const [held, other] of turns) {
@@ -70,7 +71,7 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
     await tryHolds(run, from({ ...start, ...(start.setup && { contested }) }, plans), held, extent);
   }
   for (const [held, other] of turns) await tryHolds(run, from(start, twoJobTrials(held, other)), held, extent);
-  // After a failure, chance could only add a result that the next run does not repeat.
+  // Skip the bursts after a failure, because they could only add a result that the next run may not reproduce.
   const rule = run.findings.hasFailedWith(rival) && HAS_FAILED;
   await tryAll(
     run,

@@ -36,14 +36,16 @@ export const tryRacesInStates: Phase = async (route, extent, routes) => {
   );
   for (const { walker, search, own } of all)
     for (const [one, other] of orderedPairsIn(search)) {
-      // The route of the first step plays the race, which counts for both, unless the run leaves that route out.
+      // The route of the first step plays the race for both routes, unless this run does not test that route.
       const isFirstTested = tested.some((some) => actionsOf(walker.kind, some).includes(one.step.action));
       if (own.includes(one)) await tryPair(route, walker, [one, other], extent);
       else if (own.includes(other) && !isFirstTested) await tryPair(route, walker, [other, one], extent);
     }
 };
 
-/** Of several requests with the same kinds of writes, only the first gets trials. */
+/**
+ * Whether the recorded requests already race this pair. Of requests with the same writes, only the first gets trials.
+ */
 export function isAsRecorded(pair: Pair, facts: RecordedFacts): boolean {
   const [one, other] = pair.map((passage) => {
     const { action } = passage.step;

@@ -21,7 +21,7 @@ import { IN_MEMORY } from "../../keys/second-request.ts";
 import { noteUnplayed } from "../../keys/unplayed.ts";
 import { tryAll } from "../try-plans.ts";
 
-/** Each list costs at least two plays. */
+/** Limits the lists in a payload that are tried as batches, because each costs at least two plays. */
 const LISTS_MAX = 24;
 
 type Letters = readonly (keyof Batch["items"])[];
@@ -31,7 +31,7 @@ interface ListPlans {
   readonly plans: readonly TrialPlan[];
 }
 
-/** New ids are random, so a second search would give other items the same names. */
+/** Caches each route's search. A second search would create other random ids under the same names. */
 const searches = onceFor((_: RouteRun) => ({}) as { lists?: readonly ListPlans[] });
 
 export const tryBatches: Phase = async (route) => {
@@ -75,7 +75,7 @@ async function searchedLists(route: JourneyRoute): Promise<readonly ListPlans[]>
   return found;
 }
 
-/** Undefined if the list is no batch. A text says why the experiment could not decide. */
+/** Tests whether a list is a batch. Returns undefined if it is not, and a reason if the experiment cannot decide. */
 async function searchedList(route: JourneyRoute, list: ItemList, hasJob: boolean) {
   let doubt: string | undefined;
   for (const envelope of envelopesOf(route.request, list)) {
@@ -110,7 +110,7 @@ function plansOf(
     sequenceTrial("repeat", [...before, sent].map(nameOf), {
       batch,
       expects: [[...before, fresh].map(nameOf), before.map(nameOf)],
-      // A job passes through the right state before it reaches the duplicate.
+      // Wait for the job, because the state looks correct for a moment before the job reaches the duplicate item.
       ...(hasJob && { waitsMs: POLL_MS_MAX }),
     });
   return [

@@ -38,7 +38,7 @@ export async function noteRepeatLines(run: RouteRun): Promise<void> {
   await target.jobs.untilDone();
 }
 
-/** Only the second play of a plan is traced. It is kept as a further baseline, so it counts in no cell. */
+/** Plays a repeat again to get its trace. The play is stored as a baseline, so it counts in no cell. */
 async function traceRepeat(run: RouteRun): Promise<void> {
   const twice = [run.name, run.name];
   const plan = sequenceTrial("repeat", twice, { expects: [twice] });

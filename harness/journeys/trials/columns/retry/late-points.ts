@@ -1,4 +1,4 @@
-/** Lists the requests of the test after which a request may come again. */
+/** Lists the points in the test at which a late retry of a request can be sent. */
 
 import { type CandidateRule, implied, impossible } from "../../../../model/run/candidates.ts";
 import type { StateChange } from "../../../../model/run/state-changes.ts";
@@ -43,7 +43,7 @@ export function latePoints(
   return [{ after: request, rule: undefined }, ...writers.map((after, at) => ({ after, rule: ruleOf(after, at) }))];
 }
 
-/** Takes the steps of a repeat. A view, a job, or an unobserved store may hide any table. */
+/** Lists the tables that a repeat uses. Undefined if a view, a job, or an unobserved store may hide some. */
 export function tablesOfRepeat(request: JourneyRequest, steps: readonly ObservedStep[]): RepeatFacts["tables"] {
   const used = steps.flatMap(({ at, tables }) => (at.kind === "read" || at.kind === "write" ? tables : []));
   const known = [...tablesIn(request.after).keys()].map(baseNameOf);
@@ -53,7 +53,9 @@ export function tablesOfRepeat(request: JourneyRequest, steps: readonly Observed
   return isWhole && steps.every(({ at }) => !at.isLate) ? used : undefined;
 }
 
-/** Two updates are alike if they set the same words, such as a state. */
+/**
+ * Returns a key that is equal for similar changes. Two updates are similar if they set the same words, such as a state.
+ */
 function kindOf({ kind, place, cells, was = {} }: StateChange): string {
   const words = Object.keys(was).map((column) => `${column}=${/\d/.test(cells[column] ?? "") ? "" : cells[column]}`);
   return `${kind} ${place} ${words}`;

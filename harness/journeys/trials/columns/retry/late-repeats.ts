@@ -20,7 +20,7 @@ export const tryLateRepeats: Phase = async (route, { isQuick }) => {
   const wordsOf = ({ after }: LatePoint): string =>
     `${name} again, ${after === request ? "when its work had ended" : `later than ${after.name}`}`;
   const all = latePoints(request, laterThan(route), { tables, records });
-  // A cut must spare the repeat at the end of the test.
+  // Put the retry at the end of the test first, so that the limit never drops it.
   const kept = unsettled(route, [...all.slice(-1), ...all.slice(0, -1)], {
     situation: "retry",
     most: LATE_REPEATS_MAX[isQuick ? "quick" : "whole"],
@@ -31,13 +31,13 @@ export const tryLateRepeats: Phase = async (route, { isQuick }) => {
   const planOf = (point: LatePoint) =>
     sequenceTrial("repeat", [name], { ...startAfterRequest(route, point.after), expects: [[]], words: wordsOf(point) });
   if (!plays.losesMemory) return tryAll(run, points.map(planOf));
-  // A later checkpoint lacks the memory of the process. Without a job, the plain repeat follows the end of the work.
+  // Leave these retries untested, because a later checkpoint cannot restore the memory of the process.
   for (const point of points)
     if (point.after !== request || request.steps.some(({ at }) => at.isLate))
       noteUnplayed(route, "retry", wordsOf(point), `no late repeat was sent: ${IN_MEMORY}`);
 };
 
-/** This play is no baseline, because the repeat may be wrong. */
+/** Plays a repeat to observe its steps. It is not stored as a baseline, because the repeat may be wrong. */
 async function stepsOfRepeat(route: JourneyRoute) {
   const { name, plays } = route.run;
   const plan = sequenceTrial("clean", [name], startAfterRequest(route, route.request));

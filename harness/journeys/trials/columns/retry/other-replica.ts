@@ -25,7 +25,7 @@ export const tryOtherReplica: Phase = async ({ run, request }) => {
   await run.try(settled(plan, ruleOfReplica(alone)));
 };
 
-/** Takes the play in which the request went only to the other replica. */
+/** Returns the rule that skips this trial if the other replica did not accept the request even on its own. */
 export function ruleOfReplica({ open }: Pick<Play, "open">): CandidateRule | undefined {
   return open.length > 0 ? ONE_REPLICA : undefined;
 }

@@ -61,7 +61,7 @@ export const RETRY: CellList["phases"] = [
   { title: "related operations in turn", play: tryBounds, size: rare, effort: 5, scenarios: ["same-fact"] },
   { title: "batches", play: tryBatches, size: rare, scenarios: ["equal-spellings"], isBasic: true },
   { title: "finished jobs", play: tryFinishedJob, size: rare, scenarios: ["work-paused"] },
-  // A scenario is not judged if a trial of its kind has failed.
+  // The key checks wait for the other trials, because a check is not judged if a trial of its kind has failed.
   { title: "checks of the key", ...keyChecks(false), after: ["bursts", "other users", "different operations"] },
   {
     title: "the states of objects",

@@ -1,4 +1,4 @@
-/** Sends related operations in turn, each with a bound on its effects. */
+/** Sends related operations one after the other, and checks each against a limit on its effects. */
 
 import { tryKind } from "../../experiments/bounds/bound-trials.ts";
 import type { Phase } from "../../journey-route.ts";

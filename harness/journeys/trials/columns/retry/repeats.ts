@@ -30,7 +30,9 @@ export async function learnRepeat(run: RouteRun): Promise<void> {
     plays.requests.set(name, { ...plays.main, onceBy: "provider" });
 }
 
-/** A job may set its last state after a pause. A baseline that ended before that looks like another result of the repeat. */
+/**
+ * Waits for a job that sets its last state late. A baseline that ended too early would look like a different result.
+ */
 async function withLateStates({ plays, name }: RouteRun, once: CleanPlay, twice: CleanPlay): Promise<CleanPlay> {
   const differences = plays.differences(twice.trial.end.changes, once.trial.end.changes);
   const isWord = (one: StateDifference): boolean => one.side === "other" && !/\d/.test(`${one.actual}${one.expected}`);

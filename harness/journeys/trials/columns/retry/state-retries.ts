@@ -20,7 +20,7 @@ export const tryRetriesInStates: Phase = async (route, _, routes) => {
     walker.passages.flatMap((last) => {
       const first = last.from.path.findLast((one) => own.includes(one));
       const isNew = hasEffect(last.outcome) && !own.includes(last) && !tested.has(last.sent.route);
-      // An id that names an object is free again once that object is deleted.
+      // After the object is deleted, its id may be used again, so a retry may rightly take effect.
       const isFree = request.mayNameObject && !holds(last.to.checkpoint, first?.sent.key ?? "");
       return first && isNew && !isFree && !isProbe(last.step) ? { walker, first, last } : [];
     }),

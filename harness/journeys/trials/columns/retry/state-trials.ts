@@ -1,16 +1,16 @@
 /**
- * Learns the states of each object, and guards them.
+ * Learns the states of each object, and checks that its guards still hold.
  *
  * Take a test that charges an order, ships it, and refunds a part.
  *
  * 1. object-kinds.ts sees that the three requests act on one order.
  * 2. search.ts sends each of them as a new operation, in each state that it reaches.
- * 3. saved-guards.ts finds the steps that the snapshot saw refused, and that now book. They fail. One that only adds a
- *    row or sends a message is a question.
- * 4. second-bookings.ts and swallowed-steps.ts find the steps that look harmful without a snapshot. The run asks about
+ * 3. saved-guards.ts finds steps that the snapshot lists as refused, but that now move money or call a provider. They
+ *    fail. A step that only adds a row or sends a message raises a question.
+ * 4. second-bookings.ts and swallowed-steps.ts find steps that look harmful even without a snapshot. The run asks about
  *    them, unless the owner has answered.
  *
- * The search only points at a step. A trial with a bound then plays that step twice, and decides.
+ * The search only finds suspects. A trial then plays each suspect step twice, and decides.
  */
 
 import { BOUND_NAMES, breachOf, EFFECT } from "../../../../model/run/effect-bound.ts";
@@ -41,7 +41,7 @@ import { forbiddenBooking, tryAnswer, withoutBooking } from "./answer-trials.ts"
 interface Suspect extends Pick<BoundPlan, "bound" | "byDefault" | "answers"> {
   readonly walker: Walker;
   readonly passage: Passage;
-  /** Replaces the question about a setting of the route. */
+  /** A question to ask instead of the usual one about the route's settings. */
   readonly question?: Question;
 }
 
@@ -61,7 +61,7 @@ export const tryStates: Phase = async (route, _, routes) => {
     }
   const surplus = [...all.flatMap((one) => lostGuards(route, one)), ...all.flatMap((one) => secondUses(route, one))];
   const fails = ({ byDefault }: Suspect): number => Number(byDefault === "failure");
-  // One defect shows in many states, so the shortest sequence that is confirmed ends a list.
+  // Stop each list at its first confirmed suspect, because one defect shows in many states.
   for (const suspects of [surplus, all.flatMap((one) => swallowed(route, one))])
     for (const suspect of suspects.toSorted((one, other) => fails(other) - fails(one))) {
       if (!(await isConfirmed(route, suspect))) continue;

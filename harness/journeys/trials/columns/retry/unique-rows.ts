@@ -97,7 +97,7 @@ async function brokenReader(route: JourneyRoute, place: string): Promise<string 
   const readers = laterThan(route).filter(
     (one) => one.reads.includes(baseNameOf(place)) && one.response.status < 400 && one.answer !== "untested",
   );
-  // The requests of other users seldom read this row.
+  // Prefer the same user's requests, because those of other users seldom read this row.
   const isOwn = (one: JourneyRequest): number => Number(haveOneUser(one, route.request));
   const tried = [...grouped(readers, (one) => one.route).values()].flatMap((same) =>
     route.run.candidates.cut(

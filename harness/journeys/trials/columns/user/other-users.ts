@@ -1,4 +1,4 @@
-/** Lets another user send a used key. */
+/** Trials in which another user sends an idempotency key that is already used. */
 
 import { hasOwnKey, isShared, type JourneyRoute } from "../../journey-route.ts";
 import { noteUnplayed } from "../../keys/unplayed.ts";

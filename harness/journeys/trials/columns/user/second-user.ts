@@ -16,13 +16,13 @@ import { userSetups } from "../../keys/second-setups.ts";
 import type { Unplayed } from "../../keys/unplayed.ts";
 
 export interface SecondUser extends SecondRequest {
-  /** That user's request, with a key of its own. */
+  /** The second user's request, with its own idempotency key. */
   readonly sent: JourneyRequest;
 }
 
 const NOT_PERMITTED = impossible("one-permitted-user", "no other user of the test is permitted to send this request");
 
-/** Finds nothing if the test has neither a sign-up nor another user. */
+/** Creates a second user for a request. It finds none if the test has neither a sign-up nor another user. */
 export async function secondUser(route: JourneyRoute): Promise<{ second?: SecondUser; unplayed?: Unplayed }> {
   const failed: BuiltRival[] = [];
   for (const [attempt, setup] of userSetups(recordingOf(route), route.request).entries()) {
@@ -42,7 +42,9 @@ export async function secondUser(route: JourneyRoute): Promise<{ second?: Second
   return problem === undefined ? {} : { unplayed: ruleOfRefusals(failed) ?? unbuilt(problem) };
 }
 
-/** A service may hide the objects of others with a 404. After a failed step, that status may mean a missing object. */
+/**
+ * Returns a rule if every second user was forbidden. A 404 counts as forbidden only if the whole setup has succeeded.
+ */
 export function ruleOfRefusals(
   failed: readonly Pick<BuiltRival, "setup" | "sent" | "rival">[],
 ): CandidateRule | undefined {
@@ -53,7 +55,7 @@ export function ruleOfRefusals(
   return failed.length > 0 && areForbidden ? NOT_PERMITTED : undefined;
 }
 
-/** What a request does after the recorded one. */
+/** Tells what the request `other` does when it is sent after the recorded request. */
 export async function afterFirst(route: JourneyRoute, other: string, from: Start) {
   const { name, plays } = route.run;
   const [once, both] = [await effectsOf(route, [name], from), await effectsOf(route, [name, other], from)];
@@ -61,7 +63,7 @@ export async function afterFirst(route: JourneyRoute, other: string, from: Start
   return plays.isEqual(once, both) ? "nothing" : "runs";
 }
 
-/** A repeated sign-in may give a second credential of the same user, who rightly gets a replay. */
+/** Whether a credential belongs to another user. A repeated sign-in may give the same user a second one. */
 async function isOtherUser(route: JourneyRoute, built: BuiltRival, { sent, rival, start }: SecondUser) {
   const [{ request, run, all }, recording] = [route, recordingOf(route)];
   if (haveOneUser(request, sent)) return false;
@@ -74,7 +76,7 @@ async function isOtherUser(route: JourneyRoute, built: BuiltRival, { sent, rival
   return first === undefined || !run.plays.isEqual(first, second);
 }
 
-/** Whether the setup has signed in with the recorded fields. A sign-in without fields makes a new guest. */
+/** Whether the setup has signed in with the recorded user's fields. A sign-in without fields creates a new guest. */
 export function repeatsSignIn(signIn: readonly JourneyRequest[], sent: readonly JourneyRequest[]): boolean {
   const named = signIn.filter(({ request }) => fieldsOf(request).size > 0);
   return named.length > 0 && named.every(({ request }) => sent.some((one) => one.request.body === request.body));

@@ -59,7 +59,7 @@ export async function otherUserPlans(route: JourneyRoute): Promise<readonly Tria
     break;
   }
   if (wouldRun) return plans;
-  // A service may refuse an empty cart before it looks at the key, so a refusal alone earns no tick.
+  // Set up a full second user, because a service may refuse an empty cart before it looks at the key.
   const { second, unplayed } = await secondUser(route);
   if (second) return [...plans, ...(await secondUserPlans(route, second, plans.length > 0))];
   const lackOfUser = later.length > 0 ? SIGNED_OUT : others.length > 0 ? UNCLEAR : ONE_USER;
@@ -69,7 +69,10 @@ export async function otherUserPlans(route: JourneyRoute): Promise<readonly Tria
   return plans;
 }
 
-/** `hasCopy`: another user already sends the recorded payload. */
+/**
+ * Plans the second user's trials. `hasCopy` is true if another trial already sends the recorded payload as another
+ * user.
+ */
 async function secondUserPlans(route: JourneyRoute, { sent, rival, start, joinCopy }: SecondUser, hasCopy: boolean) {
   const { request } = route;
   const { name, key = "" } = request;

@@ -78,7 +78,7 @@ function noteServerError({ run }: JourneyRoute, plan: Omit<BoundPlan, "byDefault
   if (error) run.candidates.leaveOpen(run.candidateOf(plan), `${BOUND_NAMES[plan.bound.kind]} gets ${error.status}`);
 }
 
-/** Plays a trial that must not fail the route. If two plays break its bound, asks about that, or makes a remark. */
+/** Plays a trial that cannot fail the route. If it breaks its bound twice, the run asks a question or adds a note. */
 async function notesBreach(
   { run }: JourneyRoute,
   plan: Omit<BoundPlan, "byDefault">,

@@ -137,7 +137,7 @@ function changedSums(pattern: EffectPattern, sent: JourneyRequest): readonly Mov
   });
 }
 
-/** A reference, such as the driver of a ride, is a state too. */
+/** Whether a value counts as a state. A reference to a row, such as the driver of a ride, counts too. */
 function isStateValue({ before, settled }: JourneyRequest, value: string): boolean {
   return STATE_VALUE.test(value) || isSpreadId(before, value) || isSpreadId(settled, value);
 }

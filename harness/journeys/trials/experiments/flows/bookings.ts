@@ -1,6 +1,6 @@
 /**
- * Compares what the last steps of two flows have written. A failure needs a column whose name fits. Each comparison can
- * also ignore names, so that an unusual name gives a dash instead of a tick.
+ * Compares what the last steps of two flows have written. A difference fails only in a column with a fitting name. The
+ * comparison can also ignore names, so that an unusual name leaves the cell untested instead of passed.
  */
 
 import { isId } from "../../../../actions/origins.ts";
@@ -15,24 +15,26 @@ import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";
 import { stepIn } from "../limits/moves.ts";
 
-/** The end of one flow. */
+/** The result of one flow: what it has written, sent, and received. */
 export interface Booking {
-  /** What its last step has written, without logs and records of keys. */
+  /** The rows that the flow's last step has written, without logs and idempotency keys. */
   readonly rows: readonly ChangedRow[];
-  /** The values in its requests. */
+  /** The values in the flow's requests. */
   readonly sent: readonly Slot[];
-  /** Whether its client has sent a value because a response gave it. */
+  /** Whether the flow's client took this value from a response. */
   wasGiven(value: string): boolean;
-  /** Any row, as it was after the last step. */
+  /** Returns any stored row, as it was after the flow's last step. */
   rowAt(at: Pick<ChangedRow, "place" | "id">): Row | undefined;
 }
 
 export interface Leeway {
-  /** Whether the column differs between equal plays. */
+  /** Whether the column's value differs even between identical plays. */
   varies(place: string, column: string): boolean;
-  /** Accepts other amounts, if the flow writes all of its usual rows. */
+  /** Accept different amounts, as long as the flow writes all of its usual rows. */
   readonly hasOtherPrice?: boolean;
-  /** Any number may be a serial number or a counter, and any column may name an owner. */
+  /**
+   * Ignore column names: treat any number as a possible serial number or counter, and any column as a possible owner.
+   */
   readonly ignoresNames?: boolean;
 }
 
@@ -40,15 +42,15 @@ const SERIAL = words("seq|sequence|serial|nr|num|seat|slot|position|rank|ticket"
 const RUNNING = words("balance|remaining|left|before|after|stock|count|available|free");
 const OWNER = words("by|to|owner|holder");
 const VERSION = words("version|revision|rev|etag");
-/** What a client has seen, or was quoted. Two clients may rightly store the same. */
+/** Matches columns for what a client has seen or was quoted. Two clients may rightly store the same value there. */
 const SEEN = words(
   "seen|shown|known|cursor|base|parent|prev|previous|last|latest|since|expected|reply|hash|price|amount|total|cent|fee|rate|discount|quantity|qty",
 );
 const WORD = /^\p{L}[\p{L} _-]*$/u;
 
 /**
- * Whether a flow that came after `other` has still booked all that it books `alone`. It has not if it was put on a
- * waiting list, has lost its discount, has replaced the other booking, or has only overwritten an edit.
+ * Whether a flow that ran after `other` still has all effects that it has `alone`. That is false if it was put on a
+ * waiting list, lost its discount, replaced the other booking, or only overwrote an edit.
  */
 export function booksAsAlone(booking: Booking, alone: Booking, other: Booking | undefined, leeway: Leeway): boolean {
   const ofOther = (row: ChangedRow) => other?.rows.find(({ place, id }) => place === row.place && id === row.id);
@@ -58,7 +60,7 @@ export function booksAsAlone(booking: Booking, alone: Booking, other: Booking | 
       if (leeway.varies(row.place, column)) return true;
       if (value === null || expected === null) return false;
       if (leeway.ignoresNames && isNumeric(value) && isNumeric(expected)) return true;
-      // A debit that stops at 0 hides the overdraft.
+      // Accept a balance that ends at 0, because a debit that stops at 0 still books, and only hides the overdraft.
       if (!leeway.hasOtherPrice && Number(value) === 0 && stepIn(usual, column) < 0 && ofOther(row)) return true;
       if (leeway.hasOtherPrice && Number(value) * Number(expected) > 0 && !isState(column)) return true;
       return isSent(alone, column, expected) ? isSent(booking, column, value) : mayDiffer(row, column, expected);
@@ -68,7 +70,7 @@ export function booksAsAlone(booking: Booking, alone: Booking, other: Booking | 
     const [row] = [...unmatched]
       .filter((one) => one.place === usual.place && isLike(one, usual))
       .sort((one, next) => otherCells(one, usual).length - otherCells(next, usual).length);
-    // The other flow may have set the same flag already.
+    // Check the stored row, because the other flow may already have set the same flag.
     const now = booking.rowAt(usual);
     if (row) unmatched.delete(row);
     else if (leeway.hasOtherPrice || !usual.before || !isLike({ ...usual, before: now, after: now }, usual))
@@ -78,7 +80,7 @@ export function booksAsAlone(booking: Booking, alone: Booking, other: Booking | 
   return ![...unmatched].some(ofOther) && booking.rows.some(isAdded);
 }
 
-/** The cells that neither end as usual, nor move by the usual amount. */
+/** Lists the cells that neither end with their usual value, nor change by their usual amount. */
 function otherCells(row: ChangedRow, usual: ChangedRow) {
   const [cells, usualCells] = [cellsOf(row.after ?? {}), cellsOf(usual.after ?? {})];
   return Object.keys({ ...cells, ...usualCells }).flatMap((column) => {
@@ -88,7 +90,9 @@ function otherCells(row: ChangedRow, usual: ChangedRow) {
   });
 }
 
-/** On a row that the other flow has written too, a booking moves a number further, or takes over what was free. */
+/**
+ * Whether a write adds to the other flow's write on the same row: it moves a number further, or takes something free.
+ */
 function addsTo(row: ChangedRow, theirs: ChangedRow | undefined, { ignoresNames }: Leeway): boolean {
   if (theirs === undefined) return true;
   return Object.entries(row.after ?? {}).some(([column, value]) => {
@@ -102,8 +106,8 @@ function addsTo(row: ChangedRow, theirs: ChangedRow | undefined, { ignoresNames 
 }
 
 /**
- * The columns in which two flows have stored one value in separate rows, although `inTurn` they store two.
- * Each pair has the flow that ends first in front.
+ * Lists the columns in which two interleaved flows stored the same value, although they store different ones `inTurn`.
+ * In each pair, the flow that ends first comes first.
  */
 export function doubledColumns(
   now: readonly [Booking, Booking],
@@ -125,16 +129,16 @@ export function doubledColumns(
   return [...new Set(sites)];
 }
 
-/** Whether the value may tell one object from another, as a number or a seat does. */
+/** Whether the value may identify an object, as an invoice number or a seat does. */
 function mayName(column: string, value: string, wasGiven: boolean): boolean {
   const name = nameOf(column);
   if ([SEEN, VERSION, RUNNING].some((one) => one.test(name)) || /^-?\d*\.\d+$/.test(value)) return false;
-  // A slot begins at a full minute. Two clock readings may be equal by chance.
+  // A time identifies a time slot only if it is a full minute, because two timestamps may be equal by chance.
   if (WHOLE_TIME.test(value)) return /:00(\.0+)?(Z|[+-].*)?$/.test(value) && !/creat|updat|expir|issu|until/.test(name);
   return wasGiven || isId(column) || SERIAL.test(name) || (/\d/.test(value) && !isNumeric(value));
 }
 
-/** The column may be a path into JSON. */
+/** Returns the name of a column, or of the field if the column is a path into JSON. */
 function nameOf(column: string): string {
   return snakeCased(column).replaceAll("/", "_");
 }
@@ -143,7 +147,9 @@ function isSent({ sent }: Booking, column: string, cell: string): boolean {
   return sent.some(({ name, value }) => value === cell && (!/^\d{1,3}$/.test(cell) || likenessOf(name, column) > 0));
 }
 
-/** Two equal bookings differ in their ids, times, and running sums, but not in a state or an amount. */
+/**
+ * Whether two equal bookings may differ in this column. Ids, times, and running sums may, but states and amounts not.
+ */
 function mayDiffer({ table }: ChangedRow, column: string, value: string): boolean {
   const name = nameOf(column);
   if (isId(column) || table.key.includes(column) || table.types?.[column] === "id" || WHOLE_TIME.test(value))

@@ -1,4 +1,4 @@
-/** Fills in the steps of one flow, as its client would: with its own keys, and the values that it was given. */
+/** Builds the requests of one flow as its client would: with its own keys, and with values from earlier responses. */
 
 import { replyOf, takenText, type UserValues } from "../../../../actions/action.ts";
 import { UUID } from "../../../../actions/fresh-values.ts";
@@ -16,7 +16,9 @@ import { givenValue, unlinkedOffer } from "./given-values.ts";
 
 const PERSON = /^(full_|first_|last_)?name$|user|customer|guest|member|buyer|client|patient|student|mail|phone|session/;
 
-/** The values that the second customer makes anew. A value that an earlier request has stored names something shared. */
+/**
+ * Creates the second customer's new values. It keeps values that were stored before the flow, since those are shared.
+ */
 export function renewedValues(
   { steps }: Pick<Flow, "steps">,
   { setup, renews }: SecondCustomer,
@@ -32,7 +34,7 @@ export function renewedValues(
       if (recording.credentialsOf(request).includes(use) && variable.kind !== "constant")
         return renews === "nothing" ? [] : variable;
       if (variable.firstStep !== recording.before(request).length) return [];
-      // A read may be the first to send a value, which only a later step stores.
+      // Also check later steps, because a read may send a value first, and a later step may store it.
       const isStoredLater = () => !holds(request.before, recorded) && holds(end, recorded) && !/^\d{4}-/.test(recorded);
       if (variable.kind === "constant" && !isStoredLater()) return [];
       const isOwn =
@@ -49,7 +51,7 @@ export class FlowClient {
   readonly #values: UserValues;
   /** Absent for the first customer, who sends the recorded keys. */
   readonly #second: (SecondCustomer & { readonly replaces: JourneyRequest }) | undefined;
-  /** The responses within the flow, the latest first. */
+  /** The responses that this flow has received, latest first. */
   readonly #heard: (readonly [JourneyRequest, Responded])[] = [];
 
   constructor(
@@ -62,7 +64,7 @@ export class FlowClient {
     this.#second = second;
   }
 
-  /** The same customer at the start of a new flow. */
+  /** Returns a client for the same customer at the start of a new flow. */
   anew(): FlowClient {
     return new FlowClient(this.#recording, this.#values, this.#second);
   }
@@ -72,12 +74,14 @@ export class FlowClient {
     this.#heard.unshift([step, response]);
   }
 
-  /** Whether a response of the flow has given this value, and not the client itself. */
+  /** Whether this value came from a response in the flow, and was not chosen by the client. */
   wasGiven(step: JourneyRequest, value: string): boolean {
     return this.#recording.actionOf(step).uses.some((use) => this.#given(step, use) === value);
   }
 
-  /** Describes a number that the step sends as recorded, although the client may have copied it from one of these reads. */
+  /**
+   * Describes a number that the step sends as recorded, although a real client may have copied it from one of `reads`.
+   */
   mayHaveCopied(step: JourneyRequest, reads: readonly JourneyRequest[]): string | undefined {
     const kept = this.#recording
       .actionOf(step)
@@ -92,7 +96,10 @@ export class FlowClient {
     )[0];
   }
 
-  /** Undefined if a response has not offered a value that the step needs, such as a free slot. */
+  /**
+   * Builds the request for a step. Undefined if no response has offered a value that it needs, such as a free time
+   * slot.
+   */
   copyOf(step: JourneyRequest): JourneyRequest | undefined {
     const { uses } = this.#recording.actionOf(step);
     if (uses.some((use) => use.slot.kind !== "header" && this.#given(step, use) === null)) return undefined;

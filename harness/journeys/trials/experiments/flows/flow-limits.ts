@@ -1,4 +1,4 @@
-/** Brings two flows to each limit that their early step checks, with the search that single requests use. */
+/** Brings two flows to each limit that their early step checks. It uses the same search as single requests do. */
 
 import type { StoredEdit } from "../../../../model/run/rivals.ts";
 import { changedRows } from "../../../play/state/checkpoint.ts";
@@ -17,7 +17,7 @@ export async function limitsOfFlows(two: ReadyFlows): Promise<readonly StoredEdi
   const { route, flow } = two;
   const stored = storedOfFlows(two);
   const written = two.orders.first[0].booking?.rows ?? [];
-  // A number that the early step itself moves is a limit of that request.
+  // Skip a number that the early step changes itself, because the races of that single request test its limit.
   const moves = stored.checked.filter(({ kind, row: { place }, column }) => {
     const own = written.filter((row) => row.place === place && flow.places.includes(place));
     return own.some((row) => kind !== "cell" || stepIn(row, column) !== 0);

@@ -1,4 +1,4 @@
-/** Compares the orders in which the flows of two customers have run. */
+/** Compares interleaved flows of two customers with the same flows run one after the other. */
 
 import type { FlowEnd, SecondCustomer } from "../../../../model/run/flows.ts";
 import type { StoredEdit } from "../../../../model/run/rivals.ts";
@@ -13,22 +13,24 @@ export interface TwoFlows {
   readonly flow: Flow;
   readonly second: SecondCustomer;
   readonly clients: Readonly<Record<Side, FlowClient>>;
-  /** The name of their checkpoint. */
+  /** The name of the checkpoint from which both flows start. */
   readonly story: string;
   readonly edit?: StoredEdit;
-  /** Why these flows can get no tick, at any of their limits. */
+  /** The reasons why these flows cannot earn a tick, at any of their limits. */
   readonly doubts: Set<string>;
 }
 
-/** Both flows in turn. The one that goes first shows what it does alone. */
+/** Two flows that ran one after the other. The first one shows what a flow does alone. */
 export type Order = readonly [RunningFlow, RunningFlow];
 
 export interface ReadyFlows extends TwoFlows {
-  /** By the side that goes first. */
+  /** The two sequential orders, keyed by the flow that goes first. */
   readonly orders: Readonly<Record<Side, Order>>;
 }
 
-/** `interleaved` has the flow that ends first in front. */
+/**
+ * Compares two interleaved flows with their sequential orders. In `interleaved`, the flow that ends first comes first.
+ */
 export function comparedWithTurns(two: ReadyFlows, interleaved: Order): FlowEnd {
   const doubt = doubtAbout(two, interleaved);
   return {
@@ -39,7 +41,9 @@ export function comparedWithTurns(two: ReadyFlows, interleaved: Order): FlowEnd 
   };
 }
 
-/** How many of two flows in turn have booked. A price may rise in between, and a service may keep to the price that it has quoted. */
+/**
+ * Counts how many of two sequential flows have booked. It accepts another price, because prices may change in between.
+ */
 export function bookedIn(two: ReadyFlows, order: Order): number {
   return Math.max(bookersIn(two, order).length, bookersIn(two, order, { hasOtherPrice: true }).length);
 }
@@ -48,7 +52,7 @@ export function bookedInTurn(two: ReadyFlows): number {
   return Math.max(...Object.values(two.orders).map((order) => bookedIn(two, order)));
 }
 
-/** A real client may have given up where ours has booked, or have sent another value. Flows in turn then prove nothing. */
+/** Records a doubt if our client ignored a response that a real client might have acted on, such as "sold out". */
 export function noteUnread(two: ReadyFlows, order: Order): void {
   for (const { unread } of possibleBookersIn(two, order)) if (unread) two.doubts.add(unread);
 }

@@ -6,9 +6,9 @@ import { Recording } from "../rivals/recording.ts";
 import { flowsTo } from "./flows.ts";
 import { secondCustomersOf } from "./second-customers.ts";
 
-/** For each flow to the last request: its steps, and the setups of its second customers. */
+/** Lists each flow that ends with the last request: its steps, and the setups of its second customers. */
 function flowsIn(...sketches: RequestSketch[]) {
-  // A sketched write has no text, so it would count as a read too.
+  // Give each write a statement text, because a write without one would count as a read too.
   const statement = { name: "insert into its table", nth: 1 };
   const withText = (step: ObservedStep) =>
     step.at.kind === "write" ? { ...step, at: { ...step.at, statement } } : step;

@@ -13,7 +13,7 @@ import { givesValueTo } from "./given-values.ts";
 export interface Flow {
   readonly early: JourneyRequest;
   readonly last: JourneyRequest;
-  /** From `early` to `last`. */
+  /** The flow's requests, from `early` to `last`. */
   readonly steps: readonly JourneyRequest[];
   /** The requests before `early` that the steps need. */
   readonly needs: readonly JourneyRequest[];
@@ -21,7 +21,7 @@ export interface Flow {
   readonly places: readonly string[];
 }
 
-/** The shortest flow comes first. */
+/** Lists the flows that end with the request `last`, shortest first. */
 export function flowsTo(last: JourneyRequest, facts: ConflictFacts): readonly Flow[] {
   const { recording } = facts;
   const earlier = recording.before(last).filter(({ answer }) => answer !== "untested");
@@ -45,7 +45,7 @@ export function flowOf(steps: readonly JourneyRequest[], facts: ConflictFacts): 
   return { early, last, steps, needs, places: contested(early, last, facts) };
 }
 
-/** The later requests of the test that go on with the objects of the flow, up to the last one that could check them again. */
+/** Lists the test's later requests on the flow's objects, up to the last one that could check those objects again. */
 export function stepsAfter({ steps, last, places }: Flow, recording: Recording): readonly JourneyRequest[] {
   const later: JourneyRequest[] = [];
   for (const one of recording.sequenceOf(last).slice(recording.before(last).length + 1)) {
@@ -72,7 +72,9 @@ function givesRowTo(one: JourneyRequest, last: JourneyRequest): boolean {
   return writtenRows(last).some(isGiven);
 }
 
-/** A deposit only moves a number that a payment moves too. It is a whole operation, and races with the payment as a pair. */
+/**
+ * Whether `one` only supplies a number that `last` uses, like a deposit before a payment. Such requests form no flow.
+ */
 function funds(one: JourneyRequest, last: JourneyRequest, recording: Recording): boolean {
   if (recording.withSources([last]).includes(one) || givesRowTo(one, last)) return false;
   const stepsOf = ({ changes }: JourneyRequest) =>
@@ -82,7 +84,7 @@ function funds(one: JourneyRequest, last: JourneyRequest, recording: Recording):
         return step ? { site: `${place}.${column}`, step } : [];
       }),
     );
-  // A number that both raise by 1 may only count the edits of its row.
+  // Ignore a number that both requests raise by 1, because it may only be the row's version.
   return stepsOf(one).some(
     ({ site, step }) =>
       !/version|revision/i.test(site) &&
@@ -90,12 +92,12 @@ function funds(one: JourneyRequest, last: JourneyRequest, recording: Recording):
   );
 }
 
-/** Whether a request without an effect prepares a step of its customer: it comes right before it, or shares a value with it. */
+/** Whether a read prepares a step of the same customer: it comes right before that step, or shares a value with it. */
 function isLookBefore(look: JourneyRequest, chain: readonly JourneyRequest[], facts: ConflictFacts): boolean {
   const { recording, isEffect } = facts;
   const hasEffect = ({ changes }: JourneyRequest): boolean =>
     changes.some(({ place }) => isEffect(place) && !isNamedAsBookkeeping(place));
-  // A free name may get a 404.
+  // Accept a 404, because a check whether a name is free may return it.
   if (hasEffect(look) || (look.response.status >= 400 && look.response.status !== 404)) return false;
   const later = recording.sequenceOf(look).slice(recording.before(look).length + 1);
   const isAnonymous = recording.credentialsOf(look).length === 0;

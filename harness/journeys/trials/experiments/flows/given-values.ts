@@ -1,6 +1,6 @@
 /**
- * Reads a response as the client of a flow does. Actions link the ids of new rows. A flow also passes on values that
- * name no new row: the next number, a free slot, a version, or a price.
+ * Extracts the values that a flow's client takes from a response, other than the ids of new rows: the next number, a
+ * free time slot, a version, or a price.
  */
 
 import { replyOf } from "../../../../actions/action.ts";
@@ -43,11 +43,11 @@ export function givesValueTo(giver: Giver, use: Sent): boolean {
   return offerFor(giver, use) !== undefined;
 }
 
-/** The value that `now` has where the recorded response had the one of `use`. Null if it offers none any more. */
+/** Returns the value in the response `now` that replaces the recorded value of `use`. Null if `now` offers none. */
 export function givenValue(giver: Giver, use: Sent, now: Responded): string | null | undefined {
   const offer = offerFor(giver, use);
   if (offer === undefined) return undefined;
-  // A client that has chosen from a list keeps its choice while the list has it.
+  // If the client chose from a list, keep its recorded choice as long as the list still contains it.
   const listOf = ({ source }: Offer) => source.header ?? source.value?.replace(LIST_INDEX, "");
   const list = offersOf(now).filter((one) => listOf(one) === listOf(offer));
   if (list.some(({ value }) => value === offer.value)) return offer.value;
@@ -55,8 +55,8 @@ export function givenValue(giver: Giver, use: Sent, now: Responded): string | nu
 }
 
 /**
- * The field by which a success may now say that there is no room for `action`: a flag has flipped, or a number is used up.
- * `isClear` if its name says so, as in `"free": 0` or `"available": false`.
+ * Finds a response field that may mean "sold out": a flag that has flipped, or a number that is used up. The result has
+ * `isClear` if the field's name confirms that, as in `"free": 0` or `"available": false`.
  */
 export function signOfNoRoom(recorded: Responded, now: Responded, action: string) {
   const values = valuesOf(now);
@@ -71,7 +71,9 @@ export function signOfNoRoom(recorded: Responded, now: Responded, action: string
   return signs.find(({ isClear }) => isClear) ?? signs[0];
 }
 
-/** The field that had the number of `use` in the recording, and has another one `now`, although no name links the two. */
+/**
+ * Finds a response field that matched the number in `use` during the recording, and differs `now`, whatever its name.
+ */
 export function unlinkedOffer(giver: Giver, use: Sent, now: Responded): string | undefined {
   if (use.slot.kind === "header" || givesValueTo(giver, use)) return undefined;
   if (slotsIn(giver.request).some(({ name, value }) => name === use.slot.name && value === use.recorded))
@@ -89,7 +91,7 @@ function offerFor({ request, response, route }: Giver, { slot, recorded }: Sent)
     return undefined;
   const equal = offersOf(response).filter(({ value }) => value === recorded);
   const isReference = slot.kind === "path" || isId(slot.name);
-  // Two numbers may be equal by chance, so they also need a name that fits.
+  // Require a matching name too, because two numbers may be equal by chance.
   const fits = ({ name, source }: Offer): boolean => {
     if (slot.name === "if-match") return /version|rev|tag/i.test(name);
     if (slot.kind === "header") return false;

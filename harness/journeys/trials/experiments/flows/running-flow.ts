@@ -1,4 +1,4 @@
-/** One customer's way through a flow, within one play. */
+/** Sends the requests of one customer's flow within one play, and tracks its result. */
 
 import { slotsIn } from "../../../../actions/templates.ts";
 import { isNamedAsBookkeeping } from "../../../../model/run/usual-names.ts";
@@ -21,13 +21,13 @@ export function memberOf({ name }: JourneyRequest, side: Side): string {
 
 export class RunningFlow {
   readonly exchanges: JourneyRequest[] = [];
-  /** Why the client has given up. Without `isRefusal`, the service has not decided. */
+  /** Why the client has given up. Without `isRefusal`, the service gave no definite response. */
   stop: { readonly step: JourneyRequest; readonly problem: string; readonly isRefusal: boolean } | undefined;
-  /** Set once the route's own request has succeeded. */
+  /** The flow's result. It is set once the route's own request has succeeded. */
   booking: Booking | undefined;
-  /** What a read has shown that a real client may have acted on, and this one has not. */
+  /** Describes a response that a real client might have acted on, but that this client ignored. */
   unread: string | undefined;
-  /** The steps so far that have had no effect. */
+  /** The flow's steps so far that had no effect. */
   readonly #reads: JourneyRequest[] = [];
   readonly #route: JourneyRoute;
   readonly #play: Play;
@@ -60,7 +60,7 @@ export class RunningFlow {
     if (problem) return { step, problem, isRefusal: response.status !== TOO_MANY_REQUESTS || route.run.plays.hasQuota };
     if (step.response.status === 404 && response.status !== 404)
       return { step, problem: `${step.route} found what was free before`, isRefusal: true };
-    // A step that writes may report that it has taken the last place itself.
+    // Look for "sold out" only in reads, because a write may report that it has taken the last place itself.
     const isLook = this.#effectsOf(exchange).length === 0 && step !== route.request;
     const sign = isLook ? signOfNoRoom(step.response, response, route.request.route) : undefined;
     if (sign?.isClear) return { step, problem: `${step.route} showed no room`, isRefusal: true };

@@ -1,6 +1,6 @@
 /**
- * Lists who may send the second flow. The one who shares the most with the first customer comes first, because a limit
- * may belong to anything that both share: the customer, the event, or the company.
+ * Lists the customers who may send the second flow. Those who share the most with the first customer come first,
+ * because a limit may belong to anything that both share: the customer, the event, or the company.
  */
 
 import { grouped } from "../../../../core/grouped.ts";
@@ -43,7 +43,7 @@ export function secondCustomersOf(flow: Flow, recording: Recording): readonly Se
   return [...grouped(all, idOf).values()].map(([first]) => first).filter((one) => !onlyRepeats(flow, one, recording));
 }
 
-/** Whether `one` shares nothing with the first customer that `other` does not share too. */
+/** Whether `one` shares at most what `other` shares with the first customer. */
 export function isFartherThan(one: SecondCustomer, other: SecondCustomer, recording: Recording): boolean {
   const signIns = recording.all.flatMap((request) => recording.signInOf(request)).map(({ name }) => name);
   return (
@@ -52,7 +52,7 @@ export function isFartherThan(one: SecondCustomer, other: SecondCustomer, record
   );
 }
 
-/** The own objects and the sign-in, with each request that fills them, or whose rows they use up. */
+/** Lists the second customer's setup: the sign-in, its own objects, and the requests that fill or supply them. */
 function setupOf(
   { needs, steps }: Flow,
   recording: Recording,
@@ -79,8 +79,8 @@ function otherCustomerOf(sender: JourneyRequest, recording: Recording): JourneyR
 }
 
 /**
- * Whether the second flow would lead the first customer's own object through the same steps again. That a paid order
- * refuses a new address then says nothing about a second payment. The search of states tests such repeats.
+ * Whether the second flow would only repeat the same steps on the first customer's object, such as paying a paid order.
+ * The search of states tests such repeats.
  */
 function onlyRepeats({ early, last, steps }: Flow, { setup, renews }: SecondCustomer, recording: Recording): boolean {
   const isOwn = (one: JourneyRequest | undefined) => one && (steps.includes(one) || setup.includes(one.name));
@@ -90,7 +90,7 @@ function onlyRepeats({ early, last, steps }: Flow, { setup, renews }: SecondCust
     Object.keys(after).some(
       (column) => before[column] !== after[column] && (isState(column) || !isNumeric(after[column])),
     );
-  // Another person may well want the same seat.
+  // Another person's request for the same object, such as a seat, is a real race and not a repeat.
   const isStranger =
     renews !== "nothing" && recording.rowsOf(early).every(({ before, after }) => !before || before === after);
   if (early.changes.length === 0 || rows.some(({ creator }) => isOwn(creator))) return false;

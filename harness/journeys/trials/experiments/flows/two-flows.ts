@@ -1,4 +1,4 @@
-/** Plays the flows of two customers on one checkpoint: in turn, or with the second inside the first. */
+/** Plays the flows of two customers from one checkpoint: one after the other, or the second inside the first. */
 
 import { breachOfFlows, type FlowEnd, type SecondCustomer } from "../../../../model/run/flows.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
@@ -20,7 +20,9 @@ import {
 import { type Flow, stepsAfter } from "./flows.ts";
 import { RunningFlow, type Side } from "./running-flow.ts";
 
-/** Sends the setup of the second customer, and both orders. Returns the problem if a flow does not work alone. */
+/**
+ * Sends the second customer's setup, and plays both sequential orders. Returns a message if a flow does not work alone.
+ */
 export async function readyFlows(
   route: JourneyRoute,
   flow: Flow,
@@ -42,7 +44,8 @@ export async function readyFlows(
       problem = undefined;
       for (const step of second.setup.map((name) => recording.named(name))) {
         const { stop } = await new RunningFlow(route, play, clients.second, "second").send([step]);
-        // The flow may work without a step that fails, such as a coupon that is used up.
+        // A failed step is a problem only if the flow depends on it. The flow may work without a used coupon, for
+        // example.
         problem = sources.includes(step) ? stop?.problem : undefined;
         if (problem) return;
       }
@@ -55,7 +58,7 @@ export async function readyFlows(
 export async function withOrders(two: TwoFlows): Promise<ReadyFlows | string> {
   const ready = await playOrders(two);
   if (typeof ready === "string" || bookedInTurn(ready) === 2) return ready;
-  // No request was refused, so the rows may have differed by chance. No failure may rest on that.
+  // Without a refusal, play both orders again, because their rows may have differed by chance.
   return Object.values(ready.orders).every(([, next]) => next.stop) ? ready : playOrders(two);
 }
 
@@ -68,7 +71,7 @@ async function playOrders(two: TwoFlows): Promise<ReadyFlows | string> {
   return ready;
 }
 
-/** `edit` changes the restored stores. If it fails, no request is sent. */
+/** Plays both flows one after the other. `edit` first changes the restored stores; if it fails, nothing is sent. */
 export async function inTurn(two: TwoFlows, side: Side, edit?: () => Promise<boolean>): Promise<Order> {
   const { route, flow, story } = two;
   let order: Order | undefined;

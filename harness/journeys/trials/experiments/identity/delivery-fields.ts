@@ -14,7 +14,9 @@ import { ask } from "../unpromised.ts";
 import { advanced, movablePartsOf } from "./redelivery.ts";
 import { probeFor } from "./route-identity.ts";
 
-/** Each field costs a request, and an event may have hundreds. So one request tries all fields after the first ones. */
+/**
+ * How many fields to try. The `first` ones get a request each, and one further request tries all the others together.
+ */
 const FIELDS = { first: 12, most: 200 };
 
 export async function askAboutDeliveries(route: JourneyRoute): Promise<void> {

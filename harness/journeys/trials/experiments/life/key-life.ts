@@ -38,7 +38,7 @@ export function noteQuestion({ run }: JourneyRoute, situation: SituationId, reas
   run.candidates.leaveOpen({ situation, id: reason }, `${reason}: answer the question`, { blocksPass });
 }
 
-/** Adds a note about behaviour that was played, and that is allowed. */
+/** Adds a note to the report about behaviour that was observed, and that is allowed. */
 export function noteRemark({ run: { facts, plays } }: JourneyRoute, text: string): void {
   facts.remarks = [...new Set([...(facts.remarks ?? []), redacted(text, plays.tools.stage.secrets)])];
 }

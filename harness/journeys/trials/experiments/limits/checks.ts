@@ -1,4 +1,4 @@
-/** Decides from the statements of a request whether it may check what another request moves. */
+/** Decides from a request's statements whether it may check a number that another request changes. */
 
 import { baseNameOf, isInRedis } from "../../../../model/run/writes.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
@@ -9,7 +9,7 @@ import type { Changes, Move } from "./moves.ts";
 
 type Steps = readonly ObservedStep[];
 
-/** `steps` and `theirs` belong to the second request. */
+/** Whether the second request, which sends `steps`, may check the value that the first one changes in `move`. */
 export function mayCheck(steps: Steps, move: Move, changes: Changes): boolean {
   const { kind, row, step, theirStep } = move;
   if (step * theirStep < 0) return false;
@@ -26,7 +26,7 @@ export function mayCheck(steps: Steps, move: Move, changes: Changes): boolean {
   if (steps.some(hidesReads)) return true;
   const queries = own.filter(isQuery);
   if (queries.length > 0 && !queries.some((one) => mayShow(one, move))) return false;
-  // After the insert, a read can refuse only while a commit or another effect is still to come.
+  // A read after the insert can cause a refusal only if a commit or another effect still follows.
   const end = steps.findLastIndex(({ at, isDurable }) => isDurable && !at.isLate);
   return isOpaque(steps) || (own[0] !== undefined && looks(own[0])) || lists.some((one) => steps.indexOf(one) < end);
 }
@@ -41,7 +41,7 @@ export function isCounted(steps: Steps, row: ChangedRow): boolean {
   return isTotalled(steps, { kind: "count", row, column: "" });
 }
 
-/** A query that only counts rows, or sums up other columns, does not show this one. */
+/** Whether a query may return this value. It does not if it only counts rows, or sums other columns. */
 function mayShow(query: ObservedStep, { kind, column }: Move): boolean {
   const results =
     textOf(query)
@@ -51,9 +51,9 @@ function mayShow(query: ObservedStep, { kind, column }: Move): boolean {
   return kind === "count" || isListed || !/\b(sum|count) ?\(/.test(textOf(query));
 }
 
-/** The columns that select only rows of this request: the key, and each reference to another new row. */
+/** Lists the columns that select only this request's rows: the primary key, and each reference to another new row. */
 function namesOf({ table, place, after = {} }: ChangedRow, { ours, both }: Changes): readonly string[] {
-  // A small id may equal that of a new row by chance. The row of a second request then has it too.
+  // A small id may equal a new row's id by chance, so also require that the second request's row has another value.
   const differs = (column: string): boolean =>
     both?.some((one) => one.place === place && one.after?.[column] !== after[column]) ?? true;
   const isNew = (column: string): boolean =>
@@ -82,7 +82,9 @@ export function isTotalled(steps: Steps, { kind, row, column }: Pick<Move, "kind
     );
 }
 
-/** The collections in Redis that grow, if the request counts any. No restore can add members to them. */
+/**
+ * Lists the Redis collections that grow, if the request counts any. An edit of a checkpoint cannot add members to them.
+ */
 export function countedInRedis(steps: Steps, { ours }: Pick<Changes, "ours">): readonly string[] {
   const counts = steps.some((one) => !one.at.isLate && /^([sz]card|[lhx]len|zcount)$/i.test(textOf(one)));
   const added = ours.filter(({ place, before }) => counts && !before && isInRedis({ table: place }));
@@ -97,12 +99,12 @@ function isQuery(step: ObservedStep): boolean {
   return step.at.kind === "read" || hasQuery(step);
 }
 
-/** Only a plain insert or delete is known to look at no number. */
+/** Whether a step may check a number. Only a plain insert or delete certainly does not. */
 function looks(step: ObservedStep): boolean {
   return !/^(insert|delete)\b(?!.*\b(select|update)\b)/s.test(textOf(step));
 }
 
-/** No proxy sees the statements of SQLite, and a function or a Redis command names no table. */
+/** Whether the steps hide what the request reads, as with SQLite, an SQL function, or a Redis command. */
 function isOpaque(steps: Steps): boolean {
   const hasStatements = steps.some(({ at }) => at.kind !== "call" && at.kind !== "lookup");
   return (

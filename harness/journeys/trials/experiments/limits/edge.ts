@@ -1,29 +1,31 @@
-/** Turns one dial until the service refuses, and narrows down where that begins. */
+/**
+ * Raises one dial (a stored number or an amount) until the service refuses, and narrows down where the refusals begin.
+ */
 
 /**
- * For how many of two requests in turn a state has room. With `one`, each works alone.
- * `unknown`: a store has refused the state, or the service gave no response.
+ * How many of two sequential requests a state accepts. With `one`, each works alone, but not after the other. `unknown`
+ * means that a store rejected the state, or that the service gave no response.
  */
 export type Room = "both" | "one" | "none" | "unknown";
 
-/** Position 0 is the recorded state, and each further position leaves less room. */
+/** The positions of a dial. Position 0 is the recorded state, and each further position is closer to a limit. */
 export interface Scale {
   readonly reach: number;
-  /** Positions at which a limit is likely, the likeliest list first. They only save probes. */
+  /** Lists of positions at which a limit is likely, likeliest list first. They only speed up the search. */
   readonly marks?: readonly (readonly number[])[];
-  /** Whether no position between these two can have room for one. */
+  /** Whether these two positions are so close that no position between them accepts exactly one request. */
   isNarrow?(accepted: number, refused: number): boolean;
 }
 
 export interface Edge {
-  /** The last position that was seen to have room for both. */
+  /** The last position at which both requests were accepted. */
   readonly accepted: number;
-  /** Where the search has ended. Without a refusal, that is the reach. */
+  /** The position at which the search ended. If nothing was refused, that is the scale's last position. */
   readonly position: number;
   readonly room: Room;
 }
 
-/** Position 0 must have room for both. */
+/** Searches for the position at which refusals begin. Both requests must be accepted at position 0. */
 export async function edgeOf(scale: Scale, roomAt: (position: number) => Promise<Room>): Promise<Edge> {
   const { reach, marks = [], isNarrow } = scale;
   const far = reach > 0 ? await roomAt(reach) : "both";
@@ -42,6 +44,6 @@ function between(low: number, high: number, marks: NonNullable<Scale["marks"]>):
     const middle = inside[Math.floor((inside.length - 1) / 2)];
     if (middle !== undefined) return middle;
   }
-  // Small limits are more common than large ones, so the number of digits is found first.
+  // Use the geometric mean first, because small limits are more common than large ones.
   return Math.floor(high > 4 * (low + 1) ? Math.sqrt((low + 1) * high) : (low + high) / 2);
 }

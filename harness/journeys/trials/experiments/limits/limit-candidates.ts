@@ -1,4 +1,4 @@
-/** Accounts for a search for limits in the column `races`. Each limit that it has found gets trials instead. */
+/** Records in the column `races` which numbers the search for limits has cleared, and which it left untested. */
 
 import { impossible } from "../../../../model/run/candidates.ts";
 import type { CandidateLog, CandidateName } from "../../../play/candidate-log.ts";
@@ -14,7 +14,10 @@ const NEVER_CHECKED = impossible(
   "before its last commit, no statement of one request selects this number as the other one moves it",
 );
 
-/** `unchecked` has the gauges that the search has left out. `found.free` counts only for `gauges`, since a request may read many other numbers. */
+/**
+ * `unchecked` lists the gauges that the search skipped. Only gauges are recorded as free of a limit, because a request
+ * may read many other numbers.
+ */
 export function accountFor(
   log: CandidateLog,
   { id: whose, partner }: Omit<CandidateName, "situation">,

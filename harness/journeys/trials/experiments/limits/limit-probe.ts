@@ -1,34 +1,34 @@
-/** All that the search for limits knows about two requests: the dials that it may turn, and a way to try a setting. */
+/** The interface of the search for limits: the numbers that it may change ("dials"), and a way to try one setting. */
 
 import type { StoredEdit } from "../../../../model/run/rivals.ts";
 import type { Room, Scale } from "./edge.ts";
 
 export type Positions = StoredEdit["positions"];
 
-/** With this position at 1, copies of a row belong to the customer and the object of the first request. */
+/** The id of a switch. At position 1, copied rows belong to the first request's customer and object. */
 export const OWN_ROWS = "own rows";
 
 export interface Dial extends Scale {
   readonly id: string;
 }
 
-/** Something that the requests move. Equal positions of all gauges stand for the same number of earlier requests. */
+/** A number, sum, or count that the requests change. Position n simulates n earlier requests. */
 export interface Gauge extends Dial {
-  /** The position below 0 that makes room for both requests. A count of rows has none. */
+  /** A negative position at which both requests are accepted. A count of rows has no such position. */
   readonly refill?: number;
-  /** A recorded request moves this gauge back, and no other one. */
+  /** Whether a recorded request moves this gauge back without changing another one, as a deposit does. */
   readonly isRefilled?: boolean;
-  /** A statement computes this sum or count. */
+  /** Whether a statement computes this sum or count. */
   readonly isTotalled?: boolean;
-  /** A statement reads these rows, so the code may count them. */
+  /** Whether a statement reads these rows, so that the code may count them. */
   readonly isRead?: boolean;
-  /** Its copies of rows belong to neither request, unless `OWN_ROWS` is set. */
+  /** Whether the copied rows belong to neither request's owner. `OWN_ROWS` overrides that. */
   readonly hasOtherOwner?: boolean;
 }
 
-/** A number that the requests only read. Each position lowers it by 1. */
+/** A number that the requests only read, such as a quota. Each position lowers it by 1. */
 export interface Ceiling extends Dial {
-  /** Whether a gauge at this position may have reached the number. */
+  /** Whether a gauge at this position may have reached this ceiling. */
   isReachedAt(position: number): boolean;
 }
 
@@ -37,22 +37,25 @@ export interface Setting {
   readonly stored?: Positions;
 }
 
-/** A state with room for one request. */
+/** A state in which only one of the two requests is accepted. */
 export interface Limit extends Setting {
-  /** The number of real requests that come first. */
+  /** How many real requests are sent first, to reach the limit. */
   readonly repeats?: number;
 }
 
 export interface LimitProbe {
   readonly gauges: readonly Gauge[];
   readonly ceilings: readonly Ceiling[];
-  /** The rows that the requests end or delete. Each position takes away one more. `hasMore`: some remain at its reach. */
+  /**
+   * The sets of rows that the requests end or delete. Each position removes one more. `hasMore`: some are left at the
+   * end.
+   */
   readonly remainders?: readonly (Gauge & { readonly hasMore: boolean })[] | undefined;
-  /** The numbers that the client sends. Each position adds one step of the gauges. */
+  /** The amounts that the client sends. Each position adds the recorded amount once more. */
   readonly amounts: readonly Dial[];
-  /** Whether both requests work in turn in the recorded state. */
+  /** Whether both requests succeed one after the other in the recorded state. */
   readonly hasRoom: boolean;
-  /** Whether the requests may check something that they move, and that is no gauge. */
+  /** Whether the requests may check a value that they change, and that no gauge covers. */
   readonly mayHideGauge: boolean;
   room(setting: Setting): Promise<Room>;
   /** Sends a short series, and counts the requests before the first refusal. Infinity if none is refused. */
@@ -61,11 +64,11 @@ export interface LimitProbe {
 
 export interface Found {
   readonly limits: readonly Limit[];
-  /** The dials that were turned to their end without a refusal. */
+  /** The dials that reached their last position without a refusal. */
   readonly free: readonly string[];
-  /** The gauges behind which a limit may still hide. */
+  /** The gauges that may still have an undiscovered limit. */
   readonly open: readonly string[];
-  /** The position at which each gauge has met its limit. */
+  /** The position at which each gauge reached its limit. */
   readonly stops: Positions;
 }
 

@@ -12,7 +12,7 @@ const SERVER = join(import.meta.dirname, "../../../../dev/testing/limits-server.
 const rules = {
   "each ticket takes a seat": "select id from shows where size - free <> (select count(*) from tickets)",
 };
-/** The amount of each route. These race a second customer, or each other. */
+/** The amount that each route's requests send. These routes race against a second customer, or against each other. */
 const OF_PAIRS = { licences: 0, calls: 0, loans: 0.35, debits: 3, sales: 2, trips: 70, meals: 9, seats: 0, exports: 0 };
 const OF_SERIES = { projects: 0, payouts: 20 };
 

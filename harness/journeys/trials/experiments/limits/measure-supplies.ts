@@ -1,4 +1,4 @@
-/** Confirms a supply by two plays: the request is refused without room, and books as recorded with some other room. */
+/** Confirms a supply with two plays: the request must be refused when nothing is left, and work as usual with more. */
 
 import { grouped } from "../../../../core/grouped.ts";
 import { onceFor } from "../../../../core/once-for.ts";
@@ -18,19 +18,19 @@ import { withRoom } from "./supply-edits.ts";
 
 export interface Supplies {
   readonly sure: readonly Supply[];
-  /** No play has decided about these, since 0 may mean "no limit". They get more room only when they seem used up. */
+  /** Unconfirmed supplies, for which 0 may mean "no limit". They are refilled only when they seem used up. */
   readonly possible: readonly Supply[];
 }
 
 type Result = "same" | "other" | "refused" | "unknown";
 
-/** A wide row has many numbers. Those with more room than these stay possible. */
+/** Limits how many numbers are tested as supplies. The others, which have more left, stay unconfirmed. */
 const MEASURED_MAX = 8;
 
-/** Several kinds of objects may have one action. */
+/** Caches the results for each request, because several kinds of objects may share one action. */
 const resultsOf = onceFor((_: JourneyRequest) => new Map<string, Result>());
 
-/** The supplies in `saved` stay sure, also if the service no longer checks them. */
+/** Finds the supplies of an action. Those in `saved` count as confirmed, even if the service no longer checks them. */
 export async function suppliesOf(sender: Sender, kind: ObjectKind, action: Sample, saved: readonly string[]) {
   const from = recordedPosition(kind, action);
   const levelOf = (supply: Supply) => levelAt(from, action, supply) as Level;
@@ -81,7 +81,7 @@ function guessesOf(route: JourneyRoute, request: JourneyRequest): readonly Suppl
     .filter(({ place, before }) => before || changes.some((one) => one.place === place));
   const read = request.steps.flatMap((step) => step.tables);
   const references = new Set(own.flatMap(({ after = {} }) => Object.values(after)));
-  // A limit may be in a row to which these refer, such as a plan, or in the only row of some settings.
+  // Also look at rows that may hold a limit: a referenced row such as a plan, or the only row of a settings table.
   const referred = [...tables].flatMap(([place, table]) => {
     if (!read.includes(baseNameOf(place)) || own.some((one) => one.place === place)) return [];
     return [...(table.rows.size === 1 ? table.rows.keys() : references)].flatMap((id): ChangedRow | [] => {
@@ -99,7 +99,7 @@ function guessesOf(route: JourneyRoute, request: JourneyRequest): readonly Suppl
   return suppliesAmong([...own, ...referred], tables).filter((one) => !isState(one));
 }
 
-/** The total of an order is no supply for its payments and refunds, because they grow with it. */
+/** Whether a number is the object's own total, such as an order's. That is no supply, because payments grow with it. */
 function isOwnAmount(route: JourneyRoute, kind: ObjectKind, action: Sample, supply: Supply, { id, value }: Level) {
   const { request, object } = action;
   if (value <= 1) return false;
@@ -120,7 +120,7 @@ function isOwnAmount(route: JourneyRoute, kind: ObjectKind, action: Sample, supp
   );
 }
 
-/** A price, or a balance that is paid out in full, changes the amounts. A running balance in a new row does not count. */
+/** Compares the amounts of two plays. They differ if the edited number was a price. Running balances are ignored. */
 function compared(route: JourneyRoute, recorded: JourneyRequest, sent: JourneyRequest | false): Result {
   const [usual, now] = [effectsOf(route, recorded), sent && effectsOf(route, recorded, sent)];
   if (!now || now.changes.length === 0) return "refused";

@@ -1,4 +1,4 @@
-/** Reads from the clean plays of two requests what the first one moves: numbers in rows, and sums and counts of rows. */
+/** Finds what the first of two requests changes in its clean play: numbers in rows, and sums and counts of rows. */
 
 import { isId } from "../../../../actions/origins.ts";
 import { grouped } from "../../../../core/grouped.ts";
@@ -10,7 +10,9 @@ import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";
 import { grownLists, isLength, listsOf } from "./stored-lists.ts";
 
-/** The rows that each request changes alone, and that both change in turn. `both` is absent if one is refused then. */
+/**
+ * The rows that each request changes alone, and that both change in sequence. `both` is absent if one is then refused.
+ */
 export interface Changes {
   readonly ours: readonly ChangedRow[];
   readonly theirs: readonly ChangedRow[];
@@ -22,24 +24,24 @@ export interface Changes {
 
 export interface Move {
   readonly kind: "cell" | "sum" | "count";
-  /** The id of its gauge. Equal moves of several rows share one. */
+  /** The id of the gauge for this change. Equal changes of several rows share one id. */
   readonly id: string;
   readonly row: ChangedRow;
-  /** Empty for a count. */
+  /** The changed column. It is empty for a count of rows. */
   readonly column: string;
   readonly step: number;
-  /** By how much the second request moves the same thing. */
+  /** By how much the second request changes the same value. */
   readonly theirStep: number;
 }
 
-/** A number so close to the present, as a share of it, is a Unix time. */
+/** A number that differs from the current Unix time by less than this fraction is treated as a time. */
 const NEAR_NOW = 0.02;
 
 export function movesOf(changes: Changes): readonly Move[] {
   return [...grouped(changes.ours, ({ place }) => place).values()].flatMap((rows) => {
     const cells = rows.flatMap((row) => cellMovesOf(row, changes));
     const added = rows.filter(({ before }) => !before);
-    // An update may bring a row into a total, as the approval of an expense does.
+    // Count updated rows too, because an update may add a row to a total, as the approval of an expense does.
     const counted = added.length > 0 || cells.some(({ theirStep }) => theirStep !== 0) ? added : rows;
     return [...cells, ...counted.flatMap((row) => rowMovesOf(row, changes))];
   });
@@ -49,7 +51,7 @@ function cellMovesOf(row: ChangedRow, { theirs, both, atMs }: Changes): readonly
   const same = (rows: readonly ChangedRow[]) => rows.find(({ place, id }) => place === row.place && id === row.id);
   return [...numbersOf(row.table, row.before, atMs).keys(), ...grownLists(row).keys()].flatMap((column) => {
     const [step, theirStep] = [stepIn(row, column), stepIn(same(theirs), column)];
-    // A state or an overwritten value does not add up.
+    // Check that the two changes add up, which those of a state or an overwritten value do not.
     const addsUp = both ? rounded(step + theirStep) === stepIn(same(both), column) : theirStep !== 0;
     const id = `${step > 0 ? "rising" : "falling"} ${row.place}.${column}`;
     return step !== 0 && addsUp ? { kind: "cell", id, row, column, step, theirStep } : [];
@@ -59,7 +61,7 @@ function cellMovesOf(row: ChangedRow, { theirs, both, atMs }: Changes): readonly
 function rowMovesOf(row: ChangedRow, changes: Changes): readonly Move[] {
   const { place, table, after } = row;
   const isShared = isSharedRow(row, changes);
-  // Only a table of a database has types, and takes copies of rows.
+  // Rows can be copied only in a database table, which is the only kind of place with column types.
   if (!after || (isShared && row.before) || !table.types) return [];
   const theirs = changes.theirs.filter((one) => one.place === place && one.after);
   const sums = [...numbersOf(table, after, changes.atMs)].flatMap(([column, step]): Move | [] => {
@@ -80,13 +82,13 @@ function rowMovesOf(row: ChangedRow, changes: Changes): readonly Move[] {
 export function isSharedRow({ place, id, before }: ChangedRow, { ours, theirs, both }: Changes): boolean {
   const updated = (rows: readonly ChangedRow[]) =>
     new Set(rows.flatMap((one) => (one.place === place && one.before ? one.id : [])));
-  // Alone, each request takes the same free row of a pool. In turn, the second one takes the next.
+  // Detect a pool: alone, each request takes the same free row, but in sequence, the second one takes the next row.
   if (before) return updated(theirs).has(id) && updated(both ?? []).size <= updated([...ours, ...theirs]).size;
   const added = (rows: readonly ChangedRow[]) => rows.filter((one) => one.place === place && !one.before).length;
   return both !== undefined && added(theirs) > 0 && added(both) === added(ours);
 }
 
-/** Such a counter becomes a gauge only after a real request has created it. */
+/** Whether the request creates a Redis counter. The search can edit that only after a real request has created it. */
 export function createsRedisCounter(changes: Changes): boolean {
   return changes.ours.some((row) => !row.before && isInRedis({ table: row.place }) && isSharedRow(row, changes));
 }

@@ -1,4 +1,4 @@
-/** The numbers in the body of a request, as dials of the search for limits. */
+/** Offers the numbers in a request's body as dials, which the search for limits can raise. */
 
 import { isId } from "../../../../actions/origins.ts";
 import { bodyFieldsOf } from "../../../../actions/request/body-fields.ts";
@@ -11,12 +11,12 @@ import type { Play } from "../../../play/play.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { copyOf } from "../requests/variants.ts";
 
-/** An amount grows only by this factor until a play has shown that the rows do not grow with it. */
+/** The largest factor for an amount, until a play has shown that the request does not insert one row for each unit. */
 export const FEW_TIMES = 8;
 /** The largest amount to send. Sums of larger amounts could overflow common column types. */
 export const AMOUNT_MAX = 5_000_000;
 
-/** Position 1 doubles the amount. The items of a list are alike, so one of them stands for all. */
+/** Returns a dial for each amount in the body. Position 1 doubles it. Of a list's items, only one gets a dial. */
 export function amountDialsOf({ request, key, changes }: Pick<JourneyRequest, "request" | "key" | "changes">) {
   const mustStay = (name: string, text: string): boolean => text === key || isShortSecret(name, text) || isId(name);
   const numbers = bodyFieldsOf(request).filter(
@@ -25,7 +25,8 @@ export function amountDialsOf({ request, key, changes }: Pick<JourneyRequest, "r
   return [...grouped(numbers, ({ name }) => name.replace(/\b\d+\b/g, "")).values()].map(([{ name, value }]) => ({
     id: name,
     reach: Math.floor(AMOUNT_MAX / Math.abs(Number(value))) - 1,
-    // Two accepted amounts fit into the limit, so a single one of that size has met another refusal.
+    // Stop if the refused amount is at most twice the accepted one. That much fits the limit, so another rule refused
+    // it.
     isNarrow: (accepted: number, refused: number) => refused + 1 <= 2 * (accepted + 1),
     isRisky: mayInsertEachUnit(changes, Number(value)),
   }));
