@@ -39,7 +39,7 @@ describe("the repaired service", () => {
   let run: Awaited<ReturnType<typeof harbour>>;
   const withRule = (id: string) => run.lines.filter((one) => one.includes(`, ${id}: `)).map((one) => one.split(" ")[0]);
 
-  // The first test owns the folder of the one run.
+  // Start the shared run in the first test, because temporary folders belong to a test.
   beforeEach(async () => {
     run ??= await harbour("name,depart,scrap,berths,visits", {});
   }, 480_000);

@@ -78,7 +78,7 @@ function joinedHistory(histories: readonly RunHistory[], verdicts: readonly Scen
     ...(histories.some(({ selections }) => selections) && {
       selections: histories.flatMap(({ selections = [] }) => selections),
     }),
-    // Each shard records all journeys, so their lists are equal.
+    // Take any shard's route list. They are equal, because each shard records all journeys.
     routeList: histories.find(({ routeList }) => routeList)?.routeList,
     ...joinedExperiments(histories),
     scripts: histories.flatMap(({ scripts = [] }) => scripts),

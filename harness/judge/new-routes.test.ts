@@ -9,7 +9,7 @@ import { invariants } from "./invariants/list.ts";
 import { joined, reasonsOfShard } from "./joined.ts";
 import { judge } from "./judge.ts";
 
-/** A run in which `--since` has selected no route. */
+/** Judges a run in which `--since` has selected no route. */
 function judged(isNew: boolean) {
   const selection = { ref: "main", base: "abc", changed: [], unchanged: ["POST /pay"], unreached: [] };
   const unreached = [{ route: "POST /refunds", isNew }];

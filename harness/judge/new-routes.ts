@@ -15,7 +15,7 @@ export function newRouteQuestions({ routeList }: RunHistory): readonly Question[
   }));
 }
 
-/** The reason names no line of code, so that it stays the same after edits. */
+/** Lists a reason for each new route without a test. It names no source line, so that it stays the same after edits. */
 export function newRouteReasons({ routeList }: RunHistory): readonly string[] {
   const routes = newRoutesIn(routeList).map(({ route }) => route);
   const subject = routes.length === 1 ? "a new route" : "new routes";

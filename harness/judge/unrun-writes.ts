@@ -1,13 +1,13 @@
-/** New code that may write, and that no play ran, keeps a run with `--since` from passing. */
+/** With `--since`, keeps a run from passing if it has new code that may write, and that no play ran. */
 import type { RunHistory } from "../model/run/history.ts";
 import { joinedSelection } from "../model/target/selection.ts";
 import type { UnrunWrite } from "../model/target/unrun-write.ts";
 
-/** One shard asks nothing, because a trial of another shard may run the block. */
+/** Lists the unrun writes to ask about. A single shard lists none, because another shard may run them. */
 export function askedWrites({ selections = [], run, routeList }: RunHistory): readonly UnrunWrite[] {
   if (run?.shard) return [];
   const { unrunWrites = [] } = joinedSelection(selections.map(({ selection }) => selection)) ?? {};
-  // A new route has a question of its own, and the answer `untested` covers its code.
+  // Skip the code of a route that is new, which has its own question, or that is answered as `untested`.
   const isCovered = (route: string): boolean =>
     routeList?.unreached.some((one) => one.route === route && (one.isNew || one.isMarked)) === true;
   return unrunWrites.filter(({ isAccepted, routes }) => !isAccepted && !routes?.every(isCovered));

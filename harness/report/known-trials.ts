@@ -42,7 +42,7 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
     : unknown;
 }
 
-/** Whether neither route of the race wrote this place in the saved run. Calls and responses are not saved. */
+/** Whether neither route of the race wrote this table in the saved run. It is false for calls, which are not saved. */
 function isNewTable(place: string, { route, partner = route }: PlayedTrial, files: readonly KnownFile[]): boolean {
   const saved = files.flatMap(({ routes }) => [route, partner].flatMap((one) => routes?.[one] ?? []));
   return isStored(place) && saved.length > 0 && !saved.some(({ writes }) => writes.includes(place));
@@ -61,7 +61,7 @@ export function failingRoutesIn({ failures }: KnownFile): readonly string[] {
   return failures.flatMap(sidesOf).flatMap(({ operation }) => operation ?? []);
 }
 
-/** The entry, and each of its races as the other route reports it. The routes of a run decide which one plays a race. */
+/** Returns a known failure, plus each of its races as the other route would report it. Either route may play a race. */
 export function sidesOf(entry: KnownFailure): readonly KnownFailure[] {
   const { operation, family, trials = [] } = entry;
   if (family !== "pair-race" || operation === undefined) return [entry];

@@ -190,7 +190,7 @@ function isUnfinished({ ending, scenarios }: Judgement["history"]): boolean {
   );
 }
 
-/** Whether `--since` has left no trial with which a run could go on. */
+/** Whether `--since` has selected no route, so that the run has no trial to resume. */
 function hasNothingSelected({ selections = [] }: Judgement["history"]): boolean {
   return selections.length > 0 && selections.every(({ selection }) => selection.changed.length === 0);
 }

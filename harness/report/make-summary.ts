@@ -72,7 +72,7 @@ export function summaryOf(report: Report, seen: Seen): Summary {
   };
 }
 
-/** Corrects the summary by the scorecard, which is made after it. */
+/** Downgrades the summary's line about wrong responses if the scorecard has untested cells that could hide some. */
 export function besideOpenCells(report: Report): Report {
   const { summary } = report;
   if (summary?.["wrong-answer"].state !== "held" || !mayHideWrongAnswers(report)) return report;

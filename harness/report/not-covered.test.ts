@@ -12,7 +12,7 @@ import { terminalReport } from "./reporters/terminal/terminal.ts";
 const passed = reportOnRecord("pass");
 const textOf = (report: Report): string => terminalReport(report, { color: false, callerHeaders: {} });
 
-/** A report that has found no harm. Its other cells have ticks. */
+/** Builds a report without any harm, in which the given cells have these states, and all others have ticks. */
 function reportWith(states: Partial<Record<SituationId, CellState>>): Report {
   const cells = SITUATION_IDS.map((situation) => ({ situation, state: states[situation] ?? "pass", trials: [] }));
   return besideOpenCells({

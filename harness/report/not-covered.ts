@@ -6,10 +6,10 @@ import type { Harm } from "../model/target/harm.ts";
 import { splitId } from "./parts/report-parts.ts";
 import type { Report } from "./report.ts";
 
-/** Only these columns send a used key with another request. The other harms can show in any column. */
+/** The columns that can find a wrong response, because they send a used key with another request. */
 const OF_WRONG_ANSWERS: readonly SituationId[] = ["payload", "user"];
 
-/** The column `payload` of operations can pass without these scenarios. */
+/** Scenarios that are listed separately if they did not run, because the column `payload` can pass without them. */
 const OTHER_URLS = new Map([
   ["same-key-other-query", "another query"],
   ["same-key-other-resource", "another object"],
@@ -31,7 +31,7 @@ export function notCovered(report: Report, harm?: Harm): readonly string[] {
   ];
 }
 
-/** The words for a harm that no trial has shown. `where` narrows them, such as `in the responses`. */
+/** Returns the phrase for a harm that no trial has shown. `where` narrows it, such as `in the responses`. */
 export function noneFound(open: readonly string[], where?: string): string {
   if (open.length > 0) return `none ${where ?? IN_TRIALS}; not covered: ${open.join(", ")}`;
   return where === undefined ? "none found" : `none found ${where}`;

@@ -238,7 +238,7 @@ export const reportSchema = z.strictObject({
   spent: spendingSchema.optional(),
   /** Only for `fuzz`: how much it searched. */
   fuzz: reportedSearch.optional(),
-  /** Only with `--since`. If it selects no route, the verdict is `skip`, and the exit code is 0. */
+  /** The routes that `--since` has selected. If it selects none, the verdict is `skip`, and the exit code is 0. */
   since: selectionSchema.optional(),
   /** Only for an unfinished run of journeys: the command that continues it. */
   resume: z.string().optional(),

@@ -104,7 +104,7 @@ function joinedStates(copies: readonly ObjectStates[]): ReportedState[] {
   });
 }
 
-/** The history has null for an amount that was no finite number. */
+/** Drops an amount that is null, which is how the history stores NaN and Infinity. */
 function withoutOddAmount({ amount, ...rest }: z.output<typeof booking>): z.output<typeof booking> {
   return Number.isFinite(amount) ? { ...rest, amount } : rest;
 }

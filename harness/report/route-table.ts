@@ -67,7 +67,7 @@ function unreachedRows(unreached: RouteList["unreached"], listed: readonly strin
     }));
 }
 
-/** Earlier releases stored a list with the first route of each journey. */
+/** Reads the unreached routes from an older history, which stored them with the first route of each journey. */
 function olderUnreachedIn(groups: readonly RouteGroup[]): RouteList["unreached"] {
   const [first = [], ...others] = groups.flatMap(({ facts: { unreached } }) => (unreached ? [unreached] : []));
   return first.filter((route) => others.every((one) => one.includes(route))).map((route) => ({ route, isNew: false }));

@@ -59,12 +59,9 @@ export interface Stage extends StageParts {
    * Starts an extra environment, runs `work` in it, and stops it. Absent if two environments would share a resource.
    */
   readonly withAnother?: (signal: AbortSignal, work: (stage: Stage) => Promise<void>) => Promise<void>;
-  /**
-   * Set in an environment from `withAnother`, and in a resumed run. It keeps ids distinct from those of the others that
-   * run the same scenario.
-   */
+  /** A prefix that keeps ids distinct between parallel environments, and between a resumed run and earlier ones. */
   readonly idPrefix?: string;
-  /** Where journeys save their progress, and find that of earlier runs. Only `run` has it. */
+  /** The file in which journeys save their progress, and read that of earlier runs. Only the command `run` has one. */
   readonly progressLog?: ProgressLog | undefined;
 }
 

@@ -1,8 +1,8 @@
-/** Keeps the queries that a process sends before its first request, because a job that runs at the start is among them. */
+/** Keeps the queries that a process sends before its first request, because they reveal jobs that run at startup. */
 
 import type { Statement } from "./statement.ts";
 
-/** A long migration sends more. The jobs come after it, so the oldest give way. */
+/** Only the latest statements are kept. A long migration may send more, but startup jobs come after it. */
 const STATEMENTS_MAX = 2_000;
 const QUERY = /^[( ]*(select|with|insert|update|delete|merge)\b/;
 
@@ -17,7 +17,7 @@ export class StartStatements {
     if (this.#all.size > STATEMENTS_MAX) this.#all.delete(oldest);
   }
 
-  /** Call this before the first request. */
+  /** Stops collecting statements. Call this before the first request. */
   end(): void {
     this.#isOver = true;
   }

@@ -12,7 +12,7 @@ import type { Statement } from "./statement.ts";
 export class StoreProxy implements AsyncDisposable {
   /** The observer of all statements. It is set only while a trace is being recorded. */
   tap: StatementTap | undefined;
-  /** Tells the sessions whose statements a trace leaves out for now. */
+  /** Tells whether a session's statements are currently left out of traces. */
   isUntraced: ((session: HeldSession) => boolean) | undefined;
   /** Set while a lost reply is being injected. The replies to a pipeline are then sent together. */
   joinsReplies = false;
@@ -83,7 +83,10 @@ export class StoreProxy implements AsyncDisposable {
     return this.#stores.has(store);
   }
 
-  /** Forwards the connections that begin during `work` as plain bytes. A migration may use any part of a protocol. */
+  /**
+   * Forwards connections that open during `work` without parsing them, because a migration may use any protocol
+   * feature.
+   */
   async withoutReading(work: () => Promise<void>): Promise<void> {
     this.#isReading = false;
     try {

@@ -29,7 +29,7 @@ import { withoutHiddenMarks } from "./text/file-text.ts";
 import { decodedText } from "./text/text-encoding.ts";
 import { YamlSource } from "./text/yaml-source.ts";
 
-/** Means `runs again`, and that a run does not ask about it. */
+/** The snapshot value that means `runs again`, and that stops runs from asking about the route. */
 export const ACCEPTED = "accepted";
 const WORDS = [...ROUTE_ANSWERS, ...REPEAT_EFFECTS.map(repeatInWords), ACCEPTED, ...SCOPED_EXAMPLES];
 const LOGS_KEY = /^\s*logs\s*$/i;
@@ -102,7 +102,7 @@ export function parseSnapshot(text: string): Snapshot {
   return snapshot;
 }
 
-/** Returns the problem, if any. */
+/** Adds one top-level part of the file to the snapshot. Returns an error message if that part is invalid. */
 function addPart(snapshot: Snapshot, key: string, value: unknown): string | undefined {
   if (LOGS_KEY.test(key)) return addLogs(snapshot, value);
   if (NOT_REPLAYED_KEY.test(key)) return addNotReplayed(snapshot, value);

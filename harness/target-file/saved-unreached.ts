@@ -11,7 +11,7 @@ const ABOUT =
   "# No test sends these writing routes. Any other such route raises a question, until you add its line here.";
 const ROUTE = /^[a-z]+\s+\//i;
 
-/** Returns an error message if the part is invalid. */
+/** Parses the part `unreached` of a snapshot. Returns an error message if it is invalid. */
 export function readUnreached(value: unknown): SavedUnreached | string {
   const { from: given, ...lines } = isMap(value) ? value : { from: undefined };
   const from = ROUTE_ORIGINS.find((one) => one === given);
@@ -23,7 +23,9 @@ export function readUnreached(value: unknown): SavedUnreached | string {
     : { from, routes: Object.keys(lines) };
 }
 
-/** Lists the unreached routes, apart from new ones and those with an answer. It edits only the lines that change. */
+/**
+ * Writes the unreached routes into a snapshot, except for new and answered ones. It edits only the lines that change.
+ */
 export function withUnreached(old: string, { from, unreached }: RouteList): string {
   const text = withoutHiddenMarks(old).replaceAll("\r\n", "\n");
   const { contents } = parseDocument(text);

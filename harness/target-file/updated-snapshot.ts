@@ -22,7 +22,7 @@ export interface SeenRoute {
   readonly effects: readonly RepeatEffect[];
   /** A YAML comment to append if the route is added to the snapshot file. */
   readonly remark?: string | undefined;
-  /** Writes `accepted` in place of `runs again`. */
+  /** Whether to write `accepted` instead of `runs again`. */
   readonly isAccepted?: boolean;
 }
 

@@ -39,9 +39,9 @@ export interface Part {
   help(route: JourneyRoute): Promise<boolean>;
 }
 
-/** What the openings of all routes share. */
+/** The state that all routes share while they play their openings, which are their likeliest trials. */
 export interface Opening {
-  /** For each contested column: the pair of requests that races on it first. */
+  /** For each column that several requests change: the pair of requests that races on it first. */
   readonly pairsByColumn: Map<string, string>;
 }
 

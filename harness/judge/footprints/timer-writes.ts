@@ -1,6 +1,6 @@
 /**
- * Tells a timer from a request log. On a slow machine, a timer can write during each retried sample and each GET, so
- * that an effect at the same place looks like a log. But only a log also grows with the replays of the whole run.
+ * Distinguishes a timer from a request log. On a slow machine, a timer may write during every sampled request, so that
+ * its table looks like a log. But only a real log also grows with each replay of the whole run.
  */
 import { LOGGED_REPLAYS_MAX, LOGGED_SHARE } from "../../model/run/tolerances.ts";
 import { type Write, writeOf } from "../../model/run/writes.ts";
@@ -8,7 +8,7 @@ import type { Measure } from "./measures.ts";
 import { isNear } from "./standard.ts";
 import type { Environment } from "./windows.ts";
 
-/** Whether the run made too few changes for a write of every request. `measures` has one place, by operation name. */
+/** Whether a place changed too seldom to be written by every request. `measures` has that place for each operation. */
 export function isSkippedByReplays(measures: ReadonlyMap<string, Measure>, all: readonly Environment[]): boolean {
   const required = new Map([...measures].filter(([, one]) => !one.isOptional));
   const [site] = required.values();
@@ -29,7 +29,10 @@ export function isSkippedByReplays(measures: ReadonlyMap<string, Measure>, all: 
   return actual < expected;
 }
 
-/** A log may write several requests in one transaction. A change of a sum by another step belongs to no request. */
+/**
+ * Estimates how many requests caused a write. A log may batch several, and a sum's change by another amount counts
+ * none.
+ */
 function requestsBehind({ kind, net, deleted = 0, commits }: Write, { unit }: Measure): number {
   if (unit === null) return commits;
   if (kind !== "sum") return Math.max(commits, (net + deleted) / unit);

@@ -30,7 +30,7 @@ interface Options {
   readonly traits?: readonly Trait[];
   readonly isPerAttempt?: boolean;
   readonly isByOthers?: boolean;
-  /** A timer adds this amount during each retried sample and each GET, and the first attempts get their responses. */
+  /** The amount that a timer adds during each retried sample and each GET. */
   readonly timer?: number;
   readonly rules?: Partial<TableRules>;
   readonly isRefused?: boolean;

@@ -1,11 +1,13 @@
-/** Says at which rate the sums of a journey load went wrong. They can be read only while no user is active. */
+/**
+ * Says at which request rate the sums of a journey load first went wrong. They are read only while no user is active.
+ */
 import { rateText } from "../report/load-words.ts";
 
-/** The names of the sums that were wrong after one rate of a search. */
+/** The sums that were wrong after a rate search had tried one rate. */
 export interface RateReading {
   readonly rate: number;
   readonly wrong: readonly string[];
-  /** Those of them that would have failed a load of this length for lost updates. */
+  /** The wrong sums whose error is large enough to fail a load for lost updates. */
   readonly overwritten?: readonly string[];
 }
 
@@ -14,7 +16,7 @@ interface Onset {
   readonly text: string;
 }
 
-/** `names` are the wrong sums, without those of background jobs. Only a search has `readings`. */
+/** Describes when the wrong sums `names` first went wrong. `readings` exist only if the load was a rate search. */
 export function onsetOf(names: readonly string[], readings: readonly RateReading[] | undefined): Onset {
   if (names.length === 0) return { text: "A job changes these sums, so the rate at which that began is unknown" };
   if (readings === undefined) return { text: "A load without a given rate looks for the rate at which that begins" };
@@ -32,7 +34,9 @@ export function onsetOf(names: readonly string[], readings: readonly RateReading
   return { rate: first.rate, text: `It began at ${rateText(first.rate)} journeys/s, ${before}` };
 }
 
-/** The sums that had lost only some updates when they were first wrong. A timer that sweeps a sum takes most at once. */
+/**
+ * Lists the sums that had lost only some updates when they first went wrong. A timer would take most of a sum at once.
+ */
 export function overwrittenEarly(readings: readonly RateReading[] = []): readonly string[] {
   return readings.flatMap(({ overwritten = [] }, at) =>
     overwritten.filter((name) => readings.findIndex(({ wrong }) => wrong.includes(name)) === at),

@@ -95,7 +95,7 @@ test("a sum that is wrong beside right row counts has lost updates, also if requ
   expect(lostUpdates(oneWay, { stock: -204 })).toEqual([]);
   expect(lostUpdates(bothWays, { stock: -204, orders: 102 })).toEqual([]);
   expect(lostUpdates({ ...bothWays, hasFaults: true }, { stock: -204 })).toEqual([]);
-  // So many could be the work of a timer, unless a lower rate has lost a few.
+  // A timer could explain so many lost updates, unless a lower rate has already lost a few.
   expect(sumFindings(bothWays, grown({ stock: 0 }))[0]?.excuse?.text).toContain("Races may have lost most updates");
   const early = { overwrittenEarly: ["stock"] };
   const cases = [bothWays, { ...bothWays, ...early }, { ...oneWay, ...early }];

@@ -26,7 +26,7 @@ export interface SumFinding {
   readonly site: Site;
   /** Undefined if requests move the sum in both directions, so that a duplicate cannot be told from a loss. */
   readonly harm: Harm | undefined;
-  /** The amount is wrong although its requests have made the right rows, which points to lost updates. */
+  /** True if the amount is wrong although the requests made the right rows, which suggests lost updates. */
   readonly isOverwritten?: true;
   /** The minimum number of affected requests. */
   readonly count: number;
@@ -50,7 +50,7 @@ export function sumFindings(counted: Counted, grown: Sums): readonly SumFinding[
   }));
 }
 
-/** A request that ran twice, or not at all, would also show in a count of rows. A fault could split the two. */
+/** Whether a wrong sum suggests lost updates: no fault was injected, and the requests' row counts are right. */
 function hasLostUpdates({ site, harm, steps }: SumFinding, all: readonly SumFinding[], counted: Counted): boolean {
   if (site.kind !== "amount" || harm === "twice" || steps.length === 0 || counted.hasFaults) return false;
   const addsRow = ({ unit }: JourneyStep): boolean =>
@@ -134,7 +134,7 @@ function excuseOf(
   const users = journeys.reduce((sum, one) => sum + books.finished(one), 0);
   const isUnexplained = (one: SumFinding): boolean => one.count > books.sum("repeats", own) + failed;
   const isPurged = all.some((one) => one.site.name === site.place && one.harm === "lost" && isUnexplained(one));
-  // In an overload, two routes that move a sum both ways can overwrite most updates.
+  // Under overload, two routes that raise and lower one sum can overwrite most of each other's updates.
   const isRace = harm === undefined && counted.overwrittenEarly?.includes(site.name);
   const cause = hasLostUpdates(finding, all, counted)
     ? "Races may have lost most updates, which a lower rate would show. Or a timer changes the sum"

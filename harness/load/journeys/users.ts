@@ -23,7 +23,7 @@ import { type Answer, answerText, polled, statusOf, User } from "./user.ts";
 const TRIES = 6;
 /** Statuses that may only mean that the key's first request is still in progress. */
 const BUSY = [409, 423, 425];
-/** The responses to a lost session. A page redirects to its login form. */
+/** The statuses that indicate a lost session. A web page redirects to its login form. */
 const SIGNED_OUT = [302, 303, 401, 403];
 /** Limits for the final retries. They skip older keys, which the service may have forgotten. */
 const LAST_RETRIES = { count: 1_000, ageMicros: 180_000_000, withinMicros: 15_000_000 };

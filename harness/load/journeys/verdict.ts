@@ -32,7 +32,7 @@ export interface Counts extends Pick<Counted, "overwrittenEarly"> {
 
 export interface Ended extends Counts {
   readonly leftMs: () => number;
-  /** Absent unless the load was a search. */
+  /** The wrong sums after each rate. It is absent unless the load was a rate search. */
   readonly readings?: readonly RateReading[] | undefined;
   /** The sums that were too high before the overload step of a search. Undefined if they were not read then. */
   readonly earlier?: readonly SumFinding[] | undefined;
@@ -54,7 +54,9 @@ export async function surplusSoFar(ready: ReadyJourneys, counts: Counts): Promis
   return isQuiet ? found.filter(({ harm, excuse }) => harm === "twice" && !excuse) : undefined;
 }
 
-/** As `surplusSoFar`, for the names of all wrong sums. It waits only if a sum is wrong that is not among `known`. */
+/**
+ * Returns the names of all sums that are wrong so far. It waits for them to settle only if one is not among `known`.
+ */
 export async function wrongSoFar(
   ready: ReadyJourneys,
   counts: Counts,

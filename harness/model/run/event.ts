@@ -454,9 +454,9 @@ export type Event =
   | { readonly type: "written"; readonly at: Micros; readonly stage: StageName; readonly reading: TableReading }
   /** Only in a shard. The latest event of each journey is the valid one. */
   | { readonly type: "dealt"; readonly at: Micros; readonly deal: RouteDeal }
-  /** With `--since`. A later event of a journey replaces the earlier one. */
+  /** The routes that `--since` has selected. A later event for the same journey replaces an earlier one. */
   | ({ readonly type: "selected"; readonly at: Micros } & JourneySelection)
-  /** Follows the recording of the last journey. A later event replaces the earlier one. */
+  /** The service's routes, written after the last journey is recorded. A later event replaces an earlier one. */
   | { readonly type: "routes"; readonly at: Micros; readonly list: RouteList }
   /** The latest `spent` event is the valid one, even if it follows the end of the run. */
   | { readonly type: "spent"; readonly at: Micros; readonly spending: Spending }

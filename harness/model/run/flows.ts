@@ -2,39 +2,39 @@
 
 import type { StoredEdit } from "./rivals.ts";
 
-/** Who sends the second flow. It names requests of the recording, so it works on each new recording too. */
+/** The customer who sends the second flow. It refers to requests by name, so it also works on a new recording. */
 export interface SecondCustomer {
-  /** The requests before the flow that it sends again, such as a sign-up, or the creation of its own invoice. */
+  /** The earlier requests that this customer repeats, such as a sign-up, or the creation of an invoice. */
   readonly setup: readonly string[];
-  /** What it renews besides its keys and ids: nothing, what names a person, or also each other stored text. */
+  /** Which values are replaced besides keys and ids: none, those that identify a person, or all stored texts. */
   readonly renews: "nothing" | "person" | "texts";
-  /** The request whose credentials it uses. */
+  /** The request whose credentials this customer uses. */
   readonly customerOf?: string;
 }
 
 export interface FlowPlan {
   readonly steps: readonly string[];
   readonly second: SecondCustomer;
-  /** So many steps of the first flow come before the whole second flow. */
+  /** How many steps of the first flow run before the whole second flow. */
   readonly split: number;
   readonly edit?: StoredEdit;
 }
 
-/** What two interleaved flows have done, compared with both in turn. */
+/** The result of two interleaved flows, compared with running them one after the other. */
 export interface FlowEnd {
-  /** How many flows have booked what they book alone. */
+  /** How many of the two flows had their full effect, when interleaved and when run one after the other. */
   readonly booked: { readonly interleaved: number; readonly inTurn: number };
-  /** The columns in which both have stored one value, and two in turn. */
+  /** The columns in which the interleaved flows stored the same value, while sequential flows store different ones. */
   readonly doubled: readonly string[];
-  /** What may be wrong, although no name of a column says so. It allows neither a failure nor a tick. */
+  /** A possible defect that no column name confirms. It prevents a tick, but causes no failure. */
   readonly doubt?: string;
-  /** The route that has refused one of the flows after its booking. */
+  /** The route that refused one of the flows after that flow had already taken effect. */
   readonly refusedLaterBy?: string;
-  /** The route of the early step. */
+  /** The route of the flow's early step, which reads what the last step writes. */
   readonly early: string;
 }
 
-/** Describes what is wrong. Undefined if the flows have ended rightly. */
+/** Describes what is wrong with two interleaved flows. Returns undefined if they ended correctly. */
 export function breachOfFlows({ booked, doubled, refusedLaterBy, early }: FlowEnd): string | undefined {
   if (refusedLaterBy !== undefined) return undefined;
   if (booked.interleaved > booked.inTurn) return `two customers both book after ${early}, where only one can in turn`;

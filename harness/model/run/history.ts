@@ -246,9 +246,9 @@ export interface RunHistory {
   readonly scripts?: readonly ScriptTry[];
   /** How a shard has divided the routes of each journey. Absent without shards, and in older histories. */
   readonly deals?: readonly RouteDeal[];
-  /** Only with `--since`. */
+  /** The routes that `--since` has selected in each journey. It is absent without that option. */
   readonly selections?: readonly JourneySelection[];
-  /** Only for a whole run of journeys. */
+  /** The service's writing routes. It is present only if the run covers all routes of its journeys. */
   readonly routeList?: RouteList | undefined;
   readonly durationMs: number;
   readonly attempts: number;

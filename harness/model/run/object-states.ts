@@ -43,7 +43,7 @@ export interface ObjectStates {
   readonly bound?: string | undefined;
   /** The journey has a snapshot, but that has no line of this object. */
   readonly isUnsaved?: true | undefined;
-  /** A step books, adds a row, or sends a message, although it has no effect in the snapshot. */
+  /** True if a step now moves an amount, adds a row, or sends a message, although it has no effect in the snapshot. */
   readonly hasLostGuard?: true | undefined;
   /** The lines of the snapshot that the search could not reach, or could check only in part. */
   readonly unchecked?: readonly string[] | undefined;

@@ -6,11 +6,11 @@ export interface RowAt {
   readonly nth: number;
 }
 
-/** Stored numbers and rows that Idemproof writes itself, so that a limit has room for one request. */
+/** Stored numbers and rows that Idemproof writes itself, so that only one more request fits within a limit. */
 export interface StoredEdit {
-  /** By how many steps each dial is turned, such as `falling products.stock` or `rows of seats`. */
+  /** By how many steps each number is changed, keyed by an id such as `falling products.stock` or `rows of seats`. */
   readonly positions: Readonly<Record<string, number>>;
-  /** The result, such as `with products.stock set to 2`. */
+  /** Describes the edit for the report, such as `with products.stock set to 2`. */
   readonly words: string;
 }
 
@@ -36,7 +36,7 @@ export interface RivalSetup {
   readonly amount?: { readonly field: string; readonly from: number; readonly to: number };
   /** If no amount reaches the limit, this is written to the stores before the race. */
   readonly edit?: StoredEdit;
-  /** Plans of 0.10.0 have this number of a row of the anchor in place of `edit`. */
+  /** Plans of 0.10.0 have this single edited cell instead of `edit`. */
   readonly cell?: RowAt & { readonly column: string; readonly value: number };
   /** The race needs new aliases for its tokens or ids in each play, because the service caches by them. */
   readonly aliases?: "customers" | "objects";
@@ -51,11 +51,12 @@ export interface PairResult {
   /** The route of the other request. */
   readonly route: string;
   /**
+   * The result of a pair of requests:
    * - `open`: this route has not finished the pair.
-   * - `apart`: plays have shown that one is never ready while the other is.
+   * - `apart`: plays have shown that the two requests are never valid at the same time.
    * - `commutes`: both only add to a number.
    * - `one-look`: one reads in a single statement what the other commits in one step.
-   * - `unbuilt`: the rival could not be made ready.
+   * - `unbuilt`: the rival could not be set up.
    */
   readonly result: "open" | "raced" | "apart" | "commutes" | "one-look" | "unbuilt";
   readonly reason?: string;

@@ -83,7 +83,7 @@ export interface RouteFacts {
   readonly isAccepted?: true;
   /** The setting `differentRequest` for this route, or `open`. Absent in older histories, which are judged as `runs`. */
   readonly differentRequest?: "open" | "runs" | "refused" | "ignored";
-  /** What `answer` says beyond `once`. */
+  /** The scope of the answer `once`, as in `once per :id`. */
   readonly scope?: Scope;
   /**
    * What sending the request twice does, if it was tested.
@@ -126,7 +126,7 @@ export interface RouteFacts {
   /** The results of the contract checks. Set only for the route's first request with an idempotency key. */
   readonly key?: RouteKey;
   readonly keyLife?: KeyLife;
-  /** Notes about behaviour that was played, and that is allowed. */
+  /** Notes about behaviour that was observed, and that is allowed. */
   readonly remarks?: readonly string[];
   /** The fields that make up the result of the request, the id of its main object first. Absent in older histories. */
   readonly results?: readonly ResultField[];
@@ -144,7 +144,7 @@ export interface RouteFacts {
   readonly pairs?: readonly PairResult[];
   /** The objects on which the request acts. Each of their routes has a copy, in which only its own steps are `failed` or `asked`. */
   readonly objects?: readonly ObjectStates[];
-  /** What the search had found when the run ended. It is only drawn, and no snapshot gets it. */
+  /** The states that an unfinished search had found. The report draws them, but they are not saved in the snapshot. */
   readonly unfinishedObjects?: readonly ObjectStates[];
   /** The journey's snapshot file, if any, and the tables that it lists as logs. Earlier releases wrote no `logs`. */
   readonly snapshot?: { readonly name: string; readonly logs?: readonly string[] };
@@ -251,7 +251,7 @@ export interface TrialEnd {
   readonly afterRefusal?: readonly StateChange[];
   /** The service was still waiting for a slow provider when the trial released the response. */
   readonly hasOutwaitedProvider?: true;
-  /** Even the longest pause ended before the competitor had finished, or was shown to wait for the paused request. */
+  /** True if even the longest pause ended before the competing request had finished, or was seen to wait. */
   readonly hasSlowRival?: true;
   /** The changes before the final retry. Set only if that retry changed more than an ordinary retry does. */
   readonly beforeRepeat?: readonly StateChange[];
@@ -301,7 +301,7 @@ export interface TrialEnd {
   readonly expects?: readonly (readonly string[])[];
   /** Copied from the plan: judges the trial in place of a baseline. */
   readonly bound?: EffectBound;
-  /** For two interleaved flows: judges the trial in place of its bound. */
+  /** The result of two interleaved flows. If it is set, the judge uses it instead of the trial's bound. */
   readonly flows?: FlowEnd;
   /** For a trial with a bound: the service has made more lookups at providers than in its baseline. */
   readonly hasLookedUp?: true;

@@ -18,7 +18,7 @@ export interface RouteJudge {
   sideTablesOf(group: RouteGroup): readonly string[];
   /** The change that a duplicate makes again, if the report will ask the user whether that is intended. */
   questionedChange(group: RouteGroup): StateChange | undefined;
-  /** Whether that repeat is a likely defect, because the first request has marked a row. */
+  /** Whether the route's repeat is a likely defect, because it ignores a status that the first request has set. */
   ignoresMark(group: RouteGroup): boolean;
   /** The calls and the booked amounts among these changes, the most harmful first. */
   bookingsIn(group: RouteGroup, changes: readonly StateChange[]): readonly EffectPattern[];

@@ -10,24 +10,26 @@ import type { CellGap } from "./scorecard.ts";
 
 /** What a route has recorded since its previous milestone. */
 export interface Milestone {
-  /** The title of its phase. Absent for the search for a late write. */
+  /** The title of the milestone's phase. It is absent for the search for a late write. */
   readonly phase?: string | undefined;
-  /** The id of the part of that phase, if it belongs to one. */
+  /** The id of the part of the phase to which the milestone belongs, if any. */
   readonly part?: string | undefined;
-  /** The id of the candidate or the part that it finishes, or the title of the phase. */
+  /** What the milestone finishes: the id of a candidate or a part, or the title of a phase. */
   readonly finishes?: string | undefined;
-  /** What the phase needs to know about the finished candidate. */
+  /** The saved result of the finished candidate, which its phase needs in a resumed run. */
   readonly result?: unknown;
-  /** The parts of the finished phase. Other environments may have played some. */
+  /**
+   * The parts that must also be saved before this phase counts as finished. Other environments may have played some.
+   */
   readonly needs?: readonly string[];
-  /** A confirmed failure stays, even if its candidate was not finished. */
+  /** True for a confirmed failure, which is kept even if its candidate was not finished. */
   readonly isFailure?: true;
   readonly trials: readonly RouteTrial[];
   readonly gaps: readonly CellGap[];
   readonly pairs: readonly PairResult[];
 }
 
-/** The checks of a route's key. Their evidence is in the attempts that each judged scenario has sent in its time. */
+/** The saved checks of a route's idempotency key. Their evidence is the attempts within each scenario's time span. */
 export interface SavedKeyChecks {
   readonly route: string;
   readonly key: RouteKey;
@@ -35,7 +37,7 @@ export interface SavedKeyChecks {
   readonly skipped: readonly (readonly [KeySituation, string])[];
 }
 
-/** What the phases of a route have learned for later ones. */
+/** What the finished phases of a route have learned, and later phases need. */
 export interface RouteLessons {
   readonly stops: readonly number[];
   readonly wrongStops: readonly number[];
@@ -47,19 +49,19 @@ export interface RouteLessons {
   readonly keyChecks?: SavedKeyChecks | undefined;
 }
 
-/** Adds to what one environment has recorded about a route. */
+/** An entry of the progress file. It extends what one environment has recorded about a route. */
 export interface RouteEntry {
   readonly type: "route";
   readonly name: string;
-  /** Tells the records of one run apart. */
+  /** The number of the record that this entry extends. It is unique within one run. */
   readonly record: number;
-  /** Equal if the clean plays of two recordings agree. */
+  /** A key that is equal for two recordings if their clean plays agree. */
   readonly behaviour: string;
-  /** This field and the next have only what differs from the record's previous entry. */
+  /** The route's data. This field and the next one contain only what has changed since the record's previous entry. */
   readonly group: Partial<RouteGroup>;
   readonly facts: Partial<RouteFacts>;
   readonly newBaselines: readonly RouteTrial[];
-  /** The positions of the baselines that the run has discarded, among all that the record has saved. */
+  /** The indexes of the saved baselines that the run has since discarded. */
   readonly discarded: readonly number[];
   readonly milestones: readonly Milestone[];
   readonly lessons: RouteLessons;
@@ -83,7 +85,7 @@ export interface EarlierRecord {
 export interface EarlierRoute {
   readonly name: string;
   readonly journey: string;
-  /** The oldest first. */
+  /** The route's records from earlier runs, oldest first. */
   readonly records: readonly EarlierRecord[];
   readonly lessons: RouteLessons;
 }
@@ -91,9 +93,11 @@ export interface EarlierRoute {
 export interface EarlierRuns {
   readonly count: number;
   readonly routes: readonly EarlierRoute[];
-  /** The requests and faults of their trials. */
+  /** The requests and faults of the trials in those runs. */
   readonly events: readonly Event[];
-  /** The clock and the numbers of attempts go on from here, so that one history can hold all runs. */
+  /**
+   * The time of the last saved event. The resumed run's clock continues from here, so one history can hold all runs.
+   */
   readonly lastAt: Micros;
   readonly lastAttempt: number;
   /** With `--since`: the ids of the new calls that have run. */
@@ -102,7 +106,7 @@ export interface EarlierRuns {
 
 export interface ProgressLog {
   readonly earlier: EarlierRuns;
-  /** Returns once the operating system has the entries. */
+  /** Appends entries to the progress file. It returns once they are handed to the operating system. */
   append(entries: readonly ProgressEntry[]): void;
 }
 
@@ -110,6 +114,6 @@ export interface Resumption {
   /** The command that continues this run. Absent for a target without a file. */
   readonly command: string | undefined;
   readonly notes: readonly string[];
-  /** Each call discards what an earlier try of this run has saved. */
+  /** Opens the progress file. Each call discards what an earlier attempt of this same run has saved. */
   open(): ProgressLog;
 }

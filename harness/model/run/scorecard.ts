@@ -44,7 +44,7 @@ export interface ScoreCell {
   /** Why the cell did not pass, or what its pass leaves out. The text omits the route, so that equal reasons share a footnote. */
   readonly reason?: string | undefined;
   readonly trials: CellTrial[];
-  /** What the mark rests on. Absent for `operations`, and in older reports. */
+  /** The candidates from which the cell's mark is derived. Absent for `operations`, and in older reports. */
   readonly candidates?: Candidate[] | undefined;
   /** If the run ended early: about how many trials its list still has. */
   readonly trialsLeft?: number | undefined;
@@ -56,10 +56,11 @@ export interface ScoreCell {
 export interface CellGap {
   readonly situation: SituationId;
   /**
-   * - `implied`, `impossible`: a rule settles the candidate.
-   * - `listed`: it is open, unless a trial or another entry has its id.
-   * - `limit`: it is open, and the run can still pass. Older histories call some of these `partial`.
-   * - `undecided`: it is open, and the run cannot pass.
+   * The state of the candidate:
+   * - `implied`, `impossible`: a rule makes its trial unnecessary.
+   * - `listed`: it is untested, unless a trial or another entry has its id.
+   * - `limit`: it is untested, and the run can still pass. Older histories call some of these `partial`.
+   * - `undecided`: it is untested, and the run cannot pass.
    */
   readonly kind: "implied" | "impossible" | "listed" | "partial" | "limit" | "undecided";
   readonly reason: string;
@@ -91,7 +92,7 @@ export function markOf(candidates: readonly Candidate[]): Pick<ScoreCell, "state
   return impossible ? { state: "impossible", reason: impossible.reason } : { state: "undecided", reason: NO_TRIAL };
 }
 
-/** Adds candidates to a cell, and makes its mark anew. Of several entries with one id, the worst one stays. */
+/** Adds candidates to a cell, and recomputes its mark. Of several entries with one id, the worst one is kept. */
 export function withCandidates(cell: Omit<ScoreCell, "state">, more: readonly Candidate[]): ScoreCell {
   const { reason: _, candidates: own = [], ...rest } = cell;
   const ranksOf = ({ state, blocksPass, rank = 0 }: Candidate) => [
@@ -106,7 +107,9 @@ export function withCandidates(cell: Omit<ScoreCell, "state">, more: readonly Ca
   return { ...rest, ...markOf(candidates), candidates };
 }
 
-/** What a whole cell, or the result of a trial, counts as. The cells of `operations` have no candidates of their own. */
+/**
+ * Maps the state of a cell or a trial to that of a candidate. It is needed for `operations`, which have no candidates.
+ */
 export const AS_CANDIDATE = {
   fail: { state: "failed" },
   undecided: { state: "open", blocksPass: true },

@@ -55,7 +55,7 @@ export interface StoreState {
   readonly tables: ReadonlyMap<string, TableState>;
   /** The next value of each sequence or automatic id. */
   readonly counters: ReadonlyMap<string, bigint>;
-  /** For each counter that issues primary keys, and may count into the millions: its table. */
+  /** Maps each id counter to its table, for counters that issue primary keys and can hold values in the millions. */
   readonly idTables?: ReadonlyMap<string, string>;
   /** The most urgent state among the queued jobs. Absent if the store has no known kind of queue. */
   readonly jobs?: JobState;

@@ -376,7 +376,7 @@ export const FIT_ATTEMPTS_MAX = 100_000;
 
 // Request logs
 
-/** A request log is expected to show this many replays of one operation. A counter may lose updates in a larger burst. */
+/** How many replays of one operation a request log must show at most. A counter may lose updates in a larger burst. */
 export const LOGGED_REPLAYS_MAX = 2;
-/** A request log must show this share of those replays, because a fault may lose some entries. */
+/** The fraction of replays that a request log must show. It is below 1, because a fault may lose entries. */
 export const LOGGED_SHARE = 0.5;

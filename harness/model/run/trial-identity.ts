@@ -48,7 +48,7 @@ export function raceWith(partner: string): TrialIdentity {
   return { family: "pair-race", name: `a race with ${partner}`, partner };
 }
 
-/** The other route in the name of a `pair-race`. */
+/** Extracts the other route from the name of a `pair-race` trial. */
 export function partnerIn(name: string): string {
   return name.slice(raceWith("").name.length);
 }

@@ -205,7 +205,7 @@ export interface AfterRequest {
 export interface AfterRepeats {
   readonly repeats: number;
   readonly raised?: RaisedAmount;
-  /** Takes the place of the earlier requests, if the limit is too far away for them. */
+  /** An edit of the stores that replaces the earlier requests, if too many would be needed to reach the limit. */
   readonly edit?: StoredEdit;
   /** The number of objects to create, one for each request. `raised` then applies to the request that creates them. */
   readonly objects?: number;

@@ -4,7 +4,7 @@ const SCHEDULE = /beat_?schedule/i;
 const COMMENT = /^\s*#.*$/gm;
 const ENTRY = /["']task["']\s*:\s*["']((?:\w+\.)*\w+)["']/g;
 
-/** Their names, which are usually a module and a function, such as `shop.tasks.expire_orders`. */
+/** Returns the names of the scheduled tasks, such as `shop.tasks.expire_orders`. */
 export function beatTasksIn(source: string): readonly string[] {
   const from = source.search(SCHEDULE);
   return from < 0

@@ -1,4 +1,4 @@
-/** Recognises a card's number in a field whose name alone proves nothing. */
+/** Recognises a payment card number by its digits, for fields whose name does not reveal it. */
 import { snakeCased } from "./secret-names.ts";
 
 const NUMBER_FIELD = /(^|_)(number|num|no|nr|pan|card|cc)$/;

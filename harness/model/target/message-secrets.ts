@@ -211,8 +211,8 @@ function inJson(document: unknown, search: Search): readonly string[] {
 }
 
 /**
- * Whether only the whole path names a secret, as `card.number` does. A value without a digit does not count, because
- * `email.code` may be an error's code.
+ * Whether a field is a secret because of its whole path, as `card.number` is. A value without a digit does not count,
+ * because `email.code` may be an error code.
  */
 function isSecretByPath(parents: readonly string[], name: string, value: string): boolean {
   if (!/\d/.test(value) || LABEL.test(snakeCased(name))) return false;

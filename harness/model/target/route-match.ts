@@ -2,13 +2,16 @@
 import { orElse } from "../../core/or-else.ts";
 import type { ServiceRoute } from "./service-routes.ts";
 
-/** `exact`: the whole path. `prefixed`: the route may lack a prefix, if it has a fixed word. `any`: also if it has none. */
+/**
+ * How closely a route must match. `exact`: the whole path. `prefixed`: the request may have an extra prefix, if the
+ * route has a literal segment. `any`: it may have one in any case.
+ */
 export type Fit = "exact" | "prefixed" | "any";
 
-/** Beats all words of a partial match. */
+/** The score for matching the whole path. It is higher than any score of a partial match. */
 const WHOLE = 10_000;
 
-/** Returns a function that finds the routes that fit best. A fixed word beats a parameter, and that beats a `*`. */
+/** Returns a function that finds the best matching routes. A literal segment beats a parameter, which beats a `*`. */
 export function routeFinder(routes: readonly ServiceRoute[]): (request: string, fit: Fit) => readonly ServiceRoute[] {
   const matchers = routes.map((one) => namesOf(one).map((name) => matcherOf(name, one)));
   return (request, fit) => {
@@ -49,14 +52,14 @@ function patternOf(segment: string): string {
   return segment === "*" || segment.endsWith("?") ? `(?:/${text})?` : `/${text}`;
 }
 
-/** Equal for two names of one route. A parameter may have any name. */
+/** Returns a key that is equal for two routes if they differ only in the names of their parameters. */
 export function shapeOf(route: string): string {
   const [method, path = ""] = route.trim().split(/\s+/);
   const plain = path.replaceAll(/(?<=^|\W):\w+|\{\w+\}|<[\w:]+>/g, ":");
   return `${method} /${segmentsOf(plain).join("/")}`.toLowerCase();
 }
 
-/** Whether both are one route, apart from a prefix that one of them lacks. */
+/** Whether two names mean the same route, except that one has an extra prefix such as `/api`. */
 export function differInPrefix(one: string, other: string): boolean {
   const [[method, path = ""], [otherMethod, otherPath = ""]] = [shapeOf(one).split(" "), shapeOf(other).split(" ")];
   return method === otherMethod && (path.endsWith(otherPath) || otherPath.endsWith(path));

@@ -1,7 +1,9 @@
-/** Writes the paths of all routers in one form: `:name` is a parameter, `?` ends an optional segment, and `*` is any rest. */
+/**
+ * Normalises the paths of all routers: `:name` is a parameter, `?` marks an optional segment, and `*` matches the rest.
+ */
 
 const IN_BRACES = String.raw`(?:[^{}]|\{[^{}]*\})*`;
-/** As in `:id(\d+)` and `:id{[0-9]+}`. */
+/** Matches a parameter with a pattern, as in `:id(\d+)` and `:id{[0-9]+}`. */
 const CONSTRAINED = new RegExp(String.raw`(?<!\{\w+)(:\w+)(?:\((?:[^()]|\([^()]*\))*\)|\{(?![/.])${IN_BRACES}\})`, "g");
 const PARAMETER = new RegExp(String.raw`<(?:[^<>]*:)?(\w+)>|\{(\w[\w.-]*)(?::${IN_BRACES})?\}`, "g");
 const REST = /<path:\w+>|\{\w+(?::path|\.\.\.)\}|\{\*\w*\}/g;

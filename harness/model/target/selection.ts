@@ -30,20 +30,20 @@ export type Selection = z.output<typeof selectionSchema>;
 export interface JourneySelection {
   readonly journey: string;
   readonly selection: Selection;
-  /** Present if the journey has ended without a route to test. It lists what keeps the run from passing. */
+  /** The reasons that keep the run from passing. It is present only if the journey ended without a route to test. */
   readonly withoutRoute?: readonly string[];
 }
 
-/** A span of a recording. A `request` ends with its response, and its `job` lasts until the next request. */
+/** A time span of a recording. A `request` window ends with the response, and its `job` window at the next request. */
 export interface CoverageWindow {
   readonly kind: "start" | "idle" | "request" | "job";
 }
 
 export interface RanFunction {
-  /** The source file, from the root of the repository. A bundler may give only the end of that path. */
+  /** The source file, relative to the repository's root. A bundler may give only the end of that path. */
   readonly file: string;
   readonly line: number;
-  /** Node.js gives a column, and Python gives a name. */
+  /** The function's column. Node.js reports a column, while Python reports a name. */
   readonly column?: number;
   readonly name?: string;
   readonly window: CoverageWindow;
@@ -65,30 +65,30 @@ export interface CoveredRequest {
   readonly method: string;
   readonly path: string;
   readonly windows: readonly CoverageWindow[];
-  /** The tables that it and its jobs use. `*` stands for any table. */
+  /** The tables that the request and its jobs use. `*` means any table. */
   readonly tables: readonly string[];
   readonly reads: readonly string[];
-  /** The places that it and its jobs change. */
+  /** The places that the request and its jobs change. */
   readonly writes: readonly string[];
-  /** A store changed after its response. */
+  /** Whether a store changed after the request's response. */
   readonly hasJob: boolean;
 }
 
 /** A statement or a call of a recording. */
 export interface SentStep {
-  /** The lines of the project that sent it, from the inside. */
+  /** The project's source lines that sent this step, innermost first. */
   readonly source: Source;
-  /** Such as `writes wallets`. Absent for a read, and for a write to a log. */
+  /** The step's effect, such as `writes wallets`. It is absent for a read, and for a write to a log. */
   readonly effect?: string | undefined;
 }
 
 export interface CoveredRecording {
   readonly requests: readonly CoveredRequest[];
-  /** Empty if the changes add no call. */
+  /** The statements and calls that the service sent. The list is empty if the changes add no call. */
   readonly sent: readonly SentStep[];
   readonly isLog: (table: string) => boolean;
   readonly tables: readonly string[];
-  /** Absent if the service runs without the hook. */
+  /** The functions that ran. It is absent if the service runs without the line hook. */
   readonly coverage: Coverage | undefined;
 }
 
@@ -98,19 +98,21 @@ export type SelectRoutes = (recording: CoveredRecording) => {
   readonly routes: ReadonlySet<string>;
 };
 
-/** The callee of a new call. Lines count from 1, and columns from 0. Its position in the list is its id. */
+/**
+ * The position of a new call's callee. Lines count from 1, and columns from 0. A call's index in the list is its id.
+ */
 export interface WatchedCall {
   readonly file: string;
   readonly from: readonly [line: number, column: number];
   readonly to: readonly [line: number, column: number];
-  /** The first characters. Without a source map, they show that a loader has not moved the call. */
+  /** The first characters of the call. Without a source map, they confirm that a loader has not moved it. */
   readonly start: string;
 }
 
-/** The ids of new calls. */
+/** What the hooks have reported about the new calls, by their ids. */
 export interface CallRuns {
   readonly ran: ReadonlySet<number>;
-  /** A hook has loaded these, and would report them. */
+  /** The calls that a hook has loaded, and would report if they ran. */
   readonly watched: ReadonlySet<number>;
 }
 
@@ -122,7 +124,7 @@ export interface NewCalls {
 
 export interface NewWrites {
   readonly ids: readonly number[];
-  /** The blocks that are still left, and the changed files in which no hook can tell. */
+  /** Returns the blocks that have still not run, and the changed files that no hook could watch. */
   leftAfter(
     runs: CallRuns,
     unreached: readonly ServiceRoute[],
@@ -140,7 +142,7 @@ export function joinedSelection(all: readonly Selection[]): Selection | undefine
   const changed = new Map(all.flatMap((one) => one.changed).map((one) => [one.route, one]));
   const unchanged = [...new Set(all.flatMap((one) => one.unchanged))].filter((route) => !changed.has(route));
   const unreached = first?.unreached.filter((text) => all.every((one) => one.unreached.includes(text))) ?? [];
-  // A trial of any shard may have run a block.
+  // Keep only the blocks that no shard has run.
   const unrunWrites = first?.unrunWrites?.filter(({ name }) =>
     all.every((one) => one.unrunWrites?.some((other) => other.name === name) ?? true),
   );

@@ -22,12 +22,12 @@ export interface SavedUnreached {
   readonly routes: readonly string[];
 }
 
-/** Such as `POST /orders/:id/pay`. A `*` stands for any number of segments. */
+/** A route of the service, such as `POST /orders/:id/pay`. A `*` matches any number of segments. */
 export interface ServiceRoute {
   readonly route: string;
-  /** Its other names, if its router is mounted more than once. */
+  /** The route's other names, if its router is mounted more than once. */
   readonly aliases?: readonly string[];
-  /** It accepts each method, so each request reaches it. Its name has `POST`. */
+  /** True if the route accepts every HTTP method. Its name then uses `POST`. */
   readonly isAnyMethod?: true;
   readonly code?: Line | undefined;
 }
@@ -36,7 +36,7 @@ export interface ServiceRoute {
 export interface DeclaredRoute {
   readonly route: string;
   readonly code: Line;
-  /** The subfolder with a Dockerfile that holds it. That may be another program, such as a separate UI. */
+  /** The route's subfolder, if that has its own Dockerfile. It may then be another program, such as a separate UI. */
   readonly program: string | undefined;
 }
 

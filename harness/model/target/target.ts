@@ -227,7 +227,7 @@ export interface Target {
   readonly otherRequests?: readonly string[];
   /** For journeys: the routes that the known failures name. They keep those names. */
   readonly knownRoutes?: readonly string[];
-  /** With `--since`. It has no `selectRoutes` if only documents and comments have changed. */
+  /** The route selection of `--since`. It has no `selectRoutes` if only documents and comments have changed. */
   readonly since?: Since;
   /** For journeys: reads the code of the service. */
   readonly sources?: () => readonly SourceText[];

@@ -17,13 +17,13 @@ export const unrunWriteSchema = z.strictObject({
 
 export type UnrunWrite = z.output<typeof unrunWriteSchema>;
 
-/** The line of the target file that accepts a block. */
+/** Returns the line that the user can add to the target file to accept an untested block. */
 export function acceptingLine({ name }: UnrunWrite): string {
   const key = `untestedCode.${name}`;
   return `${/: |:$| #|[^ -~]/.test(key) ? JSON.stringify(key) : key}: accepted`;
 }
 
-/** The name of a function or a file also accepts each block in it. */
+/** Whether one of the accepted names covers a block. The name of a function or a file covers every block in it. */
 export function accepts(names: readonly string[], name: string): boolean {
   return names.some((one) => `${name} > `.startsWith(`${one.trim()} > `));
 }

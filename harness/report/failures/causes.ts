@@ -89,7 +89,7 @@ export function nextToMinimise(judgement: Judgement): readonly Finding[] {
   return candidatesOf(causesOf(findingsOf(judgement, histories)));
 }
 
-/** The main violations of the failing causes that came beside much other traffic. */
+/** Returns the main violation of each failure that occurred while many other requests were in flight. */
 export function leadsInTraffic(judgement: Judgement): readonly Finding[] {
   const histories = new Map(judgement.history.scenarios.map((one) => [one.scenario.id, one]));
   const leads = causesOf(findingsOf(judgement, histories)).map(({ lead }) => lead);

@@ -9,7 +9,7 @@ import { findingsOf } from "../reporters/findings.ts";
 import { leadsInTraffic } from "./causes.ts";
 import { otherRequestsOf } from "./other-traffic.ts";
 
-/** A retry after the response runs again, while `others` requests are in flight. */
+/** Judges a run in which a retry takes effect again while `others` further requests are in flight. */
 function judged(others: number, passesAlone: boolean) {
   const names = Array.from({ length: others }, (_, at) => `other-${at}`);
   const sketch = new HistorySketch()

@@ -22,7 +22,7 @@ export function singleQuestions(warnings: readonly Warning[] = []): readonly War
   return warnings.filter(isQuestion).flatMap((one) => one.joins ?? one);
 }
 
-/** Why a repeat is a likely defect, and how to repair it. Empty for any other question. */
+/** Explains why a repeat is a likely defect, and how to repair it. The result is empty for any other question. */
 export function likelyFacts({ repeat }: Warning): readonly (readonly [label: string, text: string])[] {
   if (repeat?.likely === undefined) return [];
   const { sign, repair } = repeat.likely;
@@ -38,7 +38,7 @@ export function questionLines(question: Warning): readonly string[] {
   return linesWith(question, evidenceLines(question));
 }
 
-/** As `questionLines`, with the command that accepts plain repeats. A short report passes less `evidence`. */
+/** Like `questionLines`, plus the command that accepts plain repeats. A short report passes less `evidence`. */
 export function askedLines(report: Report, question: Warning, evidence = evidenceLines(question)): readonly string[] {
   const command = acceptCommand(report, question);
   return [...linesWith(question, evidence), ...(command ? [`  ${ACCEPT_LABEL}: ${command}`] : [])];

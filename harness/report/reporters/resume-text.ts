@@ -1,4 +1,4 @@
-/** Tells how to continue an unfinished run. Each format puts the command behind these words. */
+/** The words that tell how to resume an unfinished run. Each format prints the command after them. */
 import { counted } from "../../core/counted.ts";
 import type { Report } from "../report.ts";
 

@@ -8,7 +8,7 @@ const ORIGINS = {
   source: "an estimate from its source",
 };
 
-/** Unless `isWhole`, the count appears only beside unreached routes. */
+/** Describes the service's routes. Unless `isWhole` is set, it gives their count only if some are unreached. */
 export function routeListLines({ routeList }: Pick<Report, "routeList">, isWhole = false): readonly string[] {
   if (routeList === undefined) return [];
   const { from, count, unreached, gaps } = routeList;

@@ -94,7 +94,7 @@ export interface ShownRoutes {
 
 export function foldedRoutes(report: Report): ShownRoutes {
   const rows = routeRows(report);
-  // A new route keeps its row, because it has a question.
+  // Merge the unreached routes, except for new ones, which keep their own row because they have a question.
   const names = (report.routes ?? []).flatMap((one) => (one.isUnreached && one.result === "skip" ? one.route : []));
   if (names.length <= UNREACHED_ROWS_MAX) return { rows };
   return {

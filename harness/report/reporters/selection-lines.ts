@@ -7,7 +7,7 @@ type Selection = NonNullable<Report["since"]>;
 
 const NAMED_MAX = 3;
 
-/** Routes with the same reasons share a line. Unless `isWhole`, long lists end with a count. */
+/** Describes the selection. Routes with the same reasons share a line. Unless `isWhole`, long lists are shortened. */
 export function selectionLines({ since }: Pick<Report, "since">, isWhole = false): readonly string[] {
   if (since === undefined) return [];
   const { changed, unchanged, unreached, unwatched = [], unrunWrites = [] } = since;

@@ -88,7 +88,7 @@ function draftFor(violation: ReportedViolation, history: History): ScriptDraft |
     plan,
     checks: [...checks, ...(requests.reads.length > 0 ? [listedTwice] : [])],
   };
-  // At a URL, no try shows whether a few of the duplicates are enough.
+  // With `--url`, offer the whole burst, because the script cannot be tried to see whether fewer duplicates suffice.
   return history.run.outlivesRun ? withWholeBurst(draft, own) : draft;
 }
 

@@ -35,7 +35,7 @@ export interface ScriptPlan extends ScriptRequests {
   readonly warmUp?: ScriptRequest;
   /** How many copies of the first request, each with a new key, start just before each step. */
   readonly others?: number;
-  /** What `--burst` replaces, to send as many concurrent duplicates as the run did. */
+  /** The parts of the plan that `--burst` replaces, to send as many concurrent duplicates as the run did. */
   readonly burst?: Pick<ScriptPlan, "steps" | "rounds" | "requestsMax">;
 }
 
@@ -160,7 +160,8 @@ export function player(plan: ScriptPlan, urls: readonly string[], { fieldsOf, si
       if (isRace && warmUp && played === 0) await Promise.all([...urls, ...requests].map(() => send(warmUp, values)));
       const others = Array.from({ length: steps === plan.steps ? (plan.others ?? 0) : 0 }, () => {
         const keys = Object.entries(plan.keys).map(([name, value]) => [name, varied(value)] as const);
-        // A busy service may drop some of them, and no check reads their responses.
+        // Ignore errors of these extra requests, because a busy service may drop some, and no check reads their
+        // responses.
         return send(plan.requests[0] as ScriptRequest, new Map([...values, ...keys])).catch(() => undefined);
       });
       const from = performance.now();

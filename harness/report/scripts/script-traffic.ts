@@ -1,14 +1,14 @@
-/** The further requests that a script sends if its few own ones may not show the failure. */
+/** Adds further requests to a script, if its own few requests may not be enough to show the failure. */
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { ScriptDraft } from "./draft.ts";
 
-/** One process of Node.js opens this many connections without a higher limit of files. */
+/** The most extra requests. One Node.js process can open this many connections within the usual limit of open files. */
 export const TRAFFIC_MAX = 200;
 const ROUNDS = 3;
 
 /**
- * Sends requests with other keys beside each step. Some of them end early, so it sends up to twice as many as the
- * failure had, but no more than the run had in flight.
+ * Adds requests with other keys to each step of a script. Some of them end early, so it sends up to twice as many as
+ * the failure had, but no more than the run had in flight.
  */
 export function withOtherTraffic(draft: ScriptDraft, seen: number, histories: Iterable<History>): ScriptDraft {
   const { burst: _, ...plan } = draft.plan;

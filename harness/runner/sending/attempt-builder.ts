@@ -20,7 +20,7 @@ import { namesFor, type OperationNames, uniqueText } from "./operation-names.ts"
 import { SentNames } from "./sent-names.ts";
 
 export interface BuiltAttempt {
-  /** Replaces the connection to a replica. */
+  /** Opens the exchange instead of a connection to a replica, as for a timed job. */
   readonly open?: () => Exchange;
   /** The attempt as the history records it, without secrets. */
   readonly attempt: Attempt;

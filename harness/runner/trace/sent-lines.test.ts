@@ -6,7 +6,7 @@ import { SentLines } from "./sent-lines.ts";
 const PLAIN = "work()\n".repeat(9);
 const FILES = { base: PLAIN, pay: PLAIN, ship: PLAIN, db: PLAIN, app: "transaction(() => {\n\n  work()\n})" };
 
-/** Each stack sends the same call. Returns the lines that are shown for the first. */
+/** Sends the same call from each of these stacks, and returns the source lines that are shown for the first one. */
 async function shown(...stacks: string[]): Promise<string> {
   const notes = stacks.map((stack) => {
     const frames = stack.split(" ").map((one) => ({ file: one.slice(0, -2), line: Number(one.at(-1)) }));

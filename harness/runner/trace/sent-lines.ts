@@ -24,14 +24,14 @@ export class SentLines {
   readonly #files = new Map<string, readonly string[]>();
   /** All distinct statements so far, with all their stack frames. */
   readonly #seen = new Map<string, Sent>();
-  /** For each frame so far, the frames that have called it. */
+  /** For each stack frame seen so far, the frames that have called it. */
   readonly #callers = new Map<string, Set<string>>();
-  /** For each frame so far, the distinct statements that have passed through it. */
+  /** For each stack frame seen so far, the number of distinct statements that have passed through it. */
   readonly #uses = new Map<string, number>();
   readonly #texts: () => readonly Text[];
   #subclasses: ReturnType<typeof subclassesIn> | undefined;
 
-  /** `texts` reads the project's files. It is called only for a stack with a method. */
+  /** `texts` reads the project's files. It is called only if a stack contains a method. */
   constructor(root: string, secrets: readonly string[], texts: () => readonly Text[] = () => []) {
     this.#root = root;
     this.#texts = texts;
@@ -114,7 +114,7 @@ export class SentLines {
     return opening !== undefined && block.every((indent) => indent > opening);
   }
 
-  /** Drops the shared helpers that would push the least shared frame out of the shown ones. */
+  /** Drops shared helper frames if they would push the route's own frame, the least shared one, out of the report. */
   #withOwnFrame(source: Source): Source {
     const uses = source.map((one) => this.#uses.get(lineText(one)) ?? 0);
     const own = uses.indexOf(Math.min(...uses));

@@ -1,6 +1,6 @@
 /**
- * An inherited handler runs only lines of its base class, which other routes share. The declaration of the subclass is
- * the route's own line then. Python's hook adds that line itself, and Node's hook only knows the name of the class.
+ * Adds the subclass to the stack of an inherited handler. That handler runs only lines of its base class, which other
+ * routes share. Python's hook adds the subclass's line itself, but Node's hook knows only the name of the class.
  */
 import { grouped } from "../../core/grouped.ts";
 import { CALLERS_MAX, type Source, type SourceLine } from "../../core/source-line.ts";
@@ -13,7 +13,7 @@ interface Declaration extends SourceLine {
   readonly lastLine: number;
 }
 
-/** By their names, the classes that extend another one. A name that two classes have is left out. */
+/** Finds the classes that extend another class, keyed by name. A name that two classes share is left out. */
 export function subclassesIn(texts: readonly Text[]): ReadonlyMap<string, Declaration> {
   const all = texts.flatMap(({ path, text }) =>
     [...text.matchAll(/^([ \t]*)(?:[\w.= ]* )?class (\w+)(?:<.*>)?\s+extends\b/gm)].map((found): Declaration => {
@@ -28,7 +28,9 @@ export function subclassesIn(texts: readonly Text[]): ReadonlyMap<string, Declar
   );
 }
 
-/** Puts the outermost subclass after its innermost inherited frame, unless one of its own lines is on the stack. */
+/**
+ * Inserts the subclass's declaration after its innermost inherited frame, unless its own code is already on the stack.
+ */
 export function withSubclass(frames: readonly Frame[], find: (name: string) => Declaration | undefined): Source {
   const lines = frames.map(({ receiver: _, ...line }) => line);
   const found = frames.flatMap(({ receiver }) => (receiver && find(receiver)) || []).at(-1);
@@ -38,13 +40,14 @@ export function withSubclass(frames: readonly Frame[], find: (name: string) => D
   return lines.toSpliced(frames.findIndex(({ receiver }) => receiver === own.subclass) + 1, 0, own);
 }
 
-/** `shown` are the lines that were chosen from `stack` without its subclass. */
+/** Adds the subclass's line from the full `stack` to `shown`, the lines that were chosen for the report. */
 export function withShownSubclass(shown: Source, stack: Source): Source {
   const at = stack.findIndex(({ subclass }) => subclass);
   const [own, base] = [stack[at], stack[at - 1]];
   if (own === undefined) return shown;
   const { length } = shown.filter((one) => stack.indexOf(one) < at);
-  // The first line has called the inherited method, so it is the route's own already.
+  // Add nothing if the first shown line has called the inherited method, because that line already identifies the
+  // route.
   if (length === 0 && base && shown[0] && shown[0].file !== base.file) return shown;
   return shown.toSpliced(Math.min(length, CALLERS_MAX), 0, own);
 }

@@ -24,7 +24,9 @@ export interface RestoredTable {
 
 export interface Sequence extends Readonly<Record<"name" | "stored" | "start" | "step" | "min" | "max", string>> {
   readonly isCached: boolean;
-  /** The id of the table whose primary keys it issues. Null if large values may not fit, or for any other sequence. */
+  /**
+   * The table whose primary keys this sequence issues. Null if there is none, or if large ids may not fit its column.
+   */
   readonly table: string | null;
 }
 
@@ -68,7 +70,7 @@ const TABLES = `
       from pg_trigger where tgrelid = t.oid and tgenabled in ('A', 'R') and tgname !~ '^${WRITE_LOG}') as triggers
   from ${RELATIONS} where relkind in ('r', 'p') and not relispartition and ${IS_OF_USER} order by 1`;
 
-/** Hibernate and others tie a sequence to its table only by its name. */
+/** SQL that finds a sequence's table. It also matches by name, because Hibernate and others declare no owner. */
 const TABLE_OF_SEQUENCE = `
   select conrelid::text from pg_constraint join pg_attribute on attrelid = conrelid and array[attnum] = conkey
   where contype = 'p' and atttypid in ('int4'::regtype, 'int8'::regtype) and seqincrement > 0 and seqmax >= 2147483647

@@ -80,8 +80,8 @@ export function statementLimit(ms: number): string {
 }
 
 /**
- * The driver's own queue is deprecated, and prints a warning. A query that submits itself gives no promise, so its
- * caller must wait for the session.
+ * Queues a session's queries, because the driver's own queue is deprecated. A submittable query, such as a cursor,
+ * returns no promise, so its caller must wait for the session itself.
  */
 function oneAtATime(session: PostgresSession): pg.Client["query"] {
   const queue = new SerialQueue();

@@ -1,4 +1,4 @@
-/** Drizzle runs the files that its journal lists, in that order. */
+/** Orders migration files as Drizzle does: it runs the files that its journal lists, in that order. */
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { parseJson, valueAt } from "../../core/json.ts";

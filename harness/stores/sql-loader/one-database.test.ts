@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { OneDatabase } from "./one-database.ts";
 
-/** A bar separates files, and a semicolon statements. */
+/** Checks a list of SQL files, given as one text: `|` separates files, and `;` separates statements. */
 function check(files: string): void {
   const database = new OneDatabase("mysql://127.0.0.1/own", "mysql");
   for (const file of files.split(" | ")) {

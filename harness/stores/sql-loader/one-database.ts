@@ -1,21 +1,21 @@
-/** All files load into the run's database. This stops files that are meant for several, or that write to another. */
+/** Rejects SQL files that use several databases, because all files are loaded into the run's single database. */
 import type { Dialect } from "./script.ts";
 
 const SWITCH = /^(?:\\c(?:onnect)?|use)\s+(?:-reuse-previous=\w+\s+)?["'`]?(?:dbname='?)?(\w[\w$-]*)/i;
 const NEW_DATABASE = /^create database (?!if )["`]?([\w$-]+)/i;
 const CONTENT =
   /^((create|alter|drop) (?!(or replace )?(database|schema|role|user|extension|default|system)\b)|(insert|replace|update|delete|truncate|\\?copy)\b)/i;
-/** Captures the database in the name that a MySQL statement changes. */
+/** Captures the database of a qualified table name that a MySQL statement changes, such as `shop` in `shop.orders`. */
 const QUALIFIED =
   /^(?:create|alter|drop|rename|truncate|insert|replace|update|delete) (?:(?:or replace|temporary|unique|ignore|into|from|table|view|trigger|function|procedure|event|if (?:not )?exists|index \S+ on) )*`?([\w$-]+)`?\./i;
-/** Stands for the database of a file without a switch. Other files may call it by any name that they do not create. */
+/** The placeholder for the database of a file without a `use` statement. Other files may refer to it by any name. */
 const UNNAMED = "";
 
 export class OneDatabase {
   readonly #ownName: string;
   readonly #dialect: Dialect;
   readonly #filled = new Set<string>();
-  /** The databases that were created after the unnamed one got its content. */
+  /** The databases that were created after the default database had already received content. */
   readonly #further = new Set<string>();
   #current = UNNAMED;
 
@@ -28,7 +28,7 @@ export class OneDatabase {
     this.#current = UNNAMED;
   }
 
-  /** Call it before each statement runs. */
+  /** Throws if a statement uses a second database. Call it before each statement runs. */
   check(code: string): void {
     const [, qualifier = this.#ownName] = (this.#dialect === "mysql" && QUALIFIED.exec(code)) || [];
     if (qualifier !== this.#ownName)

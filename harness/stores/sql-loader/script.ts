@@ -83,7 +83,9 @@ function scan(script: string, from: number, dialect: Dialect, delimiter: string)
   return { end, code: code.replaceAll(/ +/g, " ") };
 }
 
-/** Such a body has semicolons, so only the tool's next mark shows where it ends. */
+/**
+ * Whether a semicolon is inside a routine's body without `begin`. Only the migration tool's next marker ends that body.
+ */
 function isInBareBody(code: string, script: string, at: number): boolean {
   if (!ROUTINE.test(code.replaceAll(/ +/g, " "))) return false;
   const [rest = ""] = script.slice(at).split(STATEMENT_END, 1);

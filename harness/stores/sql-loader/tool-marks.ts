@@ -2,13 +2,13 @@
 import { Failure } from "../../core/fail.ts";
 import { TERN_DOWN } from "../../environment/start/migration-files.ts";
 
-/** goose, dbmate, and sql-migrate keep both directions in one file. */
+/** Matches the "up" and "down" markers with which goose, dbmate, and sql-migrate keep both directions in one file. */
 const DIRECTION = /^\s*--\s*(?:\+goose\s+|\+migrate\s+|migrate:)(up|down)\b/i;
 const NODE_PG_DIRECTION = /^\s*--[\s-]*(up|down)\s+migration(.*)/i;
 const TERN_TEMPLATE = /\{\{-?\s*(\.\w|(template|env|if|range) )/;
 const UNKNOWN_TO_US = /^--\s*\+goose\s+(?!\s|(up|down|statement(begin|end)|no transaction|envsub off)\b)/i;
 
-/** Ends a statement for Drizzle, goose, or sql-migrate, even without a semicolon. */
+/** Matches the markers that end a statement for Drizzle, goose, or sql-migrate, even without a semicolon. */
 export const STATEMENT_END = /--> statement-breakpoint|--[ \t]*\+(?:goose|migrate)[ \t]+StatementEnd/i;
 
 /** Empties the lines that undo the migration. Throws at a line that only its own tool can run. */
@@ -34,7 +34,9 @@ export function forwardPartOf(file: string, path: string): string {
   return forward.join("\n");
 }
 
-/** The marks of node-pg-migrate are plain English. A sentence before any SQL may only mention the down migration. */
+/**
+ * Whether a file has the "Up Migration" and "Down Migration" markers of node-pg-migrate, and not only similar prose.
+ */
 function hasNodePgSections(lines: readonly string[]): boolean {
   const firstSql = lines.findIndex((line) => !/^\s*(--|$)/.test(line));
   const directions = lines.map((line, at) => {

@@ -135,7 +135,7 @@ function literalsOf(table: RestoredTable, exact: Row, edited: Row | undefined): 
   const cells = cellsIn(exact);
   const keyAt = table.columns.indexOf(String(table.key));
   return cells.map((cell, place) => {
-    // An integer primary key is the rowid, which comes last. So an edit of the key must change both.
+    // An integer primary key is also the rowid, which is the last cell. So an edit of the key must change both cells.
     const at = place === table.columns.length && cell === cells[keyAt] ? keyAt : place;
     const [text, isText] = [edited?.[table.columns[at] ?? ""], cell.startsWith("T")];
     if (typeof text === "string" && text !== textOf(cell)) return isText ? sqlText(text) : text;

@@ -178,6 +178,6 @@ function faultsOf({ does }: Move, handler: Handler): readonly HandlerFault[] {
   const plans =
     does === "kill" ? killTrials(handler, false, ALL_KILLS) : [...errorTrials(handler), ...lostCommitTrials(handler)];
   const faults = toPlay(plans).flatMap((plan) => faultOf(plan)?.fault ?? []);
-  // A seed draws errors by their place in the handler.
+  // Keep errors in the order of the handler's steps, because a fuzzing seed picks them by position.
   return does === "kill" ? faults : handler.points.flatMap((one) => faults.filter(({ at }) => at === one.at));
 }

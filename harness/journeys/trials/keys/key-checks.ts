@@ -38,7 +38,7 @@ export class KeyChecks implements Disposable {
   readonly #choice: ScenarioChoice | undefined;
   /** The results by route. If the test calls a route several times, only the first usable request with a key is checked. */
   readonly #ofRoutes = new Map<string, { readonly name: string; readonly checks: KeyCheck[]; notChecked?: string }>();
-  /** When each request had the scenarios that are judged. */
+  /** For each request: the judged scenarios, with the time span in which each one ran. */
   readonly #judged = new Map<string, SavedKeyChecks["judged"]>();
   readonly #started = new Set<KeySituation>();
   /** The reason why a scenario that the contract covers was skipped, by scenario id. */
@@ -65,7 +65,7 @@ export class KeyChecks implements Disposable {
     return key && { route: own, key, judged: this.#judged.get(name) ?? [], skipped };
   }
 
-  /** Takes over the checks that a request has had in earlier runs. */
+  /** Reuses the key checks that earlier runs have finished for a request. */
   adopt(name: string, { route, key, judged, skipped }: SavedKeyChecks): void {
     this.#ofRoutes.set(route, { ...key, name, checks: [...key.checks] });
     this.#judged.set(name, judged);

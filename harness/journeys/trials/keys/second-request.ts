@@ -1,4 +1,4 @@
-/** Makes the rival of a setup ready for the trials that give it a used key. */
+/** Prepares a second request, with its setup, for the trials that send it with a used idempotency key. */
 
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import type { Start } from "../../play/clean/clean-plays.ts";
@@ -16,7 +16,7 @@ export interface SecondRequest extends Rivals {
   joinCopy(copy: FixedRequest): string;
 }
 
-/** Baselines are cached by names, so each `attempt` gets its own. */
+/** Registers the second request. Each `attempt` gets its own name, because baselines are cached by name. */
 export function joinSecond(
   route: JourneyRoute,
   built: BuiltRival,
@@ -24,7 +24,7 @@ export function joinSecond(
   { words, attempt }: { readonly words: string; readonly attempt: number },
 ): SecondRequest {
   const { plays, name } = route.run;
-  // A race may have the same setup. The copy of `built` leaves it its own name.
+  // Pass a copy of `built`, so that a race with the same setup keeps its own name.
   const rivals = joinRival(route, { ...built }, rival, `${name} ${words}${attempt > 0 ? ` (${attempt + 1})` : ""}`);
   const earlier = requestsUpToRival.get(plays.requestOf(rivals.rival))?.slice(0, -1) ?? [];
   const joinCopy = (copy: FixedRequest): string => {
@@ -35,7 +35,7 @@ export function joinSecond(
   return { ...rivals, joinCopy };
 }
 
-/** The changes of a clean sequence, without logs and keys. Undefined if one of its requests is refused. */
+/** Returns the changes of a clean sequence, without logs and keys. Undefined if one of its requests is refused. */
 export async function effectsOf(route: JourneyRoute, sent: readonly string[], from: Start = {}) {
   const { play, trial } = await route.run.plays.of(sent, from);
   return play.open.length > 0 ? undefined : effectsIn(route, trial.end);

@@ -12,7 +12,9 @@ export function sourcesOfValue(recording: Recording, request: JourneyRequest, va
   return recording.sourcesOf(request, inValue);
 }
 
-/** Repeats the source of the value and what builds on it. If that is not enough, also repeats what the source needs. */
+/**
+ * Lists setups for a second object. They repeat the request that created the value, and if needed, its prerequisites.
+ */
 export function objectSetups(recording: Recording, request: JourneyRequest, value: string): readonly Setup[] {
   const [earlier, sources] = [recording.before(request), sourcesOfValue(recording, request, value)];
   if (sources.length === 0) return [];
@@ -24,12 +26,14 @@ export function objectSetups(recording: Recording, request: JourneyRequest, valu
   const lists = [stepsOf("rows", unrelated), stepsOf("rows", users), stepsOf("all", users)].filter((steps) =>
     steps.some(({ changes }) => changes.length > 0),
   );
-  // A user may have only one open cart, so the second one must follow the request.
+  // Also try each setup after the request, because a user may be allowed only one open cart.
   const all = [...lists, ...lists.map((steps) => [request, ...steps])];
   return distinct(all.map((steps) => setupOf(request, request, steps)));
 }
 
-/** The second user first names the same objects, because an equal payload passes each comparison of payloads. */
+/**
+ * Lists setups for a second user. Those with the same objects go first, because an equal payload passes payload checks.
+ */
 export function userSetups(recording: Recording, request: JourneyRequest): readonly Setup[] {
   const copies = (["mutual", "column"] as const)
     .flatMap((kind) =>
@@ -43,7 +47,7 @@ export function userSetups(recording: Recording, request: JourneyRequest): reado
     )
     .flatMap(({ owns, setup }) => (owns === "customer" ? setup : []))
     .sort((one, other) => Number(!one.isNewCustomer) - Number(!other.isNewCustomer));
-  // Only the recorded request of another user names that user's seeded objects.
+  // Also use another user's recorded request, because only that refers to this user's seeded objects.
   const theirs = recording
     .sequenceOf(request)
     .find((one) => one.route === request.route && isKeyedSuccess(one) && !recording.haveOneCustomer(one, request));

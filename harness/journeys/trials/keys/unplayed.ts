@@ -4,7 +4,7 @@ import type { CandidateRule } from "../../../model/run/candidates.ts";
 import type { SituationId } from "../../../model/run/scorecard.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 
-/** A rule settles a candidate. A text says why it stays open. */
+/** Why a candidate gets no trial: a rule that makes it unnecessary, or a message that says why it stays untested. */
 export type Unplayed = CandidateRule | string;
 
 export function noteUnplayed({ run }: JourneyRoute, situation: SituationId, id: string, why: Unplayed): void {
@@ -12,7 +12,7 @@ export function noteUnplayed({ run }: JourneyRoute, situation: SituationId, id: 
   else run.candidates.settle({ situation, id }, why);
 }
 
-/** Settles the items that have a rule, and returns those to play. */
+/** Records the items that a rule makes unnecessary, and returns the remaining items to play. */
 export function unsettled<Item extends { readonly rule: CandidateRule | undefined }>(
   route: JourneyRoute,
   items: readonly Item[],

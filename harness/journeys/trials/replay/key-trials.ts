@@ -1,4 +1,4 @@
-/** Makes the requests of a saved trial that reuses a key. */
+/** Rebuilds the requests of a saved trial that reuses an idempotency key. */
 
 import { formIn } from "../../../model/run/route-identity.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
@@ -21,7 +21,7 @@ export async function prepareKeyTrials(route: JourneyRoute, saved: TrialPlan): P
     if (hasStart && members.every((member) => requests.has(member))) return;
     const same = (await plan(route)).find(({ steps }) => steps.flatMap(membersIn).at(-1) === members.at(-1));
     if (same === undefined || saved.start !== undefined || saved.story === undefined) continue;
-    // The request needs the objects of its present setup, whose checkpoint had another name in earlier releases.
+    // Register today's checkpoint under the saved name, because earlier releases named that checkpoint differently.
     const isAfterFirst = members.length === 1 && same.steps.length > 1;
     const checkpoint = isAfterFirst ? await afterRequest(route, same) : checkpoints.get(same.story);
     if (checkpoint) checkpoints.set(saved.story, checkpoint);

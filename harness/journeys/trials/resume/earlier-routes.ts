@@ -1,4 +1,4 @@
-/** Takes over what earlier runs have finished on the routes of one journey. */
+/** Reuses the work that earlier runs have finished on the routes of one journey. */
 
 import { joinedLives } from "../../../model/run/key-life.ts";
 import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
@@ -17,7 +17,7 @@ export class EarlierRoutes {
   readonly #routes: ReadonlyMap<string, EarlierRoute>;
   readonly #agenda: Agenda;
   readonly #stage: Stage;
-  /** The records that count for each route that has had its clean plays. */
+  /** For each route whose clean plays have run: the records of earlier runs that are still valid. */
   readonly #adopted = new Map<string, ReadonlySet<EarlierRecord>>();
   readonly #reopened = new Set<string>();
 
@@ -27,7 +27,9 @@ export class EarlierRoutes {
     this.#stage = stage;
   }
 
-  /** Call this after the clean plays of a route. If they differ from the earlier ones, only failures stay. */
+  /**
+   * Reuses a route's earlier results. Call it after the clean plays. If those have changed, it keeps only the failures.
+   */
   adopt({ run, request }: JourneyRoute, behaviour: string): void {
     const earlier = this.#routes.get(run.name);
     if (earlier === undefined) return;
@@ -51,9 +53,11 @@ export class EarlierRoutes {
     this.#reopened.add(name);
   }
 
-  /** Adds the earlier trials to the routes of this run. An unfinished run also gets the routes that it has not reached. */
+  /**
+   * Adds the earlier trials to this run's routes. If this run is unfinished, it also adds the routes not yet reached.
+   */
   addedTo(own: readonly RouteGroup[], isDone: boolean): readonly RouteGroup[] {
-    // A test that sends a route only sometimes must not lose its failure.
+    // Keep an earlier failure even if the test has not sent its route this time.
     const hasLostFailure = ({ name, records }: EarlierRoute): boolean =>
       records.some(({ hasFailure }) => hasFailure) && own.every((one) => one.name !== name);
     const unreached = [...this.#routes.values()].filter((one) =>
@@ -102,13 +106,14 @@ export class EarlierRoutes {
     if (owner) list.jobOwner = { name: owner.route, list: this.#agenda.listOf(owner.name) };
   }
 
-  /** A confirmed result explains later ones, as it would in one run. */
+  /** Restores the findings of earlier trials, so that they explain later failures as they would in a single run. */
   #addFindings(group: RouteGroup, run?: RouteRun): void {
     const [{ routeJudge }, { findings }] = [this.#stage, this.#agenda.listOf(group.name)];
     for (const trial of group.trials as readonly ConfirmedTrial[]) {
       const { plan, end } = trial;
       const { identity, situation } = end;
-      // Each run must confirm a rule that a clean play breaks, because its trials then leave that rule out.
+      // Skip breaches of `rules` in clean plays. Each run must confirm those itself, because its trials then ignore the
+      // rule.
       if (!routeJudge || !plan || !identity || !situation || end.isOfRules) continue;
       const review = routeJudge.review(group, trial);
       findings.add({ plan, identity }, review);
@@ -122,7 +127,7 @@ export class EarlierRoutes {
   }
 }
 
-/** Later phases read these facts, and add to them. */
+/** Restores the facts that earlier runs have learned about a route, because later phases need them. */
 function addFacts({ facts }: RouteRun, { facts: { keyLife, identity, objects, source } }: RouteGroup): void {
   if (keyLife) facts.keyLife = joinedLives(keyLife, facts.keyLife);
   if (identity) facts.identity ??= identity;

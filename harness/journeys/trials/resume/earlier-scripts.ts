@@ -1,4 +1,4 @@
-/** A run tries each script before it offers it. No secret is saved, so a script that needs one is made again. */
+/** Rebuilds the reproduction scripts of earlier failures. A run tries each script, and secrets are never saved. */
 
 import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
@@ -8,9 +8,9 @@ import { prepare } from "../replay/chosen-trials.ts";
 import { scriptOf } from "../replay/trial-scripts.ts";
 import { earlierWorkOn } from "./earlier-work.ts";
 
-/** Builds the rivals and the other requests of those scripts. Call this after the last trial. */
+/** Builds the rivals and other requests that the scripts of earlier failures need. Call this after the last trial. */
 export async function prepareScripts(routes: Iterable<JourneyRoute>): Promise<void> {
-  // The report says that such a script could not be tried, and the verdict does not depend on it.
+  // Errors are ignored here. The report then says that the script could not be tried, and the verdict stays the same.
   for (const route of routes)
     for (const plan of plansWithSecrets(route).values()) await prepare(route, [plan]).catch(() => undefined);
 }

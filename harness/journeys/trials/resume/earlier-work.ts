@@ -14,8 +14,8 @@ interface EarlierWork {
 export const earlierWorkOn = onceFor((_: RouteRun): EarlierWork => ({ groups: [] }));
 
 /**
- * Does the work on one candidate, unless an earlier run has done it. The result is saved, so it must be plain data
- * without secrets. A resumed run repeats all other work of an unfinished phase, apart from its finished parts.
+ * Runs `work` for one candidate, unless an earlier run has saved its result. That result must be plain data without
+ * secrets. A resumed run repeats all other work of an unfinished phase, except for its finished parts.
  */
 export function unlessPlayed<Result>(run: RouteRun, plan: TrialPlan, work: () => Promise<Result>): Promise<Result> {
   return earlierWorkOn(run).milestones?.playCandidate(plan, work) ?? work();

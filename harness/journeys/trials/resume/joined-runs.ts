@@ -11,11 +11,12 @@ export function joinedRuns(own: RouteGroup, earlier: readonly RouteGroup[]): Rou
   if (earlier.length === 0) return own;
   const all = [...earlier, own];
   const joined = earlier.reduce(joinedRecords, own);
-  // The self-check plants its defects into duplicates of the recording that has no label.
+  // Choose the record with the most kinds of duplicates as the main one, because the self-check plants its defects
+  // there.
   const main = all.reduce((best, one) => (rankOf(one) >= rankOf(best) ? one : best));
   const others = all.filter((one) => one !== main && one.trials.some(({ kind }) => kind !== "clean"));
   const remarks = [...new Set(all.flatMap(({ facts }) => facts.remarks ?? []))];
-  // A repeat that runs again only sometimes has still done so.
+  // If a repeat ran again in any of the runs, keep that result.
   const { repeat, wasSafe } = all.findLast(({ facts }) => facts.repeat?.effect === "runs-again")?.facts ?? {};
   const partners = Object.keys(joined.facts.varyingWith ?? {});
   const varyingIn = (pick: (group: RouteGroup) => Varying | undefined): Varying => Object.assign({}, ...all.map(pick));
@@ -40,7 +41,7 @@ function rankOf({ trials }: RouteGroup): number {
   return new Set(duplicates.map(({ kind }) => kind)).size;
 }
 
-/** A run also lists the candidates that an earlier one has played, perhaps with other numbers for their rivals. */
+/** Drops the untested candidates that another run has played. Their rivals may have had other numbers there. */
 function withoutPlayed({ facts: { gaps = [] }, trials }: RouteGroup): readonly CellGap[] {
   const idOf = ({ situation, candidate = "" }: Partial<Pick<CellGap, "situation" | "candidate">>): string =>
     `${situation} ${withoutNumbers(candidate)}`;

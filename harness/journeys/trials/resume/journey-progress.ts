@@ -22,7 +22,7 @@ import { Milestones } from "./milestones.ts";
 import type { Describe, ProgressNotes } from "./progress-notes.ts";
 import { behaviourOf, RouteSaver } from "./route-saver.ts";
 
-/** A kill loses the trials of this time. */
+/** How often progress is saved. If Idemproof is killed, it loses the trials since the last save. */
 const SAVE_EVERY_MS = 500;
 const RAISE_BUDGET = "Each run first records the test and prepares its routes, so raise --budget";
 const OF_TRIALS: readonly Event["type"][] = ["invoked", "completed", "fault", "blocked"];
@@ -97,7 +97,7 @@ export class JourneyProgress implements ProgressNotes {
     this.#log.append([{ type: "reopened", name }]);
   }
 
-  /** `isDone`: all environments have finished their work, and have waited for late writes. */
+  /** Saves the final progress. `isDone` is true if all environments have finished, and have waited for late writes. */
   end(isDone: boolean): void {
     if (isDone) for (const { milestones } of this.#savers.values()) milestones.release({ hasWaited: true });
     this.#save(true);
@@ -126,7 +126,7 @@ export class JourneyProgress implements ProgressNotes {
       const at = this.#first.tools.stage.now();
       this.#log.append([{ type: "events", at, events: this.#events.splice(0) }, ...entries]);
     } catch (error) {
-      // A bug here must not cost the run its verdict.
+      // Only stop saving after an error, so that a bug here does not cost the run its verdict.
       this.#stop();
       warn(bugText(error));
     }

@@ -1,8 +1,8 @@
 /**
- * Divides the work on a route into milestones, and spares what an earlier run has finished.
+ * Divides the work on a route into milestones that can be saved, and skips what an earlier run has finished.
  *
- * A passed trial does not count at once. The recorded request must still work after it, because an expired token makes
- * each trial look right. After an injected error, the time for a late write must pass too.
+ * A passed trial is not saved at once. The recorded request must still work after it, because an expired token makes
+ * every trial look right. After an injected error, the wait for late writes must also be over.
  */
 
 import { hash } from "node:crypto";
@@ -26,26 +26,26 @@ interface Waiting {
   isProven: boolean;
 }
 
-/** Rivals with equal names get their numbers in the order in which a run builds them. */
+/** Strips the numbers from rivals' names, because they depend on the order in which a run builds them. */
 export function withoutNumbers(candidate: string): string {
   return candidate.replace(/ \(\d+\)/g, "");
 }
 
 export class Milestones {
-  /** The milestones that count, and are not saved yet. */
+  /** The milestones that are confirmed, but not yet saved. */
   readonly ready: Milestone[] = [];
-  /** The notes about postponed trials. They hold only for this run. */
+  /** The notes about postponed trials. They are not saved, because they apply only to this run. */
   readonly postponedNotes = new Set<string>();
   readonly #run: RouteRun;
   readonly #finished: ReadonlyMap<string, unknown>;
   #waiting: Waiting[] = [];
-  /** The trials, gaps, and pairs that a milestone has. */
+  /** The trials, gaps, and pairs that already belong to a milestone. */
   readonly #taken = new Set<unknown>();
   readonly #parts = new Map<string, readonly string[]>();
-  /** How often this turn has come to each candidate. The rounds of a burst are one candidate. */
+  /** How often each candidate has been played in this turn. All rounds of a burst are one candidate. */
   readonly #rounds = new Map<string, number>();
   readonly #marked = new Set<string>();
-  /** The parts with a postponed trial. They count only with their whole phase. */
+  /** The parts that have a postponed trial. They are saved only when their whole phase is finished. */
   readonly #postponed = new Set<string>();
   #phase: ListedPhase | undefined;
   #part: string | undefined;
@@ -55,7 +55,7 @@ export class Milestones {
   constructor(run: RouteRun, finished: ReadonlyMap<string, unknown>) {
     this.#run = run;
     this.#finished = finished;
-    // Each run finds these again, or another record has them.
+    // Skip what the route has recorded so far, because each run finds that again, or another record has it.
     this.#takeNews();
   }
 
@@ -83,7 +83,7 @@ export class Milestones {
     return parts.filter(({ id }) => !this.#finished.has(this.#idOf(id)));
   }
 
-  /** `work` says whether the part is done. */
+  /** Plays one part of a phase, and records it as finished if `work` resolves to true. */
   async playPart(id: string, work: () => Promise<boolean>): Promise<boolean> {
     this.mark();
     const { turn, omitted } = this.#run;
@@ -111,12 +111,12 @@ export class Milestones {
     this.#rounds.set(candidate, round);
     const id = `${candidate} ${round}`;
     if (this.#finished.has(id)) return this.#finished.get(id) as Result;
-    // A later turn of the phase passes here again, and plays nothing.
+    // Add no second milestone when a later turn of the phase reaches the same candidate.
     if (this.#marked.has(id)) return work();
     this.mark();
     this.#isInCandidate = true;
     const result = await work().finally(() => (this.#isInCandidate = false));
-    // An earlier turn may have played the trial, and left the rest of the work.
+    // Move the trial into this milestone, because an earlier turn may have played it without finishing the candidate.
     for (const { reference, words, story } of this.#run.trials)
       if (round === 1 && words === plan.words && story === plan.story) this.#taken.delete(reference);
     this.#marked.add(id);
@@ -125,7 +125,10 @@ export class Milestones {
     return result;
   }
 
-  /** Takes what the search for late writes has found. It stays, because the trial that caused it may count already. */
+  /**
+   * Adds a milestone for the results of the search for late writes, because the trial that caused one may be saved
+   * already.
+   */
   markLateWrites(): void {
     this.mark({ phase: undefined });
   }
@@ -135,7 +138,7 @@ export class Milestones {
     const { tools, restoring } = this.#run.plays;
     const news = this.#takeNews();
     const isEmpty = end.finishes === undefined && Object.values(news).every(({ length }) => length === 0);
-    // An interrupt may have cut the last trial short.
+    // Save nothing after Ctrl-C, because the last trial may be incomplete.
     if (isEmpty || tools.stage.signal.aborted) return;
     const mayWriteLate = this.#phase?.awaitsLateWrites && news.trials.length > 0 && !restoring.restarts;
     this.#waiting.push({
@@ -147,18 +150,18 @@ export class Milestones {
     });
   }
 
-  /** Call this when the recorded request has worked. */
+  /** Confirms the pending milestones. Call this when the recorded request has worked after them. */
   prove(): void {
     for (const one of this.#waiting) one.isProven = true;
   }
 
-  /** Call this when the recorded request has stopped working. */
+  /** Drops the unconfirmed milestones. Call this when the recorded request has stopped working. */
   discard(): void {
     this.#takeNews();
     this.#waiting = [];
   }
 
-  /** Lets the milestones count that no late write can blame any more. Call this between two trials. */
+  /** Marks milestones as ready to save once no late write can come from them. Call this between two trials. */
   release({ hasWaited = false } = {}): void {
     const { target, tools } = this.#run.plays;
     if (target.strays.observations.length > 0 || tools.stage.signal.aborted) return;
@@ -179,7 +182,7 @@ export class Milestones {
     this.release();
   }
 
-  /** A hash, because the text may hold a secret. */
+  /** Returns a hash of the text as an id, because the text may contain a secret. */
   #idOf(text: string): string {
     return hash("sha256", JSON.stringify([this.#place, text]), "base64url").slice(0, 16);
   }

@@ -1,4 +1,4 @@
-/** What the scheduler tells the code that saves its progress. */
+/** The interface through which the scheduler reports its progress for `--resume`. */
 
 import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
 import type { JourneyRoute, Part } from "../journey-route.ts";
@@ -9,7 +9,7 @@ export type Describe = (route: JourneyRoute, trials: readonly RouteTrial[]) => R
 
 export interface ProgressNotes {
   addEnvironment(environment: object, describe: Describe): void;
-  /** Call this after the clean plays of a route. It gets what earlier runs have finished. */
+  /** Registers a route, and gives it the results of earlier runs. Call this after its clean plays. */
   addRoute(route: JourneyRoute): void;
   of(route: JourneyRoute): Milestones;
   /** Returns the parts of the current phase that no earlier run has finished. */

@@ -1,4 +1,4 @@
-/** Connects the journeys of a run with its progress file. Without one, it changes nothing. */
+/** Connects the journeys of a run with its progress file. It does nothing if the run has no such file. */
 
 import { addAbortListener } from "node:events";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
@@ -18,13 +18,13 @@ import { JourneyProgress } from "./journey-progress.ts";
 /** Saves the last progress of a journey, and returns its routes with the trials of earlier runs. */
 type EndJourney = (own: readonly RouteGroup[], isDone: boolean) => readonly RouteGroup[];
 
-/** A scenario that is repeated plays all of its trials again. */
+/** The logs that were already used. If the scenario is repeated, it must play all of its trials again. */
 const usedLogs = new WeakSet<ProgressLog>();
 
 export class ResumedRun implements Disposable {
   readonly #tools: TrialTools;
   readonly #log: ProgressLog | undefined;
-  /** The journeys with earlier results that this run has not begun. */
+  /** The journeys that have results from earlier runs, and that this run has not yet begun. */
   readonly #waiting: Set<string>;
   readonly #listener: Disposable;
 

@@ -7,7 +7,9 @@ import type { JourneyRoute } from "../journey-route.ts";
 import type { Milestones } from "./milestones.ts";
 import type { Describe } from "./progress-notes.ts";
 
-/** Milestones and lessons have these facts, or they say only how far the run has got. */
+/**
+ * Facts that are left out here, because they are saved with milestones or lessons, or only describe the run's progress.
+ */
 const UNSAVED_FACTS = [
   "gaps",
   "pairs",
@@ -19,7 +21,7 @@ const UNSAVED_FACTS = [
   "unfinishedObjects",
 ];
 
-/** Equal for two recordings of a request if it writes the same places, and its repeat does the same. */
+/** Returns a key that is equal for two recordings of a request if its writes and its repeat behave the same. */
 export function behaviourOf({ request, run: { plays, facts } }: JourneyRoute): string {
   const places = plays.differences(plays.trials[0]?.end.changes ?? [], []).map(({ change }) => change.place);
   return shortHash(JSON.stringify([request.shape, facts.repeat?.effect, [...new Set(places)].sort()]));
@@ -43,12 +45,15 @@ export class RouteSaver {
     this.#reviewed = new Set(route.run.trials.map(({ reference }) => reference));
   }
 
-  /** Undefined if there is no new milestone. The last entry needs none, because facts change without one. */
+  /**
+   * Builds the next entry of the progress file. Without a new milestone it returns undefined, unless it is the last
+   * entry.
+   */
   nextEntry(isLast: boolean): Omit<RouteEntry, "record" | "lessons"> | undefined {
     const { run } = this.#route;
     const milestones = [...this.milestones.ready.splice(0), ...this.#newFailures()];
     if (milestones.length === 0 && !(isLast && this.#fields.size > 0)) return undefined;
-    // The run may have explained a trial since its milestone.
+    // Save each trial's current version, because the run may have found an explanation for it since its milestone.
     const current = new Map(run.trials.map((one) => [one.reference, one]));
     const wanted = milestones.flatMap((one) => one.trials.map((trial) => current.get(trial.reference) ?? trial));
     const { facts, trials, ...group } = this.#describe(this.#route, wanted);
@@ -69,7 +74,7 @@ export class RouteSaver {
     };
   }
 
-  /** A control run goes before each confirmation, so a failure counts at once. */
+  /** Returns milestones for new failures. They are saved at once, because a control run precedes each confirmation. */
   #newFailures(): readonly Milestone[] {
     const { run } = this.#route;
     const fresh = run.trials.filter(({ end, reference }) => end.isSecondPlay && !this.#reviewed.has(reference));

@@ -1,8 +1,8 @@
 /**
- * The lists of all routes of a recorded test, and the order of their cells. All parallel environments share one agenda.
+ * The pending work of all routes of a recorded test, and its order. All parallel environments share one agenda.
  *
- * The likeliest harm goes first: see `STAGES`. Within a stage, the cell with the most worth for the time of its next turn
- * does. A failure moves no cell, because a trivial one may stand before a serious one.
+ * The trials that most likely find harm go first: see `STAGES`. Within a stage, the cell with the highest value per
+ * second goes first. A failed cell keeps its place, because a trivial failure may come before a serious one.
  */
 
 import { onceFor } from "../../../core/once-for.ts";
@@ -23,28 +23,30 @@ import { RouteList } from "./route-list.ts";
 export const TURN_MS = 15_000;
 /** Other environments can do the rest, so the first one prefers the work that only it can do. This counts for each of them. */
 const ONLY_FIRST_TIMES = 5;
-/** With less work than this, openings would only add control runs and waits. */
+/**
+ * A run with less work than this skips the openings (early trials), because they would only add control runs and waits.
+ */
 const SHORT_RUN_MS = 2 * TURN_MS;
-/** The time of a search is hard to foresee, so it begins as if it took this many times as long. */
+/** The safety factor for the estimated time of a state search, which is hard to predict. */
 const SEARCH_MARGIN = 2;
 
 const STAGES = {
-  /** Phases without a trial, which only give their reason. */
+  /** Phases without a trial, which only record why they have none. */
   reasons: 0,
   repeats: 1,
-  /** A held duplicate and an error after each commit for each route, and one turn of races for its contested columns. */
+  /** The likeliest trials of each route: a held duplicate, an error after each commit, and one turn of races. */
   openings: 2,
   rest: 3,
-  /** The search of states, restarts, page views, and the rest of sign-ups and of routes that write only logs. */
+  /** State searches, restarts, page views, and the remaining trials of sign-ups and of routes that write only logs. */
   last: 4,
-  /** One part of a phase that another environment has begun. */
+  /** Helping with one part of a phase that another environment has begun. */
   help: 5,
 };
-/** The cheapest go first. A further turn waits for the first turns of all, and so does the opening of a sign-up. */
+/** The order of the openings, cheapest first. Second turns and sign-ups wait until all first turns are done. */
 const OPENINGS: readonly SituationId[] = ["at-once", "errors", "races"];
 const SEARCHES = PHASES.filter(({ searches }) => searches);
 
-/** The columns with a phase for which this cell waits. */
+/** Lists the columns that have a phase for which this cell must wait. */
 const earlierCellsOf = onceFor(({ follows = [] }: (typeof CELLS)[SituationId]): readonly SituationId[] => [
   ...new Set(PHASES.flatMap((one) => (follows.includes(one.title) ? one.situation : []))),
 ]);
@@ -73,7 +75,7 @@ export class Agenda {
   first: object | undefined;
   /** How many further environments take work. */
   helpers = 0;
-  /** Absent in the commands that cannot be resumed. */
+  /** Saves the progress for `--resume`. It is absent in commands that cannot be resumed. */
   progress: ProgressNotes | undefined;
 
   /** The routes whose recorded request still does not work after a service restart and a new recording. */
@@ -181,13 +183,16 @@ export class Agenda {
     if (isHelp) return STAGES.help;
     if (list.sizes.get(phase) === 0) return STAGES.reasons;
     if (phase.title === REPEATS && !isPage(request)) return STAGES.repeats;
-    // Bursts that stand in for a held duplicate are not the first phase of their cell.
+    // Check the whole cell, because its urgent phase may be a burst that comes after other phases.
     if (list.openIn(phase.situation).some((one) => isUrgent(list, one))) return STAGES.openings;
     if (list.isLast || phase.restarts || list.workOn(phase).isParked) return STAGES.last;
     return phase.searches ? searchStage : STAGES.rest;
   }
 
-  /** Only the first environment can search. It begins early enough that the others need not wait for it at the end. */
+  /**
+   * The stage of state searches. Only the first environment runs them, so they start early if they would otherwise end
+   * last.
+   */
   get #searchStage(): number {
     if (this.helpers === 0) return STAGES.last;
     const searchMs = [...this.#lists.keys()].reduce((sum, route) => sum + this.leftMsOf(route, SEARCHES), 0);
@@ -217,7 +222,9 @@ export class Agenda {
   }
 }
 
-/** The opening races of a large route can fill a whole budget, so their later turns compete with the other cells. */
+/**
+ * Whether a phase's opening is still urgent. Races are urgent only in their first turn, as they could fill the budget.
+ */
 function isUrgent(list: RouteList, phase: ListedPhase): boolean {
   return list.openings.has(phase) && (phase.situation !== "races" || list.workOn(phase).turns === 0);
 }

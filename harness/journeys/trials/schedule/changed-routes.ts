@@ -16,14 +16,16 @@ export class ChangedRoutes {
     this.#journey = journey;
   }
 
-  /** Whether `--since` explains that a journey has no route to test. It does not if no request writes. */
+  /**
+   * Whether `--since` is a valid reason for a journey to have no route to test. It is not if no request writes at all.
+   */
   get mayLeaveNoRoute(): boolean {
     return Boolean(this.#selection?.unchanged.length || this.#selection?.changed.length);
   }
 
-  /** Does nothing without `--since`. */
+  /** Selects the changed routes among the recorded requests. It does nothing without `--since`. */
   selectAmong(withJobs: readonly JourneyRequest[]): void {
-    // A timed job plays its own races with the changed routes, so it always runs.
+    // Leave timed jobs out of the selection. They always run, because they race with the changed routes.
     const all = withoutJobs(withJobs);
     const { file, tools } = this.#journey;
     const { selectRoutes } = tools.stage.target.since ?? {};
@@ -48,7 +50,9 @@ export class ChangedRoutes {
     this.#record();
   }
 
-  /** A journey without a route has no row for its obstacles, so they go into the selection. */
+  /**
+   * Records the final selection. If no route is left, it also stores the obstacles, which would otherwise have no row.
+   */
   end(): void {
     const { listed, obstacles, lostRoutes } = this.#journey;
     const lost = lostRoutes.map(({ route, reason }) => `${route}: ${reason}`);

@@ -8,7 +8,7 @@ export function isPhaseChosen({ scenarios }: ListedPhase, choice: ScenarioChoice
   return scenarios === undefined || isChosen(scenarios, choice);
 }
 
-/** Tells a column that gets some of its trials from one that gets none. */
+/** Explains why `--only` or `--except` skips a phase. The words depend on whether its column keeps other trials. */
 export function whyUnchosen({ situation }: ListedPhase, choice: ScenarioChoice | undefined): string {
   const option = choice?.only ? "--only" : "--except";
   const hasSome = PHASES.some((one) => one.situation === situation && one.scenarios && isPhaseChosen(one, choice));

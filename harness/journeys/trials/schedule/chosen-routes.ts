@@ -21,8 +21,8 @@ export class ChosenRoutes {
   }
 
   /**
-   * Divides the routes of a journey's first recording among the shards. Undefined without `--shard`. The deal does not
-   * depend on `--since`, but lists only selected routes, so that `merge` notices if the shards disagree about one.
+   * Divides the routes of a journey's first recording among the shards. Undefined without `--shard`. The division does
+   * not depend on `--since`. It lists only selected routes, so that `merge` notices if the shards disagree about one.
    */
   deal(
     journey: string,

@@ -42,7 +42,7 @@ export async function deriveList({ agenda, routes }: Listing, route: JourneyRout
     hasKey: hasOwnKey(route),
     calls: own.filter(({ at }) => at.kind === "call").length,
   };
-  // This asks the judge, which is too slow to do for each phase.
+  // Compute this once, because it asks the judge, which is too slow to do for each phase.
   const getsAll = gets(route, {}, isQuick);
   const sizeOf = (phase: ListedPhase): number => {
     if (!isPhaseChosen(phase, agenda.choice) || !(getsAll || gets(route, phase, isQuick))) return 0;
@@ -77,7 +77,7 @@ function earlierRoutes(route: JourneyRoute, all: readonly JourneyRoute[]): reado
   return all.slice(0, Math.max(0, all.indexOf(route)));
 }
 
-/** A failed repeat explains the later failures of its route, and so may hide those of the job. */
+/** Whether a route may test a shared job. Not after a failed repeat, which could hide the job's own failures. */
 function mayOwnJob(route: JourneyRoute): boolean {
   return !route.run.facts.notTested && !route.run.hasFailed("repeat") && gets(route, {}, true);
 }

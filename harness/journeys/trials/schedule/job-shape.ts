@@ -1,4 +1,4 @@
-/** Describes a run of a background job, without the values that cannot change its course. */
+/** Summarises a run of a background job, without the values that cannot affect which code it runs. */
 
 import { TIME } from "../../../core/timestamps.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
@@ -20,10 +20,10 @@ export interface JobRun {
   isOld(value: string): boolean;
 }
 
-/** A word or a flag may choose a branch, even if the job also sends it. */
+/** Matches a word or a flag. Such a value may choose a branch in the job, even if the job also sends it on. */
 const CHOICE = /^([\p{L}_.:-]*|[01])$/u;
 
-/** Is equal for two runs with the same steps, input, and keys. Undefined if no store shows the input. */
+/** Returns a key that is equal for runs with the same steps, input, and keys. Undefined if no store shows the input. */
 export function shapeOf(job: JobRun): string | undefined {
   const tables = job.steps.flatMap(({ tables, claimed = [] }) => [...tables, ...claimed]);
   const input = job.written.filter(({ place }) => tables.includes(baseNameOf(place)) || tables.includes(ANY_TABLE));
@@ -50,7 +50,7 @@ function columnsOf({ table, after = {} }: ChangedRow, { sent }: JobRun): readonl
   });
 }
 
-/** Replaces each stored value in a key by its column. A random or hashed key stays, and so equals no other one. */
+/** Replaces each stored value in an idempotency key with its column's name. A random or hashed key stays as it is. */
 function recipeOf(key: string, input: readonly ChangedRow[], { isOld }: JobRun): string {
   const wordsOf = (text: string): string => ` ${text.replace(/[^\p{L}\d]+/gu, " ").trim()} `;
   const cells = input.flatMap(({ after = {} }) => Object.entries(cellsOf(after)));

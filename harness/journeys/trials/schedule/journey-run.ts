@@ -75,7 +75,7 @@ export class JourneyRun {
   #roles: JourneyRoles | undefined;
   #jobs: Pick<FoundJobs, "known" | "unwoken"> = { known: [], unwoken: [] };
   #pauses: Pauses = "short";
-  /** The choice of the first recording, which all later ones follow. */
+  /** Whether the test needs ids that start at 1. The first recording decides that for all later ones. */
   #fixedIds: boolean | undefined;
   #adopted: RecordedTest | undefined;
 
@@ -201,7 +201,7 @@ export class JourneyRun {
     await stage.running.lineHook?.coverage?.end();
     const prefix = Object.keys(stage.target.file.journeys ?? {})[0] === this.name ? "" : `${this.name}: `;
     const named = requestsOf(recorded, this.file, this.target, prefix, this.#contract);
-    // The experiments may restart the service, whose timers are then younger than the requests.
+    // List the timers before the experiments, because a restart would make them look newer than the requests.
     const ofStart = await timersOf(this, named[0]?.before.atMs ?? 0);
     for (const one of named) this.target.aliases.learn(one);
     this.target.signIns.learn(named);
@@ -295,7 +295,7 @@ export class JourneyRun {
       this.obstacles.add(`the snapshot ${snapshot} is missing: restore it, or write it with --update-routes`);
     const known = [...new Set(all.map(({ route }) => route))];
     const sent = [...known, ...all.map((one) => one.formerRoute)].map(plainRoute);
-    // With a list of unreached routes, `untested` also answers the question about a new one.
+    // If the snapshot lists unreached routes, `untested` may name a route that the test never sends.
     const needsNoRequest = ["once", ...(this.file.unreached ? ["untested"] : [])];
     for (const [route, answer] of Object.entries(this.file.routes ?? {}))
       if (

@@ -6,8 +6,8 @@ import { ask, gapOf } from "../experiments/unpromised.ts";
 import { type JourneyRoute, laterThan } from "../journey-route.ts";
 
 /**
- * The list has no bound, because a missed repair would fail a correct service. Only a trial that was wrong twice uses it.
- * A repair by a request whose sender is unknown raises a question. Such requests come last.
+ * Lists the later requests that may repair a wrong state. The list has no limit, because a missed repair would fail a
+ * correct service. A repair by a request with an unknown sender raises a question, so such requests come last.
  */
 export function laterRepairsOf(route: JourneyRoute): readonly Healer[] {
   const { request, all } = route;

@@ -45,7 +45,7 @@ export class PhasePlayer {
     const milestones = this.#agenda.progress?.of(route);
     milestones?.beginTurn(phase);
     let isDone = true;
-    // A listed candidate gives the cell its reason only if no other is open. The user knows of the option.
+    // Record a phase that `--only` or `--except` skips with low priority, so that other reasons are shown first.
     if (!isPhaseChosen(phase, choice)) run.candidates.list(candidateOf(phase), whyUnchosen(phase, choice));
     else if (!gets(route, phase, this.#isQuick)) run.candidates.leaveOpen(candidateOf(phase), LEFT_BY_QUICK);
     else isDone = await this.#playTurn(task);
@@ -122,7 +122,7 @@ export class PhasePlayer {
     this.#shareFacts(route);
     stopClock();
     const hasOpened = wasOpening && !list.openings.has(phase);
-    // The parts say what an opening has played, so any environment can play the rest.
+    // Release the phase after its opening if it has parts, because any environment can then play the remaining parts.
     if (isDone || (hasOpened && phase.hasParts && begun.postponed.length === 0)) begun.by = undefined;
     Object.assign(begun, { since: undefined, turns: hasOpened ? 0 : begun.turns + 1 });
     if (isDone && hasTrials) costs.noteFinished(list, phase);
@@ -218,7 +218,7 @@ export class PhasePlayer {
   }
 }
 
-/** A phase that does not run derives no candidates, so its title stands for them. */
+/** Returns a placeholder candidate for a phase that does not run, and so has no candidates of its own. */
 function candidateOf({ situation, title }: Task["phase"]): CandidateName {
   return { situation, id: title };
 }

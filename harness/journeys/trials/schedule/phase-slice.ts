@@ -4,10 +4,10 @@ import type { Extent, Part } from "../journey-route.ts";
 import { type Agenda, type Task, TURN_MS } from "./agenda.ts";
 import type { Listing } from "./derive-list.ts";
 
-/** A faster restart is not worth postponing. */
+/** Confirmations are postponed only if a restart takes longer than this. */
 const SLOW_RESTART_MS = 5_000;
 
-/** Returns whether the route has finished the phase. */
+/** Plays one turn of a phase, and returns whether the route has finished that phase. */
 export async function playSlice(
   { agenda, routes }: Listing,
   task: Task,
@@ -21,7 +21,7 @@ export async function playSlice(
     return true;
   }
   const opening = list.openings.has(phase) ? agenda.opening : undefined;
-  // An opening of duplicates takes long only if it is about to fail.
+  // Never interrupt the opening of duplicates, because it is slow only when it is about to find a failure.
   const yields = mayYield(agenda, task) && !(opening && phase.situation === "at-once");
   // Each turn is longer than the one before, because it repeats the probes of its phase.
   const endsAt = performance.now() + TURN_MS * (1 + begun.turns);
@@ -38,7 +38,7 @@ export async function playSlice(
     await phase.play(route, { ...extent, opening, share }, [...routes.values()]);
     if (opening === undefined) return;
     list.openings.delete(phase);
-    // Finished parts stay finished, but no longer count as the whole list. Other results are kept by ending the turn.
+    // End the opening without ending the phase: clear the list of parts, or else yield, which keeps the results so far.
     if (phase.hasParts) await share([]);
     else turn.yield();
   });
@@ -47,7 +47,7 @@ export async function playSlice(
   return hasEnded && !begun.isParked;
 }
 
-/** The end of a turn pays only if much other work waits. A route that needed a restart would need another one. */
+/** Whether a phase may be interrupted. That helps only if much other work waits, and if resuming needs no restart. */
 function mayYield(agenda: Agenda, { phase, route: { run } }: Task): boolean {
   const hasMuchLeft = agenda.leftMs - agenda.leftMsOf(run.name, [phase]) > TURN_MS || !agenda.isSurveyed;
   return hasMuchLeft && !phase.restarts && run.plays.restartCount === 0 && agenda.listOf(run.name).sizes.size > 0;

@@ -17,10 +17,7 @@ export function survivesRestarts(routes: readonly JourneyRoute[]): boolean {
   );
 }
 
-/**
- * Before the first kill, finds out whether a retry will need a new sign-in. Returns false if this has ended the sessions
- * for good.
- */
+/** Checks before the first kill whether a retry will need a new sign-in. Returns false if the sessions are now lost. */
 export async function keepsSessions(routes: readonly JourneyRoute[]): Promise<boolean> {
   if (survivesRestarts(routes)) return true;
   const plays = routes
@@ -58,7 +55,7 @@ export async function recoverByRestarts(journey: JourneyRun, routes: readonly Jo
   for await (const _ of recoveredByRestarts(journey, routes));
 }
 
-/** If a fresh process refuses the request, it may have lost the session. */
+/** Tests a route after a restart. If the new process refuses the request, the session may have been lost. */
 async function afterRestart(journey: JourneyRun, route: JourneyRoute): Promise<Writer> {
   const { signIns } = journey.target;
   let writer = await onFreshProcess(journey, route);

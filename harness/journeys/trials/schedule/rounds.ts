@@ -32,8 +32,8 @@ export class Rounds {
   }
 
   /**
-   * Call this after each clean play. It settles what cannot occur on the new routes, and plays their repeats.
-   * A route with a key, an amount, or a call also gets its likeliest duplicate, which often finds the first failure.
+   * Plays the first trials of new routes. Call this after each clean play. It records what cannot occur, and plays the
+   * repeats. A route with a key, an amount, or a call also gets its likeliest duplicate.
    */
   async open(routes: readonly JourneyRoute[]): Promise<void> {
     const { agenda } = this.#journey;

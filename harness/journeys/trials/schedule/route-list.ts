@@ -19,9 +19,9 @@ export interface Begun {
   /** The environment that has its setups and results. Others can only help with its parts. */
   by: object | undefined;
   readonly parts: SharedParts;
-  /** The trials that wait for a slow restart to decide them. */
+  /** The postponed trials, whose confirmation needs a slow restart. */
   readonly postponed: (() => Promise<unknown>)[];
-  /** Whether only those are left. The later phases of the cell do not wait for them. */
+  /** Whether only postponed trials are left. The later phases of the cell do not wait for them. */
   isParked?: boolean;
   trials: number;
   turns: number;
@@ -36,9 +36,9 @@ export class RouteList {
   readonly done = new Set<string>();
   /** The results of the candidates, parts, and phases that earlier runs have finished. */
   readonly finishedEarlier = new Map<string, unknown>();
-  /** The titles of the phases whose likeliest trials they have played. */
+  /** The titles of the phases whose likeliest trials were played in earlier runs. */
   openedEarlier: readonly string[] = [];
-  /** The cell of each trial of those runs. */
+  /** The scorecard column of each trial that earlier runs have played. */
   playedEarlier: readonly SituationId[] = [];
   readonly findings = new Findings();
   /** About how many trials each phase has. Absent until the route has had its clean plays. */

@@ -22,8 +22,8 @@ const CACHED =
   "the service seems to cache sessions or objects in memory, so some routes got new tokens or ids for each play";
 
 /**
- * Builds a route's record with its coverage gaps, and with its trials or `only` some.
- * `isWhole` is false if the command runs only selected trials.
+ * Builds a route's record with its coverage gaps and its trials, or only the trials in `only`. `isWhole` is false if
+ * the command runs only selected trials.
  */
 export function recordOf(
   journey: JourneyRun,

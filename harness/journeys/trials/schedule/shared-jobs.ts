@@ -1,4 +1,4 @@
-/** Decides which of the routes that start one job test it. */
+/** If several routes start the same background job, decides which of them tests that job. */
 
 import { digestOf } from "../../../environment/processor/keyed-request.ts";
 import { until } from "../../../environment/until.ts";
@@ -15,12 +15,14 @@ import { sendBeforeJob } from "../../play/steps/delayed-job.ts";
 import type { Extent } from "../journey-route.ts";
 import { type JobRun, shapeOf } from "./job-shape.ts";
 
-/** The shape of each route's job. Undefined if the route must test its job itself. */
+/**
+ * A summary of each route's job, by which equal jobs are recognised. Undefined if the route must test its job itself.
+ */
 const shapes = new WeakMap<RouteRun, string | undefined>();
 
 export const SHARED_JOB = implied("shared-job", "another route tests the same job with data of the same shape");
 
-/** Settles the trials inside a job that another route tests. */
+/** Marks the trials inside a job as unnecessary if another route tests that job. */
 export function withoutTriedJobs(
   plans: readonly PlannedTrial[],
   { triesJob }: Pick<Extent, "triesJob">,
@@ -28,7 +30,7 @@ export function withoutTriedJobs(
   return plans.map((plan) => settled(plan, !triesJob && isInJob(plan) && SHARED_JOB));
 }
 
-/** Whether two routes of the first environment give one job data of the same shape. */
+/** Whether two routes start the same job, with data of the same shape. */
 export function haveSameJob(one: RouteRun, other: RouteRun): boolean {
   return shapes.get(one) !== undefined && shapes.get(one) === shapes.get(other);
 }
@@ -39,7 +41,10 @@ export async function learnJob(run: RouteRun): Promise<void> {
   shapes.set(run, job && shapeOf(job));
 }
 
-/** Holds the job back to read its input, which it may delete. Undefined if the job then runs otherwise than usual. */
+/**
+ * Delays a job to read its input, which it may delete. Returns undefined if the job then behaves differently than
+ * usual.
+ */
 async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> {
   const { target, tools } = plays;
   const steps = (await plays.of([name])).points.filter(({ at }) => at.isLate);
@@ -48,12 +53,12 @@ async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> 
   const play = await plays.begin(sequenceTrial("clean", [name]));
   let [queued, callCount] = [play.base, calls.length];
   const beforeJob = async (): Promise<void> => {
-    // A job that has locked a whole table shows no input.
+    // If the job has locked a whole table, its input cannot be read, so assume that there is none.
     queued = await target.checkpoint().catch(() => play.base);
     callCount = calls.length - Number([...target.gate.open.held].some((one) => "key" in one));
   };
   await sendBeforeJob(play, [name], { at: steps[0]?.at, beforeJob });
-  // The delayed poll is overdue, so the usual wait for polls may end before it.
+  // Wait for each step of the job explicitly, because the usual wait for polls may end before the delayed poll runs.
   const hasRun = ({ at }: ObservedStep): boolean => target.gate.observed.some((one) => isSamePoint(one.at, at));
   await target.drain(plays.quietMs);
   await until(() => steps.every(hasRun), POLL_MS_MAX);
@@ -62,7 +67,8 @@ async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> 
   if (play.open.length > 0 || own.length !== steps.filter(({ at }) => at.kind === "call").length) return undefined;
   const written = changedRows(play.base, queued).filter(({ table }) => !table.dependency);
   const valuesIn = (rows: readonly ChangedRow[]) => rows.flatMap(({ after = {} }) => Object.values(cellsOf(after)));
-  // A mock keeps only the digest of a key that the target file does not declare.
+  // Recover the key from its digest, because a mock keeps only the digest of a key that the target file does not
+  // declare.
   const plain = (digest: string): string => valuesIn(written).find((one) => one && digestOf(one) === digest) ?? digest;
   return {
     steps,

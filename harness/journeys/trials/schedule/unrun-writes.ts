@@ -4,7 +4,7 @@ import type { CoveredRecording, NewWrites, Selection } from "../../../model/targ
 import type { Stage } from "../../../runner/stage.ts";
 import type { RouteCensus } from "../../record/routes/route-census.ts";
 
-/** A kill of Idemproof loses the calls of this time, which `--resume` may then ask about. */
+/** How often the list of calls that ran is saved. After a kill, `--resume` may ask about calls since the last save. */
 const SAVE_EVERY_MS = 500;
 
 export class UnrunWrites implements Disposable {
@@ -27,7 +27,7 @@ export class UnrunWrites implements Disposable {
     this.#timer = this.#watch && setInterval(() => this.#save(), SAVE_EVERY_MS).unref();
   }
 
-  /** The coverage and the steps of a recording include those of earlier ones. */
+  /** Adds a journey's recording. Its coverage and its steps already include those of earlier journeys. */
   add(recording: CoveredRecording): void {
     const [watch, earlier] = [this.#watch, this.#recording];
     if (watch === undefined) return;
@@ -37,13 +37,13 @@ export class UnrunWrites implements Disposable {
       isLog: (table) => recording.isLog(table) || (earlier?.isLog(table) ?? false),
     };
     this.#journeysLeft -= 1;
-    // A later journey may run any block, and may be the first to show that a call writes.
+    // Wait for the last journey, because it may run any block, or be the first to show that a call writes.
     if (this.#journeysLeft > 0) return;
     this.#writes = this.#stage.target.since?.newCalls?.writesAfter(this.#recording, watch.runs);
     watch.keepOnly(this.#writes?.ids ?? []);
   }
 
-  /** Empty until the last journey is recorded. */
+  /** The new writes that have not run, and the unwatched files. It is empty until the last journey is recorded. */
   get left(): Pick<Selection, "unrunWrites" | "unwatched"> {
     return (this.#watch && this.#writes?.leftAfter(this.#watch.runs, this.#census.unreached)) ?? {};
   }

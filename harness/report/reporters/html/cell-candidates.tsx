@@ -1,4 +1,4 @@
-/** The candidates of a cell, failed and open ones first. Those with one state and one reason share a fold. */
+/** Shows the candidates of a cell, failed and open ones first. Those with the same state and reason are grouped. */
 import type { VNode } from "preact";
 import { grouped } from "../../../core/grouped.ts";
 import type { ShownCell } from "../scorecard.ts";
@@ -8,12 +8,12 @@ type Candidate = NonNullable<ShownCell["candidates"]>[number];
 const MARKS = { failed: "fail", open: "skip", passed: "pass", implied: "impossible", impossible: "impossible" };
 const NO_CANDIDATES =
   "This cell lists no candidates, because it comes from operations or from an older report. Its mark rests on its trials alone.";
-/** A longer list begins folded, so that it does not push the other reasons off the screen. */
+/** A longer list starts collapsed, so that it does not push the other reasons off the screen. */
 const UNFOLDED_MAX = 12;
 
 interface Props {
   readonly candidates: readonly Candidate[] | undefined;
-  /** The most names in one fold. Failed and open candidates are always named. */
+  /** The most names that one group shows. Failed and open candidates are always named. */
   readonly most: number;
 }
 

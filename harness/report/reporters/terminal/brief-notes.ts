@@ -23,7 +23,7 @@ import { causeLine, limitLines } from "./terminal-cause.ts";
 import type { Colors } from "./terminal-style.ts";
 import { inconclusiveReason } from "./terminal-summary.ts";
 
-/** Footnotes and notes together. The reasons of dashes and question marks come on top. */
+/** The limit for footnotes and notes together. The reasons for dashes and question marks do not count towards it. */
 const NOTES_MAX = 5;
 
 type Note = string | number;

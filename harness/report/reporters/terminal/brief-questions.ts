@@ -5,7 +5,7 @@ import { askedLines, evidenceLines, questionsOf, type Warning } from "../questio
 import { shorterTraces } from "./brief-failures.ts";
 import { type Lines, wholeBlocks } from "./shared-room.ts";
 
-/** The limits leave room for the scorecard. */
+/** Limits the lines of a trace, so that the scorecard still fits into the brief report. */
 const TRACE_LINES_MAX = 24;
 const TABLE_LINES = { least: 3, most: 14 };
 
@@ -25,7 +25,7 @@ export function briefQuestions(report: Report, room: number, hasFailure: boolean
         )
       : [];
   const blocks = all.filter((one) => one !== table).map((one) => askedLines(report, one, []));
-  // The table has the command that ends most questions, so only the first question may displace it.
+  // Reserve room for the table, because its command answers most questions. Only the first question has priority.
   const left = room - tableIn(TABLE_LINES.least).length;
   const spare = left - (blocks[0]?.length ?? 0) - 1;
   if (table && spare < 0) return wholeBlocks([...blocks, tableIn(TABLE_LINES.least)], room, "question");

@@ -1,6 +1,7 @@
 /**
- * A request may end or delete one of many rows, and be refused if too few would remain: the last admin cannot leave.
- * Copies of rows never reach such a minimum. So the search does to the other rows what the request does to its own.
+ * Finds minimums, such as "the last admin cannot leave". A request may end or delete one of many rows, and be refused
+ * if too few would remain. Adding rows never reaches such a limit. So the search ends or deletes the other rows, as the
+ * request does with its own.
  */
 
 import { grouped } from "../../../../core/grouped.ts";
@@ -18,7 +19,7 @@ export interface Remainder {
   readonly others: readonly Row[];
 }
 
-/** `rows` are those of the first request that the second one may list. */
+/** Lists the sets of rows that may have a minimum. `rows` are the first request's rows that the second one may read. */
 export function remaindersOf(
   rows: readonly ChangedRow[],
   changes: Changes,
@@ -52,7 +53,7 @@ export function withFewer(now: Checkpoint, { row, others }: Remainder, count: nu
   return { ...now, states };
 }
 
-/** Omits the time of the last update and each unique value, because other rows have their own. */
+/** Returns the cells that the request has changed, except for update times and unique values, which other rows keep. */
 function newCellsOf({ before = {}, after = {}, table }: ChangedRow): Row {
   const isOwn = (column: string) => DATE.test(before[column] ?? "") || table.unique?.includes(column);
   return Object.fromEntries(

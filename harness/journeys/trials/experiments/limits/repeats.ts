@@ -1,15 +1,20 @@
-/** Sends one kind of request until the service refuses. Races and the search of states both reach small limits so. */
+/**
+ * Sends one kind of request until the service refuses it. Races and the search of states use this to reach small
+ * limits.
+ */
 
-/** The length of a series. A limit that the snapshot knows gets the longest, because the owner may have raised it. */
+/**
+ * The maximum number of requests in a series. It is highest for a limit in the snapshot, which may have been raised.
+ */
 export const REPEATS_MAX = { quick: 12, whole: 50, saved: 60 };
 
 export interface Repeats {
   readonly accepted: number;
-  /** What became of the last request. `unsent`: it could not be built, or met a rate limit. */
+  /** The result of the last request. `unsent` means that it could not be built, or hit a rate limit. */
   readonly end: "accepted" | "refused" | "unsent";
 }
 
-/** `send` gets the number of the earlier requests. */
+/** Calls `send` until it is refused, at most `most` times. `send` gets the number of requests sent so far. */
 export async function untilRefused(most: number, send: (earlier: number) => Promise<Repeats["end"]>): Promise<Repeats> {
   for (let accepted = 0; accepted < most; accepted += 1) {
     const end = await send(accepted);

@@ -1,4 +1,6 @@
-/** Brings two rivals to each limit that both use up. With a hundred items in stock, a check without a lock does no harm. */
+/**
+ * Brings two rivals to each limit that both use up. With 100 items in stock, a check without a lock would do no harm.
+ */
 
 import type { Use } from "../../../../actions/recorded-actions.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
@@ -17,7 +19,7 @@ import { limitsOf } from "./route-limits.ts";
 import { editOf } from "./stored-edits.ts";
 import { type Stored, storedOf } from "./stored-probe.ts";
 
-/** Returns rivals of which each works alone, but not after the other. The given ones are not among them. */
+/** Returns further pairs of rivals, one at each limit: each request works alone, but not after the other. */
 export async function atLimits(
   route: JourneyRoute,
   { rivals, built }: Pick<NonNullable<Meeting["ready"]>, "rivals" | "built">,
@@ -51,7 +53,7 @@ export async function atLimits(
   return all;
 }
 
-/** The numbers that the client chooses in a setup, and by which the rival moves a gauge. */
+/** Lists the amounts that the client sends in a setup, and that decide how far the rival moves a gauge. */
 function amountsOf(route: JourneyRoute, { setup }: BuiltRival, { checked, numbers }: Stored) {
   const recording = recordingOf(route);
   const isChosen = ({ slot, variable, recorded }: Use): boolean =>
@@ -68,7 +70,7 @@ function amountsOf(route: JourneyRoute, { setup }: BuiltRival, { checked, number
   });
 }
 
-/** Undefined if the service refuses that amount, or inserts a row for each unit. */
+/** Rebuilds the rival with another amount. Undefined if the service refuses it, or inserts a row for each unit. */
 async function withAmount(
   route: JourneyRoute,
   usual: BuiltRival,

@@ -1,4 +1,4 @@
-/** Sends two requests in turn on edited rows, and says for how many of them there was room. */
+/** Sends two requests one after the other on edited rows, and tells how many of them the service accepts. */
 
 import { until } from "../../../../environment/until.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
@@ -24,7 +24,7 @@ export async function storedRoom(
   if (first !== "accepted") return "none";
   if (second === "accepted") return "both";
   if (second === "error") {
-    // Some services refuse with a server error. They do so beyond the limit too, where a full column takes no edit.
+    // A server error may be a refusal. It counts as one if it also occurs, or the edit fails, further beyond the limit.
     const steps = Math.ceil(2 / stored.numbers.grain);
     const beyond = Object.fromEntries(Object.entries(positions).map(([id, at]) => [id, at > 0 ? at + steps : at]));
     if ((await repliesOf(route, stored, [members[0]], beyond))[0] !== "error") return "none";
@@ -48,7 +48,7 @@ async function repliesOf(
   return replies;
 }
 
-/** A page or a job may refuse after a success. The request then leaves the gauges as they were. */
+/** Sends one request and classifies its result. A success that leaves the gauges unchanged counts as a refusal. */
 async function replyOf(play: Play, member: string, { checked, members, numbers }: Stored): Promise<Reply> {
   const { target, quietMs } = play.setting;
   const before = await target.checkpoint();

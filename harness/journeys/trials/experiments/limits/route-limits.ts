@@ -1,4 +1,4 @@
-/** Runs each search for limits once for a route, and passes on what it has learned to the next one. */
+/** Runs each search for limits once for a route, and shares its results with the route's later searches. */
 
 import { onceFor } from "../../../../core/once-for.ts";
 import type { CandidateName } from "../../../play/candidate-log.ts";
@@ -19,11 +19,11 @@ interface Wanted extends Pick<LimitProbe, "amounts" | "mayHideGauge" | "room" | 
 }
 
 const memoryOf = onceFor((_: RouteRun) => ({
-  /** A phase that was interrupted asks again. */
+  /** The cached results, which an interrupted phase needs when it starts again. */
   searches: new Map<string, Found>(),
-  /** For each gauge: the values at which it has met a limit. */
+  /** For each gauge: the values at which it has reached a limit. */
   levels: new Map<string, number[]>(),
-  /** Each request with a cell or a ceiling that it has ignored. It cannot race any rival for that number. */
+  /** The pairs of a request and a stored number that it does not check. No race for that number is possible. */
   ignored: new Set<string>(),
 }));
 
@@ -40,7 +40,7 @@ export async function limitsOf(
   const { gauges, ceilings, remainders } = dialsOf(route, stored, moves, levels);
   const factsOf = (dial: string): readonly string[] => {
     const own = moves.filter((move) => move.id === dial);
-    // Copies of rows depend on the rival, so they prove nothing for another one.
+    // Reuse only results about cells. Copied rows depend on the rival, so they prove nothing for another rival.
     if (own.some(({ kind, theirStep }) => kind !== "cell" || theirStep === 0)) return [];
     return members.slice(own.length > 0 ? 0 : 1).map((member) => `${member} ${dial} ${own.map(({ row }) => row.id)}`);
   };

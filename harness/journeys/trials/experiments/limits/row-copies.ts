@@ -1,4 +1,4 @@
-/** Makes the rows that earlier requests would have left, from the row of one such request. */
+/** Simulates earlier requests by copying the row that one such request has inserted. */
 
 import { createHash } from "node:crypto";
 import { isId } from "../../../../actions/origins.ts";
@@ -13,8 +13,8 @@ const ITEM_PART = /\d{4}-\d\d-\d\d[\d:.+TZ -]*|(?<!\\)[\w.-]+/g;
 const FRESH_CHARACTERS = 10;
 
 /**
- * A copy keeps what the rows of both requests have in common, such as the course of two enrolments.
- * `isOneRoute`: each text in which they differ is a name, and not the kind of the row.
+ * Returns a function that makes copies of a row. A copy keeps the values that both requests share, such as the course
+ * of two enrolments. With `isOneRoute`, texts that differ between them are names, and not types of row.
  */
 export function copierOf(row: ChangedRow, changes: Changes, isOneRoute: boolean): (nth: number) => Row {
   const { place, table, after = {} } = row;
@@ -28,7 +28,7 @@ export function copierOf(row: ChangedRow, changes: Changes, isOneRoute: boolean)
     const isUnique = [...table.key, ...(table.unique ?? [])].includes(column);
     const isReference = table.types?.[column] === "id" || isId(column);
     const parent = added.find(({ id }) => id === text);
-    // Alone, each request gets the same next number. Only a play of both shows that it differs.
+    // Detect a serial number: alone, each request gets the same one, and only a play of both shows that it differs.
     const isNext = both.length > ours.length && countIn(theirs) > 0 && countIn(both) === countIn(ours);
     const differs = theirs.length > 0 ? isNext || countIn(theirs) === 0 : isUnique && !isReference;
     const isKey = table.key.join() === column;
@@ -45,7 +45,7 @@ export function copierOf(row: ChangedRow, changes: Changes, isOneRoute: boolean)
   return (nth) => ({ ...after, ...Object.fromEntries(renewals.map(([column, at]) => [column, at(nth)])) });
 }
 
-/** The references in which the rows of both requests differ, and which many rows may share. */
+/** Lists the owner columns of a row: non-unique references in which the rows of the two requests differ. */
 export function ownersOf({ place, table, after = {} }: ChangedRow, { ours, theirs }: Changes): Row {
   const others = theirs.filter((one) => one.place === place);
   const isOwner = ([column, text]: readonly [string, string | null]): boolean => {
@@ -57,7 +57,7 @@ export function ownersOf({ place, table, after = {} }: ChangedRow, { ours, their
   return others.length === 0 ? {} : Object.fromEntries(Object.entries(after).filter(isOwner));
 }
 
-/** Copies the item that a request has added to a list. It renews each word and number that `other` does not have. */
+/** Copies the item that a request has added to a list. It replaces each word and number that is not also in `other`. */
 export function itemCopy(item: string, other: string, nth: number): string {
   const common: readonly string[] = other.match(ITEM_PART) ?? [];
   return item.replace(ITEM_PART, (part, at: number) => {
@@ -67,7 +67,9 @@ export function itemCopy(item: string, other: string, nth: number): string {
   });
 }
 
-/** Keeps the form of a UUID. Equal texts stay equal, so that copies in two tables still refer to each other. */
+/**
+ * Derives a new text that keeps the format of a UUID. Equal texts stay equal, so references between copies still work.
+ */
 function freshText(text: string, nth: number): string {
   const digits = createHash("sha256").update(`${text} ${nth}`).digest("hex");
   return text.slice(0, -FRESH_CHARACTERS) + digits.slice(0, FRESH_CHARACTERS);

@@ -7,11 +7,11 @@ import { accountFor } from "./limit-candidates.ts";
 import { type Gauge, type Limit, type LimitProbe, OWN_ROWS } from "./limit-probe.ts";
 import { searchLimits } from "./search.ts";
 
-/** A service refuses a request that would take any of its totals above `most`. */
+/** A total of the simulated service, which refuses any request that would take it above `most`. */
 interface Total extends Partial<Gauge> {
   readonly id: string;
   readonly most?: number;
-  /** Each request adds 1, whatever its amount. */
+  /** Whether each request adds 1 to this total, whatever its amount. */
   readonly isCount?: boolean;
 }
 
@@ -61,7 +61,7 @@ test("a larger limit, a smaller amount, wrong guesses, and more irrelevant numbe
       const others = Array.from({ length: irrelevant }, (_, at) => ({ id: `other ${at}`, marks }));
       const { probe, stoppersAt } = service([...others, ...totals], { amount, amountMax: timesMax * amount, repeats });
       const { limits, free, open } = await searchLimits(probe);
-      // Each limit gets a state in which no other limit, with its lock, refuses the second request.
+      // Each limit must get a state in which only that limit refuses the second request.
       expect(limits.map(stoppersAt).sort()).toEqual(totals.map(({ id }) => [id]));
       expect([free, open]).toEqual([others.map(({ id }) => id), []]);
     }),

@@ -1,13 +1,13 @@
 /**
  * The search for limits. It looks for states in which each of two requests works alone, but not after the other.
  *
- * Two requests can race only for something that they move: a stored number, or a sum or count of rows. Each of these
- * is a gauge. Take a payment of 10 from a balance of 500, with a daily cap of 2,000.
+ * Two requests can race only for a value that they change: a stored number, or a sum or count of rows. We call such a
+ * value a gauge. Take a payment of 10 from a balance of 500, with a daily cap of 2,000.
  *
- * 1. All gauges advance together, as earlier payments would move them. After 49 steps, there is room for one.
- * 2. With the balance put back, both work again. So that limit was the balance, which now stays funded.
- * 3. The other gauges go on. After 199 steps, the sum of today's payments leaves room for one.
- * 4. The remaining gauges meet no refusal, so there is no further limit.
+ * 1. All gauges advance together, as earlier payments would move them. After 49 steps, only one payment fits.
+ * 2. With the balance reset, both payments work again. So that limit was the balance, which now stays funded.
+ * 3. The other gauges advance further. After 199 steps, the sum of today's payments allows only one more.
+ * 4. The remaining gauges cause no refusal, so there is no further limit.
  */
 
 import { edgeOf, type Room } from "./edge.ts";
@@ -37,9 +37,9 @@ class Search {
   open: string[] = [];
   readonly #probe: LimitProbe;
   readonly #rooms = new Map<string, Room>();
-  /** The gauges that have stopped the requests, at positions where they no longer do. */
+  /** The gauges whose limit is already found, reset to positions at which they cause no refusal. */
   #funds: Positions = {};
-  /** How many real requests in turn the service accepts. */
+  /** How many real requests the service accepts in a row. */
   #accepted = Infinity;
 
   constructor(probe: LimitProbe) {
@@ -50,7 +50,7 @@ class Search {
     const { hasRoom, repeat } = this.#probe;
     this.#accepted = (await repeat?.({})) ?? (hasRoom ? Infinity : 1);
     if (this.#accepted === 0) return;
-    // Other trials race in the recorded state.
+    // Skip a limit that the recorded state already has, because other trials race there.
     if (this.#accepted > 1 && this.#accepted < Infinity) this.limits.push({ repeats: this.#accepted - 1 });
     await this.#advanceGauges();
     if (this.#accepted === Infinity) await this.#preferAmount();
@@ -69,11 +69,11 @@ class Search {
     }
   }
 
-  /** A gauge that cannot be turned has met this limit only if no other gauge can have. */
+  /** Whether this limit belongs to the one gauge that could not be edited, because no other gauge explains it. */
   async #isOfOpenGauge({ stored }: Limit): Promise<boolean> {
     const { gauges } = this.#probe;
     if (this.open.length !== 1) return false;
-    // A larger amount adds no rows.
+    // A limit that a larger amount has reached cannot be a count of rows, because that amount adds no rows.
     if (!stored) return gauges.some(({ id, refill }) => this.open.includes(id) && refill !== undefined);
     const further = gauges
       .filter(({ id }) => id in this.stops || this.free.includes(id))
@@ -86,7 +86,7 @@ class Search {
     while (left.length > 0) {
       const gauges = left;
       const { position, room } = await edgeOf(this.#scaleOf(gauges), (to) => this.#roomAt(turnedTo(gauges, to)));
-      // A join with the owners, as for all projects of one firm, skips the rows that belong to no one.
+      // Retry with copies that have an owner, because a join with the owners' table skips rows that belong to no one.
       if (room === "both" && !this.#funds[OWN_ROWS] && gauges.some(({ hasOtherOwner }) => hasOtherOwner)) {
         this.#funds = { ...this.#funds, [OWN_ROWS]: 1 };
         continue;
@@ -96,7 +96,8 @@ class Search {
       if (room === "one") await this.#keep(gauges, stoppers, position);
       if (room === "unknown")
         this.open.push(...stoppers.flatMap(({ id, isTotalled, isRead }) => (isTotalled || isRead ? id : [])));
-      // Numbers that run out together may have to agree. They part only if the service itself refills one alone.
+      // Numbers that run out together may have to stay equal. Reset only one of them if the service refills that one
+      // alone.
       const refilled = stoppers.filter(({ isRefilled }) => isRefilled);
       const funded = refilled.length > 0 ? refilled : stoppers;
       this.#funds = { ...this.#funds, ...turnedTo(funded, 0) };
@@ -104,7 +105,7 @@ class Search {
     }
   }
 
-  /** The recorded state has room for one. If funds change that, this returns the other gauges. */
+  /** If the recorded state accepts only one request, refills gauges until both work. Returns the remaining gauges. */
   async #fundStart(): Promise<readonly Gauge[]> {
     const { gauges } = this.#probe;
     const funds = gauges.filter(({ refill }) => refill !== undefined);
@@ -123,7 +124,7 @@ class Search {
     const lists = Array.from({ length }, (_, at) => gauges.flatMap(({ marks }) => marks?.[at] ?? []));
     const known = this.#isFirst ? [this.#accepted - 1] : [];
     const reaches = gauges.map(({ reach }) => reach);
-    // Beyond the reach of a count, its rows get larger amounts, which a constraint may forbid.
+    // Mark where each count of rows ends. Beyond that, its rows get larger amounts, which a constraint may reject.
     const ends = reaches.flatMap((reach) => [reach, reach + 2]);
     return { reach: Math.max(...reaches), marks: [known, ...lists, ends] };
   }
@@ -132,7 +133,7 @@ class Search {
     return Object.keys(this.stops).length === 0;
   }
 
-  /** Keeps the fewest edits that reach the limit, unless real requests have reached it. */
+  /** Records a limit with the fewest edits that reach it, unless real requests have already reached it. */
   async #keep(gauges: readonly Gauge[], stoppers: readonly Gauge[], position: number): Promise<void> {
     const isFirst = this.#isFirst;
     Object.assign(this.stops, turnedTo(stoppers, position));
@@ -142,10 +143,10 @@ class Search {
     this.limits.push({ stored: { ...this.#funds, ...positions } });
   }
 
-  /** A larger amount is the better way to the first limit, because a script can send it. */
+  /** Tries to reach the first limit with a larger amount instead of edits, because a script can reproduce that. */
   async #preferAmount(): Promise<void> {
     const [position, next = Infinity] = [...new Set(Object.values(this.stops))].sort((one, other) => one - other);
-    // Two such amounts must not reach the next limit, whose lock would hide the race.
+    // Give up if two such amounts would reach the next limit, because that limit's lock could hide the race.
     if (position === undefined || next <= 2 * position) return;
     for (const dial of this.#probe.amounts) {
       if (!(await this.#endsAt(dial, position))) continue;
@@ -154,14 +155,14 @@ class Search {
     }
   }
 
-  /** Whether the amount meets a limit at this very position. Otherwise, it may have met another one. */
+  /** Whether the amount reaches a limit at exactly this position. Otherwise, it may have reached a different limit. */
   async #endsAt({ id, reach }: Dial, position: number): Promise<boolean> {
     const roomAt = (to: number) => this.#probe.room({ amount: { id, position: to } });
     if (position > reach || (await roomAt(position)) !== "one") return false;
     return (await roomAt(position + 1)) === "none" || (await roomAt(position - 1)) === "both";
   }
 
-  /** Rows are too costly to add without end, so the number that limits them comes down. */
+  /** Lowers the stored numbers that may cap a count of rows, because adding enough rows to reach them is too slow. */
   async #lowerCeilings(): Promise<void> {
     if (this.#accepted === 1 && this.#isFirst) return;
     for (const ceiling of this.#probe.ceilings) {
@@ -173,14 +174,14 @@ class Search {
     }
   }
 
-  /** Finds a limit that no gauge shows, such as a balance that each new row carries forward. */
+  /** Raises the amounts to find a limit that no gauge shows, such as a balance that each new row carries forward. */
   async #raiseAmounts(): Promise<void> {
     const { amounts, room: roomOf, repeat, mayHideGauge } = this.#probe;
     for (const dial of mayHideGauge || this.open.length > 0 ? amounts : []) {
       const at = (position: number) => ({ amount: { id: dial.id, position } });
       const { accepted, position, room } = await edgeOf(dial, (to) => roomOf(at(to)));
       if (room === "one") return void this.limits.push(at(position));
-      // A maximum for each request may stand in front of the limit.
+      // A maximum per request may hide the real limit, so repeat the largest accepted amount.
       const count = (accepted > 0 && (await repeat?.(at(accepted)))) || Infinity;
       if (count < Infinity) return void this.limits.push({ ...at(accepted), repeats: count - 1 });
     }

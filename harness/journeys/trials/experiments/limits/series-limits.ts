@@ -1,4 +1,4 @@
-/** Finds the limits that a series of similar requests meets. */
+/** Finds the limits that a series of similar requests reaches. */
 
 import type { AfterRepeats } from "../../../../model/run/trial-plan.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
@@ -15,9 +15,9 @@ import { editOf } from "./stored-edits.ts";
 import { unreadMoves } from "./stored-probe.ts";
 
 interface Wanted {
-  /** The request that makes a new object for each request of the series. It then has the amounts. */
+  /** The request that creates a new object for each request of the series. It then carries the amounts. */
   readonly maker?: JourneyRequest;
-  /** The length of a series of real requests. */
+  /** The maximum number of real requests in a series. */
   readonly most: number;
   readonly readsWhatItWrites: boolean;
 }
@@ -31,14 +31,14 @@ export async function seriesLimits(
     ...(amount && { raised: { field: amount.id, times: amount.position + 1 } }),
   });
   const series = await seriesOf(route, kindOf({}, 2));
-  // The pairs of the route account for a second operation that needs a setup.
+  // Skip a route whose second request needs a setup, because the races of pairs cover it.
   if (series === null) return [];
   const recorded = await storedOfSeries(route, series, { ...kindOf({}, 2), repeats: 0 });
   const start = { ...kindOf({}, 2), repeats: !maker && createsRedisCounter(recorded.numbers.changes) ? 1 : 0 };
   const stored = start.repeats > 0 ? await storedOfSeries(route, series, start) : recorded;
   const members = [join(route, series.nth(start.repeats + 1)), join(route, series.nth(start.repeats + 2))] as const;
   const amounts = amountDialsOf(maker ?? route.request);
-  // The recorded object keeps its amount, so its request goes before the two larger ones.
+  // With `maker`, send the recorded object's request first, because only the two new objects get larger amounts.
   const first = maker ? 1 : 0;
   const rooms = new Map<string, Room>();
   const amountRoom = async (amount: NonNullable<Setting["amount"]>): Promise<Room> => {
@@ -65,7 +65,7 @@ export async function seriesLimits(
   });
 }
 
-/** Also checks each request that has seemed to break one of the `rules`, as a payment beyond the balance may. */
+/** Counts the requests before the first refusal. It also checks each request that seems to break one of the `rules`. */
 async function repeat(route: JourneyRoute, kind: SeriesKind, most: number): Promise<number> {
   const series = await seriesOf(route, kind);
   if (series === null) return Infinity;
@@ -79,7 +79,9 @@ async function repeat(route: JourneyRoute, kind: SeriesKind, most: number): Prom
   return accepted;
 }
 
-/** Only a clear refusal shows a limit. A server error may mean that the amount is too large to handle. */
+/**
+ * Tells how many of two requests are accepted. A server error is no refusal, because the amount may just be too large.
+ */
 async function roomOf(route: JourneyRoute, kind: SeriesKind, first: number): Promise<Room> {
   const { plays } = route.run;
   const series = await seriesOf(route, kind);

@@ -30,11 +30,11 @@ export async function prepareSeries(route: JourneyRoute, limit: AfterRepeats): P
   if (limit.edit) await route.run.plays.of([one, other], start);
 }
 
-/** The stored numbers that the two requests after the first `repeats` ones move. */
+/** Finds the stored numbers that two requests change when they follow the first `repeats` requests of a series. */
 export async function storedOfSeries(route: JourneyRoute, series: Series, start: AfterRepeats): Promise<Stored> {
   const { nth, from } = series;
   const { repeats, objects } = start;
-  // The recorded request stands for the first one, because other trials need its baselines too.
+  // Use the recorded request as the first one, because other trials need its baselines too.
   if (repeats === 0) return storedOf(route, { members: [route.run.name, join(route, nth(objects ? 2 : 1))], from });
   const { one, other, ...after } = await startAfter(route, series, { repeats, hasRoom: true });
   return storedOf(route, { members: [one, other], from: after });
@@ -63,7 +63,7 @@ export async function raceAfter(
   const { responses, changes } = (await plays.of([one, other], start)).trial.end;
   const { reading } = responses.at(-1) ?? {};
   const takesEffect = reading === "success" && !plays.target.isEqual(changes, alone.trial.end.changes);
-  // The search has confirmed an edited limit, at which a job may refuse after a success.
+  // Skip the race if the second request still works, unless the limit was edited: there, a job may refuse it later.
   if (!limit.hasRoom && !limit.edit && takesEffect) return;
   // A server error may mean that the raised amount is too large to handle, which is no limit.
   if (limit.raised && reading !== "refusal") return;

@@ -1,4 +1,4 @@
-/** Repeats a step for as long as it books, as the instalments of a loan do. */
+/** Repeats a step until it no longer takes effect, like the instalments of a loan. */
 
 import { rounded } from "../../../../core/rounded.ts";
 import type { Move } from "../bounds/step-effects.ts";
@@ -8,25 +8,25 @@ import { variantOf } from "../states/steps.ts";
 import type { Passage, Visit, Walker } from "../states/walker.ts";
 import { REPEATS_MAX, untilRefused } from "./repeats.ts";
 
-/** A limit of 12, as for monthly instalments, shows at the next request. */
+/** One more than the usual maximum, so that a limit of 12, as for monthly instalments, shows as a refusal. */
 const STEPS_MAX = REPEATS_MAX.quick + 1;
 
 /**
- * Returns the state in which the step has reached a limit that more room does not lift, or undefined if none was found.
- * If the snapshot has a limit and the service has none, it returns the last state, in which the step still books.
+ * Returns the state in which the step has reached a limit that refilling a supply does not lift, or undefined. If the
+ * snapshot has a limit but the service no longer does, it returns the last state, in which the step still works.
  */
 export async function atLimitOf(walker: Walker, from: Visit, step: Step, isSaved: boolean): Promise<Visit | undefined> {
   const { visit, end } = await repeated(walker, from, step, isSaved ? REPEATS_MAX.saved : STEPS_MAX);
   const supplies = walker.supplies.get(step.action)?.sure.map(({ site }) => site) ?? [];
-  // The customers of the test may be all that the object has, as with the shares of a bill.
+  // If the test has no further customer, treat that as the limit: a bill may have one share for each customer.
   if (end === "unsent") return step.way === "other" ? visit : undefined;
-  // A weak guard lets steps pass after the object is used up, until another limit stops them.
+  // Find where the object was used up. A weak guard accepts further steps, until another limit stops them.
   const usedUp = lastUsedUp(visit, from, step, supplies);
   if (end === "refused") return usedUp ?? visit;
   return isSaved ? (usedUp ?? (hasRoom(visit, from, step, supplies) ? undefined : visit)) : undefined;
 }
 
-/** Leaves room for a few requests, whatever the test has seeded, and returns the state in which they have used it up. */
+/** Lowers a supply so that only a few requests fit, and returns the state in which they have used it up. */
 export async function atEndOfRoom(walker: Walker, from: Visit, step: Step): Promise<Visit | undefined> {
   const first = await walker.take(from, variantOf(step, " with little room"));
   if (first?.outcome !== "books") return undefined;
@@ -36,7 +36,9 @@ export async function atEndOfRoom(walker: Walker, from: Visit, step: Step): Prom
   return visit.path.slice(from.path.length).find(isEmpty)?.to ?? (end === "unsent" ? undefined : visit);
 }
 
-/** Earlier releases did not say whether a supply or another limit has stopped the step. So the first one counts. */
+/**
+ * Finds the limit of a line from an older snapshot, which does not say what stopped the step. The first limit counts.
+ */
 export async function atOlderLimitOf(walker: Walker, from: Visit, step: Step): Promise<Visit | undefined> {
   const { visit, end } = await repeated(walker, from, step, STEPS_MAX);
   const lacking = visit.path.slice(from.path.length + 1).find(({ raised }) => raised.length > 0);
@@ -55,7 +57,9 @@ async function repeated(walker: Walker, from: Visit, step: Step, most: number) {
   return { visit, end };
 }
 
-/** The limit is only far away if a number still runs down, or counts up towards another one of the object. */
+/**
+ * Whether a limit may still lie ahead: a number is still falling, or is rising towards another number of the object.
+ */
 function hasRoom(visit: Visit, from: Visit, { action }: Step, supplies: readonly string[]): boolean {
   const before = ownNumbersAt(from, action);
   const now = [...ownNumbersAt(visit, action)].filter(([site]) => !supplies.includes(site));
@@ -69,7 +73,9 @@ function lastUsedUp({ path }: Visit, from: Visit, step: Step, supplies: readonly
   return path.slice(from.path.length).findLast(({ to }) => isUsedUp(to, step, supplies))?.to;
 }
 
-/** Whether a sum has reached 0, or the number or the total of the bookings equals a fixed number of the object. */
+/**
+ * Whether an object is used up: a sum has reached 0, or the count or total of its bookings equals one of its numbers.
+ */
 function isUsedUp(visit: Visit, { action }: Step, supplies: readonly string[]): boolean {
   const own = visit.path.filter((one) => one.step.action === action && one.outcome === "books");
   const [first, last] = [own[0], own.at(-1)];
@@ -85,7 +91,7 @@ function isUsedUp(visit: Visit, { action }: Step, supplies: readonly string[]): 
   );
 }
 
-/** The sum that these steps have booked at the site of `move`, and in its direction. */
+/** Adds up what these steps have booked in the same column and the same direction as `move`. */
 export function totalOf(passages: readonly Passage[], move: Move): number {
   const same = passages.flatMap(({ moves }) => moves.filter((one) => haveOneDirection(one, move)));
   return rounded(same.reduce((sum, { amount = 0 }) => sum + Math.abs(amount), 0));

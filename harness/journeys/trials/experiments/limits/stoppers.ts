@@ -1,11 +1,11 @@
-/** Finds the gauges that cause a refusal: those that must go back before both requests work again. */
+/** Finds the gauges that cause a refusal: those that must be reset before both requests work again. */
 
 import { type Gauge, type Positions, turnedTo } from "./limit-probe.ts";
 
-/** Where one row stands for many, a sum may be wrong by so many steps. That must not part two numbers that agree. */
+/** The tolerance in steps when gauges are compared. A sum can be this far off if one copied row represents many. */
 const SLACK = 3;
 
-/** Returns at least one gauge. */
+/** Finds the gauges that cause the refusal at a position. It always returns at least one. */
 export async function stoppersOf(
   gauges: readonly Gauge[],
   position: number,

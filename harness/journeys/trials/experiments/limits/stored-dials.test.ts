@@ -20,7 +20,9 @@ function table(rows: readonly Cells[]) {
   return tableOf(rows.map(asRow), ["id"], undefined, { guest: "id", hall: "id" }, ["code"]);
 }
 
-/** The rows of the table `t`: at the start, after each request alone, and after both. */
+/**
+ * Builds the changes of two requests from the rows of the table `t`: at the start, after each alone, and after both.
+ */
 function played(start: Cells[], ours: Cells[], theirs: Cells[], both: Cells[], others: Record<string, Cells[]> = {}) {
   const stateOf = (rows: Cells[]): Checkpoint => ({
     atMs: NOW,

@@ -1,4 +1,4 @@
-/** Gives each stored number its scale: how far the search may turn it, and where a limit is likely. */
+/** Gives each stored number a scale: how far the search may change it, and where a limit is likely. */
 
 import { grouped } from "../../../../core/grouped.ts";
 import { rounded } from "../../../../core/rounded.ts";
@@ -11,19 +11,21 @@ import { isLength } from "./stored-lists.ts";
 
 type Tables = ReadonlyMap<string, TableState>;
 
-/** The numbers fit a 32-bit column and `numeric(10, 2)`. A larger stored number extends them. */
+/**
+ * How far numbers are raised. They still fit a 32-bit column and `numeric(10, 2)`. A larger stored number extends this.
+ */
 export const REACH = { whole: 1_100_000_000, decimal: 90_000_000, rows: 1_024, countedRows: 10_240 };
 const ROUND = Array.from({ length: 10 }, (_, digits) => [1, 2, 2.5, 3, 5].map((one) => one * 10 ** digits)).flat();
-/** Where the common types of columns end. */
+/** The maximum values of common column types. */
 const OVERFLOWS = [127, 255, 9_999.99, 32_767, 65_535, 999_999.99, 99_999_999.99, 2 ** 31 - 1];
-/** Of a larger table, the requests can mean only the rows to which their own rows lead. */
+/** In a table with more rows, only the rows that the requests' own rows refer to are searched for limits. */
 const SMALL_TABLE_ROWS = 50;
-/** Rows of other tables may have used up a little of a limit. */
+/** The tolerance around a likely limit, because rows of other tables may have used up a small part of it. */
 const NEAR = 1.05;
-/** A smaller number may be a code. If it is a limit, copies of rows reach it. */
+/** Smaller numbers are not lowered, because they may be status codes. If one is a limit, copying rows reaches it. */
 const CEILING_MIN = 10;
 
-/** `learned` has the levels at which other searches of the route have met a limit of this gauge. */
+/** Builds a gauge with its scale. `learned` has the values at which the route's other searches found its limit. */
 export function gaugeOf(
   moves: readonly [Move, ...Move[]],
   { read, grain }: StoredNumbers,
@@ -53,7 +55,7 @@ export function gaugeOf(
   const end = stored.reduce((most, one) => Math.max(most, 1.1 * one), usual);
   const requests = starts.map(({ move: { step }, level }) => {
     const [size, start] = [Math.abs(step), level * Math.sign(step)];
-    // A step of this size needs a wider column anyway.
+    // A step this large implies a wider column, so the usual maximum does not apply.
     const isHuge = size > end / 10;
     return (Math.max(end, 2 * start, isHuge ? REACH.rows * size : 0) - start) / size;
   });
@@ -61,7 +63,7 @@ export function gaugeOf(
   return { id, marks, isTotalled, refill, reach: Math.min(Math.ceil(Math.min(...requests) / grain), 2 ** 50) };
 }
 
-/** The present value of a gauge. For rows it is a guess, because only the service knows which ones it selects. */
+/** Returns a gauge's current value. For rows this is a guess, because only the service knows which rows it counts. */
 export function levelOf({ kind, row, column }: Move, tables: Tables): number {
   if (kind === "cell") return numberIn(row.before, column);
   const { key, types = {} } = row.table;
@@ -89,7 +91,9 @@ export function ceilingsOf({ read, moves, grain }: StoredNumbers, tables: Tables
   });
 }
 
-/** Lists the numbers in `tables`, however many joins they are away. `sent` has the values in the requests. */
+/**
+ * Lists the numeric columns in `tables` that the requests may read as limits. `sent` has the values in the requests.
+ */
 export function readColumnsOf(tables: Tables, changes: Changes, sent: readonly string[]): readonly ReadColumn[] {
   const written = [...changes.ours, ...changes.theirs].flatMap(({ before, after }) =>
     Object.values(after ?? before ?? {}),
@@ -113,7 +117,9 @@ export function readColumnsOf(tables: Tables, changes: Changes, sent: readonly s
   });
 }
 
-/** The smaller of two requests decides how narrow the room for one is. */
+/**
+ * Returns the search's step size, as a fraction of the first request's amount. The smaller of the two amounts decides.
+ */
 export function grainOf(ours: readonly Move[], theirs: readonly Move[]): number {
   const amountsIn = (moves: readonly Move[]) => moves.filter(({ kind }) => kind !== "count");
   const apart = amountsIn(theirs).filter(({ theirStep }) => theirStep === 0);

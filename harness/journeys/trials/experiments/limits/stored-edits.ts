@@ -1,4 +1,4 @@
-/** Turns the positions of gauges and ceilings into the rows of a checkpoint. */
+/** Converts the positions of gauges and ceilings into edited rows of a checkpoint. */
 
 import { counted } from "../../../../core/counted.ts";
 import { grouped } from "../../../../core/grouped.ts";
@@ -16,7 +16,7 @@ import { type Remainder, withFewer } from "./remainders.ts";
 import { copierOf, itemCopy, ownersOf } from "./row-copies.ts";
 import { isLength, listsOf, withItems } from "./stored-lists.ts";
 
-/** A column that the requests only read, with the rows that they may mean. */
+/** A column that the requests only read, with the rows that may apply to them. */
 export interface ReadColumn {
   readonly id: string;
   readonly place: string;
@@ -29,7 +29,10 @@ export interface StoredNumbers {
   readonly moves: readonly Move[];
   readonly read: readonly ReadColumn[];
   readonly remainders?: readonly Remainder[];
-  /** The share of the first request that one position stands for. A larger step could skip the room for one. */
+  /**
+   * One position, as a fraction of the first request's amount. A larger step could jump over the state that fits one
+   * request.
+   */
   readonly grain: number;
   readonly isOneRoute: boolean;
 }
@@ -97,7 +100,7 @@ function rowIn(now: Checkpoint, { place, id }: Pick<ChangedRow, "place" | "id">)
   return tablesIn(now).get(place)?.rows.get(id) ?? {};
 }
 
-/** Adds plain copies for the count. If a sum has another position, one more row makes up the difference. */
+/** Adds copied rows to reach a count. If a sum needs another value, one more row makes up the difference. */
 function rowsEdit(
   numbers: StoredNumbers,
   moves: readonly [Move, ...Move[]],
@@ -114,7 +117,7 @@ function rowsEdit(
   const copy = (nth: number): Row => ({ ...renewed(nth), ...owners });
   const others = isShared ? 0 : plain + sums.length - 1;
   const withRest = (cells: Row, move: Move) => withNumber(cells, move.column, timesOf(move, requestsOf(move) - others));
-  // Each sum has a row of its own, because another column may be a code by which the service selects rows.
+  // Adjust each sum in a separate row, because another numeric column may be a code by which the service selects rows.
   const rows = () => [
     ...Array.from({ length: plain }, (_, nth) => copy(nth)),
     ...(isShared ? [sums.reduce(withRest, copy(0))] : sums.map((move, at) => withRest(copy(plain + at), move))),
@@ -126,7 +129,7 @@ function rowsEdit(
   return { words: words.join(" and "), apply: (now) => withAdded(now, row, rows(), numbers.changes) };
 }
 
-/** A multiple of the step, with no more decimals than the column has shown. */
+/** Returns a multiple of the step, rounded to the number of decimals that the column's values have. */
 function timesOf({ row, column, step }: Move, times: number): number {
   const decimalsIn = (cells: Row = {}): number => cellsOf(cells)[column]?.split(".")[1]?.length ?? 0;
   const unit = 10 ** Math.min(9, Math.max(decimalsIn(row.before), decimalsIn(row.after)));
@@ -151,7 +154,7 @@ function withAdded(
   const states = now.states.map((state, at) => {
     if (at !== changes.storeOf(place)) return state;
     const filled = withRows(state.tables.get(place) ?? { ...table, rows: new Map() }, [], rows);
-    // The copies have taken the next automatic ids.
+    // Advance the id counters, because the copies have used the next automatic ids.
     const counters = new Map(state.counters);
     for (const [name, next] of counters)
       if (name.toLowerCase().includes(baseNameOf(place)) || (next > 1n && String(next) === id))

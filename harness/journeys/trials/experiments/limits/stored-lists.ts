@@ -5,7 +5,7 @@ import { withValue } from "../../../../core/payload-text.ts";
 import type { Row } from "../../../../model/run/store-state.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 
-/** Follows the column and the pointer of a list, and so names its length as a number of the row. */
+/** The suffix that turns the path of a list into the name of its length, such as `tags/(length)`. */
 const LENGTH = "/(length)";
 const ARRAY_ITEM = /"(?:[^"\\]|\\.)*"|[^{},]+/g;
 
@@ -13,7 +13,7 @@ export function isLength(column: string): boolean {
   return column.endsWith(LENGTH);
 }
 
-/** The items of each list as they are stored, by the name of its length. */
+/** Returns the stored items of each list in a row, keyed by the name of the list's length. */
 export function listsOf(row: Row = {}): ReadonlyMap<string, readonly string[]> {
   return new Map(
     Object.entries(row).flatMap(([column, text]) => {
@@ -31,7 +31,7 @@ export function grownLists({ before, after }: ChangedRow): ReadonlyMap<string, r
   return new Map([...listsOf(before && after)].filter(([name, items]) => items.length > (old.get(name)?.length ?? 0)));
 }
 
-/** `grown` is the row after a request, and shows the form of a list that does not exist yet. */
+/** Sets the items of a list in a row. `grown` is the row after a request, and gives the format of a missing list. */
 export function withItems(row: Row, grown: Row, name: string, items: readonly string[]): Row {
   const [column = "", pointer = ""] = name.slice(0, -LENGTH.length).split(/(\/.*)/s);
   if (isSqlArray(grown[column] ?? "")) return { [column]: `{${items}}` };

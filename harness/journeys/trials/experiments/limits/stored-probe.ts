@@ -1,4 +1,6 @@
-/** Connects the search for limits to the stores: finds the dials of two requests, and plays both on edited rows. */
+/**
+ * Connects the search for limits to the stores: finds the numbers that two requests use, and plays both on edited rows.
+ */
 
 import { fieldsOf } from "../../../../actions/request/exact-request.ts";
 import { Failure } from "../../../../core/fail.ts";
@@ -30,7 +32,10 @@ export type Stored = ReturnType<typeof storedIn>;
 /** What one play has written, and the steps in which it may check a limit. */
 type Played = Pick<CleanPlay["play"], "base" | "rows"> & Pick<CleanPlay, "points">;
 
-/** A trigger may check a table that no statement reads. That is tried for a request that adds rows to so few tables. */
+/**
+ * If a request inserts into at most this many tables, those that it never reads are searched too: a trigger may read
+ * them.
+ */
 const UNREAD_TABLES = 2;
 
 export async function storedOf(route: JourneyRoute, two: Two): Promise<Stored> {
@@ -70,7 +75,7 @@ export function storedIn(
   };
   const mirrored = { ...changes, ours: changes.theirs, theirs: changes.ours };
   const effectsIn = (some: Changes) => movesOf(some).filter(({ row, column }) => isEffect(row.place, column));
-  // A job finds its work by reading a queue, which is no check.
+  // Ignore a job's reads of its queue, because they only find work and check no limit.
   const stepsOf = ({ points }: Played) =>
     points.filter(({ at, tables }) => !at.isLate || !tables.some((table) => plays.target.polls.reads(table)));
   const [all, steps, tables] = [effectsIn(changes), stepsOf(theirs), tablesIn(base)];
@@ -93,7 +98,7 @@ export function storedIn(
     grain: grainOf(checked, checkedByUs),
     isOneRoute: requests[0]?.route === requests[1]?.route,
   };
-  // If only one request checks the other, each race ends as if that one came first.
+  // Both requests must check. If only one checks the other, each race ends as if the checking one came first.
   return { numbers, tables, steps, hasRoom, members, from, checked: checkedByUs.length > 0 ? checked : [] };
 }
 
@@ -146,7 +151,9 @@ function isRefilled({ all }: JourneyRoute, { kind, row, column, step }: Move, { 
   return kind === "cell" && refills.some(({ changes }) => changes.every(isApart));
 }
 
-/** A constraint may forbid the negative row that keeps a sum at 0. That sum then grows with its rows. */
+/**
+ * Writes an edit to the stores. If a constraint rejects the negative row that keeps a sum at 0, it lets that sum grow.
+ */
 export async function writeEdit(
   target: RestorableTarget,
   numbers: StoredNumbers,
@@ -158,7 +165,7 @@ export async function writeEdit(
   return keepsSum && isWritten(target, editOf(numbers, turned).apply);
 }
 
-/** A store may skip new rows without an error. The requests would then seem to have no limit. */
+/** Applies an edit, and checks that it is stored. A store may silently skip new rows, which would hide a limit. */
 async function isWritten(target: RestorableTarget, apply: (now: Checkpoint) => Checkpoint): Promise<boolean> {
   let added: readonly ChangedRow[] = [];
   const change = (now: Checkpoint): Checkpoint => {

@@ -38,7 +38,7 @@ test("a number that the recorded request exceeds is no supply", () => {
   expect(found(row("a", { x: "4", y: "3" }, { x: "4", y: "5" }))).toEqual([]);
 });
 
-/** The recorded request takes 2 from a stock. Each attempt reads "amount of stock". */
+/** Lists the attempts at a step, each as "amount of stock". The recorded request takes 2 from the stock. */
 function attempts(stock: number, step: Situation["step"], more: Partial<Situation & Reserve> = {}): readonly string[] {
   const recorded = row("a", { x: "8" }, { x: "6" });
   const [supply] = suppliesAmong([recorded], tablesOf(recorded)) as [Supply];

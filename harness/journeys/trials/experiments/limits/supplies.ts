@@ -11,7 +11,9 @@ import { numberIn, numbersOf, stepIn } from "./moves.ts";
 
 export interface StoredRows {
   readonly tables: ReadonlyMap<string, TableState>;
-  /** The id of the row that now stands for a recorded one. Without a table, it maps a reference to the object. */
+  /**
+   * Maps a recorded row's id to that of its current counterpart. Without `place`, the id refers to the explored object.
+   */
   idOf(id: string, place?: string): string;
 }
 
@@ -19,11 +21,11 @@ export interface Supply {
   readonly kind: "stock" | "capacity" | "ledger";
   readonly place: string;
   readonly column: string;
-  /** Such as `products.stock`. */
+  /** The table and column of the supply, such as `products.stock`. */
   readonly site: string;
-  /** How much room the recorded request takes. */
+  /** How much of the supply the recorded request uses. */
   readonly need: number;
-  /** The room, and the row whose cell changes it. Undefined if that row does not exist. */
+  /** Returns how much is left, and the row whose cell controls that. Undefined if that row does not exist. */
   levelIn(rows: StoredRows): Level | undefined;
 }
 
@@ -39,7 +41,10 @@ interface Usage {
   usedIn(rows: StoredRows): number;
 }
 
-/** `rows` are those that the request writes or reads. A capacity has one entry for each way to count, the smallest first. */
+/**
+ * Lists the possible supplies in the `rows` that a request writes or reads. A capacity gets one entry for each way to
+ * count its use, smallest first.
+ */
 export function suppliesAmong(rows: readonly ChangedRow[], tables: StoredRows["tables"]): readonly Supply[] {
   const kept = rows.filter(({ before, after }) => before && after);
   const inserted = rows.filter(({ before }) => !before);
@@ -72,7 +77,9 @@ function countersOf(row: ChangedRow): readonly Usage[] {
     .map((column) => ({ need: stepIn(row, column), usedIn: (rows) => storedIn(rows, row.place, row.id, column) }));
 }
 
-/** Counts or adds up the rows that refer to the same owner as the new one. Small ids may fit several columns. */
+/**
+ * Lists the counts and sums of the rows that have the same owner as the new row. A small id may match several columns.
+ */
 function countsOf(row: ChangedRow, owners: readonly ChangedRow[]): readonly Usage[] {
   const { after = {} } = row;
   const references = owners.flatMap(({ id }) => columnsOf(row).filter((column) => after[column] === id));
@@ -86,7 +93,7 @@ function countsOf(row: ChangedRow, owners: readonly ChangedRow[]): readonly Usag
   ]);
 }
 
-/** A debit has a negative amount, or another word than the credits of its account. A credit changes the room. */
+/** Treats a new row as a debit in a ledger: its amount is negative, or its type differs from the account's credits. */
 function ledgersOf(row: ChangedRow): readonly Supply[] {
   const { place, table, after = {} } = row;
   const isReference = (column: string): number => Number(table.types?.[column] === "id");
@@ -123,7 +130,7 @@ function columnsOf({ table, after = {} }: ChangedRow): readonly string[] {
   return Object.keys(after).filter((column) => column !== table.key.join());
 }
 
-/** Unlike a gauge, a supply is never a code or a time. */
+/** Lists the columns of a row that may hold a quantity. It excludes codes and times. */
 function quantitiesIn({ table, after }: ChangedRow): readonly string[] {
   return [...numbersOf(table, after)].flatMap(([column, value]) =>
     table.types?.[column] === "label" || WHOLE_TIME.test(String(value)) ? [] : column,

@@ -9,10 +9,12 @@ import type { Level, Supply } from "./supplies.ts";
 
 export type Edit = (now: Checkpoint) => Checkpoint;
 
-/** More room lasts for so many requests. A constraint may allow only the second number. */
+/**
+ * For how many requests a refilled supply lasts. The second number is the fallback if a constraint rejects the first.
+ */
 export const PLENTY = [100, 1] as const;
 
-/** Another customer or item has another row. In a table up to this size, all rows change together. */
+/** In a table up to this size, all rows are edited together, because another customer or item may use another row. */
 const SMALL_TABLE_ROWS = 200;
 
 export function withRoom(supply: Supply, level: Level, room: number): Edit {

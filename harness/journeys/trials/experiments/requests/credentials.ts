@@ -42,9 +42,9 @@ export function userOf(request: JourneyRequest, all: readonly JourneyRequest[]):
 }
 
 /**
- * Signs the user in again after the request, and saves that state as the checkpoint `AFTER_SIGN_IN`.
- * Returns the request with the new credential, or undefined if there is no sign-in or it returns the same credential.
- * A text says why the sign-in was not repeated.
+ * Signs the user in again after the request, and saves that state as the checkpoint `AFTER_SIGN_IN`. Returns the
+ * request with the new credential, or undefined if there is no sign-in or it returns the same credential. If the
+ * sign-in could not be repeated, it returns the reason.
  */
 export async function afterSecondSignIn(route: JourneyRoute): Promise<FixedRequest | string | undefined> {
   const { request, run, all } = route;

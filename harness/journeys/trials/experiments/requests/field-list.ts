@@ -1,4 +1,4 @@
-/** Lists the fields of a payload as candidates, and has the rules that spare a field its trial. */
+/** Lists the fields of a payload as candidates for trials, and has the rules by which a field needs none. */
 
 import { type BodyField, bodyFieldsOf, partFieldsOf, queryFieldsOf } from "../../../../actions/request/body-fields.ts";
 import { grouped } from "../../../../core/grouped.ts";
@@ -25,7 +25,7 @@ export function fieldCandidate({ name }: Pick<BodyField, "name">): string {
   return `its key with another ${name}`;
 }
 
-/** `inner` names the fields that `INNER_ITEM` settles, with a star for the position. */
+/** Splits the fields into those to try, and `inner`: the middle items of long lists, with `*` for their index. */
 export function splitFields<Field extends Pick<BodyField, "name">>(fields: readonly Field[]) {
   const kindOf = ({ name }: Field): string => name.replace(/(?<=^|[/[])\d+(?=$|[/\]])/g, "*");
   const kinds = [...grouped(fields, kindOf).values()];
@@ -35,7 +35,7 @@ export function splitFields<Field extends Pick<BodyField, "name">>(fields: reado
   return { own: ordered.slice(0, count), inner: [...new Set(ordered.slice(count).map(kindOf))] };
 }
 
-/** The rule for a field whose other values have had no other effect. */
+/** Returns the rule that skips a field for which no other value changed the request's effect. */
 export function ruleOfField(
   request: JourneyRequest,
   { name, value }: Pick<BodyField, "name" | "value">,
@@ -46,7 +46,7 @@ export function ruleOfField(
   return isProof && !writesValue(request, String(value), records) ? PROOF : undefined;
 }
 
-/** Whether the value is new in a row or a call of the request, apart from logs and keys. */
+/** Whether the request stores this value in a row or sends it in a call. Logs and idempotency keys do not count. */
 export function writesValue(request: JourneyRequest, value: string, records: readonly string[]): boolean {
   const has = (row = {}): boolean =>
     Object.values(row).some((cell) => cell === value || `${cell}`.includes(`"${value}"`));
@@ -55,7 +55,9 @@ export function writesValue(request: JourneyRequest, value: string, records: rea
   );
 }
 
-/** Takes the statuses of an invalid value alone and under the used key, and that of a plain repeat. */
+/**
+ * Returns a rule if an invalid value under the used key gets its own refusal, which shows that payloads are compared.
+ */
 export function ruleOfInvalidValue(statuses: Record<"alone" | "used" | "repeat", number>): CandidateRule | undefined {
   const { alone, used, repeat } = statuses;
   const isRefusal = used >= 400 && used < 500 && used !== TOO_MANY_REQUESTS;

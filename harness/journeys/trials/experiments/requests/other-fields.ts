@@ -27,9 +27,9 @@ const VALUES_MAX = { afterRefusal: 8, afterSameEffect: 2 };
 /** Limits the rows of each table that are searched for candidate values. */
 const ROWS_MAX = 200;
 
-/** A field whose other values have had no other effect. */
+/** A field for which no other value changed the request's effect. */
 export interface UnvariedField extends BodyField {
-  /** The first of them, if the service has refused them all. */
+  /** The first request with another value, if the service refused all of them. */
   readonly invalid?: { readonly request: FixedRequest; readonly status: number };
 }
 

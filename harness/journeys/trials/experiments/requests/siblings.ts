@@ -51,7 +51,7 @@ export async function siblingsOf(route: JourneyRoute): Promise<Siblings | null> 
   return null;
 }
 
-/** Like `siblingsOf`, for copies of `request`. They also get new values if a new key is not enough, as for an invitation. */
+/** Like `siblingsOf`, but the copies also get new values if a new key is not enough, as for an invitation's address. */
 export async function distinctSiblingsOf(route: JourneyRoute, request: JourneyRequest): Promise<Siblings | null> {
   const { run } = route;
   const waysOf = (one: JourneyRequest): readonly Siblings[] =>
@@ -81,7 +81,7 @@ export function withNewValues(request: JourneyRequest): readonly Siblings[] {
   const choices = free.length > 1 ? [free, ...free.slice(0, FIELDS_MAX).map((one) => [one])] : free.map((one) => [one]);
   return choices.map((fields) => (number) => {
     const digits = String(number).padStart(2, "0");
-    // A recorded value such as `host01` already has the digits of one copy.
+    // Use other digits if a recorded value, such as `host01`, already has those of this copy.
     const renewed = (part: string): string => (part === digits ? "00" : digits);
     const other = fields.reduce(
       (changed, [, value]) => withReplaced(changed, value, value.replace(FREE_PART, renewed)),

@@ -12,7 +12,7 @@ import { withFreshKey } from "../../keys/key-place.ts";
 import { forSameRow } from "./named-rows.ts";
 import { nudged } from "./other-values.ts";
 
-/** Limits the attempts to borrow a second user. */
+/** Limits how many other users of the test are tried as the second user. */
 const USERS_MAX = 2;
 /** The number of a new key that neither a series of requests nor a counting client has used. */
 export const UNUSED_KEY = 99;

@@ -1,4 +1,4 @@
-/** Shortens bulk writes and long recordings. It leaves out only a row or a request that is like one that stays. */
+/** Shortens bulk writes and long recordings. It drops a row or a request only if it keeps a similar one. */
 
 import { grouped } from "../../../../core/grouped.ts";
 import { implied } from "../../../../model/run/candidates.ts";
@@ -13,9 +13,11 @@ export const ALIKE_REQUESTS = implied(
   "an earlier request of the route writes the same columns, in the same direction or to the same state",
 );
 
-/** So many rows of a table stay even if they are alike. Saved failures name them by their numbers. */
+/**
+ * The first rows of a table are always kept, even if they are similar, because saved failures refer to them by number.
+ */
 const FIRST_ROWS = 8;
-/** So many requests stay even if they are alike: at the start, and before each later one that does something new. */
+/** How many similar requests are kept anyway: at the start, and before each later request that does something new. */
 const FIRST_REQUESTS = { atStart: 300, before: 40 };
 const STATE = /^([a-z_-]+|[A-Z_]+)$/;
 
@@ -28,7 +30,9 @@ export function distinctRows(rows: readonly ChangedRow[]): readonly (readonly Ch
   return [first, [...ways.values()].flatMap(([row]) => (first.includes(row) ? [] : row))];
 }
 
-/** Linking takes quadratic time. A value from a request that is left out counts as a constant. */
+/**
+ * Drops similar requests from a long recording, because linking takes quadratic time. Their values become constants.
+ */
 export function distinctRequests(all: readonly JourneyRequest[], own?: JourneyRequest): readonly JourneyRequest[] {
   if (all.length <= FIRST_REQUESTS.atStart) return all;
   const [kept, seen] = [new Set(all.slice(0, FIRST_REQUESTS.atStart)), new Set<string>()];
@@ -42,7 +46,7 @@ export function distinctRequests(all: readonly JourneyRequest[], own?: JourneyRe
   return all.filter((one) => kept.has(one));
 }
 
-/** Names each changed column, with the direction of a number, or with its new state. */
+/** Describes how a row has changed: each changed column, with its number's direction or its new state. */
 function wayOf(before: Row, after: Row): string {
   const ways = Object.entries(before).flatMap(([column, was]) => {
     const now = after[column];

@@ -1,4 +1,4 @@
-/** What the clients of rivals and of flows share: each sends recorded requests with values of its own. */
+/** Code shared by rivals and flows: it copies recorded requests, and gives them new values. */
 
 import { replyOf, requestFor, takenText, type UserValues } from "../../../../actions/action.ts";
 import type { Use } from "../../../../actions/recorded-actions.ts";
@@ -9,17 +9,17 @@ import { copyOf, UNUSED_KEY, withCredentialsOf, withNewKey } from "../requests/v
 import type { Recording } from "./recording.ts";
 
 interface Client {
-  /** Sends the credentials of `customerOf` wherever the test has sent those of `replaces`. */
+  /** The request whose credentials are sent wherever the test sent those of `replaces`. */
   readonly customerOf: string | undefined;
   readonly replaces: JourneyRequest;
-  /** Whether the request must not keep its recorded key. */
+  /** Whether the copy needs a new idempotency key. */
   readonly isNewOperation: boolean;
   textOf(use: Use): string;
-  /** Whether the value comes from a response of this client, besides those that the actions link. */
+  /** Whether a value comes from one of this client's responses, although no action links it. */
   isGiven?(use: Use): boolean;
 }
 
-/** Returns the recorded request itself if none of its values has changed. */
+/** Copies a recorded request with this client's values. Returns the recorded request itself if no value differs. */
 export function clientCopyOf(recording: Recording, recorded: JourneyRequest, client: Client): JourneyRequest {
   const { customerOf, replaces, textOf } = client;
   const customer = customerOf && recording.haveOneCustomer(recorded, replaces) && recording.named(customerOf);
@@ -30,7 +30,7 @@ export function clientCopyOf(recording: Recording, recorded: JourneyRequest, cli
   const ofKey = recording.actionOf(recorded).uses.find((one) => one.recorded === recorded.key);
   const copy = { ...recorded, request, key: ofKey ? textOf(ofKey) : recorded.key };
   const isIssued = ofKey !== undefined && ("source" in ofKey.variable || client.isGiven?.(ofKey));
-  // A key that is a small number, or a part of a header, has no variable of its own.
+  // Replace the key separately if it has no variable, as when it is a small number or a part of a header.
   const hasOldKey = copy.key !== undefined && copy.key === recorded.key && !isIssued;
   if (client.isNewOperation && hasOldKey) return { ...recorded, ...withNewKey(copy, UNUSED_KEY) };
   return request === recorded.request ? recorded : { ...recorded, ...copyOf(copy, "again", request) };

@@ -133,7 +133,7 @@ export function mayRead({ reads, steps }: JourneyRequest, place: string): boolea
   return read.includes(baseNameOf(place)) || steps.every(({ at }) => at.kind === "call" || at.kind === "lookup");
 }
 
-/** Whether one request takes a single look at what the other commits in one step. Each race then ends as one of their orders. */
+/** Whether one request reads in a single statement what the other commits in one step. Such a race cannot go wrong. */
 export function seesInOneLook(
   reader: JourneyRequest,
   writer: JourneyRequest,
@@ -150,7 +150,7 @@ export function mayDependOn(reader: JourneyRequest, place: string): boolean {
   return mayRead(reader, place) || reader.steps.some((step) => !step.at.isLate && mayLookAt(step, place));
 }
 
-/** The condition of an update reads too, and so may a view, a trigger, or a function. */
+/** Whether a step may read this table. An update's condition reads it, and so may a view, a trigger, or a function. */
 function mayLookAt({ at, tables, unnamed = [] }: ObservedStep, place: string): boolean {
   if (isInRedis({ table: place })) return at.kind === "read" && tables.includes("*") && unnamed.length === 0;
   const read = PLAIN_INSERT.test(at.statement?.name ?? "") ? unnamed : [...tables, ...unnamed];

@@ -66,7 +66,7 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
 
 const editsOf = onceFor((_: BuiltRival) => new Map<string, BuiltRival>());
 
-/** Joins the rival once more, with stored numbers that leave room for only one of the two requests. */
+/** Registers the rival again, with stored numbers that are edited so that only one of the two requests fits. */
 export async function joinEdited(route: JourneyRoute, usual: BuiltRival, edit: StoredEdit, savedName?: string) {
   if (usual.rival === undefined) return undefined;
   let built = editsOf(usual).get(edit.words);

@@ -28,7 +28,7 @@ export async function sendAction(
   return sendAs(name, route, play, recorded, copy, leavesJob).finally(() => route.run.plays.requests.delete(name));
 }
 
-/** The copy keeps its name afterwards, so that a trial can list it. */
+/** Sends a copy of a request, and registers it under `name`, so that a trial can refer to it. */
 export async function sendAs(
   name: string,
   { run }: JourneyRoute,

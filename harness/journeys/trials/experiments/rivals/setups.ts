@@ -142,7 +142,9 @@ class Setups {
     return [...this.#ofOtherCustomers(objects, ["rows"]), ...this.#ofOtherCustomers(foreign, ["rows"]).slice(0, 1)];
   }
 
-  /** The same customer takes a new object through the steps of the first. It shares the older objects, if that works. */
+  /**
+   * Lists setups in which the same customer repeats the steps on a new object, reusing older objects where possible.
+   */
   #onSecondObject(): readonly Candidate[] {
     const [recording, present] = [this.#recording, this.#present];
     const creators = recording.rowsOf(this.#rival.request).map(({ creator }) => creator);

@@ -51,7 +51,9 @@ export function labelsOf(route: JourneyRoute, request: JourneyRequest, all: read
   return label ? `(${label.recorded})` : "";
 }
 
-/** Equal for two requests that book at the same sites in the same direction, and set the same states. */
+/**
+ * Returns a key that is equal for requests that change the same amounts in the same direction, and set the same states.
+ */
 export function kindOfWork(route: JourneyRoute, request: JourneyRequest): string {
   const { moves, transitions } = effectsOf(route, request);
   const sites = moves.map(({ site, amount = 0 }) => `${site} ${Math.sign(amount)}`);

@@ -1,6 +1,6 @@
 /**
- * Lists the attempts to take one step. The first one uses the test data as it is. The later ones change a supply, so
- * that the outcome is the same with any stock or funds. The walker stops at the first attempt that has an effect.
+ * Lists the attempts to take one step. The first uses the test data as it is. Later ones edit a supply, such as a
+ * stock, so that the outcome does not depend on the test data. The walker stops at the first attempt with an effect.
  */
 
 import type { Level, Supply } from "../limits/supplies.ts";
@@ -8,36 +8,36 @@ import type { Edit } from "../limits/supply-edits.ts";
 import { PLENTY, withMoreRoom, withRoom } from "../limits/supply-edits.ts";
 import type { Step } from "./steps.ts";
 
-/** A supply of the step, in the state in which the step begins. */
+/** A supply that the step uses, as it is when the step begins. */
 export interface Reserve {
   readonly supply: Supply;
   readonly level: Level;
   readonly isSure: boolean;
-  /** An earlier step has lowered it on purpose, to test its limit. */
+  /** Whether an earlier step has lowered this supply on purpose, to test its limit. */
   readonly isUnderTest: boolean;
 }
 
 export interface Situation {
   readonly step: Pick<Step, "way" | "site" | "room">;
   readonly reserves: readonly Reserve[];
-  /** Undefined keeps the recorded amount. Null means that the step has no amount in this state. */
+  /** The amount to send. Undefined keeps the recorded amount, and null means that the step has none in this state. */
   readonly amount: number | undefined | null;
   /** The amount of the recorded request, if the client chooses one. */
   readonly field: { readonly recorded: number; readonly unit: number; readonly site: string | undefined } | undefined;
-  /** Another limit, such as "at most 10 in one order", refuses all of the number that the step names. */
+  /** Whether another limit, such as "at most 10 in one order", prevents the step from taking the whole number. */
   readonly isCapped: boolean;
 }
 
 export interface Attempt {
   readonly amount: number | undefined;
   readonly edits: readonly Edit[];
-  /** The supplies that get more room. */
+  /** The supplies that this attempt refills. */
   readonly raised: readonly string[];
-  /** It stands in for the attempt before it, if a store refuses those edits. */
+  /** True if this attempt is only a fallback, for when a store rejects the edits of the previous attempt. */
   readonly isSpare?: boolean;
 }
 
-/** Little room lasts for so many requests. */
+/** For how many requests a supply lasts after it is lowered on purpose. */
 const LITTLE = 3;
 
 export function attemptsIn(situation: Situation): readonly Attempt[] {
@@ -56,7 +56,7 @@ export function attemptsIn(situation: Situation): readonly Attempt[] {
   const tooLittle = field?.recorded === supply.need ? supply.need - field.unit : 0;
   const leaving = (room: number) => withFallback(situation, undefined, [withRoom(supply, level, room)]);
   if (step.way === "short") return leaving(tooLittle);
-  // The recorded amount stands for all of a number, once that number is as small.
+  // As a further attempt, lower the supply until the recorded amount takes all of it.
   const used = level.value - level.room;
   if (step.way === "above") return isCapped || amount === null ? leaving(Math.max(0, tooLittle - used)) : natural;
   return named.isUnderTest ? natural : [...natural, ...leaving(Math.max(0, supply.need - used))];
@@ -67,7 +67,7 @@ function withFallback({ step, reserves, field }: Situation, amount: number | und
     ({ supply, level, isSure, isUnderTest }) =>
       supply.site !== step.site && !isUnderTest && (isSure || level.room < supply.need),
   );
-  // A share of a large supply may be too much for another limit, and a share of a small one too little.
+  // If the amount is a share of a supply, use the recorded amount: the share may be too large or too small to work.
   const isShare = step.site === "" && free.some(({ supply }) => supply.site === field?.site);
   const usual = isShare && step.way !== "huge" && step.way !== "large" ? undefined : amount;
   const size = Math.max(1, usual && field ? usual / field.recorded : 1);

@@ -15,7 +15,9 @@ import { graphOf } from "./state-graph.ts";
 import type { Passage } from "./walker.ts";
 import { type Walker, walkerOf } from "./walker.ts";
 
-/** Rough figures for the price of a search. An action needs its limits, and further steps in some states. */
+/**
+ * Typical figures for estimating the cost of a search: steps to measure an action, states per action, steps per state.
+ */
 const USUAL = { stepsToMeasure: 8, statesPerAction: 2, stepsPerState: 1.5 };
 
 export interface Explored {
@@ -46,7 +48,7 @@ export async function explore(route: JourneyRoute, routes: readonly JourneyRoute
   );
 }
 
-/** About how many steps the route adds to the searches of its objects. Each action is sent in each state. */
+/** Estimates how many steps a route adds to the searches of its objects. Each action is sent in each state. */
 export function stepsToSearch(route: JourneyRoute): number {
   if (route.run.plays.losesMemory) return 0;
   const shared = objectKindsOf(route).filter((kind) => actionsOf(kind, route).length > 0);
@@ -56,7 +58,7 @@ export function stepsToSearch(route: JourneyRoute): number {
   }, 0);
 }
 
-/** A checkpoint does not bring back the state that the service keeps in its memory. */
+/** Whether checkpoints can restore this kind of object. They cannot if the service keeps its state in memory. */
 export function isRestorable(kind: ObjectKind, routes: readonly JourneyRoute[]): boolean {
   return routes.every((one) => actionsOf(kind, one).length === 0 || !(one.run.plays.losesMemory || one.isRefused));
 }

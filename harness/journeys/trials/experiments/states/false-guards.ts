@@ -1,4 +1,7 @@
-/** Recognises a saved refusal that only the test data, or a stale version, has caused. Older snapshots have many. */
+/**
+ * Recognises a saved refusal that was caused by the test data or a stale version, not by a guard. Older snapshots have
+ * many.
+ */
 
 import { hasEffect } from "../../../../model/run/object-states.ts";
 import type { SavedState } from "../../../../model/target/saved-state.ts";
@@ -7,7 +10,9 @@ import { savedSuppliesOf } from "./saved-lines.ts";
 import { FRESH, stepNamed, stepOf, TO_LIMIT, variantOf } from "./steps.ts";
 import type { Passage, Visit, Walker } from "./walker.ts";
 
-/** `passage` has an effect, although the line lists its step, as `name`, without one. */
+/**
+ * Whether a saved refusal was not caused by a guard. The snapshot lists the step `name` as refused, but it now works.
+ */
 export async function wasNoGuard(walker: Walker, line: SavedState, name: string, passage: Passage): Promise<boolean> {
   const { step, from, raised, hasVersion } = passage;
   const saved = savedSuppliesOf(walker, step.action);
@@ -17,7 +22,7 @@ export async function wasNoGuard(walker: Walker, line: SavedState, name: string,
     const stale = await walker.take(from, variantOf(step, " with the recorded version"));
     if (stale && !hasEffect(stale.outcome)) return true;
   }
-  // A huge amount shrinks with the amounts of the test, and may then fit a fixed limit, or the sum of a ledger.
+  // A huge amount is derived from the test's amounts. If those shrink, it may fit a fixed limit or a ledger's balance.
   if (step.way === "huge") {
     const isCovered = sure.some(
       (one) => one.kind === "ledger" && (levelAt(passage.to, step.action, one)?.room ?? -1) >= 0,
@@ -28,7 +33,7 @@ export async function wasNoGuard(walker: Walker, line: SavedState, name: string,
   }
   if (!sure.some(({ place }) => place === step.action.object?.place)) return false;
   const closing = await closingSaleOf(walker, line, passage);
-  // A lost guard against a second use looks the same, unless the last sale changes a state, or was not the only one.
+  // A lost guard against a second sale looks the same, unless the last sale changes a state, or there were several.
   const hasFurtherSale =
     from.path.filter((one) => one.step.name === step.name).length > 1 ||
     line.steps[stepOf(step.action, "other").name] !== undefined ||
@@ -37,19 +42,19 @@ export async function wasNoGuard(walker: Walker, line: SavedState, name: string,
   return Boolean(isTelling && (await isRightAfter(walker, line, closing, from)));
 }
 
-/** Whether a supply for one request explains a line of an older snapshot as well as a lost guard does. */
+/** Whether a refusal in an older snapshot may have come from a supply that ran out, and not from a guard. */
 export async function mayHaveRunOut(walker: Walker, line: SavedState, passage: Passage): Promise<boolean> {
   const { action } = passage.step;
   const sites = walker.supplies.get(action)?.sure.map(({ site }) => site) ?? [];
   if (sites.length === 0 || savedSuppliesOf(walker, action).length > 0) return false;
-  // A step that marks its object, as with the time of its payment, has more than a supply to stop its repeat.
+  // If a step marks its object, for example with a payment time, then a guard and not a supply stops its repeat.
   const marksObject = ({ transitions }: Passage): boolean =>
     transitions.some(({ place, column }) => !sites.includes(`${place}.${column}`));
   const closing = await closingSaleOf(walker, line, passage);
   return closing !== undefined && !marksObject(closing) && isRightAfter(walker, line, closing, passage.from);
 }
 
-/** Sends the last such request of the line again, and lets it take the last room. */
+/** Repeats the line's last request of this action, with a supply so low that the request uses it up. */
 async function closingSaleOf(walker: Walker, line: SavedState, { step, from }: Passage): Promise<Passage | undefined> {
   const sales = from.path.filter((one) => one.step.action === step.action);
   const last = sales.at(-1);

@@ -1,6 +1,6 @@
 /**
- * Finds the refusals that the recording contradicts. If the test ships a paid order and the search cannot, the search
- * has built a wrong request. Saved as a guard, that refusal would protect nothing, and fail once the request works.
+ * Finds refusals that contradict the recording. If the test ships a paid order but the search cannot, then the search
+ * built a wrong request. Saving that refusal as a guard would cause a false failure once the request works.
  */
 
 import { hasEffect } from "../../../../model/run/object-states.ts";
@@ -9,7 +9,7 @@ import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { isSameSubject } from "./subjects.ts";
 import type { Passage, Walker } from "./walker.ts";
 
-/** The contradicted refusal comes first. The other refusals of its action follow, if that action never works. */
+/** Lists the false refusals: first the contradicted one, then the other refusals of its action if that never works. */
 export function falseRefusalsOf(walker: Walker): readonly Passage[] {
   const first = contradictedIn(walker);
   if (first === undefined) return [];
@@ -17,7 +17,7 @@ export function falseRefusalsOf(walker: Walker): readonly Passage[] {
   return same.some(({ outcome }) => hasEffect(outcome)) ? [first] : [first, ...same];
 }
 
-/** Follows the requests of the test on the explored object, as long as the search has sent just these. */
+/** Follows the test's requests on the explored object, and returns the first one that the search found refused. */
 function contradictedIn({ kind, passages, sender }: Walker): Passage | undefined {
   const { all } = sender.route;
   const own = kind.samples.flatMap(({ object, request }) => (isSameSubject(object, kind.first.object) ? request : []));
@@ -36,7 +36,9 @@ function contradictedIn({ kind, passages, sender }: Walker): Passage | undefined
   return undefined;
 }
 
-/** Without statements, as with SQLite, any write may matter. */
+/**
+ * Whether one request may write something that another one needs. Without statements, as with SQLite, any write may.
+ */
 function mayPrepare({ changes }: JourneyRequest, { steps }: JourneyRequest): boolean {
   const used = steps.flatMap(({ tables }) => tables);
   return changes.some(({ place }) => used.length === 0 || used.includes("*") || used.includes(baseNameOf(place)));

@@ -1,4 +1,7 @@
-/** Gives each step the version that its object has now. With a stale one, a service refuses all steps, guarded or not. */
+/**
+ * Gives each step the current version of its object. With a stale version, a service refuses every step, guarded or
+ * not.
+ */
 
 import type { Variable } from "../../../../actions/action.ts";
 import type { Use } from "../../../../actions/recorded-actions.ts";
@@ -27,7 +30,7 @@ interface Client {
 
 const confirmed = new WeakMap<JourneyRequest, readonly StoredVersion[]>();
 
-/** Empty if the request sends no version. */
+/** Returns the current values for a request's version fields. The result is empty if the request sends no version. */
 export async function freshVersions(client: Client, at: Position, sample: Sample): Promise<Map<Variable, string>> {
   const stored = confirmed.get(sample.request) ?? (await confirm(client, sample));
   confirmed.set(sample.request, stored);
@@ -35,13 +38,13 @@ export async function freshVersions(client: Client, at: Position, sample: Sample
   for (const version of stored) {
     const { place, id } = version.row;
     const now = rowAt(at, { place, id: idAt(at, sample, id, place) })?.[version.column];
-    // A restore moves each recent time that no request names.
+    // Protect this timestamp, because a restore shifts each recent time that no request contains.
     if (now && WHOLE_TIME.test(now)) client.route.run.plays.target.origin.namedTimes.add(epochMsOf(now));
     if (now) values.set(version.use.variable, spelled(version, now));
   }
   for (const use of recordingOf(client.route).actionOf(sample.request).uses) {
     const isUnread = use.slot.kind === "header" && VALIDATORS.has(use.slot.name) && !values.has(use.variable);
-    // A tag may also have the id of its object, which only the service can spell.
+    // An ETag may contain its object's id, so for another object it must be fetched from the service.
     const isOfCopy =
       VALIDATORS.has(use.slot.name) && at.object?.id !== sample.object?.id && /\d\D+\d/.test(use.recorded);
     const tag = (isUnread || isOfCopy) && (await validatorAt(client, at, sample, use));
@@ -50,7 +53,10 @@ export async function freshVersions(client: Client, at: Position, sample: Sample
   return values;
 }
 
-/** With a newer value in the cell, the recorded request is refused, and one with that value succeeds. */
+/**
+ * Confirms a version field: with a newer stored value, the recorded request must be refused, and an updated one
+ * succeed.
+ */
 async function confirm(client: Client, sample: Sample): Promise<readonly StoredVersion[]> {
   const { request, object } = sample;
   const { uses } = recordingOf(client.route).actionOf(request);
@@ -71,7 +77,7 @@ async function confirm(client: Client, sample: Sample): Promise<readonly StoredV
   return found;
 }
 
-/** Repeats the read that gave the test its tag. If a write gave it, the last write on the way does. */
+/** Gets a current ETag by repeating the read that gave it to the test. If a write gave it, uses the latest write's. */
 async function validatorAt(client: Client, at: Position, sample: Sample, { slot, recorded }: Use) {
   const tagOf = (one: JourneyRequest | undefined) => one?.response.headers[VALIDATORS.get(slot.name) ?? ""];
   const source = recordingOf(client.route)

@@ -1,8 +1,8 @@
 /**
- * Brings objects into the states that the test leaves out, because a timed job may have work only there. A test pays one
- * order and cancels another, but only an order that is cancelled after its payment gets a refund.
+ * Brings objects into states that the test leaves out, because a timed job may have work only there. For example, a
+ * test pays one order and cancels another, but a job refunds only orders that are cancelled after their payment.
  *
- * The rows of jobs must be known before the first baseline, which the search of `search.ts` needs. So this one only
+ * This cannot use `search.ts`, which needs baselines, because jobs must be known before the first baseline. So it only
  * sends each recorded request in each state, with its recorded amounts.
  */
 
@@ -17,20 +17,20 @@ import { forSameRow, namedRows } from "../requests/named-rows.ts";
 import { haveOneUser, UNUSED_KEY, withCredentialsOf, withNewKey } from "../requests/variants.ts";
 
 interface Reached {
-  /** The recorded request that it follows, with the checkpoints and changes of its last step. */
+  /** The recorded request from which this state was reached, with the checkpoints and changes of the last step. */
   readonly state: JourneyRequest;
   readonly steps: readonly string[];
   readonly place: string;
   readonly id: string;
-  /** A recorded request that names the object. */
+  /** A recorded request that refers to the object. */
   readonly namer: JourneyRequest;
 }
 
-/** The work grows with the square of the actions. */
+/** Limits the steps of this search, because their number grows with the square of the actions. */
 const STEPS_MAX = 200;
 const WORD = /^\p{L}[\p{L}_-]{0,31}$/u;
 
-/** `tables` are those of the jobs. */
+/** Finds further states of the objects in `tables`, which are the tables that timed jobs use. */
 export async function statesForJobs(
   service: Service,
   all: readonly JourneyRequest[],
@@ -42,7 +42,7 @@ export async function statesForJobs(
       .filter(({ changes }) => changes.some(({ place }) => tables.has(baseNameOf(place))))
       .flatMap((one) => namedRows(one).map(({ place }) => place)),
   );
-  // A provider sends its events only in some states.
+  // Leave out signed webhooks, because a provider sends its events only in certain states.
   const actions = [...grouped(writers, ({ shape }) => shape).values()].flatMap(([one]) => (one.isSigned ? [] : one));
   const valuesOf = ({ state, place, id }: Reached): string => valuesIn(state.after, place, id, writers);
   const endOf = (one: Reached): string => `${valuesOf(one)} ${writesIn(one.state.changes)}`;
@@ -73,7 +73,7 @@ function recordedStates(writers: readonly JourneyRequest[], places: ReadonlySet<
   );
 }
 
-/** Undefined if the request is refused, or changes nothing. */
+/** Sends an action in a state, and returns the new state. Undefined if the request is refused, or changes nothing. */
 async function take(service: Service, from: Reached, action: JourneyRequest): Promise<Reached | undefined> {
   const { state, steps, namer } = from;
   const isAimed = namedRows(action).some(({ place, id }) => place === from.place && id === from.id);
@@ -90,7 +90,9 @@ async function take(service: Service, from: Reached, action: JourneyRequest): Pr
   return undefined;
 }
 
-/** The cells of a row that requests change. A word counts by its value, and any other cell only as set or empty. */
+/**
+ * Summarises the cells of a row that requests change. A word counts by its value, and other cells only as set or empty.
+ */
 function valuesIn(checkpoint: Checkpoint, place: string, id: string, writers: readonly JourneyRequest[]): string {
   const changes = writers.flatMap((one) => one.changes).filter((one) => one.place === place);
   const columns = [...new Set(changes.flatMap(({ was = {} }) => Object.keys(was)))];

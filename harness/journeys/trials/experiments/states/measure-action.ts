@@ -1,4 +1,4 @@
-/** Learns what limits an action, before the search takes it. */
+/** Learns the limits of an action before the search uses it. */
 
 import type { SavedState } from "../../../../model/target/saved-state.ts";
 import { amountFieldOf, amountLimitOf } from "../limits/amount-limit.ts";
@@ -19,7 +19,7 @@ export async function measureAction(
   const supplies = await suppliesOf(sender, kind, action, named);
   if (amountFieldOf(sender.route, action) === undefined) return { supplies, limit: undefined };
   const from = recordedPosition(kind, action);
-  // A small supply would hide each other limit. The amounts of an older snapshot were measured without more room.
+  // Refill small supplies, because they would hide other limits. Skip that for an older snapshot, which did not.
   const edits = (saved.length > 0 && named.length === 0 ? [] : supplies.sure).flatMap((supply) => {
     const level = levelAt(from, action, supply);
     return level && level.room < PLENTY[0] * supply.need ? withMoreRoom(supply, level, PLENTY[0]) : [];

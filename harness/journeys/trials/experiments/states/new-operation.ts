@@ -20,7 +20,7 @@ export interface Wish {
   /** The kinds of values that the client makes anew. The key is always new. */
   readonly renews: readonly ClientValue["kind"][];
   readonly amount?: { readonly use: Use; readonly text: string } | undefined;
-  /** The values of an optimistic lock. Without them, the sender reads fresh ones. */
+  /** The version values for an optimistic lock. If they are absent, the sender reads current ones. */
   readonly versions?: ReadonlyMap<Variable, string> | undefined;
   /** The request whose customer sends the operation. */
   readonly customer?: JourneyRequest | undefined;

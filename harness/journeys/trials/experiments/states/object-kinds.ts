@@ -46,13 +46,13 @@ export interface ObjectKind {
   readonly samples: readonly Sample[];
   /** In the order of their names, so that the order of the test does not matter. */
   readonly actions: readonly ObjectAction[];
-  /** Its `rest` has the actions for which the search has no time. */
+  /** The actions to search. `cut.rest` has those that were left out for lack of time. */
   readonly cut: Cut<ObjectAction>;
 }
 
 /** A row with more routes than this is an object of its own. */
 const ROUTES_OF_PART_MAX = 2;
-/** Further requests with the same kind of work add no action, only customers and objects. */
+/** Limits the similar requests that are sampled. Further ones add no new action, only more customers and objects. */
 const ALIKE_MAX = 12;
 /** The work of a search grows with the square of its actions. Each further action is explored alone. */
 const ACTIONS_MAX = 16;
@@ -69,7 +69,7 @@ export function objectKindsOf(route: JourneyRoute): readonly ObjectKind[] {
 /** The route's request as the only action of its own object. It serves if no shared object accepts the request. */
 export const ownKindOf = onceFor((route: JourneyRoute): ObjectKind | undefined => {
   const { request, all } = route;
-  // An older snapshot may have taken a Unix time for an amount. Its lines are still played.
+  // Keep an action that an older snapshot saved because it mistook a Unix time for an amount.
   const isSaved = withoutEnvironment(request.route) in (settingsOf(route).states ?? {}) && setsFarTime(request);
   if (!isAction(route, request) || (effectsOf(route, request).moves.length === 0 && !isSaved)) return undefined;
   // A plain repeat already shows all that such a request can do.
@@ -94,7 +94,7 @@ function isAction(route: JourneyRoute, one: JourneyRequest): boolean {
   return isWrite && one.answer !== "untested" && effectsOf(route, one).changes.length > 0;
 }
 
-/** The writing requests from which the actions come. */
+/** Lists the writing requests from which actions are derived. */
 export function sampledRequests(route: JourneyRoute): readonly JourneyRequest[] {
   const all = recordingOf(route).all.filter((one) => isAction(route, one));
   const alike = grouped(all, (one) => `${one.shape} ${kindOfWork(route, one)}`);

@@ -1,4 +1,4 @@
-/** Leaves open what the search has not reached, and each saved line that was not replayed. */
+/** Records as untested the states that the search has not reached, and the saved lines that were not replayed. */
 
 import type { SituationId } from "../../../../model/run/scorecard.ts";
 import type { SavedState } from "../../../../model/target/saved-state.ts";
@@ -13,10 +13,12 @@ import { linesInWords, savedStatesOf } from "./saved-lines.ts";
 
 const IN_MEMORY = "the service keeps its state in memory, or refuses a recorded request";
 
-/** An object on which no request acts is reported once, by the first route that looks. */
+/**
+ * The route that reports objects without any action. It is the first route to check, so that they are reported once.
+ */
 const firstRoutes = new WeakMap<Recording, JourneyRoute>();
 
-/** Whether the snapshot may have guards of this route. It must not look for objects, which needs all clean plays. */
+/** Whether the snapshot may have guards for this route. It avoids finding objects, which would need all clean plays. */
 export function hasSavedStates(route: JourneyRoute): boolean {
   const { request, run } = route;
   const used = [...request.changes.map(({ place }) => place), ...request.steps.flatMap(({ tables }) => tables)];

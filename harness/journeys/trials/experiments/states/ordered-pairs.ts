@@ -7,7 +7,7 @@ import type { StepEffects } from "../bounds/step-effects.ts";
 import type { Search } from "./search.ts";
 import type { Passage } from "./walker.ts";
 
-/** Returns each pair once for each kind of work, in its first state. A step may pair with itself. */
+/** Returns each pair once for each kind of work, in the first state that has it. A step may pair with itself. */
 export function orderedPairsIn({ states }: Search): readonly (readonly [Passage, Passage])[] {
   const pairs = states.flatMap(({ passages, targets, like }) => {
     const ready = passages.filter(
@@ -31,7 +31,7 @@ export function orderedPairsIn({ states }: Search): readonly (readonly [Passage,
   return [...grouped(pairs, idOf).values()].map(([first]) => first);
 }
 
-/** Two steps of one action with equal work most likely run the same code. */
+/** Returns a key for a step's work. Two steps of one action with the same key most likely run the same code. */
 export function workOf({ changes, transitions }: StepEffects): string {
   const states = transitions.flatMap(({ column, from, to }) => (isNumeric(to) ? column : `${column} ${from} ${to}`));
   return String([...new Set([...changes.map(({ kind, place }) => `${kind} ${place}`), ...states])].sort());

@@ -1,6 +1,6 @@
 /**
- * Decides to which object a step belongs. An order refers to its user, as a payment does to its order. But only the
- * state of the order decides whether it can be shipped, so the user does not get that step.
+ * Decides to which object a step belongs. An order refers to its user, just as a payment refers to its order. But only
+ * the order's state decides whether it can be shipped, so shipping is not a step of the user.
  */
 import { likenessOf } from "../../../../actions/value-sources.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
@@ -20,7 +20,7 @@ interface Use {
   readonly object: Subject;
 }
 
-/** Whether the request, which acts on a row that was created for `whole`, is a step of `whole`. */
+/** Whether a request that acts on a child row of the object `whole` counts as a step of `whole`. */
 export function isStepOf(route: JourneyRoute, whole: Subject, use: Use, all: readonly Use[]): boolean {
   const { request, object: row } = use;
   const columns = Object.keys(row.cells).filter((one) => one !== row.table.key.join() && row.cells[one] === whole.id);
@@ -44,7 +44,7 @@ export function stateChangesIn(route: JourneyRoute, place: string, all: readonly
   return new Set(changing.map(({ request }) => request.route)).size;
 }
 
-/** A step stays where the snapshot has it, so that its lines can be replayed. */
+/** Whether the snapshot lists the step under this object. It then stays there, so that its lines can be replayed. */
 function isSavedUnder(route: JourneyRoute, { place }: Subject, use: Use): boolean {
   const names = [actionNamesIn(route, [use])(use), use.request.route];
   return (settingsOf(route).states?.[place] ?? [])
@@ -52,7 +52,7 @@ function isSavedUnder(route: JourneyRoute, { place }: Subject, use: Use): boolea
     .some((step) => names.some((name) => `${step} `.startsWith(`${name} `)));
 }
 
-/** A seeded id may equal a count, or a reference to another table. */
+/** Whether a column may refer to this object. A small seeded id may also equal a count, or another table's id. */
 function mayReferTo({ id, place }: Subject, column: string, { before }: JourneyRequest): boolean {
   if (!isNumeric(id) || isSpreadId(before, id) || likenessOf(column, place) > 0) return true;
   const namesOther = [...tablesIn(before)].some(([other, { rows }]) => rows.has(id) && likenessOf(column, other) > 0);

@@ -73,7 +73,9 @@ export function partAt(position: Position, part: Subject | undefined): Row | und
   return row && (rowAt(position, row) ?? row.after);
 }
 
-/** The id of the row that now stands for a recorded one. Without a `place`, the id is a reference to the object. */
+/**
+ * Maps a recorded row's id to that of its current counterpart. Without `place`, the id refers to the explored object.
+ */
 export function idAt(position: Position, { object, part }: Sample, id: string, place = object?.place ?? ""): string {
   if (object?.place === place && object.id === id) return position.object?.id ?? id;
   const creator =

@@ -1,4 +1,6 @@
-/** Plays the lines of the snapshot again, and finds the steps that had no effect there and now book, add rows, or send messages. */
+/**
+ * Replays the snapshot's lines. Finds steps that had no effect then, but now move money, add rows, or send messages.
+ */
 
 import { slotsIn } from "../../../../actions/templates.ts";
 import { hasEffect } from "../../../../model/run/object-states.ts";
@@ -18,16 +20,18 @@ export interface LostGuard {
   readonly passage: Passage;
   readonly line: SavedState;
   readonly was: StepOutcome;
-  /** The step without an effect in the line, if the booking only follows it. */
+  /**
+   * Set if the harm comes from a later step. It is the step that used to have no effect, and that now allows that harm.
+   */
   readonly opening?: Passage;
-  /** The new rows and messages of a step that books nothing. */
+  /** The new rows and messages, for a step that moves no amount. */
   readonly work?: readonly StateChange[];
 }
 
 export interface UnplayedLine {
   readonly line: SavedState;
   readonly cause: string;
-  /** The actions whose steps were not checked. Empty if the test no longer takes them. */
+  /** The actions whose steps were not checked. The list is empty if the test no longer sends them. */
   readonly actions: readonly ObjectAction[];
 }
 
@@ -38,7 +42,7 @@ export interface SavedCheck {
 
 const MORE_STOCK = "either it has lost a guard, or the test has more stock or funds than for this older snapshot";
 
-/** Each line is played by its own steps, so it does not matter which states the search tells apart today. */
+/** Checks the snapshot's guards. It replays the steps of each line, so it does not depend on today's search. */
 export async function checkSaved(walker: Walker): Promise<SavedCheck> {
   const lost: LostGuard[] = [];
   const unchecked: UnplayedLine[] = [];
@@ -71,7 +75,7 @@ export async function checkSaved(walker: Walker): Promise<SavedCheck> {
   return { lost, unchecked };
 }
 
-/** Returns the state of a line, or why it was not reached. */
+/** Replays the steps of a line. Returns the resulting state, or the reason why it was not reached. */
 async function reach(walker: Walker, names: readonly string[]): Promise<Visit | string> {
   let visit = await walker.start();
   for (const name of names) {
@@ -84,7 +88,7 @@ async function reach(walker: Walker, names: readonly string[]): Promise<Visit | 
   return visit;
 }
 
-/** An older snapshot may have taken the id 2 for an amount. The refusal of a larger id was no guard. */
+/** Whether a saved step raised an id that an older release mistook for an amount. Its refusal was not a guard. */
 function raisedAnId({ way, action: { request } }: Step): boolean {
   if (way !== "huge" && way !== "above") return false;
   const numbers = slotsIn(request.request).filter(
@@ -98,7 +102,7 @@ function whyUnsent(name: string, step: Step | undefined): string {
   return name.endsWith(TO_LIMIT) ? `\`${step.name}\` reached no limit` : `\`${name}\` could not be sent`;
 }
 
-/** Undefined if one of the steps can no longer be sent. */
+/** Returns the state after these steps, or undefined if one of them can no longer be sent. */
 export async function visitAfter(walker: Walker, names: readonly string[]): Promise<Visit | undefined> {
   let visit: Visit | undefined = await walker.start();
   for (const name of names) visit &&= await follow(walker, visit, name);
@@ -115,8 +119,8 @@ async function follow(walker: Walker, from: Visit, name: string): Promise<Visit 
 }
 
 /**
- * A step that newly runs may book nothing itself, and only let a paid object be paid again. So the steps of the line follow
- * once more. One that books a row or makes a call is left out, because it may pay for the second round.
+ * Checks whether a step that newly runs reopens its object, so that a paid object can be paid again. It repeats the
+ * line's steps afterwards. It skips a step that books a row or makes a call, which may pay for the second round.
  */
 async function reopenedBy(walker: Walker, opening: Passage, line: SavedState): Promise<readonly LostGuard[]> {
   const { path } = opening.from;
@@ -143,7 +147,7 @@ async function reopenedBy(walker: Walker, opening: Passage, line: SavedState): P
   return [];
 }
 
-/** Whether `later` moves an amount of `earlier` back, or sends an amount to another route of a provider. */
+/** Whether the step `later` undoes `earlier`: it moves an amount back, or sends one to another route of a provider. */
 export function reverses(later: Passage, earlier: Passage): boolean {
   const [[ours], [theirs]] = [later.moves, earlier.moves];
   if (ours?.isCall && theirs?.isCall && ours.site !== theirs.site && ours.amount === theirs.amount) return true;

@@ -13,7 +13,7 @@ interface SavedObject {
   readonly saved: readonly SavedState[];
 }
 
-/** A renamed table keeps its lines, because they list the same actions. */
+/** Finds the snapshot's lines for an object. After a table is renamed, it recognises them by their actions. */
 export function savedStatesOf(route: JourneyRoute, kind: ObjectKind): readonly SavedState[] {
   const { states = {} } = settingsOf(route);
   const tables = tablesIn(route.request.settled);
@@ -35,7 +35,7 @@ export function savedStepsOf({ saved, kind }: SavedObject, action: ObjectAction)
   return [...names].flatMap((name) => stepNamed(kind, name) ?? []).filter((step) => step.action === action);
 }
 
-/** The action's saved refusals have survived more room in these supplies. An older snapshot names none. */
+/** Lists the supplies that were refilled when the action's refusals were saved. An older snapshot lists none. */
 export function savedSuppliesOf(object: SavedObject, action: ObjectAction): readonly string[] {
   return savedStepsOf(object, action).flatMap(({ way, site }) => (way === "short" ? site : []));
 }

@@ -1,11 +1,11 @@
 /**
  * Searches the states of an object breadth first.
  *
- * Two sequences reach one state if they take the same steps and leave the same values. The search also ends at a sequence
- * that has the values of a state on its own way, and the same outcome for each step, as "pause, resume" has. If a step has
- * no effect there, that sequence still gets a line, because its guard may be other code.
+ * Two sequences reach the same state if they take the same steps and leave the same values. The search also stops at a
+ * cycle, such as "pause, resume": a sequence that returns to the values and outcomes of an earlier state. If a step has
+ * no effect there, that sequence still gets a line in the snapshot, because other code may guard it.
  *
- * A text of the client, such as a memo, makes a state only where it changes the outcome of another step.
+ * Free text from the client, such as a memo, makes a new state only if it changes the outcome of another step.
  */
 
 import { hasEffect } from "../../../../model/run/object-states.ts";
@@ -38,14 +38,14 @@ export const BOUNDS = { depth: 10, states: 40 };
 const searches = new WeakMap<Walker, Search>();
 
 /**
- * The end of a turn may interrupt the search. The next call then finds the played steps in the walker.
- * `onStates` gets the states so far, because the run may end at any time.
+ * Runs the search. If it is interrupted, the next call reuses the steps that the walker has played. `onStates` gets the
+ * states found so far, because the run may end at any time.
  */
 export async function searchOf(walker: Walker, onStates?: (states: readonly State[]) => void): Promise<Search> {
   let search = searches.get(walker);
   if (search) return search;
   search = await new StateSearch(walker, false).run(onStates);
-  // A text may matter only some steps later, as a carrier does for the shipment.
+  // If an action never works, search again with memos as states: a text such as a carrier may be needed steps later.
   const working = walker.passages.filter(({ outcome }) => hasEffect(outcome));
   const isStuck = walker.kind.actions.some((action) => working.every(({ step }) => step.action !== action));
   if (isStuck && working.some(isMemo)) search = await new StateSearch(walker, true).run(onStates);
@@ -87,7 +87,10 @@ class StateSearch {
     return { states: this.#states, bound: this.#bound };
   }
 
-  /** At the end of a supply, the search follows only the steps that work nowhere else, such as closing a repaid loan. */
+  /**
+   * Whether to skip a step at the end of a supply. Only steps that work nowhere else are followed, such as closing a
+   * loan.
+   */
   #onlyHasLessRoom({ step, from }: Passage): boolean {
     const isScarce = ({ path }: Visit): boolean => path.some((one) => one.step.room);
     const worksElsewhere = (one: Passage): boolean =>
@@ -154,7 +157,7 @@ class StateSearch {
     const other = stepOf(action, "other");
     if (!this.#servesOthers.has(action)) {
       const theirs = await walker.take(first.from, other);
-      // A customer without funds serves only if the first one had none either.
+      // Use the other customer only if the step works for them, and needs a refill only if the first customer did too.
       this.#servesOthers.set(action, hasEffect(theirs?.outcome) && (first.isEdited || !theirs?.isEdited));
     }
     const isRepeat = from.path.at(-1)?.step.action === action;
@@ -194,11 +197,11 @@ class StateSearch {
   }
 
   #behaviourOf({ visit, passages }: State): string {
-    // The further steps after a refusal are tried only for a repeat, and each supply is tested only once.
+    // Identify a state only by plain steps and steps with an effect, because the others are not tried in every state.
     const telling = passages.filter(
       ({ step: { way }, outcome }) => (hasEffect(outcome) && way !== "short") || way === "plain",
     );
-    // A memo that is sent again changes nothing.
+    // A repeated memo has no effect, but that must not make this state look new.
     const isRewrite = ({ step, outcome }: Passage): boolean =>
       outcome === "ignored" && visit.path.some((one) => one.step.name === step.name && this.#isMemo(one));
     const outcomes = telling.map((one) => `${one.step.name} ${isRewrite(one) ? "runs" : one.outcome}`);

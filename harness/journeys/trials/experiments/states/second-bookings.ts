@@ -46,7 +46,7 @@ export function secondBookingOf(walker: Walker, search: Search, passage: Passage
     ({ after, visit }) =>
       after.at(-1)?.endsWith(TO_LIMIT) && visit.path.at(-1)?.step.action === action && isNatural(visit),
   );
-  // The funds of the customer say nothing about how often the object may be booked.
+  // Count only the object's own supplies as a limit. The customer's funds do not limit how often it may be booked.
   const hasLimit =
     hasEnd || (walker.supplies.get(action)?.sure ?? []).some(({ place }) => place === action.object?.place);
   const repeat = repeatIn(passage);

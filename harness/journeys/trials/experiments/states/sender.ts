@@ -87,7 +87,7 @@ export class Sender {
     return position;
   }
 
-  /** Undefined if a store refuses the edits. */
+  /** Applies edits to a state. Returns undefined if a store rejects them. */
   async edit(from: Position, edits: readonly Edit[]): Promise<Position | undefined> {
     if (edits.length === 0) return from;
     const { target } = this.route.run.plays;
@@ -98,7 +98,9 @@ export class Sender {
     return { ...from, checkpoint };
   }
 
-  /** The test may have seeded only enough for its own requests. */
+  /**
+   * Sends a request after refilling its supplies, because the test may have seeded only enough for its own requests.
+   */
   async #sendWithStock(from: Position, request: JourneyRequest): Promise<SentOperation | undefined> {
     const sample = { request, object: undefined };
     const edits = suppliesAmong(recordingOf(this.route).rowsOf(request), tablesIn(request.before)).flatMap((supply) => {

@@ -1,4 +1,4 @@
-/** Reduces an object to what may decide its next step, without a look at the names of its columns. */
+/** Reduces an object to the values that may decide its next step, without using the names of its columns. */
 
 import { fieldsOf } from "../../../../actions/request/exact-request.ts";
 import { grouped } from "../../../../core/grouped.ts";
@@ -9,9 +9,9 @@ import type { Transition } from "../bounds/step-effects.ts";
 import type { Passage, Visit } from "./walker.ts";
 
 /**
- * The cells that differ from those of the first state. A word counts by its value, and a sum by its sign. A small number
- * may be a state or a version, so it counts by the action that wrote it. The test data decides when one of the `supplies`
- * runs out, so that counts only after a step that takes all of it.
+ * Returns a key for a state, from the cells that differ from the first state. A word counts by its value, and a sum by
+ * its sign. A small number may be a state or a version, so it counts by the action that wrote it. One of the `supplies`
+ * counts only after a step that takes all of it, because otherwise the test data decides when it runs out.
  */
 export function fingerprintOf({ path, object }: Visit, supplies: readonly string[], countsText: boolean): string {
   const states = changedStates(path).flatMap(({ site, to, by, isText }) =>
@@ -28,7 +28,7 @@ export function fingerprintOf({ path, object }: Visit, supplies: readonly string
   return [...states, ...signs].sort().join();
 }
 
-/** The changed states for people, such as `status: paid`. */
+/** Describes the changed states for the report, such as `status: paid`. */
 export function valuesOf({ path, object, checkpoint }: Visit): readonly string[] {
   return changedStates(path).map(
     ({ place, column, site, to }) =>
@@ -37,8 +37,8 @@ export function valuesOf({ path, object, checkpoint }: Visit): readonly string[]
 }
 
 /**
- * Whether the step has only stored a text of the client. A text of several words is no transition, but the same step
- * then has nothing left to change. Ask after the steps from its end were tried.
+ * Whether the step has only stored free text from the client, such as a memo. Call this after the next steps were
+ * tried, because it checks whether a repeat changes nothing.
  */
 export function isMemo({ step, outcome, changes, transitions, sent, to }: Passage): boolean {
   if (outcome !== "runs" || changes.some(({ kind }) => kind !== "update")) return false;
@@ -46,7 +46,7 @@ export function isMemo({ step, outcome, changes, transitions, sent, to }: Passag
   return transitions.every((one) => isFreeText(one, sent));
 }
 
-/** A word that replaces another one is a state, even if the client has chosen it. */
+/** Whether a new value is free text. A word that replaces another word is a state, even if the client chose it. */
 function isFreeText({ from, to }: Transition, { request }: Passage["sent"]): boolean {
   if (from !== null || to === null || isNumeric(to) || to === "true" || to === "false") return false;
   return [...fieldsOf(request).values()].includes(to);

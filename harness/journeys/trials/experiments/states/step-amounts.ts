@@ -9,7 +9,7 @@ import type { Step } from "./steps.ts";
 
 type Numbers = ReadonlyMap<string, number>;
 
-/** A saved step keeps its name after its column was renamed. */
+/** Maps a saved step to its column's current name, because the step keeps its old name after a rename. */
 export function withPresentSite(
   step: Step,
   limit: AmountLimit | undefined,
@@ -37,7 +37,9 @@ export function amountOf(
   return sure.some((one) => one.site === limit.site) ? undefined : whole;
 }
 
-/** A supply is under test after a step that has lowered it on purpose, until another step adds to it. */
+/**
+ * Lists the supplies of a step. A supply is under test from the step that lowered it on purpose, until it is refilled.
+ */
 export function reservesOf(
   position: Position,
   path: readonly { readonly step: Step; readonly to: Position }[],
@@ -47,7 +49,7 @@ export function reservesOf(
   return [...sure, ...possible].flatMap((supply) => {
     const level = levelAt(position, action, supply);
     if (level === undefined) return [];
-    // Another customer shares only the supplies of the object.
+    // Another customer shares only the object's own supplies, and not the first customer's funds.
     const site = way !== "other" || supply.place === action.object?.place ? supply.site : undefined;
     const last = path.findLast(({ step }) => (step.room ? step.action === action : step.site === site));
     const isUnderTest = last !== undefined && level.room <= (levelAt(last.to, action, supply)?.room ?? 0);

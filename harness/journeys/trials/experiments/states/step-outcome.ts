@@ -7,7 +7,9 @@ import type { StepEffects } from "../bounds/step-effects.ts";
 import { effectsOf } from "../bounds/step-effects.ts";
 import type { SentOperation } from "./sender.ts";
 
-/** A refusal books only if it leaves a usual call or a changed sum of its action behind. */
+/**
+ * Classifies a step's outcome. A refused step counts as booking only if it still made its usual call, or changed a sum.
+ */
 export function outcomeOf(
   route: JourneyRoute,
   { trace: { recorded, sent }, isSuccess }: SentOperation,

@@ -1,4 +1,4 @@
-/** The ways in which the search takes an action. The snapshot stores these words, so they must never change. */
+/** The variants in which the search sends an action. The snapshot stores these words, so they must never change. */
 import type { ObjectAction, ObjectKind } from "./object-kinds.ts";
 
 const WAYS = {
@@ -12,15 +12,17 @@ const WAYS = {
   refilled: " after a new setup",
 } as const;
 
-/** Follows the name of a step that is repeated for as long as it books. */
+/** The suffix for the name of a step that is repeated until it no longer takes effect. */
 export const TO_LIMIT = " up to its limit";
 
-/** Comes before `TO_LIMIT` if the step has a supply, but another limit stops it. */
+/** The suffix before `TO_LIMIT` if the step's supply was refilled, and another limit stopped it. */
 export const MORE_ROOM = " with more room";
-/** Follows the name of a guard in the snapshot. Earlier releases also saved the refusals of stale versions. */
+/**
+ * The suffix for a guard in the snapshot that was tested with a current version. Earlier releases used stale ones too.
+ */
 export const FRESH = " with a fresh version";
 
-/** Saved failures may name these variants of a step. The snapshot does not. */
+/** Variants of a step that occur only in saved failures, and never in the snapshot. */
 const VARIANTS = {
   " with little room": { room: "little" },
   " with the last room": { room: "last" },
@@ -47,7 +49,7 @@ export function variantOf(step: Step, suffix: keyof typeof VARIANTS): Step {
   return { ...step, ...VARIANTS[suffix], name: step.name + suffix };
 }
 
-/** Undefined if the test no longer takes that action. */
+/** Finds the step with a saved name. Returns undefined if the test no longer sends that action. */
 export function stepNamed(kind: ObjectKind, saved: string): Step | undefined {
   const name = saved.replace(TO_LIMIT, "").replace(MORE_ROOM, "").replace(FRESH, "");
   const suffix = (Object.keys(VARIANTS) as (keyof typeof VARIANTS)[]).find((one) => name.endsWith(one));
@@ -62,7 +64,7 @@ export function stepNamed(kind: ObjectKind, saved: string): Step | undefined {
     .find((step) => step.name === name);
 }
 
-/** Such a step only tests a limit. The search does not go on from its result. */
+/** Whether a step only tests a limit. The search does not continue from the state after such a step. */
 export function isProbe({ way }: Step): boolean {
   return way === "above" || way === "huge" || way === "short";
 }

@@ -40,7 +40,7 @@ test("other test data neither fails a saved line nor switches it off", { timeout
   const first = await run("1", "none", "--update-routes");
   expect(first.code, first.output).toBe(0);
 
-  // The purse is empty after one payment, so only more room shows the second one.
+  // The purse is empty after one payment, so the second payment shows only after a refill.
   const broken = await run("1", "sent,paid,refunded,funds,chair", "--verbose");
   for (const step of [
     "unpack",

@@ -5,14 +5,14 @@ import { isDistinct } from "../../../../actions/value-sources.ts";
 import { epochMsOf, WHOLE_TIME } from "../../../../core/timestamps.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 
-/** A value of the request that repeats a cell, which each write changes. */
+/** A request's value that must equal a stored cell which each write changes, such as `version`. */
 export interface StoredVersion {
   readonly use: Use;
   readonly row: ChangedRow;
   readonly column: string;
 }
 
-/** The preconditions of RFC 9110, each with the header of the response that gives its value. */
+/** Maps each precondition header of RFC 9110 to the response header that supplies its value. */
 export const VALIDATORS = new Map([
   ["if-match", "etag"],
   ["if-unmodified-since", "last-modified"],
@@ -20,7 +20,9 @@ export const VALIDATORS = new Map([
 
 const LAST_NUMBER = /\d+(?=\D*$)/;
 
-/** A quantity of 1 may equal a version by chance, so a play must confirm each guess. */
+/**
+ * Guesses which values of a request are versions. A play must confirm each, since a quantity of 1 may match by chance.
+ */
 export function versionsAmong(uses: readonly Use[], rows: readonly ChangedRow[]): readonly StoredVersion[] {
   return rows.flatMap((row) =>
     Object.entries(row.before ?? {}).flatMap(([column, was]) => {
@@ -37,7 +39,7 @@ export function versionsAmong(uses: readonly Use[], rows: readonly ChangedRow[])
   );
 }
 
-/** Spells the stored value `now` as the request has spelled the recorded one. */
+/** Converts the stored version `now` to the format in which the request sent the recorded version. */
 export function spelled({ use: { recorded }, row, column }: StoredVersion, now: string): string {
   const was = row.before?.[column] ?? "";
   if (now === was) return recorded;

@@ -27,31 +27,31 @@ import type { Step } from "./steps.ts";
 import { stepOf } from "./steps.ts";
 import { isSameSubject } from "./subjects.ts";
 
-/** The end of a sequence. */
+/** The state of the object after a sequence of steps. */
 export interface Visit extends Position {
   readonly path: readonly Passage[];
-  /** The steps that were tried from here. A step that could not be sent has no passage. */
+  /** The steps that were tried from this state. The value is undefined for a step that could not be sent. */
   readonly next: Map<string, Passage | undefined>;
 }
 
-/** One step that was sent. */
+/** One step that was sent, with its outcome. It leads from one state to the next. */
 export interface Passage extends StepEffects {
   readonly step: Step;
   readonly sent: JourneyRequest;
   readonly outcome: StepOutcome;
   readonly breaksRule: boolean;
-  /** A supply was changed right before the step. */
+  /** Whether a supply was edited right before the step. */
   readonly isEdited: boolean;
-  /** The supplies that got more room, without which the step had no effect. */
+  /** The supplies that had to be refilled before the step had an effect. */
   readonly raised: readonly string[];
-  /** It had no effect, but no more room could be made. */
+  /** True if the step had no effect, and a supply that may be the cause could not be refilled. */
   readonly mayLackRoom: boolean;
   readonly hasVersion: boolean;
   readonly from: Visit;
   readonly to: Visit;
 }
 
-/** Whether the test data alone allows this sequence. Otherwise its numbers are made up. */
+/** Whether this sequence works with the test data alone, without edited supplies. */
 export function isNatural({ path }: Visit): boolean {
   return path.every(({ isEdited }) => !isEdited);
 }
@@ -129,7 +129,7 @@ export class Walker {
     return passage;
   }
 
-  /** Returns the first attempt with an effect, or else the first one. */
+  /** Tries the attempts at a step in order. Returns the first one with an effect, or else the very first one. */
   async #attempt(from: Visit, named: Step, use: FurtherUse) {
     const [{ sender }, { action, way }] = [this, named];
     const [limit, supplies] = [this.limits.get(action), this.supplies.get(action) as Supplies];
@@ -141,7 +141,7 @@ export class Walker {
     const reserves = reservesOf(ready, from.path, step, supplies);
     const field = limit && { ...limit, unit: unitOf(limit) };
     const amount = amountOf(step, limit, numbers, supplies);
-    // A plain repeat keeps its other ids, as two events about one payment do.
+    // A plain repeat keeps the ids of the earlier request, like two events about the same payment.
     const isRepeat = from.path.some((one) => one.step.action === action) && (way === "plain" || way === "refilled");
     const results = [];
     let isRefusedByStore = false;
@@ -169,7 +169,7 @@ export class Walker {
     return results[0] && { ...results[0], mayLackRoom: (isRefusedByStore && isShort) || hasEmptyLedger };
   }
 
-  /** An action that a customer took on an own object is sent by the owner of the explored one. */
+  /** Finds the owner of the explored object, who must send any action that a customer sent for their own object. */
   #ownerFor({ request, object }: Sample): JourneyRequest | undefined {
     const [recording, { first, samples }] = [recordingOf(this.sender.route), this.kind];
     const ownerOf = (row: Sample["object"]) =>

@@ -82,7 +82,9 @@ export function nextText({ from, to }: Move): string {
   return to === from ? "same state" : `#${to + 1}`;
 }
 
-/** The rarest values go first. States that would still read alike also name the steps that lead to them. */
+/**
+ * Labels each state with its rarest values. If two labels would be equal, it adds the steps that lead to each state.
+ */
 function labelsOf(states: readonly ReportedState[]): readonly (readonly string[])[] {
   const countOf = (value: string): number => states.filter(({ values }) => values.includes(value)).length;
   const shown = states.map(({ values }) => few(values.toSorted((one, other) => countOf(one) - countOf(other))));
