@@ -32,7 +32,9 @@ async function run(routes: readonly string[], only: string, settings: object = {
   });
   const flags = ["--quick", "--json", "--only", only, "--except", "each-write-refused"];
   const { stdout, code } = await idemproof(["run", ".", ...flags], { directory });
-  const { routes: rows = [] } = reportSchema.parse(JSON.parse(stdout));
+  const { routes: all = [] } = reportSchema.parse(JSON.parse(stdout));
+  // The report lists the service's worker as not tested, unless a route of the journey gives it work.
+  const rows = all.filter(({ route }) => route !== "JOB polls of runs");
   const wrong = rows.map(({ cells = [] }) =>
     cells
       .flatMap(({ situation, state }) => (state === "fail" || state === "undecided" ? `${situation}: ${state}` : []))
