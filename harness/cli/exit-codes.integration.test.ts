@@ -1,4 +1,4 @@
-/** Tests the promises of docs/start/exit-codes.md that no feature test covers. The services here need no database. */
+/** Tests the promises of docs/reference/exit-codes.md that no feature test covers. The services here need no database. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";

@@ -1,4 +1,4 @@
-/** The promises of docs/start/exit-codes.md that need no running service. */
+/** The promises of docs/reference/exit-codes.md that need no running service. */
 import { expect, test } from "vitest";
 import { type Repeat, replayVerdict } from "../api/failures/replay.ts";
 import { exitCodeOf } from "../core/exit.ts";

@@ -96,7 +96,7 @@ describe("the commands of the README and the manual", () => {
   });
 });
 
-test.each(["docs/start/targets.md"])("the target file in %s has no mistakes", async (name) => {
+test.each(["docs/guides/operations.md"])("the target file in %s has no mistakes", async (name) => {
   const [, text = ""] = /^```yaml\n([\s\S]*?)^```/m.exec(await readFile(join(PROJECT, name), "utf8")) ?? [];
   const path = join(directory, "target.yaml");
   await writeFile(path, text);

@@ -21,8 +21,8 @@ async function run(files: Record<string, string>, ...routes: string[]) {
 test("flows that trust their early step fail, also in a replay, and shorter-flow-failed spares the longer ones", async () => {
   const { violations, directory, stdout } = await run(flowsProject(false));
   expect(Object.fromEntries(violations.map(({ route }) => [route?.name, route?.problem]))).toEqual({
-    "POST /courses/:id/enrol": "two customers both book after GET /courses/:id, where only one can in turn",
-    "POST /checkout": "two customers both book after PUT /cart, where only one can in turn",
+    "POST /courses/:id/enrol": "two customers both book after GET /courses/:id, although there is room for only one",
+    "POST /checkout": "two customers both book after PUT /cart, although there is room for only one",
     "POST /visits": "two customers get the same visits.slot after GET /slots",
     "POST /bills": "two customers get the same bills.number after GET /bills/next",
     "POST /bills/:id/issue": "two customers get the same bills.number after GET /bills/next",

@@ -66,7 +66,7 @@ export function storesPage({ command, runs, bench }: StoresResults): string {
       ["approach", ...OBSERVED.map(({ title }) => title)],
       APPROACHES.map(({ name }) => [`\`${name}\``, ...OBSERVED.map((one) => seen(runs.get(name), one))]),
     ),
-    `**twice**: the operation took effect again, as the target file [documents](../../docs/reference/operations.md#documented-harm). ${NOTHING}: the approach has no such store, or this machine cannot cause the fault.`,
+    `**twice**: the operation took effect again, as the target file [documents](../../docs/reference/target-file.md). ${NOTHING}: the approach has no such store, or this machine cannot cause the fault.`,
     "## What a first use costs",
     "More than the same operation without keys, with 95 % intervals in milliseconds. In brackets: the difference to that operation.",
     costs("first-use"),

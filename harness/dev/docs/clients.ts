@@ -9,13 +9,14 @@ import { clientSchema } from "../../model/client/client.ts";
 import { RESPONSE_FAULTS } from "../../model/client/response-fault.ts";
 import { formOf } from "../../target-file/schema/form.ts";
 import { KeyTables } from "./key-tables.ts";
-import { code, table, text } from "./markdown.ts";
+import { code, example, table, text } from "./markdown.ts";
 
 export function clientsPage(): string {
   const links = { contract: "the id of a profile, or [a contract](contracts.md)", operation: "a map like `key`" };
   return [
     "# Reference for clients",
-    "[The guide to clients](../guides/clients.md) has an example. [Clients](clients.md) says how a client is judged.",
+    example("npx idemproof list client-invariants", "  key-is-sent                 must: …"),
+    "[The guide](../guides/clients.md) tests a client with flags. For more settings, run `npx idemproof client client.yaml`.",
     "## The keys of a client file",
     new KeyTables(links).of(formOf(clientSchema)),
     "## Scenarios",

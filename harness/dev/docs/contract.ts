@@ -6,10 +6,24 @@ import { promiseFields, promisesOf } from "../../cli/output/promises.ts";
 import { contracts } from "../../contracts/list.ts";
 import { contractSchema } from "../../model/target/contract.ts";
 import { type Form, formOf } from "../../target-file/schema/form.ts";
-import { allowedBy, code, table, text } from "./markdown.ts";
+import { allowedBy, code, example, table, text } from "./markdown.ts";
 
-const INTRODUCTION = `[The guide](../guides/promises.md) has examples. \`undocumented\` means no promise: only harm or a server error fails a run. A response is a
-status, or a status with [an error code](operations.md#error-codes-and-final-refusals).`;
+const EXAMPLE = example(
+  "npx idemproof list contracts",
+  "  ietf-07             IETF draft, …",
+  "    key.missing                [400]",
+);
+
+const INTRODUCTION = `A contract lists what an API promises about its idempotency keys. Name a published one in the target file, as in \`contract: ietf-07\`. Or start from \`neutral\`, and add your own promises:
+
+\`\`\`yaml
+contract:
+  extends: neutral
+  replay: { marker: { header: Idempotent-Replayed, value: "true" } }
+  levels: { replay-is-marked: must } # without this line, a missing header is only advice
+\`\`\`
+
+\`undocumented\` means no promise, so only harm or a server error fails a run. A response is a status, or a status with [an error code](operations.md#errors-and-stuck-keys).`;
 
 /** `init` starts from `neutral`. A target file without a contract gets `strict`. */
 const USUAL_PROFILES = ["neutral", "strict"];
@@ -19,14 +33,12 @@ export function contractPage(): string {
   const promises = Object.keys(promisesOf(contractSchema.parse(contracts[0])));
   return [
     "# What a contract can promise",
+    EXAMPLE,
     INTRODUCTION,
     table(
       ["key", "value", "meaning", ...USUAL_PROFILES.map(code)],
       promises.flatMap((name) => rowsOf(name, properties[name] ?? {})),
     ),
-    "## The published profiles",
-    "`npx idemproof list contracts` prints the promises of each.",
-    ...[...new Set(contracts.map(({ asOf }) => asOf))].map(profilesOf),
   ].join("\n\n");
 }
 
@@ -42,15 +54,4 @@ function valueIn(profile: string, name: string): string {
   const fields = contracts.filter(({ id }) => id === profile).flatMap((one) => promiseFields(promisesOf(one)));
   const [, value] = fields.find(([field]) => field === name) ?? [];
   return value === undefined ? "–" : code(value);
-}
-
-/** Lists the profiles whose sources were read on `day`. */
-function profilesOf(day: string): string {
-  const lines = contracts
-    .filter(({ asOf }) => asOf === day)
-    .map(
-      ({ id, title, source }) =>
-        `- ${code(id)}: ${/^https?:/.test(source) ? `[${text(title)}](${source})` : text(title)}`,
-    );
-  return `As of ${day}:\n\n${lines.join("\n")}`;
 }

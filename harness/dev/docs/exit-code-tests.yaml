@@ -1,4 +1,4 @@
-# For each row of docs/start/exit-codes.md, the names of the tests that assert its code. exit-codes.test.ts checks this map.
+# For each row of docs/reference/exit-codes.md, the names of the tests that assert its code. exit-codes.test.ts checks this map.
 "The run passes, even if cells have `–` or your test misses some routes":
   - "cells that were left out, and a route that no test reaches, do not prevent a pass"
   - "its repaired twin passes, once the snapshot lists the routes that do not replay"

@@ -6,7 +6,7 @@ import { parse } from "yaml";
 import { exitCodes } from "../../core/exit.ts";
 import { PROJECT } from "../testing/command.ts";
 
-const PAGE = "docs/start/exit-codes.md";
+const PAGE = "docs/reference/exit-codes.md";
 const MAP = "harness/dev/docs/exit-code-tests.yaml";
 /** Matches a statement about an exit code. It ignores 0, because pages also use that for the user's own programs. */
 const PROMISE = /\bexit(s|ed)?( with)?( codes?)?( is)? `?[1-9].*/gi;

@@ -24,6 +24,11 @@ export function code(plain: string): string {
   return `\`${plain}\``;
 }
 
+/** The start of a page: a command, and lines of its output. `manual.long.test.ts` runs the command. */
+export function example(command: string, ...output: readonly string[]): string {
+  return ["```bash", command, "```", "", "```text", ...output, "```"].join("\n");
+}
+
 export function table(head: readonly string[], rows: readonly (readonly string[])[]): string {
   return [head, head.map(() => "---"), ...rows].map((cells) => `| ${cells.map(cell).join(" | ")} |`).join("\n");
 }

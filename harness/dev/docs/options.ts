@@ -3,9 +3,10 @@ import type { Command } from "commander";
 import { COMMANDS } from "../../cli/commands.ts";
 import { withGroupedHelp } from "../../cli/help/grouped-help.ts";
 import { grouped } from "../../core/grouped.ts";
-import { code, sentence, table, text } from "./markdown.ts";
+import { code, example, sentence, table, text } from "./markdown.ts";
 
-const INTRODUCTION = `\`npx idemproof <command> --help\` prints the same. [Commands](commands.md) has examples, and the forms of times and routes.`;
+const INTRODUCTION =
+  "This page has the help of every command. [Commands](commands.md) explains how to write times and routes.";
 
 interface Entry {
   /** The name of an option, such as `--seed`, or of an argument. */
@@ -25,6 +26,7 @@ export async function optionsPage(): Promise<string> {
   const shared = sharedAmong(commands.flatMap(({ entries }) => entries));
   return [
     "# All commands and options",
+    example("npx idemproof run --help", "Usage: idemproof run [options] [target]"),
     INTRODUCTION,
     "## Shared options",
     "Each command below lists the ones that it takes.",

@@ -3,12 +3,10 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { packageRoot } from "../../api/package.ts";
-import { loadScenarios } from "../../api/scenarios.ts";
 import { clientsPage } from "./clients.ts";
 import { contractPage } from "./contract.ts";
 import { optionsPage } from "./options.ts";
 import { policyPage } from "./policy.ts";
-import { scenariosPage } from "./scenarios.ts";
 import { targetFilePage } from "./target-file.ts";
 import { TOLERANCES_SOURCE, tolerancesPage } from "./tolerances.ts";
 
@@ -28,8 +26,7 @@ export async function referencePages(): Promise<readonly Page[]> {
       "harness/model/client/client.ts, client/play, and client/judge",
       clientsPage(),
     ),
-    page("docs/reference/scenarios.md", "scenarios/*.ts", scenariosPage(await loadScenarios())),
-    page("docs/reference/policy.md", "harness/journeys/judge/*policy.ts", policyPage()),
+    page("harness/journeys/judge/POLICY.md", "harness/journeys/judge/*policy.ts", policyPage()),
     page("harness/judge/TOLERANCES.md", `${TOLERANCES_SOURCE} and judge/evidence/excuses/excuses.ts`, tolerancesPage()),
   ];
 }

@@ -5,10 +5,10 @@ import { code, table } from "./markdown.ts";
 
 const INTRODUCTION = `# The policy of journeys
 
-A trial of a [journey](journeys.md#the-rule) must end as its requests do when they run one after another. For each difference, the first matching rule below decides.
+A trial of a journey must end as its requests do when they run one after another. For each difference, the first matching rule below decides.
 A **failure** fails the run, a **question** makes it inconclusive until you answer, and a **note** is only reported.
 
-[Roles](journeys.md#roles) defines logs, caches, quantities, and bookkeeping. Data in \`tables.ignore\` is never compared. An expired lease counts as a fault.`;
+[Roles](../METHODS.md#roles) defines logs, caches, quantities, and bookkeeping. Data in \`tables.ignore\` is never compared. An expired lease counts as a fault.`;
 
 export function policyPage(): string {
   const rowsOf = (rules: readonly Omit<Rule<never>, "applies">[]) =>

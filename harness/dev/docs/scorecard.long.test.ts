@@ -2,12 +2,12 @@
 /** Runs each example of docs/start/scorecard.md as a separate test. So each column has a broken and a correct case. */
 import { expect, test } from "vitest";
 import type { Report } from "../../report/report.ts";
-import { readGuide, SCORECARD, shownIn, stepsOf } from "./guide.ts";
-import { runGuide } from "./guide-run.ts";
+import { readPage, SCORECARD, shownIn, stepsOf } from "./manual.ts";
+import { runPage } from "./manual-run.ts";
 import { missingLines } from "./shown-lines.ts";
 
-const page = readGuide(SCORECARD);
-const copyCommand = /^cp .*\n/m.exec(page.page)?.[0] ?? "";
+const page = readPage(SCORECARD);
+const copyCommand = /^cp .*\n/m.exec(page.markdown)?.[0] ?? "";
 const examples = shownIn(page).map(({ text, step }) => {
   const block = stepsOf(page)[step] ?? expect.fail("an output stands before the first command");
   return [/^BUG=(\S+)/.exec(block.text)?.[1] ?? "none", block, text] as const;
@@ -18,7 +18,7 @@ test.each(examples)(
   { timeout: 400_000 },
   async (bug, block, shown) => {
     const commands = [copyCommand + block.text, "cat reports/latest/report.json\n"];
-    const [output = "", json = ""] = await runGuide({ ...page, blocks: commands.map((text) => ({ ...block, text })) });
+    const [output = "", json = ""] = await runPage({ ...page, blocks: commands.map((text) => ({ ...block, text })) });
     const advice = `If this output is right, run \`npm run docs:outputs -- ${SCORECARD}\``;
     expect(missingLines(shown, output), `${output}\n${advice}`).toEqual([]);
     const { verdict, routes }: Report = JSON.parse(json);
@@ -34,7 +34,7 @@ test("a crash that --quick leaves out for a failed error trial earns no tick", {
     `${copyCommand}BUG=crash npx idemproof run rides --quick || true\n`,
     "cat reports/latest/report.json\n",
   ];
-  const [output, json = ""] = await runGuide({ ...page, blocks: commands.map((text) => ({ ...block, text })) });
+  const [output, json = ""] = await runPage({ ...page, blocks: commands.map((text) => ({ ...block, text })) });
   const { routes }: Report = JSON.parse(json);
   const states = Object.fromEntries(routes?.[0]?.cells?.map(({ situation, state }) => [situation, state]) ?? []);
   expect(states, output).toMatchObject({ errors: "fail", crash: "limit" });

@@ -1,6 +1,6 @@
-/** Compares the lines that a guide shows with the output of a run. Numbers, ids, and spacing may differ. */
+/** Compares the lines that a page shows with the output of a run. Numbers, ids, and spacing may differ. */
 
-/** A guide marks a truncated line with this ending. */
+/** A page marks a truncated line with this ending. */
 const CUT = " …";
 
 /** The lines of `shown` that the output lacks. */
@@ -10,7 +10,7 @@ export function missingLines(shown: string, output: string): readonly string[] {
 }
 
 /**
- * Updates the sample output of a guide. Replaces each outdated line with the most similar line of the real `output`.
+ * Updates the sample output of a page. Replaces each outdated line with the most similar line of the real `output`.
  */
 export function refreshed(shown: string, output: string): string {
   const missing = missingLines(shown, output);

@@ -10,7 +10,7 @@ const NOT_COPIED = ["node_modules", "dist", "latest", "target", ".git", ".venv",
 
 test("the tarball has the manual, and every file that its pages link to", async () => {
   const packed = await packedFiles();
-  expect(packed).toEqual(expect.arrayContaining(["README.md", "docs/start/targets.md"]));
+  expect(packed).toEqual(expect.arrayContaining(["README.md", "docs/start/gate.md"]));
   const isPacked = (path: string): boolean => packed.some((file) => file === path || file.startsWith(`${path}/`));
   const brokenIn = (page: string): readonly string[] =>
     linksIn(join(PROJECT, page)).flatMap(({ text, target }) =>

@@ -2,21 +2,19 @@
 import { type Form, formOf } from "../../target-file/schema/form.ts";
 import { targetFileSchema } from "../../target-file/schema/target-file-schema.ts";
 import { KeyTables } from "./key-tables.ts";
-import { code, sentence } from "./markdown.ts";
+import { code, example, sentence } from "./markdown.ts";
 
 /** These keys have many nested keys, so each gets its own section on the page. */
 const SECTIONS = ["start", "callers", "operations", "deliveries", "related", "dependencies"];
 /** These keys share a section, because they support the same ways to read rows. */
 const QUERIES = ["effects", "totals", "records"];
 
-const INTRODUCTION = `[The guide](../start/targets.md) has an example. A key that ends in \`Ms\` takes [a time](commands.md#times). A pointer is a JSON
-pointer such as \`/amount\`, or a [pattern](../start/targets.md#forms-xml-and-other-text). A route is a method and a path, such as
-\`GET /health\`. Special characters in a path are percent-encoded.`;
+const EXAMPLE = example("npx idemproof run reference --quick --dry-run", "reference: 44 of 89 scenarios, …");
 
-const ABOUT_RULES = `- A rule is one read-only query without placeholders, which must return within 10 s. If it returns a row before the first request, the run stops with an error.
-- A row fails the run only if it remains for at least 3 s after all requests and jobs have ended. So \`--bail\` does not stop for a rule.
-- A rule must hold whatever clients send. A run also sends one body under two keys, so two rows may rightly have the same \`\${operation}\`.
-- Return ids in columns such as \`account_id\`, so that the report can name the requests that caused a row.`;
+const INTRODUCTION = `\`--dry-run\` checks a target file, such as [this one](../start/gate.md). A key that ends in \`Ms\` takes [a time](commands.md#routes-and-times).
+A pointer is a JSON pointer such as \`/amount\`, or [a regular expression](operations.md#forms-xml-and-other-text). Top-level keys that begin with \`x-\` are ignored.`;
+
+const ABOUT_RULES = "A rule must return within 10 s. If it returns a row before the first request, the run stops.";
 
 export function targetFilePage(): string {
   const form = formOf(targetFileSchema);
@@ -25,6 +23,7 @@ export function targetFilePage(): string {
   const plain = Object.entries(properties).filter(([key]) => ![...SECTIONS, ...QUERIES, "rules"].includes(key));
   return [
     "# The keys of a target file",
+    EXAMPLE,
     INTRODUCTION,
     tables.of({ ...form, properties: Object.fromEntries(plain) }),
     ...SECTIONS.flatMap((key) => sectionOf(key, properties[key] ?? {}, tables)),

@@ -12,14 +12,36 @@ import { TICKET_SHOP } from "../../dev/testing/ticket-shop.ts";
 
 const PASSWORD = "hunter2-Secret";
 const executablePath = chromiumPath();
-const manual = await readFile(join(PROJECT, "docs", "reference", "recording.md"), "utf8");
 
-/** The file and the command line that the manual shows. */
-async function example(name: string) {
-  const [, code = "", line = ""] = new RegExp(` ${name}\n(.*?)\`\`\`.*?npx idemproof (.*?)\n`, "s").exec(manual) ?? [];
-  const words = [...line.matchAll(/'(.*?)'|\S+/g)].map(([word, quoted]) => quoted ?? word);
-  return { directory: await temporaryFiles({ ...TICKET_SHOP, [name]: code }), words };
+const PLAYWRIGHT = `import { chromium } from "playwright-core";
+
+const browser = await chromium.launch({ executablePath: process.env.CHROMIUM });
+const page = await browser.newPage({ baseURL: process.env.IDEMPROOF_URL });
+await page.goto("/signup");
+for (const name of ["Sign up", "Log in"]) {
+  await page.getByLabel("Email").fill("mia@shop.example");
+  await page.getByLabel("Password").fill("only-for-tests");
+  await page.getByRole("button", { name }).click();
 }
+await page.getByLabel("Seat").fill("A1");
+await page.getByRole("button", { name: "Order" }).click();
+await page.getByRole("button", { name: "Pay A1" }).click();
+await page.getByRole("button", { name: "Upload" }).waitFor();
+await browser.close();
+`;
+
+const PYTEST = String.raw`import html, os, re, requests
+
+def test_order():
+    base, client = os.environ["BASE_URL"], requests.Session()
+    csrf = html.unescape(re.search(r'"_csrf" value="(.*?)"', client.get(base + "/signup").text)[1])
+    def post(path, **fields):
+        return client.post(base + path, {"_csrf": csrf, **fields}).text
+    for path in ["/signup", "/login"]:
+        post(path, email="mia@shop.example", password="only-for-tests")
+    pay = re.search(r"/orders/[\w-]+/pay", post("/orders", seat="A1"))[0]
+    assert "Upload" in post(pay)
+`;
 
 async function clickThrough(baseURL: string): Promise<void> {
   await using browser = await chromium.launch({ ...(executablePath !== null && { executablePath }) });
@@ -60,8 +82,9 @@ test("clicks in a browser become a journey without secrets that plays on a fresh
   expect(saved + output).not.toMatch(new RegExp(`${PASSWORD}|[\\da-f-]{36}|[\\w+/]{22}==|env:IDEM`));
 });
 
-test("the manual's Playwright script becomes a journey", { tags: "chromium" }, async () => {
-  const { directory, words } = await example("order.mjs");
+test("a Playwright script becomes a journey", { tags: "chromium" }, async () => {
+  const directory = await temporaryFiles({ ...TICKET_SHOP, "order.mjs": PLAYWRIGHT });
+  const words = ["init", "--yes", "--record-command", "node order.mjs"];
   await mkdir(join(directory, "node_modules"));
   await symlink(join(PROJECT, "node_modules", "playwright-core"), join(directory, "node_modules", "playwright-core"));
   const { stdout, stderr } = await idemproof(words, {
@@ -71,8 +94,10 @@ test("the manual's Playwright script becomes a journey", { tags: "chromium" }, a
   expect(stdout, stderr).toContain("with 1 journey");
 });
 
-test("the manual's pytest file becomes a journey", { tags: "python" }, async () => {
-  const [{ directory, words }, tools] = [await example("test_order.py"), await temporaryFiles({})];
+test("a pytest file becomes a journey", { tags: "python" }, async () => {
+  const directory = await temporaryFiles({ ...TICKET_SHOP, "test_order.py": PYTEST });
+  const tools = await temporaryFiles({});
+  const words = ["init", "--yes", "--record-command", "pytest -q test_order.py", "--record-variable", "BASE_URL"];
   const installed = await runProcess("sh", ["-c", "python3 -m venv . && bin/pip install -q pytest requests"], {
     directory: tools,
   });

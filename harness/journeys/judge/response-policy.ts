@@ -23,7 +23,7 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
   {
     id: "key-in-field",
     level: "note",
-    when: "A used key succeeds with another payload, but the key was only measured, and may name an object. The run [asks about that route](identity.md#keys)",
+    when: "A used key succeeds with another payload, but the key was only measured, and may name an object. The run [asks about that route](../METHODS.md#the-identity-of-a-request)",
     applies: ({ kind, trial, group: { name, facts } }) =>
       kind === "not-refused" &&
       !formIn(trial) &&
@@ -70,7 +70,7 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
   {
     id: "response",
     level: "failure",
-    when: "The responses [mislead the client](journeys.md#what-the-client-is-told), or differ in any other way",
+    when: "The responses [mislead the client](../../../docs/reference/journeys.md#what-fails), or differ in any other way",
     applies: () => true,
   },
 ];

@@ -37,7 +37,8 @@ export interface FlowEnd {
 /** Describes what is wrong with two interleaved flows. Returns undefined if they ended correctly. */
 export function breachOfFlows({ booked, doubled, refusedLaterBy, early }: FlowEnd): string | undefined {
   if (refusedLaterBy !== undefined) return undefined;
-  if (booked.interleaved > booked.inTurn) return `two customers both book after ${early}, where only one can in turn`;
+  if (booked.interleaved > booked.inTurn)
+    return `two customers both book after ${early}, although there is room for only one`;
   if (doubled.length > 0) return `two customers get the same ${doubled.join(" and ")} after ${early}`;
   return undefined;
 }

@@ -5,7 +5,7 @@ const SECRET = "whsec_c2VjcmV0LW9mLXRoZS1zZW5kZXI=";
 const BODY = '{"note":"Tee für ${body} $& 5 €"}';
 const AT = 1_700_000_000;
 
-/** The verifiers that docs/reference/tested.md names accepted these headers, and refused them for another body. */
+/** The verifiers that reports/measurements.md names accepted these headers, and refused them for another body. */
 test.each<[Scheme, object]>([
   [
     "razorpay",

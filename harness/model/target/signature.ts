@@ -38,7 +38,7 @@ const hmacSchema = z.strictObject({
 
 type Hmac = z.output<typeof hmacSchema>;
 
-/** The known signature schemes. docs/reference/tested.md names the verifier that each was tested against. */
+/** The known signature schemes. reports/measurements.md names the verifier that each was tested against. */
 export const SCHEMES = {
   "standard-webhooks": {
     header: "webhook-signature",

@@ -222,7 +222,7 @@ function rowOfRun(rows: readonly ScoreRow[], report: Report): readonly ScoreRow[
     {
       route: "the whole run",
       mark,
-      text: `${MEANINGS[mark]}, for a reason that no cell shows`,
+      text: `${MEANINGS[mark]}, but not because of one route`,
       repeat: undefined,
       cells: [],
     },

@@ -1,5 +1,5 @@
 # yaml-language-server: $schema=../../../harness/target.schema.json
-# Needs Docker and the package testcontainers: see docs/guides/compose.md.
+# Needs Docker and the package testcontainers: see docs/guides/starting.md.
 name: orders-compose
 start:
   compose: { file: compose.yaml, service: api, port: 3000 }

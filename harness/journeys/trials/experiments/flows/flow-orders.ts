@@ -74,7 +74,7 @@ function possibleBookersIn(two: ReadyFlows, order: Order): readonly RunningFlow[
 function doubtAbout(two: ReadyFlows, interleaved: Order): string | undefined {
   const { length } = possibleBookersIn(two, interleaved);
   if (Object.values(two.orders).every((order) => possibleBookersIn(two, order).length < length))
-    return "two interleaved flows may both have booked, where only one can in turn";
+    return "two interleaved flows may both have booked, although there is room for only one";
   const doubled = doubledIn(two, interleaved, true).join(" and ");
   return doubled ? `two interleaved flows store the same ${doubled}, which differs in turn` : undefined;
 }
