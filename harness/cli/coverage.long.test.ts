@@ -141,7 +141,7 @@ for (const [defect = "", ...cells] of rows) {
       const args = `${FLAGS[command]} ${flags[command] ?? ""}`.split(" ").filter(Boolean);
       const ran = await idemproof([command, target, ...args, "--report-dir", join(folder, "reports")]);
       const output = ran.stderr + ran.stdout;
-      if (cells[index] !== "fails") return expect(output).toContain(JSON.parse(cells[index] ?? ""));
+      if (cells[index] !== "finds it") return expect(output).toContain(JSON.parse(cells[index] ?? ""));
       expect(ran.code, output).toBe(1);
       expect(output).toMatch(
         harm === "lost"

@@ -28,12 +28,12 @@
   - "a route that was safe fails when it runs again, also in an update and from the history alone"
 "The service repeats a payment at a mock with `ignoresKeys: true`":
   - "a payment that is repeated at a provider that ignores keys fails the run"
-"`run --url` has no `--contract`, and the service breaks the contract `strict`":
+"You give `run --url` no `--contract`, and the service violates the default contract `strict`":
   - "a harmless service still exits with 1, and every report names the contract under which it passes"
 "`again` or `replay` reproduces the failure":
   - "a failure stays open until its replay passes, and its files stay after that"
   - "a violation of check-then-act shows again, with the plans of the run, and every repeat writes a report"
-"A shard of `merge` or a service of `matrix` has failed":
+"`merge` reads a failed shard, or one service in `matrix` fails":
   - "a later pass never hides an earlier failure, and --known of the shards still accepts it"
   - "a correct target, a broken one, and one that does not start stand in one table"
 "Ctrl-C ends a failed `run --keep`":
@@ -48,9 +48,9 @@
 "A migration fails, or the service does not start":
   - "a failed migration stops the run with its log"
   - "a service that does not start behind the store proxy gets the line that makes it pass"
-"The target file omits a newer migration, or nothing rebuilds an outdated `built` program":
+"`start.migrate` omits one of your migrations, or the file in `start.built` is outdated and no command builds it":
   - "a run stops before it would test an old schema or an old build"
-"The service works only while Idemproof does not watch its tables":
+"The service fails when Idemproof watches its tables, and works otherwise":
   - "a service that fails only while its tables are watched is not blamed"
 "Your smoke test fails, hangs, sends nothing, or exceeds a size limit":
   - "a test that %s ends its journey with 2 and its output"
@@ -62,9 +62,9 @@
   - "a table that a restart empties is a mistake of the setup"
 "A query under `rules` returns a row before the first request":
   - "on SQLite a rule alone fails a service whose retries overdraw, and passes its twin"
-"The sandbox is unavailable, and your project names a server that the test could damage":
+"The sandbox is unavailable, and your project has the address of a real server":
   - "without a sandbox, a run names what is at risk and starts nothing"
-"`init` has neither a terminal nor `--yes`, leaves only a draft, or finds no route to test":
+"`init` cannot complete the target file, finds no route to test, or needs `--yes`":
   - "init alone shows its plan, signs up, and writes a file that passes without a value of .env"
   - "a failure leaves a draft that names the fix, and init completes the edited draft"
   - "init stops if the test only reads"
@@ -82,19 +82,19 @@
   - "a route that never plays clean is not tested, and prevents a pass"
 "In `run`, an in-process suite sends no successful writing request":
   - "a suite whose writes are all refused gets a message with the refusal"
-"A route of an in-process suite cannot be replayed, and is not saved under `not replayed`":
+"The service responds differently than in an in-process suite, and you have not accepted that":
   - "its repaired twin passes, once the snapshot lists the routes that do not replay"
-"A run of operations has `tables.undecided: inconclusive`, and sees no effect":
+"With `tables.undecided: inconclusive`, an operation changes no row and makes no call":
   - "operations without a watched effect pass only without `undecided: inconclusive`, also in a matrix"
 "The service needs MySQL, Redis, or RabbitMQ, and that server is not installed":
   - "a target that names MySQL is skipped with a clear reason if none is installed"
   - "is skipped with a clear reason if no Redis is installed"
   - "a target that names RabbitMQ is skipped with a clear reason if none is installed"
-"The time ends before `run`, `explore`, or `fuzz` has tested enough":
+"`--budget` ends before `run`, `explore`, or `fuzz` has finished its required tests":
   - "a run whose budget is spent before its first scenario is inconclusive, and names what it left out"
   - "a history that ends before the minimum of interleavings is inconclusive, and says why"
   - "a budget that ends before the first sequence gives no pass"
-"`again` finds a changed target file, or a replay is inconclusive":
+"`again` or `replay` cannot repeat a failure, for example because its operation has changed in the target file":
   - "`again` cannot tell after the target file has changed"
   - "one inconclusive repeat keeps a replay from passing"
 "`merge` lacks a shard, or the worst result of `matrix` is inconclusive":
