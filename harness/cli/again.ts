@@ -56,19 +56,19 @@ interface Listed {
 const REPORT_DIR = join(".idemproof", "again");
 
 export function againCommand(): Command {
-  const command = new Command("again").argument("[target]", "only the failures of this target, by its name");
+  const command = new Command("again").argument("[target]", "repeat only the failures of the target with this name");
   return addEnvironmentOptions(command)
     .option(
       "--times <number>",
-      "the most replays of each failure. One of a journey usually needs only one",
+      "repeat each failure at most this often; a journey's failure usually needs one try",
       upTo(TIMES_MAX),
       TIMES,
     )
     .option("--keep [violation]", "keep one failure's service running, and print curl commands")
     .addOption(new Option("--json", "print the result as JSON").conflicts("keep"))
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
-    .option("--header <line>", "after a run with --url: its header, 'name: value' (repeatable)", collect)
-    .option("--other-user <line>", "after a run with --url: its second user's header (repeatable)", collect)
+    .option("--header <line>", "if the original run used --url: pass its --header again (repeatable)", collect)
+    .option("--other-user <line>", "if the original run used --url: pass its --other-user again (repeatable)", collect)
     .action(async (target: string | undefined, given: Options) => {
       const options = { ...given, hasTimes: command.getOptionValueSource("times") !== "default" };
       process.exitCode = await (options.keep === undefined ? replayOpen : keepOpen)(target, options);

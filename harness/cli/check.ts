@@ -32,10 +32,16 @@ interface Options {
 
 export function checkCommand(): Command {
   return new Command("check")
-    .argument("<history>", "a history.ndjson, or its report folder for all parts")
+    .argument("<history>", "a history.ndjson, or a report folder to judge all its histories")
     .option("--known <file>", "also accept the failures in this known.json or report.json (repeatable)", collect)
-    .option("--accept-repeats", "save the repeats that the run asks about as today's behaviour")
-    .option("--accept-all-repeats", "the same, with the likely defects")
+    .option(
+      "--accept-repeats",
+      "answer the run's questions about repeated requests: mark those routes as accepted in the snapshot, except likely defects",
+    )
+    .option(
+      "--accept-all-repeats",
+      "like --accept-repeats, but also accept likely defects, such as a voucher that pays out twice",
+    )
     .option("--json", "print the result as JSON")
     .option("--report-dir <path>", "the report folder (default: none)", folderPath)
     .action(check);

@@ -71,7 +71,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: "again",
     group: "Work on a failure",
     usage: "[options] [target]",
-    description: "replay all failures that are not fixed yet, or keep one running to debug it",
+    description: "repeat all unfixed failures, or keep the service running to debug one",
     load: async () => withVerbose((await import("./again.ts")).againCommand()),
   },
   {
@@ -141,7 +141,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: "detect",
     group: "Look up",
     usage: "[options] <target>",
-    description: "show how a service treats keys, beside what its contract says",
+    description: "compare how a service treats keys with what its contract promises",
     load: async () => withVerbose((await import("./detect.ts")).detectCommand()),
   },
   {

@@ -24,7 +24,7 @@ export function contractCommand(): Command {
     .option("--markdown", "print Markdown, which is the only format")
     .option(
       "--report <path>",
-      `the report.json of a run, or its folder, to mark what it verified (default: ${LAST_REPORT})`,
+      `a run's report.json or folder; the guide marks the promises that this run verified (default: ${LAST_REPORT})`,
     )
     .action(async (path: string, { report = LAST_REPORT }: Options) => {
       const target = await chosenTarget(path);

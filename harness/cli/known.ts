@@ -23,7 +23,7 @@ export const LATEST_REPORT = "reports/latest/report.json";
 export function knownCommand(): Command {
   return new Command("known")
     .argument("[reports...]", `reports or known.json files (default: ${LATEST_REPORT})`)
-    .option("--save", "update the target's known.json; notes and untested entries stay")
+    .option("--save", "update the target's known.json, keeping your notes and the entries that this run did not test")
     .action(known);
 }
 

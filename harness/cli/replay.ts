@@ -39,10 +39,10 @@ export function replayCommand(): Command {
     .option("--report-dir <path>", "the report folder", folderPath, "reports/latest/replay")
     .option("--json", "print the result as JSON")
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
-    .option("--header <line>", "after a run with --url: its header, 'name: value' (repeatable)", collect)
-    .option("--other-user <line>", "after a run with --url: its second user's header (repeatable)", collect)
-    .option("--url <url>", "for a run with --url: where the service is now (repeatable)", several)
-    .option("--body <text>", "for a run with --url: its body again, if it contained a secret")
+    .option("--header <line>", "if the original run used --url: pass its --header again (repeatable)", collect)
+    .option("--other-user <line>", "if the original run used --url: pass its --other-user again (repeatable)", collect)
+    .option("--url <url>", "if the original run used --url: the service's current URL (repeatable)", several)
+    .option("--body <text>", "if the original run used --url and its --body had a secret: pass that body again")
     .action(async (path: string, id: string, options: Given) => {
       process.exitCode = await replayViolation(path, id, options);
     });

@@ -49,9 +49,9 @@ export function runCommand(): Command {
     .option("--only <scenario>", "run only these scenarios (repeatable, or comma-separated)", several)
     .option("--except <scenario>", "skip these scenarios (repeatable, or comma-separated)", several)
     .option("--budget <time>", "limit the run to this time, such as 5m", budgetOf)
-    .option("--resume", "continue the last run with its open trials, unless the code has changed")
+    .option("--resume", "continue the last run's unfinished trials, unless the code has changed")
     .option("--bail", "stop at the first failure")
-    .option("--no-minimise", "do not shrink a failure to its fewest steps, or try a script for it")
+    .option("--no-minimise", "do not shrink a failure to its fewest steps, and write no script to reproduce it")
     .addOption(new Option("--no-minimize").hideHelp())
     .option("--known <file>", "also accept the failures in this known.json or report.json (repeatable)", collect)
     .option("--dry-run", "print the planned requests and faults, and send nothing")
@@ -63,7 +63,7 @@ export function runCommand(): Command {
       upToMs(TIMEOUT_MS_MAX),
     )
     .option("--json", "print the result as JSON")
-    .option("--fail-on-limits", "also fail on the target file's documented limits")
+    .option("--fail-on-limits", "also fail on the harms that the target file lists under `limits`")
     .option("--open", "open the report in the browser")
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several);
   return addUrlOptions(command).action(async (given: string | undefined, options: Options) => {

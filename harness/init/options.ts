@@ -67,34 +67,41 @@ export function addInitOptions(command: Command): Command {
       new Option("--record-port <port>", "the fixed port that your test or front end calls").implies({ record: true }),
     )
     .option("--record-variable <name>", "the variable from which your test reads the URL")
-    .option("--operations", "write operations instead of a journey")
+    .option("--operations", "describe the requests under `operations`, instead of recording a journey")
     .option("--recorded-host <host>", "your service's host in a recording (default: detected)")
     .option("--start <command>", "the start command, which gets PORT and DATABASE_URL (default: detected)")
     .option("--compose <file>", "start everything from this compose file (repeatable)", collect)
     .option("--service <name>", "the compose service to test (default: detected)")
     .option("--migrate <command>", "run this migration once, before the start")
-    .option("--prepare <command>", "run this in each environment, after the migration")
+    .option("--prepare <command>", "run this command in each environment, after the migration")
     .option("--worker <command>", "run this process beside the service (repeatable)", collect)
     .option("--ready <line>", "the health check, such as 'GET /health' (default: detected)")
-    .option("--ready-timeout <time>", "how long a start may take; progress extends it (default: 2m)")
+    .option(
+      "--ready-timeout <time>",
+      "the timeout for the service's start, extended while it makes progress (default: 2m)",
+    )
     .option("--env <name=value>", "another variable for the service, such as 'DB=${postgres}' (repeatable)", collect)
-    .option("--env-file <file>", "take numbers, booleans, and plain words from this file (repeatable)", collect)
+    .option(
+      "--env-file <file>",
+      "copy variables from this file, but only numbers, booleans, and plain words (repeatable)",
+      collect,
+    )
     .option(
       "--dependency <name>",
-      "a service that yours calls: stripe, smtp, another name, or name=<URL of a mock> (repeatable)",
+      "a provider to mock: stripe, smtp, any other name, or name=<URL of your mock> (repeatable)",
       collect,
     )
     .option("--url <url>", "the URL of a running service (repeatable, one per replica)", several)
     .option(
       "--database <where>",
-      "with --url: the URL of the service's PostgreSQL or MySQL. With --start: Idemproof's PostgreSQL, as for run. With both: sqlite://<path>",
+      "with --url: the service's PostgreSQL or MySQL URL. With --start: embedded, container, or a PostgreSQL URL. With either: sqlite://<path>",
     )
-    .option("--output <file>", "the file to write (default: the partial target file, or target.yaml)")
+    .option("--output <file>", "the file to write (default: the target file that you named, or target.yaml)")
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
     .option("--allow <address>", "let the sandboxed service use this host:port or file (repeatable)", collect)
     .option("--skip-database-check", "accept a service that starts without a database connection")
-    .option("--skip-address-check", "start even if no sandbox protects your own servers and files")
-    .option("--ci", "write a GitHub Actions workflow; an existing target file stays")
+    .option("--skip-address-check", "start even if the service has no sandbox and may reach your real servers or files")
+    .option("--ci", "write a GitHub Actions workflow, and keep an existing target file")
     .option("--yes", "start the service and send requests without asking")
     .option("--json", "print the result as JSON");
 }

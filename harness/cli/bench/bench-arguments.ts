@@ -43,27 +43,31 @@ export function addBenchOptions(command: Command): Command {
   const withLoad = command
     .option(
       "--rate <number>",
-      "requests per second of all targets together (default: a fifth of the measured capacity, up to 150; with --url, 10, or 60 % of --rate-limit)",
+      "total requests per second (default: 20 % of the measured capacity, up to 150; with --url: 10; with --rate-limit: 60 % of that)",
       upTo(100_000),
     )
     .option(
       "--duration <time>",
-      "how long to measure each route, plus a tenth for the warm-up; a bare number is seconds (default: until the intervals are narrow; with --url, 20; with --threshold, 60)",
+      "how long to measure each route, after a warm-up (default: until the results are precise; 20s with --url; 60s with --threshold)",
       seconds,
     )
-    .addOption(new Option("--pace <gaps>", "gaps between requests").choices(PACES).default("exponential"))
+    .addOption(
+      new Option("--pace <gaps>", "the distribution of the time between requests")
+        .choices(PACES)
+        .default("exponential"),
+    )
     .option("--seed <number>", "the random seed, to repeat a run (default: a new one)", upTo(SEED_MAX, 0))
     .option("--operation <name>", "the operation to measure (default: the first)")
     .addOption(
       new Option(
         "--route <route>",
-        "the journey's route to measure (default without operations: each with a key)",
+        "the journey's route to measure (default: every route with a key, if the file has no operations)",
       ).conflicts(["operation", "expired"]),
     )
-    .option("--aa", "run an A/A test, which must show no difference")
+    .option("--aa", "compare the baseline with itself (an A/A test), which must show no difference")
     .option(
       "--lateness <time>",
-      "how late requests may be sent, at p99; a bare number is milliseconds (default: relative to the measured latency)",
+      "how far Idemproof may fall behind its sending schedule, at p99 (default: relative to the measured latency)",
       upToMs(600_000),
     )
     .option(
@@ -73,15 +77,23 @@ export function addBenchOptions(command: Command): Command {
       TIMEOUT_MS,
     );
   const withStorage = withLoad
-    .option("--volume <number/time>", "operations for which to project the storage (default: 1000000/day)", volumeOf)
-    .option("--retention <time>", "how long the service keeps their keys (default: 24h)", retentionOf)
+    .option(
+      "--volume <number/time>",
+      "your traffic, to estimate the storage for its keys (default: 1000000/day)",
+      volumeOf,
+    )
+    .option("--retention <time>", "how long the service keeps a key (default: 24h)", retentionOf)
     .option(
       "--expired <number>",
-      "add this many expiring records, and measure latency during their cleanup",
+      "insert this many expiring keys, and measure latency during their cleanup",
       upTo(EXPIRED_MAX),
     );
   return addDatabaseOption(addTrafficOptions(withStorage))
-    .option("--threshold <limit>", "a limit such as 'first-use.p99.difference < 5ms' (repeatable)", collect)
+    .option(
+      "--threshold <limit>",
+      "a condition for passing, such as 'first-use.p99.difference < 5ms' (repeatable)",
+      collect,
+    )
     .option("--report-dir <path>", "the report folder", folderPath, "reports/latest/bench")
     .option("--json", "print the result as JSON")
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several);

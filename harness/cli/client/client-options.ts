@@ -32,13 +32,16 @@ export function addServerOptions(command: Command): Command {
   return command
     .option("--contract <id>", "the API's idempotency contract, from `idemproof list contracts` (default: strict)")
     .option("--port <number>", "listen on this port of 127.0.0.1 (default: a free one)", upTo(65_535, 0))
-    .option("--tls", "use HTTPS, with a certificate of a test authority");
+    .option("--tls", "use HTTPS, with a test certificate");
 }
 
 export function addProgramOptions(command: Command): Command {
   return addServerOptions(command)
     .usage("[options] [client.yaml] [-- command]")
-    .argument("[words...]", "a client file, or -- and the command that starts the program, or both")
+    .argument(
+      "[words...]",
+      "what to test: a client file, a command after --, or both, as in 'client.yaml -- node pay.js'",
+    )
     .option("--url-variable <name>", "the variable in which the program gets the URL", variableName, URL_VARIABLE)
     .option("--only <scenario>", "run only these scenarios, after the fault-free one (repeatable)", several)
     .option("--except <scenario>", "skip these scenarios (repeatable, or comma-separated)", several)

@@ -49,40 +49,54 @@ export function loadCommand(): Command {
     .argument("[target]", "a target file, its folder, or a name from `idemproof list targets` (default: reference)")
     .option(
       "--rate <number>",
-      "operations or journeys per second (default: find the highest rate, unless --rate-limit or --max-objects is set)",
+      "operations or journeys per second (default: search for the highest rate, unless --rate-limit or --max-objects is set)",
       rateOf,
     )
-    .option("--stages <list>", "ramp from rate to rate, such as 30s:100,2m:1000", stagesOf)
-    .option("--connections <number>", "concurrent requests, or concurrent users of a journey", upTo(CONNECTIONS_MAX))
+    .option("--stages <list>", "change the rate over time, as duration:rate pairs such as 30s:100,2m:1000", stagesOf)
+    .option(
+      "--connections <number>",
+      "instead of a rate: how many requests, or users of a journey, run at once",
+      upTo(CONNECTIONS_MAX),
+    )
     .option(
       "--duration <time>",
-      "how long to send (default: 30s; 10s for --connections and for the rate that a search finds; 60s with faults)",
+      "how long to send (default: 30s; 60s with faults; 10s with --connections or after a search for the rate)",
       durationMs,
     )
-    .option("--threshold <limit>", "a limit such as 'p99 < 250ms' or 'errors < 1%' (repeatable)", collect)
-    .option("--baseline <load.json>", "compare with this earlier load")
+    .option(
+      "--threshold <limit>",
+      "a condition for passing, such as 'p99 < 250ms' or 'errors < 1%' (repeatable)",
+      collect,
+    )
+    .option("--baseline <load.json>", "compare with this earlier load test")
     .option("--faults", "inject network faults and kill replicas")
     .option("--fault <id>", `inject only these faults: ${FAULT_IDS.join(", ")} (repeatable)`, faultsOf)
     .option(
       "--mix <shares>",
-      `percent of operations that get a second request (default: duplicates=${mix.duplicates},retries=${mix.retries},mismatches=${mix.mismatches})`,
+      `the percentage of operations that get a duplicate, a retry, or a changed payload (default: duplicates=${mix.duplicates},retries=${mix.retries},mismatches=${mix.mismatches})`,
       mixOf,
     )
-    .addOption(new Option("--pace <gaps>", "the gaps between operations (default: constant)").choices(PACES))
+    .addOption(
+      new Option("--pace <gaps>", "the distribution of the time between operations (default: constant)").choices(PACES),
+    )
     .option(
       "--operation <name>",
-      "the operation or journey, or a mix such as order=70,capture=30 (default: the first, those with `once`, and the groups)",
+      "the operation or journey to send, or a mix such as order=70,capture=30 (default: the first operation, all with `once`, and the `related` groups)",
       (text: string, before?: string) => (before === undefined ? text : `${before},${text}`),
     )
     .option("--timeout <time>", `how long a client waits before it retries (default: ${timeoutMs}ms)`, millisecondsOf)
-    .option("--lateness <time>", `how late requests may be sent, at p99 (default: ${latenessMs}ms)`, millisecondsOf)
+    .option(
+      "--lateness <time>",
+      `how far Idemproof may fall behind its sending schedule, at p99 (default: ${latenessMs}ms)`,
+      millisecondsOf,
+    )
     .option("--seed <number>", "the random seed, to repeat a run (default: a new one)", upTo(SEED_MAX, 0))
     .option(
       "--metrics-port <port>",
       "serve the figures for Prometheus at http://127.0.0.1:<port>/metrics",
       upTo(65_535),
     )
-    .option("--no-watch", "do not watch tables and calls; watching lowers the capacity")
+    .option("--no-watch", "do not watch tables and outbound calls, which saves CPU for the load")
     .option("--keep-history", "keep the history of every request");
   return addEnvironmentOptions(addShardOptions(addTrafficOptions(command)))
     .option("--start-at <time>", "when all shards start, such as 2030-01-31T12:00:00Z", startOf)

@@ -19,7 +19,10 @@ export function addDatabaseOption(command: Command): Command {
       "where a run creates its PostgreSQL database: embedded (default), container, or a server's URL",
       backendFor("database"),
     )
-    .option("--skip-address-check", "start even if no sandbox protects your own servers and files");
+    .option(
+      "--skip-address-check",
+      "start even if the service has no sandbox and may reach your real servers or files",
+    );
 }
 
 function backendFor(server: ChosenServer): (text: string) => Backend {

@@ -7,11 +7,15 @@ import { CONCURRENCY, CONCURRENCY_MAX, ROUNDS, ROUNDS_MAX, SEED_MAX } from "../.
 export function addSizeOptions(command: Command, quickScenarios = "only the main cases"): Command {
   return command
     .option("--seed <number>", "the random seed, to repeat a run (default: a new one)", upTo(SEED_MAX, 0))
-    .option("--quick", `run ${quickScenarios}, with ${ROUNDS.quick} rounds instead of ${ROUNDS.usual}`)
-    .option("--rounds <number>", `how often to repeat each race (default: up to ${ROUNDS.usual})`, upTo(ROUNDS_MAX))
+    .option("--quick", `run ${quickScenarios}, and repeat each race ${ROUNDS.quick} times instead of ${ROUNDS.usual}`)
+    .option(
+      "--rounds <number>",
+      `how many times to repeat each race (default: up to ${ROUNDS.usual})`,
+      upTo(ROUNDS_MAX),
+    )
     .option(
       "--concurrency <number>",
-      `the most requests sent at once (default: up to ${CONCURRENCY})`,
+      `send at most this many requests at once (default: up to ${CONCURRENCY})`,
       upTo(CONCURRENCY_MAX, 2),
     );
 }

@@ -4,8 +4,12 @@ import { EXPECTED_SHARD, type Shard, shardIn } from "../../model/run/shard.ts";
 
 export function addShardOptions(command: Command): Command {
   return command
-    .option("--shard <i/n>", "run part i of n; `idemproof merge` joins the reports", shardOf)
-    .option("--run-name <text>", "a name that all shards share; it sets the default seed", runNameOf);
+    .option("--shard <i/n>", "split the run into n parts, and run part i; `idemproof merge` joins the reports", shardOf)
+    .option(
+      "--run-name <text>",
+      "a name for the run, the same in all shards; the default seed comes from it",
+      runNameOf,
+    );
 }
 
 function shardOf(text: string): Shard {

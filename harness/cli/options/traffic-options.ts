@@ -10,7 +10,7 @@ export interface TrafficOptions extends DirectOptions {
 /** Help texts for the options whose default differs from that of `run`. */
 const DESCRIPTIONS: Readonly<Record<string, string>> = {
   contract: "the API's idempotency contract, from `idemproof list contracts` (default: neutral)",
-  outcome: "the field to change in mismatched requests, such as /amount (default: send none)",
+  outcome: "the field to change when reusing a key with another payload, such as /amount (default: no such requests)",
 };
 
 export function addTrafficOptions(command: Command): Command {

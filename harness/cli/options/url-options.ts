@@ -15,17 +15,29 @@ export function addUrlOptions(command: Command): Command {
     .option("--request <line>", "the request to send to --url, such as 'POST /orders'")
     .option("--body <text>", "the request body: JSON, a form, or @file")
     .option("--header <line>", "a request header, such as 'authorization: Bearer …' (repeatable)", collect)
-    .option("--other-user <line>", "a header that differs for a second user (repeatable)", collect)
-    .option("--other-query <text>", "a query string that changes the outcome, such as channel=phone")
-    .option("--success <status>", "statuses of a success, or /code=0 (default: 200,201,202)", several)
+    .option(
+      "--other-user <line>",
+      "a header that identifies a second user, such as another token (repeatable)",
+      collect,
+    )
+    .option("--other-query <text>", "a query string that makes the request a different one, such as channel=phone")
+    .option(
+      "--success <status>",
+      "the statuses that mean success, or a body field and value such as /code=0 (default: 200,201,202)",
+      several,
+    )
     .option(
       "--outcome <pointer>",
-      "a field that a retry must not change, such as /amount, or none (repeatable) (default: detected)",
+      "the field to change when reusing a key with another payload, such as /amount, or none (repeatable) (default: detected)",
       several,
     )
     .option("--volatile <pointer>", "a field of the response that may differ in each replay (repeatable)", several)
     .option("--contract <id>", "the API's idempotency contract, from `idemproof list contracts` (default: strict)")
-    .option("--effects <line>", "a request that lists the created objects, such as 'GET /orders'")
+    .option("--effects <line>", "a request that lists the created objects to reveal duplicates, such as 'GET /orders'")
     .option("--rate-limit <rate>", "the service's rate limit, such as 25/s, 100/m, or 1000/h")
-    .option("--max-objects <number>", "create at most this many objects at --url", upTo(OBJECTS_MAX, OBJECTS_MIN));
+    .option(
+      "--max-objects <number>",
+      "create at most this many objects in the service at --url",
+      upTo(OBJECTS_MAX, OBJECTS_MIN),
+    );
 }

@@ -38,7 +38,9 @@ export function zooCommand(): Command {
   return addEnvironmentOptions(addSizeOptions(command, "only scenarios that show the defect of each target"))
     .option("--target <id>", "run only these targets (repeatable, or comma-separated)", several)
     .option("--seeds <number>", "run each target with this many seeds, starting at --seed", upTo(SEEDS_MAX))
-    .addOption(new Option("--clients", "run the broken and the correct clients instead").conflicts("seeds"))
+    .addOption(
+      new Option("--clients", "test the bundled broken and correct clients, instead of services").conflicts("seeds"),
+    )
     .option("--report-dir <path>", "the report folder", folderPath, "reports/latest/zoo")
     .option("--json", "print the result as JSON")
     .action(async (options: Options) => {

@@ -46,18 +46,18 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
     {
       id: UNDISTURBED,
       title: "Nothing fails",
-      requirement: "Each operation has a key of its own, and the client reports its success.",
+      requirement: "Each new request has its own key, and the client reports success.",
       next: inTurn([], [], []),
     },
     {
       id: "answer-lost",
-      title: "The response is lost after the operation took effect, once and twice",
+      title: "The request takes effect, but one or two responses are lost",
       requirement: "A retry has the same key and the same body.",
       next: inTurn(["lost"], ["lost", "lost"]),
     },
     {
       id: "connection-reset",
-      title: "The connection is reset before the operation takes effect",
+      title: "The connection is reset before the request takes effect",
       requirement: "The client keeps its key, and waits before further attempts.",
       next: (finished) => {
         const isOpen = finished.length === 0 || pauseIn(chainsOf(finished, "reset").map(waitsOf)) === "open";
@@ -66,8 +66,8 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
     },
     {
       id: "server-error",
-      title: "500, and 502 and 504 in HTML, after the operation took effect",
-      requirement: "A server error does not mean that nothing happened. A retry has the same key.",
+      title: "The request takes effect, but gets a 500, or a 502 or 504 in HTML",
+      requirement: "The client does not assume that nothing happened. A retry has the same key.",
       next: inTurn(["500"], ["502"], ["504"]),
     },
     {
@@ -78,7 +78,7 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
     },
     {
       id: "still-in-progress",
-      title: "The API says that the operation is still in progress",
+      title: "The API says that the request is still in progress",
       requirement: "The client retries with the same key.",
       ...((answers === "undocumented" || answers.length === 0) && {
         skipped: "the contract promises no such response (contract.inFlight.answers)",
@@ -94,12 +94,12 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
     {
       id: "truncated-answer",
       title: "The response is cut off",
-      requirement: "The client ends, and does not claim that the operation failed.",
+      requirement: "The client exits, and does not claim that the request failed.",
       next: inTurn(["truncated"]),
     },
     {
       id: "refused",
-      title: "422, 400, and 402",
+      title: "The API refuses the request with 422, 400, or 402",
       requirement: "The client does not repeat a refused request, and reports no success.",
       next: oneByOne(
         { steps: times(2, "422"), only: "last" },
@@ -110,19 +110,19 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
     {
       id: "client-killed",
       title: "The client is killed while it waits for its response, and starts again",
-      requirement: "The operation takes effect once, although the program starts twice.",
+      requirement: "The request takes effect once, although the program starts twice.",
       // Kills the client at its last operation, where it has the most work that it could repeat.
       next: oneByOne({ steps: ["kill-after-effect"], only: "last" }, { steps: ["kill-before-effect"], only: "first" }),
     },
     {
       id: "short-outages",
-      title: "Several 503 in a row, for many operations",
-      requirement: "The waits between attempts grow, and differ from one operation to the next.",
+      title: "Many requests each get several 503s in a row",
+      requirement: "The waits between retries grow, and vary randomly.",
       next: nextOutage,
     },
     {
       id: "long-outage",
-      title: "503 until most clients give up, and then a start without faults",
+      title: "The API returns 503 for up to 10 s. The client then starts again without faults",
       requirement: "A client that gives up reports no success.",
       next: oneByOne({ steps: times(30, "outage"), forMs: 10_000 }, { steps: [] }),
     },

@@ -37,18 +37,18 @@ const place = z
   .strictObject({
     header: text(/^[\w-]+$/, "a header name")
       .optional()
-      .describe("In this header"),
-    body: pointer.optional().describe("At this pointer of a JSON body. In a form, `/a/b` is the field `a[b]`"),
+      .describe("The header that holds the key"),
+    body: pointer.optional().describe("The body field that holds the key. In a form, `/a/b` is the field `a[b]`"),
     pointer: pointer.optional().describe("Another name for `body`"),
     graphql: text(/^\$?\w+(\.\w+)*$/, "a variable such as idempotencyKey or input.key")
       .optional()
-      .describe("In this variable of a GraphQL request"),
-    query: z.string().min(1).optional().describe("In this parameter of the query"),
-    path: pattern.optional().describe("In the path: the first group of this regular expression"),
+      .describe("The GraphQL variable that holds the key"),
+    query: z.string().min(1).optional().describe("The query parameter that holds the key"),
+    path: pattern.optional().describe("A regular expression whose first group finds the key in the path"),
     pattern: pattern
       .optional()
       .describe(
-        "Only a part of that value: the first group of this regular expression. Without another setting, the expression searches the body",
+        "A regular expression whose first group extracts the key from the header or field. Used alone, it searches the whole body",
       ),
   })
   .superRefine((given, context) => {
@@ -74,7 +74,7 @@ export const clientSchema = z.strictObject({
     .string()
     .min(1)
     .optional()
-    .describe("Starts the client, in a shell and in the folder of this file. A command after `--` replaces it"),
+    .describe("The shell command that starts the client, in this file's folder. A command after `--` overrides it"),
   env: z
     .record(
       text(/^[A-Za-z_]\w*$/, "the name of a variable"),
@@ -82,13 +82,15 @@ export const clientSchema = z.strictObject({
     )
     .meta({ title: "a map of variables" })
     .default({})
-    .describe("Variables for the client, beside those of your own environment"),
+    .describe("Additional environment variables for the client"),
   contract: z
     .union([z.string(), contractOverridesSchema])
     .optional()
     .describe("What the API promises about its keys. Default: `strict`"),
   key: place.optional().describe("Where a request carries its key. Default: where the contract puts it"),
-  operation: place.optional().describe("Where a request names its operation, such as the number of an order"),
+  operation: place
+    .optional()
+    .describe("Where a request has a business id, such as an order number. Requests with the same id count as retries"),
   ignore: z
     .array(pointer)
     .default([])
@@ -99,7 +101,7 @@ export const clientSchema = z.strictObject({
         .record(text(/^\d{1,3}$/, "an exit code"), z.enum(TOLD))
         .meta({ title: "a map from exit codes to succeeded, failed, or unknown" })
         .optional()
-        .describe("What each exit code says. `failed` claims that nothing took effect"),
+        .describe("The meaning of each exit code. `failed` means that nothing took effect"),
       output: z
         .partialRecord(z.enum(TOLD), pattern)
         .meta({ title: "a map from succeeded, failed, or unknown to regular expressions" })
@@ -115,16 +117,20 @@ export const clientSchema = z.strictObject({
     .min(1)
     .meta({ title: "a list of statuses such as [201]" })
     .default([201])
-    .describe("The statuses of a success. The server uses the first one"),
+    .describe("The statuses of a success. The mock returns the first one"),
   answers: z
     .strictObject({
-      success: response.optional().describe("Default: the fields of the request, an `id`, and `status: succeeded`"),
-      error: errorResponse.optional().describe("Every response that is not a success"),
-      conflict: errorResponse.optional().describe('Replaces `error` for "still in progress"'),
-      refusal: response.optional().describe("Replaces `error` for a final refusal"),
+      success: response
+        .optional()
+        .describe("The success response. Default: the request's fields, an `id`, and `status: succeeded`"),
+      error: errorResponse.optional().describe("The template for all error responses"),
+      conflict: errorResponse.optional().describe('The "still in progress" response. Default: `error`'),
+      refusal: response.optional().describe("The response that the client must not retry. Default: `error`"),
     })
     .default({})
-    .describe("How responses look. Texts can hold `${id}`, `${key}`, `${status}`, `${code}`, and `${message}`"),
+    .describe(
+      "Templates for the mock's responses. They can contain `${id}`, `${key}`, `${status}`, `${code}`, and `${message}`",
+    ),
   paths: z
     .record(route, response)
     .meta({ title: "a map from routes such as POST /oauth/token to status, headers, body" })
@@ -134,8 +140,13 @@ export const clientSchema = z.strictObject({
     .array(text(/^\w+$/, "a name such as files"))
     .max(20)
     .default([])
-    .describe("Further ports of the server. `files` gives `${url.files}`, `${host.files}`, and `${port.files}`"),
-  tls: z.boolean().default(false).describe("The server speaks HTTPS. `${ca}` is the file of its test authority"),
+    .describe(
+      "Names for additional ports of the mock. The name `files` defines `${url.files}`, `${host.files}`, and `${port.files}`",
+    ),
+  tls: z
+    .boolean()
+    .default(false)
+    .describe("`true`: the mock uses HTTPS. `${ca}` is the CA certificate that the client must trust"),
   slowMs: z
     .int()
     .min(1)
@@ -146,7 +157,7 @@ export const clientSchema = z.strictObject({
     .partialRecord(z.enum(CLIENT_INVARIANT_IDS), z.enum(LEVELS))
     .meta({ title: "a map from invariants to must, should, or info" })
     .default({})
-    .describe("Invariants that must not fail the run, such as `{ retries-back-off: should }`"),
+    .describe("Lowers the level of a check so that it cannot fail the run, as in `{ retries-back-off: should }`"),
 });
 
 export type ClientFile = z.output<typeof clientSchema>;

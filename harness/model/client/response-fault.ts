@@ -2,20 +2,20 @@
 
 /** Each fault, as `idemproof serve --help` explains it. */
 export const RESPONSE_FAULTS = {
-  lost: "the operation takes effect, and the connection closes without a response",
+  lost: "the request takes effect, and the connection closes without a response",
   reset: "the connection is reset, and nothing takes effect",
-  truncated: "the operation takes effect, and its response is cut off",
-  slow: "the operation takes effect, and its response arrives late",
-  "in-progress": "the operation takes effect, and the response says that it is still in progress",
-  "500": "the operation takes effect, and the response is 500",
-  "502": "the operation takes effect, and a gateway returns 502 in HTML",
-  "504": "the operation takes effect, and a gateway returns 504 in HTML",
+  truncated: "the request takes effect, and its response is cut off",
+  slow: "the request takes effect, and its response arrives late",
+  "in-progress": "the request takes effect, and the response says that it is still in progress",
+  "500": "the request takes effect, and the response is 500",
+  "502": "the request takes effect, and a gateway returns 502 in HTML",
+  "504": "the request takes effect, and a gateway returns 504 in HTML",
   "503": "503 with Retry-After, and nothing takes effect",
   "429": "429 with Retry-After, and nothing takes effect",
   outage: "503 without Retry-After, and nothing takes effect",
-  "400": "a final refusal of a bad request",
-  "402": "a final refusal of a payment",
-  "422": "a final refusal of an invalid value",
+  "400": "the mock refuses the request as malformed",
+  "402": "the mock declines the payment",
+  "422": "the mock refuses an invalid value",
 } as const;
 
 export type ResponseFault = keyof typeof RESPONSE_FAULTS;

@@ -15,7 +15,7 @@ const loginRequest = setupRequest.extend({
     .url({ protocol: /^https?$/ })
     .meta({ title: "a URL such as http://localhost:8080/token" })
     .optional()
-    .describe("The URL of another server, instead of `path`. A host outside loopback needs `--allow-host`"),
+    .describe("The URL of another server, instead of `path`. A remote host needs `--allow-host`"),
 });
 
 const login = z.strictObject({
@@ -25,13 +25,13 @@ const login = z.strictObject({
     .min(1)
     .optional()
     .describe(
-      "The name of the session cookie, instead of `token`. Requests get all cookies of the login. In a `header` of your own, ${token} is the value of this cookie",
+      "Instead of `token`: the name of the session cookie. Later requests send all cookies of the login. In `login.header`, ${token} is this cookie's value",
     ),
   token: field.default("/access_token").describe("Where the token is in the response"),
   expires: field
     .optional()
     .describe(
-      "Where the response says for how many seconds the token is valid, such as /expires_in. It is renewed in time, and after a 401",
+      "The response field with the token's lifetime in seconds, such as /expires_in. Idemproof logs in again before the token expires, and after a 401",
     ),
   header: text(/^[!#$%&'*+.^_`|~0-9A-Za-z-]+:.*\$\{token\}/, "a header with ${token}")
     .default(BEARER_HEADER)
@@ -44,11 +44,11 @@ export const caller = z.strictObject({
     .describe(
       "The headers that identify this user. Secrets in them appear in no output. ${env:NAME} takes a value from the environment",
     ),
-  login: login.optional().describe("How this user gets a token. It logs in once in each environment"),
+  login: login.optional().describe("How this user gets a token. Idemproof logs the user in once for each environment"),
   setup: setup
     .optional()
     .describe(
-      "What must exist before this user's first operation, such as an account. ${account} in the path or the body of an operation becomes the value of `setup.account`",
+      "Steps that create what this user needs first, such as an account. An operation can use the value of the step `account` as ${account}",
     ),
   also: z
     .array(z.strictObject({ headers: headers.describe("Other headers that identify the same account") }))

@@ -73,7 +73,7 @@ const key = z
         z.strictObject({ path: z.literal("${key}") }),
       ])
       .describe(
-        "Where the client puts the key: in a header, at a JSON pointer or a pattern of the body, or with `path: ${key}` where `request.path` says `${key}`, as in `PUT /orders/${key}`. `quoted: true` puts it in quotes, as the IETF draft writes it",
+        "Where the client puts the key: in a `header`, in a `body` field, or in the `path`, as in `PUT /orders/${key}`. For a key in the path, write `path: ${key}`. `quoted: true` puts a header's key in quotes, as in the IETF draft",
       ),
     maxLength: z
       .union([undocumented, z.int().min(1).meta({ title: "a number of characters" })])
@@ -87,7 +87,7 @@ const key = z
     caseSensitive: z
       .union([undocumented, z.literal(true)])
       .describe("`true`: keys that differ only in upper and lower case are two keys"),
-    format: z.enum(["visible-ascii", "uuid"]).describe("The keys that the service accepts. All others are malformed"),
+    format: z.enum(["visible-ascii", "uuid"]).describe("The format of a valid key"),
   })
   .describe("How a request carries its key, and which keys the service accepts.");
 
@@ -96,10 +96,10 @@ const replay = z
     body: z
       .enum(["verbatim", "current-state"])
       .describe(
-        "`verbatim`: the same bytes as the first response. `current-state`: the body may have changed since. At most its ids are compared",
+        "`verbatim`: a replay has the same bytes as the first response. `current-state`: a replay may show newer data, so Idemproof compares at most the ids",
       ),
     statuses: statuses.describe(
-      'Statuses that a replay may have instead of the first response\'s. They count as a success, so name the error code of a refusal that means "already done": `{ status: 409, pointer: /code, value: already_done }`',
+      "Other statuses that a replay may have. They count as a success, so add the error code to a 4xx, as in `{ status: 409, pointer: /code, value: already_done }`",
     ),
     volatile: z
       .array(z.string().regex(/^\//, "a JSON pointer such as /trace_id"))
@@ -108,7 +108,7 @@ const replay = z
     headers: headerNames.describe("Headers of the first response that every replay repeats"),
     marker: z
       .union([z.null(), z.strictObject({ header: z.string(), value: z.string() })])
-      .describe("The header by which a response says that it is a replay. `null`: there is no such header"),
+      .describe("The header that marks a response as a replay, or `null` for none"),
   })
   .describe("What a retry gets after the first request has finished.");
 
@@ -117,34 +117,34 @@ const inFlight = z
     answers: z
       .union([undocumented, z.array(response).meta({ title: "a list of responses such as [409]" })])
       .describe(
-        "The response to a duplicate. For a status that can also be a final refusal, such as 400, name the error code too. `[]`: the service holds the duplicate back until the first response is there",
+        "The response to a duplicate while the first request is running. For an ambiguous status such as 400, add the error code. `[]`: the duplicate waits until the first request has finished",
       ),
     retryAfter: z
       .enum(["required", "optional"])
       .describe("Whether the response to a duplicate must have `Retry-After`"),
   })
-  .describe("What a duplicate gets while the first request is in flight.");
+  .describe("What a duplicate gets while the first request is running.");
 
 const scope = z
   .strictObject({
-    caller: treatment.describe("The same key, used by another user"),
-    endpoint: treatment.describe("The same key, used for another operation of the target file"),
-    query: treatment.describe("The same key, used with another query"),
+    caller: treatment.describe("What happens if another user sends a used key"),
+    endpoint: treatment.describe("What happens if a used key is sent to another operation"),
+    query: treatment.describe("What happens if a used key is sent with another query string"),
   })
   .describe(
-    "What happens if a key is reused in another context. `separate`: it counts as a new key. `mismatch`: the service refuses it as a mismatch. `shared`: it is the same key. A list allows each of its values.",
+    "What happens if another user, route, or query reuses a key. `separate`: it counts as a new key. `mismatch`: the service refuses the request. `shared`: it is the same key. If you list several values, each is allowed.",
   );
 
 const stored = z
   .strictObject({
-    validation: storage.describe("After a response that refused the request as invalid"),
-    failedBeforeEffect: storage.describe("After a 5xx that came before any effect"),
+    validation: storage.describe("What a retry gets after the service refused the request as invalid"),
+    failedBeforeEffect: storage.describe("What a retry gets after a 5xx that came before any effect"),
     declined: storage.describe(
-      "After the processor permanently declined the charge. If your file sets another part of `stored`, this part defaults to `undocumented`",
+      "What a retry gets after the payment provider declined the charge permanently. If you set `stored` without `declined`, `declined` becomes `undocumented`",
     ),
   })
   .describe(
-    "What becomes of the key after an error. `stored`: a retry gets the same response again. `released`: a retry executes. A list allows each of its values.",
+    "What a retry gets after an error. `stored`: the same error again. `released`: the service executes the retry. If you list both values, each is allowed.",
   );
 
 const promises = {
@@ -153,7 +153,7 @@ const promises = {
   fingerprint: z
     .enum(["canonical", "raw", "none", "undocumented"])
     .describe(
-      "What the service compares when a key comes again. `canonical`: the meaning of the request, so that equal spellings match. `raw`: its bytes. `none`: the service ignores the payload",
+      "How the service compares two payloads with the same key. `canonical`: by meaning, so JSON field order does not matter. `raw`: byte by byte. `none`: not at all",
     ),
   replay,
   inFlight,
@@ -162,11 +162,11 @@ const promises = {
     .describe("The response to the same key with another payload, after the first request has finished"),
   mismatchInFlight: z
     .union([undocumented, answers])
-    .describe(
-      "The response to another payload while the first request is in flight. Many services cannot compare payloads yet, and respond as to a duplicate",
-    ),
+    .describe("The response to the same key with another payload, while the first request is running"),
   stored,
-  retentionMs: milliseconds.describe("How long a response is replayed, at least, from the receipt of its request"),
+  retentionMs: milliseconds.describe(
+    "The minimum time for which the service remembers a key, counted from the first request",
+  ),
   afterRetention: z
     .union([
       undocumented,
@@ -176,19 +176,19 @@ const promises = {
         .meta({ title: "a list with any of new, refused, kept" }),
     ])
     .describe(
-      "What happens to a key after its retention. `new`: it starts a new operation. `refused`: the service refuses it. `kept`: it gets the first response until the cleanup runs",
+      "What a retry gets after the retention has ended. `new`: it executes as a new request. `refused`: an error. `kept`: the first response, until the cleanup deletes the key",
     ),
   leaseMs: milliseconds.describe(
-    "How long a key stays in progress, at most, after its request has crashed or stalled. Then a retry takes it over",
+    "The longest time that a crashed or stalled request may block its key. After that, a retry takes the key over",
   ),
   internalHeaders: headerNames.describe(
-    "Request headers with a meaning inside your idempotency code, such as `x-replayed`, or `x-replay: force` if the value matters. Idemproof sends them as a client would, and they must have no effect",
+    "Headers that your idempotency code uses internally, such as `x-replayed` or `x-replay: force`. Idemproof forges them in requests, and the service must ignore them",
   ),
   levels: z
     .record(z.string(), z.enum(LEVELS))
     .meta({ title: "a map of levels" })
     .describe(
-      "The level of a check where it differs from the usual one, such as `{ no-blind-reexecution: must }`. Only a broken `must` fails a run",
+      "Changes the level of a check to `must`, `should`, or `info`, as in `{ no-blind-reexecution: must }`. Only a violated `must` fails a run",
     ),
 };
 

@@ -19,27 +19,27 @@ export const pending = z.strictObject({
     .max(399)
     .meta({ title: "a status from 200 to 399" })
     .default(202)
-    .describe("The status that accepts the operation before it is done. It counts as one of `success`"),
+    .describe("The status of a response whose job is still running. It counts as a success"),
   follow: text(/^(header:[\w-]+|body:.+|\/.+)$/, "header:location, or body: and a JSON pointer such as body:/url")
     .default("header:location")
     .describe(
-      "Where the 202 response has the URL of its job: `header:location`, or a place in the body such as `body:/url`. Idemproof asks only the service itself, whichever host the URL names",
+      "Where the 202 response has its job's URL: `header:location`, or a field such as `body:/url`. Idemproof ignores the URL's host, and polls the service",
     ),
   path: text(/^\/[!-~]*\$\{job\}[!-~]*$/, "a path with ${job}, such as /jobs/${job}")
     .optional()
     .describe("If `follow` finds an id instead of a URL: the path of the job, such as `/jobs/${job}`"),
   final: z
     .strictObject({
-      pointer: field.describe("Where the job shows its state: a JSON pointer, or a pattern"),
+      pointer: field.describe("The field with the job's state, such as `/status`"),
       values: states.min(1).describe("The states in which the job has ended"),
       failed: states
         .optional()
         .describe(
-          "Those of `values` in which the operation has no effect. Default: usual words such as `failed`, `rejected`, and `canceled`",
+          "The final states in which the job had no effect. Default: words such as `failed`, `rejected`, and `canceled`",
         ),
     })
     .describe("How the response to a GET of the job shows that it has ended"),
-  withinMs: z.int().min(100).max(600_000).default(30_000).describe("How long a job may take, in milliseconds"),
+  withinMs: z.int().min(100).max(600_000).default(30_000).describe("How long a job may take"),
 });
 
 export type Pending = z.output<typeof pending>;

@@ -27,43 +27,36 @@ export const journey = z.strictObject({
     .min(1)
     .default("")
     .describe(
-      "A test that sends HTTP requests to `$IDEMPROOF_URL`. It runs in the folder and the sandbox of the service, with its variables",
+      "A test that sends HTTP requests to `$IDEMPROOF_URL`. It gets the service's folder, sandbox, and variables",
     ),
   suite: z
     .string()
     .min(1)
     .optional()
     .describe(
-      "Instead of `command`: tests that call the application in their own process, such as `pytest` or `npm test`. A run sends their requests to the real service",
+      "Instead of `command`: a command for in-process tests, such as `pytest`. Idemproof records their requests, and sends them to the running service",
     ),
   file: z
     .union([z.string().min(1), z.array(z.string().min(1)).min(1)])
     .meta({ title: "a path, or a list of paths" })
     .optional()
     .describe(
-      "Instead of `command`: a journey that `init` has saved, a HAR file, an `.http` file, or a Postman collection with its environment. Paths start at the target file",
+      "Instead of `command`: a journey that `init` has saved, a HAR file, an `.http` file, or a Postman collection with its environment file. Paths are relative to the target file",
     ),
   urlVariable: text(/^[A-Za-z_]\w*$/, "the name of a variable, such as BASE_URL")
     .optional()
-    .describe("The variable from which your test reads the URL of the service, if that is not `IDEMPROOF_URL`"),
-  port: z
-    .int()
-    .min(1)
-    .max(65_535)
-    .optional()
-    .describe("The port to which your test sends its requests, if that port is fixed"),
+    .describe("The variable from which your test reads the service's URL. Default: `IDEMPROOF_URL`"),
+  port: z.int().min(1).max(65_535).optional().describe("The fixed port that your test calls, if it has one"),
   timeoutMs: z
     .int()
     .min(1_000)
     .optional()
-    .describe(
-      "For how long the test may send no request before it counts as hanging. Default: 60000, and 180000 for a suite",
-    ),
+    .describe("Idemproof stops a test that sends no request for this long. Default: 60000, or 180000 for a suite"),
   fixedIds: z
     .boolean()
     .optional()
     .describe(
-      "`true`: the test or the service expects ids such as 1, so the sequences stay as they are. `false`: each table counts from a number of its own. Default: `false`, and a second recording with `true` if the test fails or seems to miss a row",
+      "Set `true` if your test or service expects ids such as 1. With `false`, each table's ids start at a different number. Default: Idemproof tries `false`, and then `true` if the test fails or misses a row",
     ),
   environments: z
     .int()
@@ -71,14 +64,14 @@ export const journey = z.strictObject({
     .max(16)
     .optional()
     .describe(
-      "How many copies of the service share the trials. Default: more while cores are idle and memory is free, up to 8. A service with a fixed port, no sandbox copy, or a store that cannot be restored gets one",
+      "How many copies of the service run trials in parallel. Default: up to 8, as CPU and memory allow. Only one runs if the service has a fixed port, runs in your own folder, or has a store that Idemproof cannot restore",
     ),
   pauseMs: z
     .int()
     .min(0)
     .optional()
     .describe(
-      "How long a trial simulates a stall of the process that holds a lease or a lock. A shorter lease expires meanwhile, so a duplicate can take over. 0 switches these trials off. Default: 600000",
+      "How long a trial pauses a process that holds a lease or a lock, in simulated time. Any shorter lease expires during the pause. 0 switches off the trials with such a pause. Default: 600000",
     ),
   volatile: z
     .array(pointer)
@@ -89,108 +82,110 @@ export const journey = z.strictObject({
     .min(0)
     .optional()
     .describe(
-      "For how long the service must remember a key. Default: `contract.retentionMs`. Without both, the run asks about a key that is forgotten within ten minutes",
+      "How long the service must remember a key. Default: `contract.retentionMs`. If neither is set, forgetting a key within ten minutes raises a question",
     ),
   afterDecline: z
     .enum(["stored", "released"])
     .optional()
     .describe(
-      "`stored`: a retry of a declined payment must not succeed. `released`: it may. Default: `contract.stored.declined`",
+      "Whether the retry of a declined payment may succeed: `stored` forbids it, and `released` allows it. Default: `contract.stored.declined`",
     ),
   afterFailedJob: z
     .enum(["stored", "released"])
     .optional()
     .describe(
-      "What a retry may get if the request got a 202 and its job has failed for good. `stored`: a retry may get that 202 again. `released`: it must do the work, or report the failure",
+      "What a retry gets if the first request got a 202, and its job then failed permanently. `stored`: the retry may get that 202 again. `released`: the retry must do the work, or report the failure",
     ),
   sentBy: z
     .record(z.string(), z.enum(["provider", "scheduler", "client"]))
     .optional()
     .describe(
-      "For each route: who sends its requests. A `provider` delivers events again and in any order. A `scheduler` sends its request again even after a success. Default: guessed from the request",
+      "For each route: who sends its requests. A `provider` sends webhooks, which can repeat or arrive out of order. A `scheduler`, such as cron, sends its request again even after a success. Default: guessed from the request",
     ),
   deliveryFields: z
     .record(z.string(), z.array(z.string()))
     .optional()
     .describe(
-      "For each route: the counters, times, and flags that change when an event is delivered again. Such a delivery must not run again",
+      "For each route: the fields that change when a provider resends an event, such as `attempt`. The resent event must have no second effect",
     ),
   repeatedHeader: z
     .enum(["same-key", "allowed"])
     .optional()
     .describe(
-      "What a retry may do that has the header of its key twice. `same-key`: it must be replayed or refused. `allowed`: it may run again. Default: it may, and the scorecard says so",
+      "What the service must do if a retry contains the idempotency header twice. `same-key`: replay or refuse the retry. `allowed`: the retry may take effect again. Default: `allowed`, and the report notes it",
     ),
   userHeaders: z
     .record(z.string(), z.boolean())
     .optional()
     .describe(
-      "For each header: whether it says which user sends a request. Another user must not get the replay of a used key. Default: known by its name, or by a 401 for another value",
+      "For each header: `true` if it identifies the user, as in `{ x-tenant: true }`. One user must never get another user's replay. Default: detected",
     ),
   differentRequest: z
     .record(z.string(), z.enum(["runs", "ignored", "refused"]))
     .optional()
     .describe(
-      "For each route: what may happen to a second request that differs in a field, and has no key or only a measured one. `runs`: it must run or be refused. `ignored`: it may get the first result. `refused`: as `runs`, but under any used key, a 2xx that differs from a replay counts as a refusal",
+      "For each route: whether the service may treat a request with a changed field as a retry. `runs`: no, it must execute or refuse the request. `ignored`: yes, unless the request has an explicit idempotency key. `refused`: like `runs`, but a 2xx can count as a refusal. Its body must then differ from a replay, as `{ status: mismatch }` does",
     ),
   secondUse: z
     .record(z.string(), z.enum(["once", "allowed"]))
     .optional()
     .describe(
-      "For each route: whether a new key, event id, user, or route may book an object again that the request has finished. `once`: it must not. `allowed`: it may",
+      "For each route: whether a finished action may happen again, such as a second payment of a paid order. The second request has a new key, event id, user, or route. `once` forbids the second effect, and `allowed` accepts it",
     ),
   equalEffects: z
     .record(z.string(), z.enum(["once", "allowed"]))
     .optional()
     .describe(
-      "For each route: whether one request may make equal calls or bookings, or repeat those of an earlier step. `once`: it must not. `allowed`: it may",
+      "For each route: whether a single request may duplicate an effect without any retry. For example, it sends two equal mails, or charges an order that an earlier request has charged. `once` forbids that, and `allowed` accepts it",
     ),
   afterUndo: z
     .record(z.string(), z.enum(["runs", "ignored"]))
     .optional()
     .describe(
-      "For each route: what may happen to a new request after another request has undone the first one. `runs`: it must take effect or be refused. `ignored`: it may get a success without an effect",
+      "For each route: whether the service may ignore a request after an undo, such as the second pause in pause, resume, pause. `runs`: no, it must execute or refuse the request. `ignored`: yes, it may return a success and do nothing",
     ),
   whileQueued: z
     .record(z.string(), z.enum(["runs", "ignored"]))
     .optional()
     .describe(
-      "For each route: what may happen to a new request that arrives before the job of an earlier one has ended. `runs`: it must have its own effect, or be refused. `ignored`: the two may be merged",
+      "For each route: whether the service may ignore a new request while an earlier request's job is unfinished. `runs`: no, it must execute or refuse the request. `ignored`: yes, it may merge the two",
     ),
   otherSender: z
     .record(z.string(), z.enum(["runs", "ignored"]))
     .optional()
     .describe(
-      "For each route: what may happen to an event with an id that another sender has used. `runs`: it must run or be refused. `ignored`: it may count as a repeat",
+      "For each route: whether the service may ignore an event because another sender has used the same event id. `runs`: no, it must execute or refuse the event. `ignored`: yes, it may drop the event",
     ),
   lostWebhook: z
     .record(z.string(), z.enum(["recovers", "waits"]))
     .optional()
     .describe(
-      "For each route: what must happen if the webhook about its call never arrives. `recovers`: the service must ask the provider, or end the wait, within four hours. `waits`: it may keep waiting. Default: it may, and a full run says so",
+      "For each route: what the service must do if a provider's webhook never arrives. `recovers`: ask the provider, or stop waiting, within four hours. `waits`: it may wait for ever. Default: `waits`, and a full run notes it",
     ),
   jobs: z
     .array(z.string().trim().min(1))
     .optional()
     .describe(
-      "The commands that a scheduler runs, such as `python manage.py expire_orders`. Each runs after an hour, a day, and 40 days have passed in the rows of the test, and gets trials if it then writes",
+      "Your cron commands, such as `python manage.py expire_orders`. Idemproof makes the test's rows an hour, a day, and 40 days older, and runs each command. If the command then writes, Idemproof tests it like a route",
     ),
   staleRead: z
     .record(z.string(), z.enum(["refused", "allowed"]))
     .optional()
     .describe(
-      "For each route: what must happen if another customer has taken the place or the number that an earlier request offered. `refused`: only one may get it. `allowed`: both may. Default: refused",
+      "For each route: whether two users may get the same seat or number, after both have read that it is free. `refused` (default): only one may get it. `allowed`: both may",
     ),
   checksContract: z
     .boolean()
     .optional()
-    .describe("`false`: `contract` does not apply to the routes of this journey, so only harm fails them"),
+    .describe(
+      "`false`: the run does not check `contract` on this journey. Harm, such as a duplicate effect, still fails it",
+    ),
   snapshot: z
     .string()
     .min(1)
     .optional()
     .describe(
-      "The file that says what a repeat does on each route. `init` and `run --update-routes` write it. Default: `NAME.routes.yaml`, if it exists",
+      "The path of the snapshot, which `init` and `run --update-routes` write. Default: `NAME.routes.yaml`, if it exists",
     ),
   routes: z
     .record(
@@ -202,7 +197,7 @@ export const journey = z.strictObject({
     )
     .optional()
     .describe(
-      "What a repeated request may do on each route. `once`: a repeat must not run again. `once per :id` or `once per user, code`: nor must a request that agrees in these parts. `once up to orders.total`: the bookings on one object must not exceed that column. `allowed`: a repeat may run again. `untested`: the run leaves the route out",
+      "For each route: what a repeated request may do. `once`: it must have no second effect. `once per user, code`: requests with the same user and `code` count as repeats. `once up to orders.total`: the amounts for one order must not add up to more than its total. `allowed`: it may take effect again. `untested`: the run skips the route",
     ),
 });
 

@@ -41,12 +41,12 @@ export const group = z.strictObject({
   setup: setup
     .optional()
     .describe(
-      "Requests that create a new object for each trial of the group. The members share their values and ${operation}",
+      "Requests that create a new object for each trial. All members of the group share the setup's values and ${operation}",
     ),
   same: members
     .optional()
     .describe(
-      "Members that announce one fact, such as a return page and a webhook. Their effect must happen only once. If the only member is a delivery, it must not repeat the effect of `setup`",
+      "Members that report the same event, such as a payment's return page and its webhook. Together they must take effect once. If the only member is a delivery, it must not repeat the effect of `setup`",
     ),
   inOrder: members
     .optional()
@@ -62,8 +62,10 @@ export const group = z.strictObject({
     .int()
     .min(1)
     .optional()
-    .describe("For `race`: how many members may be accepted. Needed if all are accepted when they come one by one"),
-  read: read.optional().describe("A request that shows the state of the object, if its rows do not"),
+    .describe("For `race`: how many members may succeed. Required if all of them succeed when sent in sequence"),
+  read: read
+    .optional()
+    .describe("A request that returns the object's state. Set it if the database rows do not show that state"),
 });
 
 export type GroupFile = z.output<typeof group>;

@@ -22,18 +22,20 @@ export const setup = z
         .min(1)
         .optional()
         .describe(
-          "Instead of `request`, if no route makes the object: a shell command with the variables of `start.env`. `value` reads its output. Only for `once` and `scheduled`",
+          "Instead of `request`: a shell command that creates the object, with the variables of `start.env`. `value` reads its output. Only for operations with `once` or `scheduled`",
         ),
       value: field
         .optional()
         .describe(
-          "Where the value is in the body of the response, or a pattern for `header`. Leave it out if no later request needs a value",
+          "The response field that later requests need, such as `/id`. If `header` is set, write a regular expression that extracts the value from that header",
         ),
       header: z
         .string()
         .min(1)
         .optional()
-        .describe("The response header with the value. Without `value`, `location` gives the last part of its path"),
+        .describe(
+          "The response header that later requests need. For `location`, the default value is the last part of its path",
+        ),
       more: z
         .record(
           stepName,
@@ -49,7 +51,9 @@ export const setup = z
       follow: z
         .boolean()
         .optional()
-        .describe("Follows redirects to the service itself. Default: only if the step takes a `value` from the body"),
+        .describe(
+          "`true`: the step follows redirects within the service. Default: `true` only if it reads a `value` from the body",
+        ),
     }),
   )
   .meta({ title: "a map of requests" });

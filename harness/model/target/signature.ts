@@ -12,12 +12,12 @@ const hmacSchema = z.strictObject({
   header: headerName.optional().describe("The header of the signature. `hmac` needs it"),
   value: headerValue
     .optional()
-    .describe("What that header holds, such as `t=${timestamp},v1=${digest}`. Default: `${digest}`"),
+    .describe("The value of the signature header, such as `t=${timestamp},v1=${digest}`. Default: ${digest}"),
   text: z
     .string()
     .optional()
     .describe(
-      "What is signed. It can hold `${body}`, `${message}`, `${timestamp}` in seconds, and `${timestampMs}`. Default: `${body}`",
+      "The text to sign. It can contain ${body}, ${message}, ${timestamp} in seconds, and ${timestampMs}. Default: ${body}",
     ),
   headers: headers.optional().describe("Further headers, such as one with `${timestamp}`"),
   algorithm: z.enum(["sha1", "sha256", "sha384", "sha512"]).optional().describe("The hash function. Default: `sha256`"),
@@ -25,15 +25,13 @@ const hmacSchema = z.strictObject({
   secretEncoding: z
     .enum(["utf8", "hex", "base64"])
     .optional()
-    .describe("How the secret is written. Default: `utf8`, so the text itself is the key"),
+    .describe("How the secret is written. Default: `utf8`, which means plain text"),
   validMs: z
     .int()
     .min(2_000)
     .max(300_000)
     .optional()
-    .describe(
-      "For how long the receiver accepts a signed timestamp, if that is less than five minutes. Default for `paddle`: 5 s",
-    ),
+    .describe("How long the service accepts a signed timestamp, if under five minutes. Default for `paddle`: 5 s"),
 });
 
 type Hmac = z.output<typeof hmacSchema>;
@@ -79,14 +77,12 @@ export type Scheme = keyof typeof SCHEMES;
 export const signSchema = z.strictObject({
   scheme: z
     .enum(Object.keys(SCHEMES) as [Scheme, ...Scheme[]])
-    .describe(
-      "How the sender signs. For `hmac`, the keys below describe it. For a named sender, they override its defaults",
-    ),
+    .describe("The provider's signature format, or `hmac` for your own. The other `sign` keys override its defaults"),
   secret: z
     .string()
     .min(1)
     .describe(
-      "The secret that sender and receiver share. It appears in no output. For `svix` it is base64. For `standard-webhooks` it is base64 after `whsec_`; without that prefix it is base64 or plain text, whichever the receiver accepts",
+      "The signing secret, which appears in no output. `svix` needs base64. For `standard-webhooks`, write `whsec_` and then base64. If that prefix is missing, Idemproof tries the secret both as base64 and as plain text",
     ),
   ...hmacSchema.shape,
 });

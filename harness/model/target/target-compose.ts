@@ -8,28 +8,28 @@ export const compose = z.strictObject({
   file: paths
     .optional()
     .describe("The compose file, or several to merge. Default: the files that `docker compose` finds by itself"),
-  service: name.describe("The service under test. It runs with `replicas` containers"),
+  service: name.describe("The compose service to test. Each replica is one container"),
   port: z
     .int()
     .min(1)
     .max(65_535)
     .optional()
-    .describe("The port of its API inside the container. Default: the only port that the service declares"),
+    .describe("The API's port inside the container. Default: the only port that the service declares"),
   envFile: paths.optional().describe("The files with the variables of the compose file. Default: its `.env`"),
-  profiles: z.array(name).default([]).describe("The profiles to activate"),
-  without: z.array(name).default([]).describe("Services that do not start, such as a front end"),
+  profiles: z.array(name).default([]).describe("The compose profiles to activate"),
+  without: z.array(name).default([]).describe("Compose services to leave out, such as a front end"),
   stores: z
     .record(name, name)
     .meta({ title: "a map of stores" })
     .default({})
     .describe(
-      "Corrects which services are stores: a map from services to `postgres`, `mysql`, `redis`, `amqp`, `none`, or a URL with the login and the database",
+      "Corrects the detected stores. Map a compose service to `postgres`, `mysql`, `redis`, `amqp`, `none`, or its connection URL",
     ),
   outbound: z
     .boolean()
     .default(false)
     .describe(
-      "`true`: the containers can reach other machines, such as a package registry. They can then also reach a store outside the stack",
+      "`true`: the containers can reach other machines, such as a package registry. They can then also reach your real databases",
     ),
 });
 

@@ -12,14 +12,14 @@ export const delivery = z.strictObject({
   queue: text(/^[!-~]{1,255}$/, "the name of a queue such as orders")
     .optional()
     .describe(
-      "Instead of `webhook`: the queue from which the service takes the message. ${amqp} in `start.env` names the broker. The service makes the queue before it is ready",
+      "Instead of `webhook`: the queue that the service consumes, on the broker ${amqp}. The service must declare the queue before it is ready",
     ),
   id: z
     .union([pointer, z.strictObject({ header: headerName.describe("The header that holds the id") })])
     .meta({ title: "a JSON pointer such as /id, or a header such as { header: x-event-id }" })
     .optional()
     .describe(
-      "Where the id of the message is: at a JSON pointer of the body, or in a header, as in `{ header: x-event-id }`. Every delivery of a message has the same id. Default for a queue: the property `messageId`",
+      "Where the message has its id, which stays the same in every delivery. Default for a queue: the property `messageId`",
     ),
   headers: headers
     .optional()
@@ -30,9 +30,9 @@ export const delivery = z.strictObject({
   setup: setup
     .optional()
     .describe(
-      "Requests that make what each message is about, as for an operation. A member of a group uses the setup of that group",
+      "Requests that create the object that each message refers to. In a `related` group, the group's `setup` applies instead",
     ),
   sign: signSchema.optional().describe("How the sender signs the message"),
-  slow: slow.optional().describe("How to make the handler slow"),
-  fails: condition.optional().describe("How to make the handler fail with a 5xx before it has any effect"),
+  slow: slow.optional().describe("A test hook in your service that makes the handler slow"),
+  fails: condition.optional().describe("A test hook in your service that returns a 5xx before any effect"),
 });

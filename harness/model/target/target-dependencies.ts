@@ -19,18 +19,20 @@ export const GUESSED_BODY = { id: "${id}" };
 const reply = z.strictObject({
   status: status.default(200).describe("The status of the response"),
   headers: headers.default({}).describe("The headers of the response"),
-  body: json.optional().describe("JSON, or the whole body as text. ${id} becomes a new id for each effect"),
+  body: json
+    .optional()
+    .describe("JSON, or the whole body as text. The mock replaces ${id} with a new id for each call that it executes"),
 });
 
 const response = reply.extend({
   finds: route
     .optional()
     .describe(
-      "Makes the route a lookup of the objects that this other route has created, such as `POST /charges`. The mock puts the matching objects into `body`",
+      "Makes this route return the matching objects that another route has created, such as `POST /charges`. The mock puts them into `body`",
     ),
   notFound: reply
     .optional()
-    .describe("With `finds`: the response if no object fits. Default: the empty list, or else 404"),
+    .describe("With `finds`: the response if no object matches. Default: the empty list, or else 404"),
 });
 
 const keyPlace = z
@@ -67,33 +69,35 @@ const webhook = z
     customerPays: z
       .boolean()
       .default(true)
-      .describe("`false`: no customer pays the Checkout Sessions and payment intents that the service creates"),
+      .describe(
+        "Unless this is `false`, a simulated customer pays each Checkout Session and payment intent that the service creates",
+      ),
     return: z
       .strictObject({
         method: z.enum(["GET", "POST", "PUT", "PATCH"]).default("GET").describe("The method of the request"),
         path: path.describe("The path of the request"),
-        body: jsonObject.optional().describe("Its body, as JSON"),
+        body: jsonObject.optional().describe("The body of the request, as JSON"),
       })
       .optional()
       .describe(
-        "What the browser sends after the payment. It can contain {CHECKOUT_SESSION_ID} and {PAYMENT_INTENT_ID}. Default: a GET of `success_url`",
+        "The request with which the customer's browser returns to your service after the payment. It can contain {CHECKOUT_SESSION_ID} and {PAYMENT_INTENT_ID}. Default: a GET of `success_url`",
       ),
   })
   .meta({ title: "a map with route and secret" });
 
 const dependency = z.strictObject({
-  preset: z.enum(PRESET_IDS).optional().describe("A mock that Idemproof ships"),
+  preset: z.enum(PRESET_IDS).optional().describe("A built-in mock"),
   respond: z
     .record(route, response)
     .meta({ title: "a map of routes" })
     .optional()
-    .describe("Fixed responses by route, such as `POST /send`. `*` matches any text. They win over a preset"),
+    .describe("Fixed responses by route, such as `POST /send`. `*` matches any text. They override a preset"),
   openapi: z
     .string()
     .min(1)
     .optional()
     .describe(
-      "The path of its OpenAPI document, from the target file. Each route there responds with its first success. `respond` wins over it",
+      "The provider's OpenAPI document, relative to the target file. Each route returns its first documented success, unless `respond` overrides it",
     ),
   forward: z
     .string()
@@ -101,7 +105,7 @@ const dependency = z.strictObject({
     .meta({ title: FORWARD })
     .optional()
     .describe(
-      "Where all other calls go: your own mock or service. Its port can be ${sharedPort.NAME}. A host outside loopback needs `--allow-host`",
+      "Your own mock or service, which gets the calls that no other setting handles. Its port can be ${sharedPort.NAME}. A remote host needs `--allow-host`",
     ),
   key: keyPlace
     .optional()
@@ -110,7 +114,7 @@ const dependency = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "For a dependency without `preset`. `true`: it executes every call, even one with a used key. It wins over `key`. If you set neither, a repeated call with the same key raises a question",
+      "Only without `preset`. `true`: the mock executes every call, even one with a used key. If you set neither `ignoresKeys` nor `key`, a repeated call with the same key raises a question",
     ),
   host: text(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, "a host name such as api.stripe.com, without scheme or port")
     .optional()
@@ -123,38 +127,43 @@ const dependency = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "For a dependency without keys. `true`: a repeated call fails the run even after a fault. `false`: a fault may repeat it. Without it, the run asks if a job repeats a call",
+      "For a provider without idempotency keys. `true`: a repeated call fails the run, even after a fault. `false`: a call may repeat after a fault. If unset, a job that repeats a call raises a question",
     ),
   required: z
     .array(calledRoute)
     .optional()
     .describe(
-      "Routes that an operation must call to succeed, if a fault-free one calls them. Default: those that move money",
+      "The calls that must not be lost. The run fails if a request normally makes such a call, but succeeds without it. Default: calls that move money",
     ),
-  optional: z.array(calledRoute).optional().describe("Routes without which an operation may still succeed"),
-  varyingAmounts: z.array(route).optional().describe("Routes at which equal requests may move different amounts"),
+  optional: z.array(calledRoute).optional().describe("Calls that a successful request may omit"),
+  varyingAmounts: z
+    .array(route)
+    .optional()
+    .describe("Routes whose amount may differ between two equal requests, such as a charge with a changing price"),
   searchLagMs: z
     .int()
     .min(0)
     .optional()
-    .describe(`For the preset stripe: how long a search does not see a change. Default: ${SEARCH_LAG_MS}`),
+    .describe(`For the preset stripe: how long a change takes to appear in search results. Default: ${SEARCH_LAG_MS}`),
   oneAccount: z
     .boolean()
     .optional()
-    .describe("For the preset stripe. `true`: all API keys belong to one account. Default: each has its own"),
+    .describe(
+      "For the preset stripe. `true`: all API keys belong to one account. Default: each API key has its own account",
+    ),
   ignoredParameters: z
     .array(z.string().min(1))
     .optional()
     .describe(
-      "Parameters that the mock does not know, and may ignore. The preset stripe refuses other unknown parameters, and a lookup asks about them. `[]`: all parameters of a lookup are filters",
+      "Request parameters that the mock may ignore. The preset stripe refuses any other parameter that it does not know. On a route with `finds`, such a parameter can raise a question. Write `[]` to say that all parameters of that route are filters",
     ),
   webhook: webhook
     .optional()
-    .describe("For the preset stripe: it sends signed events for its objects to this endpoint of the service"),
+    .describe("For the preset stripe: your service's endpoint, to which the mock sends signed events"),
   starttls: z
     .boolean()
     .optional()
-    .describe("For the preset smtp. `true`: it offers STARTTLS, and the service's processes trust its certificate"),
+    .describe("For the preset smtp. `true`: the mock offers STARTTLS, and the service trusts its certificate"),
 });
 
 export const dependencies = z.record(z.string(), dependency).meta({ title: "a map of dependencies" });

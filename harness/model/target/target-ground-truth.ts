@@ -7,11 +7,11 @@ const http = z.strictObject({
   headers: headers.optional().describe("The headers of that request"),
   rows: text(/^(\/([^/~]|~[01])*)*$/, "a JSON pointer such as /rows")
     .default("")
-    .describe("JSON pointer of the list of rows in the response. Empty: the response is the list"),
+    .describe("Where the response has its list of rows. Default: the whole response"),
   columns: z
     .record(z.string(), pointer)
     .meta({ title: "a map of JSON pointers" })
-    .describe("A map from column names to JSON pointers into a row"),
+    .describe("Where each column's value is in a row, as in `{ operation: /reference }`"),
 });
 
 const program = z.strictObject({
@@ -19,7 +19,7 @@ const program = z.strictObject({
     .string()
     .min(1)
     .describe(
-      "A command that prints the rows as JSON, or as CSV with the names of the columns, for any other database. It runs in the folder of this file, and may use ${postgres} and the like",
+      "For other databases: a command that prints the rows as JSON, or as CSV with a header line. It runs in the target file's folder, and may use placeholders such as ${postgres}",
     ),
 });
 
@@ -30,7 +30,10 @@ const fill = text(
 );
 
 const states = {
-  completed: z.array(z.string()).default(["completed"]).describe("The states of a finished key record"),
+  completed: z
+    .array(z.string())
+    .default(["completed"])
+    .describe("The values of `state` that mean that a key's request has finished"),
 };
 
 const tableNames = z.array(z.string().min(1)).optional();
@@ -49,7 +52,7 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
       .union([sql, http, program])
       .optional()
       .describe(
-        "Where to read what really happened: one row for each effect. The column `operation` holds the text that the request had as ${operation}",
+        "A query that returns one row for each effect. Its column `operation` must hold the request's value of ${operation}",
       ),
     tables: z
       .strictObject({
@@ -57,31 +60,31 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
           "Tables, or columns such as `accounts.balance`, whose writes are effects: a repeated or missing write fails the run",
         ),
         sometimes: tableNames.describe(
-          "Tables or columns that only some operations write, such as a bonus: the write may be missing, and a second one fails the run",
+          "Tables or columns that only some requests write, such as a bonus. A missing write is allowed, but a second one fails the run",
         ),
-        ignore: tableNames.describe("Tables or columns whose writes are no effects, such as a request log"),
+        ignore: tableNames.describe("Tables or columns whose writes do not matter, such as a request log"),
         undecided: z
           .enum(["warn", "inconclusive"])
           .optional()
           .describe(
-            "What happens if Idemproof cannot tell whether a write is an effect. `inconclusive`: the run cannot pass, also if it watched no effect, or cannot tell whether a blocked key becomes free. `warn`: the run only warns. Default: `warn`, except for the questions of a journey",
+            "Whether a run can pass despite a doubt: it saw no effect, or cannot tell whether a write matters or a key is stuck. `inconclusive`: it cannot pass. `warn`: it passes with a warning. Default: `warn`, but a journey's questions still prevent a pass",
           ),
         on: watched
           .optional()
           .describe(
             "The databases to watch. Default: those that Idemproof starts, the SQLite files in ${scratch}, and those of `effects` and `totals`",
           ),
-        watch: z.boolean().optional().describe("`false`: watch no table"),
+        watch: z.boolean().optional().describe("`false`: Idemproof does not look for effects in any table"),
       })
       .optional()
       .describe(
-        "On PostgreSQL, MySQL, SQLite, and Redis, Idemproof learns what one operation writes to each table, and expects the same after retries and faults. These settings correct what it learns",
+        "Which writes count as effects. Idemproof learns this by watching PostgreSQL, MySQL, SQLite, and Redis, and these settings correct it",
       ),
     totals: z
       .union([sql, http, program])
       .optional()
       .describe(
-        "Where to read what operations add up to, such as a stock: one row for each operation. The column `operation` is that of `effects`; each other column is a total, which must be the same after one delivery and after many",
+        "A query that returns one row for each operation, with sums such as the stock that this operation has used. Its column `operation` is the same as in `effects`. A duplicate request must not change the sums",
       ),
     rules: z
       .record(
@@ -99,7 +102,7 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
       .meta({ title: "a map from names to queries, such as { no-negative-balance: select … }" })
       .optional()
       .describe(
-        "Your own rules, each under a name that you choose: a query that must return no row, such as `select id, balance from accounts where balance < 0`",
+        "Your own checks, by name. Each is a query that must return no row, such as `select id, balance from accounts where balance < 0`",
       ),
     records: z
       .union([
@@ -116,7 +119,7 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
       ])
       .optional()
       .describe(
-        "Where to read the key records: one row for each, with the columns `key` and `state`. The optional column `expires` says when an unfinished record frees its key; null means never, which proves that a key is stuck",
+        "A query that returns one row for each stored idempotency key, with the columns `key` and `state`. The optional column `expires` says when an unfinished key becomes free. A null in `expires` means that the key is stuck for ever",
       ),
   };
 }

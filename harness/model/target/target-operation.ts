@@ -23,11 +23,11 @@ export const variation = z
 
 export const condition = z.strictObject({
   headers: headers.describe(
-    "Request headers that ask for this behaviour. The service must ignore them when it compares payloads",
+    "Request headers that switch this test hook on. The service must ignore them when it compares payloads",
   ),
 });
 export const slow = condition.extend({
-  ms: z.int().min(20).max(5_000).describe("How long the handler takes then, in milliseconds"),
+  ms: z.int().min(20).max(5_000).describe("How long the slowed handler takes"),
 });
 
 /** A separate rule checks operation names, because zod would not validate the values under a wrong name. */
@@ -37,14 +37,14 @@ const operationKeys = z.strictObject({
   setup: setup
     .optional()
     .describe(
-      "Requests that run anew for each operation, outside of faults and measurements. They create the object that it acts on: ${payment} in the path, headers, or body becomes the value of `setup.payment`",
+      "Requests that create a new object for each operation, such as a payment to capture. Idemproof does not time them or inject faults into them. The operation uses the value of the step `payment` as ${payment}",
     ),
   request: z
     .strictObject({
       method: z
         .enum(["POST", "PUT", "PATCH", "DELETE", "GET"])
         .default("POST")
-        .describe("The method of the request. `GET` only with `once` or `scheduled`, or for a member of `related`"),
+        .describe("The HTTP method. `GET` needs `once`, `scheduled`, or a group in `related`"),
       path: path.describe("The path of the request. It may contain ${operation}, like the body"),
       headers: headers.optional().describe("Headers in addition to those of the user"),
       body: z
@@ -62,14 +62,14 @@ const operationKeys = z.strictObject({
   command: text(/\S/, "a shell command such as node run.js")
     .optional()
     .describe(
-      "Instead of `request`: a shell command that processes all pending items and exits, as a cron job does. It is always `scheduled`, and runs as a replica does: in its folder and sandbox, with `start.env`. Exit code 0 is a success, and after any other end it runs again. A run may take 60 s, or `start.readyMs` and `--timeout` together if that is longer. Its output is in `commands.log`. It needs `start.command`, and takes no placeholders",
+      "Instead of `request`: a cron command that processes all pending items and exits. It implies `scheduled`, needs `start.command`, and takes no placeholders. It gets a replica's folder, sandbox, and variables. Idemproof runs it again unless it exits with 0. Its timeout is `start.readyMs` plus `--timeout`, and at least 60 s. Its output goes to `commands.log`",
     ),
   once: z
     .string()
     .meta({ title: "the name of a step of `setup`, such as `once: invoice`" })
     .optional()
     .describe(
-      "For a request without a key: it takes effect once for each object. The name of the step of `setup` that makes the object, or `operation` if ${operation} names it",
+      "The request has no key, but must take effect once per object, such as an invoice. Name the `setup` step that creates the object. If the request itself creates an object named ${operation}, write `once: operation`",
     ),
   scheduled: z
     .boolean()
@@ -82,9 +82,9 @@ const operationKeys = z.strictObject({
     .string()
     .optional()
     .describe(
-      "The user from `callers` who sends this operation, if it has `once` or `scheduled` or is in a group. Default: the first user, who also sends each `setup`",
+      "The user from `callers` who sends this operation. This setting needs `once`, `scheduled`, or a group in `related`. Default: the first user, who also sends each `setup`",
     ),
-  success: z.array(status).min(1).default([200, 201, 202, 204]).describe("Statuses that acknowledge the operation"),
+  success: z.array(status).min(1).default([200, 201, 202, 204]).describe("The statuses that mean success"),
   pending: pending
     .optional()
     .describe("For an operation that finishes after its response: how to find its job, and when the job has ended"),
@@ -93,47 +93,54 @@ const operationKeys = z.strictObject({
     .meta({ title: "a list of JSON pointers such as /amount, or a map of them" })
     .default([])
     .describe(
-      "Fields in which another value makes a different request: a list of JSON pointers, or a map from each pointer to another valid value. XML and other text have patterns instead, such as `<amount>(.*?)</amount>`",
+      "The fields that Idemproof changes when it reuses a key with another payload. List the fields, or give each a second valid value, as in `{ /amount: 2999 }`",
     ),
-  equal: z.array(variation).default([]).describe("Other spellings of the body that mean the same request"),
+  equal: z
+    .array(variation)
+    .default([])
+    .describe(
+      "Other spellings of the same body, such as `USD` for `usd`. With `contract.fingerprint: canonical`, the service must accept them as retries",
+    ),
   different: z
     .array(z.tuple([variation, variation]))
     .meta({ title: "a list of pairs" })
     .default([])
-    .describe("Pairs of bodies that look alike but mean two different requests"),
+    .describe(
+      "Pairs of similar bodies that the service must tell apart, such as two long numbers that round to the same float",
+    ),
   invalid: variation.optional().describe("A body that the service must refuse as invalid"),
   invalidStatus: statuses
     .default([...INVALID_STATUSES])
-    .describe("The statuses with which the service refuses the `invalid` body, each with or without an error code"),
+    .describe("The statuses, with optional error codes, that the `invalid` body may get"),
   compensated: variation
     .optional()
     .describe(
-      "A body that fails by design after its charge, such as a booking that is sold out. It ends in a final refusal or a failed job, and its charge must be refunded exactly once",
+      "A body for which the service charges and then fails, such as a sold-out booking. The service must refund that charge exactly once",
     ),
   refused: answers
     .optional()
     .describe(
-      "Responses that refuse the request although their status is one of `success`, such as `{ status: 200, pointer: /userErrors/0 }` or `{ status: 200, pointer: /ok, value: false }`. An error of GraphQL or JSON-RPC needs no entry",
+      "Responses that are refusals despite a success status, such as `{ status: 200, pointer: /ok, value: false }`. Without `value`, any value matches. GraphQL and JSON-RPC errors need no entry",
     ),
   query: text(/^[!"$->@-~]+$/, "a query without its question mark, such as channel=phone")
     .optional()
     .describe("A query string that turns this request into a different one"),
-  slow: slow.optional().describe("How to make the handler slow"),
-  fails: condition.optional().describe("How to make the handler fail with a 5xx before it has any effect"),
+  slow: slow.optional().describe("A test hook in your service that makes the handler slow"),
+  fails: condition.optional().describe("A test hook in your service that returns a 5xx before any effect"),
   downstream: z
     .boolean()
     .default(false)
-    .describe("`true`: the handler calls Idemproof's payment processor at ${processor}"),
+    .describe("`true`: the handler calls the mock payment processor at ${processor}"),
   failpoints: condition
     .extend({
       phases: z
         .array(text(/^[a-z][a-z-]*$/, "a phase such as claimed"))
         .min(1)
-        .describe("The phases at which the service asks, in the order of an operation"),
+        .describe("The phases that have a hook, in the order in which a request reaches them"),
     })
     .optional()
     .describe(
-      "For a service with test hooks: at certain phases of an operation, it asks the URL in ${failpoints} what to do. `headers` turn this on for a request. ${phases} in them becomes the phases with a possible fault, separated by spaces",
+      "Test hooks: at each phase of a request, the service asks the URL in ${failpoints} whether to fail. In `headers`, Idemproof replaces ${phases} with the phases at which it may inject a fault, separated by spaces",
     ),
   sign: signSchema.optional().describe("How each request is signed, if the service verifies that"),
   baseline: z
@@ -150,15 +157,13 @@ const operationKeys = z.strictObject({
       body: jsonObject.optional().describe("Fields that replace those of the body"),
     })
     .optional()
-    .describe(
-      "For `bench`: how to get a large response from the same operation, to measure storage with small and large responses",
-    ),
+    .describe("For `bench`: how to make this operation return a large response, to measure its storage"),
   answer: z
     .record(z.string(), field)
     .meta({ title: "a map of JSON pointers" })
     .optional()
     .describe(
-      "Which field of the response must equal which column of the effects: a map from column names to JSON pointers or patterns. Default: fields at the top level with the name of a column",
+      "Response fields that must equal columns of `effects`, as in `{ amount: /payment/amount }`. Default: top-level fields that are named like a column",
     ),
 });
 

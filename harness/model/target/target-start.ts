@@ -36,43 +36,45 @@ export const start = z.strictObject({
   directory: z
     .string()
     .optional()
-    .describe("The folder in which the commands run, relative to this file. Default: the folder of this file"),
-  install: command.optional().describe("A command that runs first, once for each run, such as a build"),
+    .describe("The commands' working directory, relative to the target file. Default: that file's folder"),
+  install: command.optional().describe("A command, such as a build, that runs once before all others"),
   built: z
     .string()
     .min(1)
     .optional()
     .describe(
-      "The file that `install` builds, such as target/app.jar. A run skips `install` while this file is newer than the sources. Without a build step, an older file stops the run",
+      "The file that `install` builds, such as target/app.jar. A run skips `install` while this file is newer than the sources. If the file is outdated and no command rebuilds it, the run stops",
     ),
   migrate: z
     .union([command, migrate])
     .optional()
-    .describe("A command that fills the stores and ${scratch}. It runs once, and each environment gets a clone"),
+    .describe(
+      "A command that creates the schema and data. It runs once, and each environment gets a copy of the resulting stores and ${scratch}",
+    ),
   cache: z
     .boolean()
     .optional()
-    .describe("`false`: each run migrates again, and a service that migrates at its start does so in each environment"),
+    .describe(
+      "`false`: Idemproof does not cache migrated databases, so each run migrates again. A service that migrates at startup then does so in every environment",
+    ),
   prepare: command
     .optional()
     .describe("A command that runs in each environment, after `migrate` and before the replicas"),
   seed: command
     .optional()
-    .describe(
-      "A command that runs in each environment when the replicas are ready. Use it to create data through the API of the first replica",
-    ),
+    .describe("A command that creates data through your API. It runs in each environment, when the replicas are ready"),
   prepareMs: z
     .int()
     .min(100)
     .max(3_600_000)
     .default(300_000)
     .describe(
-      "How long each of `install`, `migrate`, `prepare`, and `seed` may take, in milliseconds. A step that makes progress gets more time",
+      "The timeout for each of `install`, `migrate`, `prepare`, and `seed`. A command that makes progress gets more time",
     ),
   files: files
     .optional()
     .describe(
-      "Config files: a map from names to texts, or to `{ template: path }`. They can use the same placeholders as `env`, and are written to the folder ${files}",
+      "Config files that Idemproof writes to the folder ${files}. Map each name to its text, or to `{ template: path }`. The placeholders of `env` work here too",
     ),
   command: command
     .optional()
@@ -81,30 +83,28 @@ export const start = z.strictObject({
   env: variables
     .default({})
     .describe(
-      "Environment variables. Idemproof replaces ${port}, ${port.NAME}, ${sharedPort.NAME}, ${http2Port}, ${replica}, ${scratch}, ${files}, ${postgres}, its parts such as ${postgres.host}, ${mysql}, ${redis}, ${amqp}, ${dependency.NAME}, ${processor}, and ${failpoints}",
+      "The service's environment variables. In their values, Idemproof replaces ${port}, ${port.NAME}, ${sharedPort.NAME}, ${http2Port}, ${replica}, ${scratch}, ${files}, ${postgres}, its parts such as ${postgres.host}, ${mysql}, ${redis}, ${amqp}, ${dependency.NAME}, ${processor}, and ${failpoints}",
     ),
   beside: z
     .record(text(/^[a-z0-9-]+$/, "a name of lower-case letters, digits and dashes"), z.string().min(1))
     .meta({ title: "a map of commands" })
     .default({})
     .describe(
-      "Other processes of the service, such as a worker: a map from names to commands. One of each runs, and it is started again if it ends",
+      "Other processes of the service, such as `{ worker: node worker.js }`. Idemproof starts one of each, and restarts it if it exits",
     ),
   redeploy: z
-    .strictObject({ env: variables.describe("The variables of the other version") })
+    .strictObject({ env: variables.describe("Variables added to `env` for the other version") })
     .optional()
     .describe(
-      "Variables in addition to `env` that turn a replica into another version of the service, such as one with another fingerprint algorithm. Both versions must honour each other's keys",
+      "Simulates the deployment of another version of the service, such as one that hashes payloads differently. Each version must recognise the keys that the other has stored",
     ),
   baseline: z
     .strictObject({
-      command: command.optional().describe("The command that starts the baseline"),
-      env: variables.optional().describe("Variables in addition to `env`"),
+      command: command.optional().describe("The command that starts the service without idempotency"),
+      env: variables.optional().describe("Variables added to `env` for the baseline"),
     })
     .optional()
-    .describe(
-      "For `bench`: how to start the same service without its idempotency code, with another command or more variables",
-    ),
+    .describe("For `bench`: how to start the same service without its idempotency code"),
   replicas: z
     .int()
     .min(1)
@@ -114,7 +114,7 @@ export const start = z.strictObject({
   ready: route
     .optional()
     .describe(
-      "A replica is ready when it responds to this request with a 2xx. A service that only takes messages from queues needs no such request, and is ready when it starts to consume",
+      "The health check, such as `GET /health`, which must return a 2xx. A queue consumer needs none: it is ready when it starts to consume",
     ),
   readyStatus: z
     .int()
@@ -127,37 +127,33 @@ export const start = z.strictObject({
     .min(100)
     .max(600_000)
     .default(20_000)
-    .describe(
-      "How long a replica may take until it is ready, in milliseconds. A replica that makes progress gets more time",
-    ),
+    .describe("The timeout for a replica's start. A replica that makes progress gets more time"),
   sandbox: sandbox
     .optional()
     .describe(
-      "`true`: each command except `install` runs in a copy of the project, can connect only to the servers of its run and to its own ports, and cannot change your files. `{ allow: [localhost:9080, ./test.db] }` does the same, and also allows these addresses and paths",
+      "`true`: all commands except `install` run in a copy of the project, and cannot change your files. They can connect only to the run's servers and their own ports. `{ allow: [localhost:9080, ./test.db] }` adds exceptions",
     ),
   storeProxy: z
     .boolean()
     .optional()
     .describe(
-      "`false` for a service that fails with the store proxy. A run then has no interleavings, and no faults between statements",
+      "Set `false` if the store proxy breaks your service. A run then cannot interleave statements, or inject faults between them",
     ),
   lines: z
     .boolean()
     .optional()
-    .describe(
-      "`false`: Node.js and Python do not load the hook that finds lines of code. Failures are then reported without a line",
-    ),
+    .describe("`false`: Idemproof loads no hook into Node.js or Python, so failures name no line of code"),
   toxiproxy: z
     .boolean()
     .optional()
     .describe(
-      "`false` for a service that fails with Toxiproxy. A run then injects no network faults, except the lost response of a journey",
+      "Set `false` if Toxiproxy breaks your service. A run then injects no network faults, except lost responses in journeys",
     ),
   skipMigrations: z
     .array(z.string().min(1))
     .optional()
     .describe(
-      "The paths or patterns of migrations that `migrate` omits on purpose. `idemproof_sql` leaves them out of a folder. Any other omitted one stops the run",
+      "Paths or patterns of the migrations that you skip on purpose. `idemproof_sql` skips them too. A run stops if `migrate` omits any other",
     ),
 });
 

@@ -8,19 +8,19 @@ export const work = z.strictObject({
     .max(1_800_000)
     .optional()
     .describe(
-      "How long a job may take to come back after its worker was killed or it has failed: the lease or the retry delay, plus the time between two checks for it. The run waits this long after its last fault. Without it, the run asks about work that is missing after a fault",
+      "The longest time until your queue retries a failed or abandoned job: its lease or retry delay, plus its polling interval. The run waits this long after its last fault. If unset, missing work raises a question",
     ),
   redelivers: z
     .boolean()
     .optional()
     .describe(
-      "For journeys: your SQL queue runs the job of a dead worker again, as pg-boss and Graphile Worker do. Idemproof then frees such a job itself, and does not test the queue's sweep",
+      "For journeys. `true`: your SQL queue retries a dead worker's job, as pg-boss and Graphile Worker do. Idemproof then unlocks such jobs itself, without testing that your queue does",
     ),
   several: z
     .array(z.string().min(1))
     .optional()
     .describe(
-      "The `start.beside` processes or compose services of which several may run. Idemproof starts two of each",
+      "The workers that may run as several processes, by their names in `start.beside` or the compose file. Idemproof starts two of each",
     ),
 });
 

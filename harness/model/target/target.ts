@@ -27,10 +27,10 @@ import { work } from "./target-work.ts";
 const url = z.url({ protocol: /^https?$/ }).meta({ title: "a URL such as http://localhost:3000" });
 
 const limit = z.strictObject({
-  harm: z.enum(HARM_IDS).describe("What can happen to a client"),
-  when: z.enum(SITUATIONS).describe("The only situation in which it can happen"),
-  says: z.string().min(1).describe("What the publisher says about it"),
-  source: z.string().min(1).describe("Where the publisher says it, such as a URL"),
+  harm: z.enum(HARM_IDS).describe("What goes wrong for the client"),
+  when: z.enum(SITUATIONS).describe("The only situation in which the run accepts this harm"),
+  says: z.string().min(1).describe("A quotation from the documentation that admits the harm"),
+  source: z.string().min(1).describe("The source of that quotation, such as a URL"),
 });
 
 export const targetSchema = z
@@ -51,25 +51,25 @@ export const targetSchema = z
         honoursKeys: z
           .boolean()
           .default(true)
-          .describe("`false`: the processor ignores idempotency keys and executes every call"),
+          .describe("`false`: the mock ignores idempotency keys and executes every call"),
       })
       .optional()
-      .describe("How Idemproof's payment processor treats the service's calls"),
+      .describe("Settings of the mock payment processor at ${processor}"),
     dependencies: dependencies
       .optional()
       .describe(
-        "The APIs and mail servers that your service calls, each under a name that you choose. Idemproof mocks them at ${dependency.NAME}, and their calls are effects",
+        "The APIs and mail servers that your service calls, by name. Idemproof mocks each at ${dependency.NAME}, and counts calls to it as effects",
       ),
     urls: z
       .array(url)
       .min(1)
       .optional()
-      .describe("For a service that is already running, instead of `start`: one URL for each replica"),
+      .describe("Instead of `start`: the URL of each replica of a service that is already running"),
     http2: z
       .union([z.literal("${http2Port}"), z.array(url).min(1)])
       .optional()
       .describe(
-        "Where the service speaks HTTP/2 with prior knowledge: ${http2Port} if Idemproof starts it, or else URLs (http: h2c, https: TLS)",
+        "Where the service accepts HTTP/2 without an upgrade: ${http2Port} if Idemproof starts it, or else its URLs",
       ),
     arrival: z
       .strictObject({
@@ -78,106 +78,110 @@ export const targetSchema = z
       })
       .optional()
       .describe(
-        "Response headers that hold times in microseconds of a monotonic clock. With them, reports say how close together the requests of a burst arrived",
+        "Response headers with timestamps, in microseconds of a monotonic clock. Reports use them to show how close together concurrent requests arrived",
       ),
     callers: z
       .record(z.string(), caller)
       .meta({ minProperties: 1 })
       .default({ anyone: { headers: {} } })
-      .describe("The users who send requests. With two or more, a run checks that they do not share keys"),
+      .describe(
+        "The users who send requests. With two or more, a run checks that one user's idempotency key does not affect another user",
+      ),
     journeys: z
       .record(z.string(), journey)
       .meta({ title: "a map of journeys", minProperties: 1 })
       .optional()
-      .describe(
-        "Your own tests, each under a name that you choose. A run records them, and tests each request that writes",
-      ),
+      .describe("Your tests, by name. A run records their requests, and tests each one that writes"),
     operations: z
       .record(z.string(), operation)
       .meta({ propertyNames: { type: "string", ...operationName }, minProperties: 1 })
       .default({})
-      .describe(
-        "What clients can do, each operation under a name that you choose. Needed unless there are `journeys` or `deliveries`",
-      ),
+      .describe("The requests to test, by name. Needed unless there are `journeys` or `deliveries`"),
     deliveries: z
       .record(z.string(), delivery)
       .meta({ propertyNames: { type: "string", ...operationName }, minProperties: 1 })
       .optional()
-      .describe(
-        "Webhooks and messages that the service receives, beside `operations` or instead of them. Each message must take effect once",
-      ),
+      .describe("The webhooks and queue messages that the service receives. Each must take effect once"),
     related: z
       .record(z.string(), group)
       .meta({ title: "a map of groups" })
       .optional()
-      .describe("Groups of operations and deliveries that are about one object, each under a name that you choose"),
+      .describe("Groups, by name. A group's members are operations and deliveries that act on the same object"),
     untested: z
       .array(route)
       .optional()
       .describe(
-        "Routes that write and that this file does not test, such as `[POST /refunds]`. Reports list them, and ask no question about them",
+        "Routes that write data and that you leave untested on purpose, such as `[POST /refunds]`. The run does not ask about them",
       ),
     untestedCode: z
       .record(z.string(), z.string())
       .optional()
       .describe(
-        "The new blocks that `--since` need not ask about, by the name that its question gives. The value is `accepted`, or your reason",
+        "New code that may stay untested with `--since`. Copy each name from the run's question, and give it the value `accepted`, or your reason",
       ),
     data: data
       .optional()
       .describe(
-        "A CSV or JSON Lines file whose columns fill `${row.name}` in requests. `load` takes its rows in turn, and all other commands take the first",
+        "Test data, whose columns fill `${row.name}` in requests. `load` uses the rows in turn, and other commands use only the first",
       ),
     contract: contractOverridesSchema
       .default({ extends: "strict" })
-      .describe("What the service promises about its keys: a published profile, and the promises that differ from it"),
+      .describe("What the service promises about its idempotency keys"),
     explore: z
       .strictObject({
-        env: variables.describe("Variables in addition to `start.env`, for example to switch off background timers"),
+        env: variables.describe("Variables added to `start.env`, for example to switch off background timers"),
       })
       .optional()
-      .describe("How Idemproof starts the service for `explore`, which runs every interleaving of its SQL statements"),
+      .describe("Settings that apply only to `idemproof explore`"),
     load: z
       .strictObject({
-        env: variables.optional().describe("Variables in addition to `start.env`, such as the retention of production"),
-        retentionMs: z.int().positive().optional().describe("Replaces `contract.retentionMs`"),
+        env: variables
+          .optional()
+          .describe("Variables added to `start.env`, for example to keep keys as long as production does"),
+        retentionMs: z
+          .int()
+          .positive()
+          .optional()
+          .describe("The retention during a load test, instead of `contract.retentionMs`"),
       })
       .optional()
       .describe(
-        "How to start the service for `load`. Under overload, it can keep a request in its queue for longer than a short retention",
+        "Settings that apply only to `idemproof load`. Use them to lengthen a short test retention, because keys can expire while requests wait in an overloaded service",
       ),
     envelope: envelopeSetting.optional(),
     redact: z
       .array(field)
       .optional()
       .describe(
-        "Personal data in requests and responses, such as `[/card/number]`. Histories and reports have a hash in its place, which still shows whether two values are equal",
+        "Fields with personal data, such as `[/card/number]`. Histories and reports show a hash instead of each value",
       ),
     limits: z
       .array(limit)
       .optional()
-      .describe("Harms that the publisher documents. They are reported, and fail a run only with `--fail-on-limits`"),
+      .describe(
+        "Weaknesses that the service's documentation admits, such as duplicates after a failover. They fail a run only with `--fail-on-limits`",
+      ),
     known: z
       .union([z.string().min(1), z.array(z.string().min(1)).min(1)])
       .meta({ title: "a path or a list of paths" })
       .optional()
       .describe(
-        "The file of accepted failures, such as `known.json`, or a list of such files. Paths start at the folder of this file. `run`, `check`, and `merge` then fail only for new failures. `idemproof known --save` writes it",
+        "The files of accepted failures, relative to the target file. `run`, `check`, and `merge` then fail only for new failures. `idemproof known --save` writes such a file",
       ),
     size: z
       .enum(SIZE_NAMES)
       .optional()
       .describe(
-        "How many duplicates are sent at once, and how many keys a scenario uses. Default: measured before the first scenario",
+        "How many concurrent duplicates and how many keys a scenario uses. Default: chosen from the service's measured speed",
       ),
-    work: work.optional().describe("Jobs that follow a response, and their workers"),
+    work: work.optional().describe("Settings for background jobs and their workers"),
     patienceMs: z
       .int()
       .min(1_000)
       .max(600_000)
       .optional()
       .describe(
-        "How long a key may stay in progress after its request has crashed, if no lease is documented. A key that outlives this fails the run. Default: 10 minutes",
+        "If the contract has no lease: how long a key may block retries after a crash. A longer block fails the run. Default: 10 minutes",
       ),
     ...groundTruthKeys,
   })

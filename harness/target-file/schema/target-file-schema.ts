@@ -23,7 +23,7 @@ function placesIn(stores: typeof STORES) {
 }
 
 const queried = placesIn(SQL_STORES).describe(
-  "The database to query, or a list of several. An effect that is in two of them counts twice",
+  "The database to query, or a list of several. An effect that appears in two databases counts as a duplicate",
 );
 const watched = placesIn(STORES.filter(({ changeLog }) => changeLog !== undefined));
 

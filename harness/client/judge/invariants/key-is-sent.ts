@@ -7,7 +7,7 @@ import { effectsOf } from "../operations.ts";
 export const keyIsSent: ClientInvariant = {
   id: "key-is-sent",
   level: "must",
-  statement: "Every attempt of an operation has a key that the API accepts.",
+  statement: "Every request and retry has a key that the API accepts.",
   check({ run, operations }) {
     const violations = operations.flatMap((operation) => {
       const wrong = operation.requests.find(({ key, isMalformed }) => !key || isMalformed);

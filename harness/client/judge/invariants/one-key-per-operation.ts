@@ -11,7 +11,7 @@ const STORE =
 export const oneKeyPerOperation: ClientInvariant = {
   id: "one-key-per-operation",
   level: "must",
-  statement: "All attempts of one operation have the same key, also after a restart.",
+  statement: "A request and all its retries have the same key, even after a restart.",
   check({ run, operations, unclear: [unclear] }) {
     const retried = operations.filter(({ requests }) => requests.filter(({ key }) => key).length > 1);
     const violations = retried.flatMap(changedKey);

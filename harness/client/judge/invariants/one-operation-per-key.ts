@@ -14,7 +14,7 @@ interface Use {
 export const oneOperationPerKey: ClientInvariant = {
   id: "one-operation-per-key",
   level: "must",
-  statement: "Each key is used for only one operation, and always with the same body.",
+  statement: "A key is reused only for retries, and always with the same body.",
   check({ run, operations }) {
     const { endpoint } = run.contract.scope;
     const isPerRoute = endpoint === "undocumented" || endpoint.includes("separate");

@@ -17,7 +17,7 @@ export const envelopeSetting = z
     }),
   ])
   .describe(
-    "How a 2xx response shows a success, such as `{ pointer: /code, success: [0] }`. Any other value in that field means no. `none`: look for no such field. Default: an experiment finds the field",
+    "For an API that returns errors with a 2xx status: the field and values that mean success, such as `{ pointer: /code, success: [0] }`. Default: detected, unless you write `none`",
   );
 
 export type EnvelopeSetting = z.output<typeof envelopeSetting>;
