@@ -45,6 +45,7 @@ export const TWINS: Readonly<Record<string, Twins>> = {
     correct: "the correct market passes",
   },
   states: { file: "cli/released-runs.integration", broken: "fail a weakened guard", correct: "pass their service" },
+  since: { file: "changes/since.integration", broken: "a broken handler fails", correct: "a correct change" },
 };
 
 const DATA_OF_USERS: Choice = {

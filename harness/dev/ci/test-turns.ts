@@ -13,7 +13,7 @@ export type LeftOut = ReadonlyMap<string, readonly string[]>;
 /**
  * A slow test runs in one of this many CI runs. Tests of the journey engine run more often, because it changes most.
  */
-export const TURNS = { engine: 10, rest: 40 };
+export const TURNS = { engine: 20, rest: 40 };
 
 export function turnsOf(path: string): number {
   return /^dist\/harness\/journeys\/(?!record\/)/.test(path) ? TURNS.engine : TURNS.rest;
