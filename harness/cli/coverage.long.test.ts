@@ -41,14 +41,14 @@ interface Defect {
 const REFUSALS = "--mix duplicates=0,retries=0 --fault write-refused";
 
 const DEFECTS: Readonly<Record<string, Defect>> = {
-  "Two events of a group race, and both take effect": {
+  "Two `related` events race, and both take effect": {
     name: "race",
     harm: "twice",
     file: group("grant-race"),
     part: "#related",
     flags: { load: "--operation payment --mix duplicates=50,retries=0" },
   },
-  "The handler of a group's event ignores a failed write": {
+  "The handler of a `related` event ignores a failed write": {
     name: "group",
     harm: "lost",
     file: group("swallow"),

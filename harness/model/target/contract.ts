@@ -99,7 +99,7 @@ const replay = z
         "`verbatim`: a replay has the same bytes as the first response. `current-state`: a replay may show newer data, so Idemproof compares at most the ids",
       ),
     statuses: statuses.describe(
-      "Other statuses that a replay may have. They count as a success, so add the error code to a 4xx, as in `{ status: 409, pointer: /code, value: already_done }`",
+      "Other statuses that a replay may have. A 4xx can have many causes, so list it together with its error code, as in `{ status: 409, pointer: /code, value: already_done }`",
     ),
     volatile: z
       .array(z.string().regex(/^\//, "a JSON pointer such as /trace_id"))

@@ -71,7 +71,7 @@ export const journey = z.strictObject({
     .min(0)
     .optional()
     .describe(
-      "How long a trial pauses a process that holds a lease or a lock, in simulated time. Any shorter lease expires during the pause. 0 switches off the trials with such a pause. Default: 600000",
+      "The longest pause of a request that a trial simulates, so that a lease or a lock expires. Idemproof changes stored timestamps, and does not really wait. 0 switches off the trials with such a pause. Default: 600000",
     ),
   volatile: z
     .array(pointer)
@@ -124,7 +124,7 @@ export const journey = z.strictObject({
     .record(z.string(), z.enum(["runs", "ignored", "refused"]))
     .optional()
     .describe(
-      "For each route: whether the service may treat a request with a changed field as a retry. `runs`: no, it must execute or refuse the request. `ignored`: yes, unless the request has an explicit idempotency key. `refused`: like `runs`, but a 2xx can count as a refusal. Its body must then differ from a replay, as `{ status: mismatch }` does",
+      "For each route: whether the service may treat a request with a changed field as a retry. `runs`: no, it must execute or refuse the request. `ignored`: yes, unless the request has an explicit idempotency key. `refused`: no, and your service refuses with a 2xx, as in `{ status: mismatch }`",
     ),
   secondUse: z
     .record(z.string(), z.enum(["once", "allowed"]))
@@ -136,7 +136,7 @@ export const journey = z.strictObject({
     .record(z.string(), z.enum(["once", "allowed"]))
     .optional()
     .describe(
-      "For each route: whether a single request may duplicate an effect without any retry. For example, it sends two equal mails, or charges an order that an earlier request has charged. `once` forbids that, and `allowed` accepts it",
+      "For each route: whether it may have the same effect twice without any retry, for example by sending two equal mails. `once` forbids that, and `allowed` accepts it",
     ),
   afterUndo: z
     .record(z.string(), z.enum(["runs", "ignored"]))

@@ -46,7 +46,7 @@ export const group = z.strictObject({
   same: members
     .optional()
     .describe(
-      "Members that report the same event, such as a payment's return page and its webhook. Together they must take effect once. If the only member is a delivery, it must not repeat the effect of `setup`",
+      "Members that report the same event, such as a payment's return page and its webhook. Together they must take effect once. To test a webhook about your own request, make that request the `setup`, and the webhook the only member",
     ),
   inOrder: members
     .optional()

@@ -28,7 +28,7 @@ const response = reply.extend({
   finds: route
     .optional()
     .describe(
-      "Makes this route return the matching objects that another route has created, such as `POST /charges`. The mock puts them into `body`",
+      "A route that creates objects, such as `POST /charges`. The mock searches those objects by the path or query of the call, and puts the results into `body`",
     ),
   notFound: reply
     .optional()
@@ -114,7 +114,7 @@ const dependency = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "Only without `preset`. `true`: the mock executes every call, even one with a used key. If you set neither `ignoresKeys` nor `key`, a repeated call with the same key raises a question",
+      "Only without `preset`. `true`: the mock executes every call, even one with a used key. If your service sends an idempotency key, and you set neither `ignoresKeys` nor `key`, the run asks which one applies",
     ),
   host: text(/^[a-z0-9]([a-z0-9.-]*[a-z0-9])?$/, "a host name such as api.stripe.com, without scheme or port")
     .optional()
@@ -155,7 +155,7 @@ const dependency = z.strictObject({
     .array(z.string().min(1))
     .optional()
     .describe(
-      "Request parameters that the mock may ignore. The preset stripe refuses any other parameter that it does not know. On a route with `finds`, such a parameter can raise a question. Write `[]` to say that all parameters of that route are filters",
+      "Request parameters that the mock may ignore. The preset stripe refuses any other parameter that it does not know. A route with `finds` filters its objects by all other parameters. With `[]`, the run does not ask about any of them",
     ),
   webhook: webhook
     .optional()

@@ -67,7 +67,7 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
           .enum(["warn", "inconclusive"])
           .optional()
           .describe(
-            "Whether a run can pass despite a doubt: it saw no effect, or cannot tell whether a write matters or a key is stuck. `inconclusive`: it cannot pass. `warn`: it passes with a warning. Default: `warn`, but a journey's questions still prevent a pass",
+            "What happens if a run has an open question, or has seen no effect at all. `inconclusive`: the run cannot pass. `warn`: the run passes with a warning. Default: `warn`, but a journey's questions still prevent a pass",
           ),
         on: watched
           .optional()

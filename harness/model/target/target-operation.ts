@@ -140,7 +140,7 @@ const operationKeys = z.strictObject({
     })
     .optional()
     .describe(
-      "Test hooks: at each phase of a request, the service asks the URL in ${failpoints} whether to fail. In `headers`, Idemproof replaces ${phases} with the phases at which it may inject a fault, separated by spaces",
+      "Test hooks: at each phase of a request, the service asks the URL in ${failpoints} whether to fail. A phase is a point such as `before-commit`. In `headers`, ${phases} becomes a space-separated list of the phases to report",
     ),
   sign: signSchema.optional().describe("How each request is signed, if the service verifies that"),
   baseline: z

@@ -54,9 +54,7 @@ export const start = z.strictObject({
   cache: z
     .boolean()
     .optional()
-    .describe(
-      "`false`: Idemproof does not cache migrated databases, so each run migrates again. A service that migrates at startup then does so in every environment",
-    ),
+    .describe("`false`: Idemproof does not cache migrated databases, so each run migrates again"),
   prepare: command
     .optional()
     .describe("A command that runs in each environment, after `migrate` and before the replicas"),

@@ -146,7 +146,7 @@ export const targetSchema = z
       })
       .optional()
       .describe(
-        "Settings that apply only to `idemproof load`. Use them to lengthen a short test retention, because keys can expire while requests wait in an overloaded service",
+        "Settings that apply only to `idemproof load`. If your other tests let keys expire within seconds, keep them longer here. Under overload, a request can wait for that long",
       ),
     envelope: envelopeSetting.optional(),
     redact: z
