@@ -7,8 +7,9 @@
  * 4. For code, syntax/ finds the smallest pieces that differ, and reach/ follows each to the requests that depend on it.
  */
 
+import { onceFor } from "../core/once-for.ts";
 import type { Coverage, CoveredRecording, Selection, SelectRoutes, Since } from "../model/target/selection.ts";
-import { concernOfAnswers } from "./files/answers.ts";
+import { concernOfAnswers, newlyListedIn } from "./files/answers.ts";
 import { isInert } from "./files/inert-files.ts";
 import { concernOfMigration, isMigration, looksLikeMigration, onlyListsMigrations } from "./files/migrations.ts";
 import { isOfOtherProject } from "./files/other-projects.ts";
@@ -39,9 +40,10 @@ export function routeSelector(since: Compared, changes: Changes, setup: RunSetup
   const code = new ProjectCode(changes);
   const run = runFilesOf(setup, code);
   const files = changes.changed.filter((file) => !isInert(file, code, run));
-  if (files.length === 0) return { ...since, selectRoutes: undefined, newCalls: undefined };
+  if (files.length === 0) return { ...since, selectRoutes: undefined, newCalls: undefined, newlyListed: [] };
+  const evidenceFor = onceFor((recording: CoveredRecording) => evidenceOf(recording, code, run));
   const selectRoutes: SelectRoutes = (recording) => {
-    const evidence = evidenceOf(recording, code, run);
+    const evidence = evidenceFor(recording);
     const isUnloaded = (file: string): boolean => !evidence.runs.loadedFiles.has(file);
     const tests = code.withImports(
       run.testFiles.filter(isUnloaded),
@@ -53,8 +55,8 @@ export function routeSelector(since: Compared, changes: Changes, setup: RunSetup
       recording,
     );
   };
-  const newCalls = newCallsIn(files, code, run, (recording) => evidenceOf(recording, code, run));
-  return { ...since, selectRoutes, newCalls };
+  const newlyListed = run.answers.filter((file) => files.includes(file)).flatMap((one) => newlyListedIn(one, changes));
+  return { ...since, selectRoutes, newCalls: newCallsIn(files, code, run, evidenceFor), newlyListed };
 }
 
 function evidenceOf(recording: CoveredRecording, code: ProjectCode, run: RunFiles): Evidence {

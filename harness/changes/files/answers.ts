@@ -1,8 +1,9 @@
 /** Selects the routes that are named in the changed lines of a target file, a snapshot, or a known-failures file. */
 import { parse } from "yaml";
-import { isContainer } from "../../core/json.ts";
+import { isContainer, isMap } from "../../core/json.ts";
 import { orElse } from "../../core/or-else.ts";
 import { namesRoute } from "../../model/run/route-choice.ts";
+import { shapeOf } from "../../model/target/route-match.ts";
 import type { CoveredRecording } from "../../model/target/selection.ts";
 import type { Changes } from "../git-changes.ts";
 import { type Concern, inDoubt } from "../reach/evidence.ts";
@@ -12,7 +13,7 @@ const ROUTE = /\b(?:GET|POST|PUT|PATCH|DELETE) \/[^\s"]*/g;
 
 export function concernOfAnswers(file: string, changes: Changes, recording: CoveredRecording): Concern {
   const [old = [], now = []] = [changes.oldTextOf(file), changes.textOf(file)].map((text = "") =>
-    linesOf(orElse(() => parse(text, { logLevel: "error" }), text)),
+    linesOf(parsed(text)),
   );
   const differing = [...old.filter((one) => !now.includes(one)), ...now.filter((one) => !old.includes(one))];
   const named = differing.map((line) => {
@@ -26,6 +27,21 @@ export function concernOfAnswers(file: string, changes: Changes, recording: Cove
   return named.length === 0 || named.includes(null)
     ? inDoubt(file, "it has the settings of the run")
     : { change: file, requests: named.flatMap((all) => all ?? []) };
+}
+
+/** Lists the routes that the changes add to the part `unreached` of a snapshot. */
+export function newlyListedIn(file: string, changes: Changes): readonly string[] {
+  const routesIn = (text = ""): readonly string[] => {
+    const parts = parsed(text);
+    const [, unreached] = Object.entries(isMap(parts) ? parts : {}).find(([key]) => /^unreached$/i.test(key)) ?? [];
+    return Object.keys(isMap(unreached) ? unreached : {}).filter((key) => key !== "from");
+  };
+  const old = new Set(routesIn(changes.oldTextOf(file)).map(shapeOf));
+  return routesIn(changes.textOf(file)).filter((route) => !old.has(shapeOf(route)));
+}
+
+function parsed(text: string): unknown {
+  return orElse(() => parse(text, { logLevel: "error" }), text);
 }
 
 /** Flattens parsed YAML into one line for each value, prefixed with its keys. Each list entry counts as one value. */

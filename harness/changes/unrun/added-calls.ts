@@ -39,11 +39,12 @@ export class AddedCalls {
 
   /**
    * Lists the edited calls that have no counterpart in the old code. Calls that ran are matched first, so that a copy
-   * of an old call in a new branch counts as added.
+   * of an old call in a new branch counts as added. Calls in the `ignored` files count on neither side.
    */
-  without(hasRun: (site: CallSite) => boolean): readonly CallSite[] {
+  without(hasRun: (site: CallSite) => boolean, ignored: ReadonlySet<string>): readonly CallSite[] {
     const oldTextOf = onceForFile((file) => this.#code.changes.oldTextOf(file) ?? "");
-    const unpaired = new Set(this.#removed);
+    const counts = ({ piece }: CallSite): boolean => !ignored.has(piece.file);
+    const [edited, unpaired] = [this.edited.filter(counts), new Set(this.#removed.filter(counts))];
     const unpairedAmong = (sites: readonly CallSite[], keyOf: typeof movedKeyOf): readonly CallSite[] => {
       const byKey = grouped([...unpaired], (one) => keyOf(one, oldTextOf(one.piece.file)));
       return sites.filter((site) => {
@@ -51,8 +52,8 @@ export class AddedCalls {
         return old === undefined || !unpaired.delete(old);
       });
     };
-    const [ran, others] = [this.edited.filter(hasRun), this.edited.filter((one) => !hasRun(one))];
-    const keys = [movedKeyOf, editedKeyOf, addressKeyOf, renamedKeyOf];
+    const [ran, others] = [edited.filter(hasRun), edited.filter((one) => !hasRun(one))];
+    const keys = [movedKeyOf, editedKeyOf, renamedKeyOf];
     keys.reduce(unpairedAmong, ran);
     return keys.reduce(unpairedAmong, others);
   }
@@ -72,15 +73,13 @@ function editedKeyOf({ piece, chain, from, to }: CallSite, text: string): string
   return JSON.stringify([piece.file, functionNameOf(piece), chain.at(-1), sqlIn(text.slice(from, to))]);
 }
 
-/** Equal for two calls to one URL, or with one statement. A call that moves to another function often gets other variables. */
-function addressKeyOf(site: CallSite, text: string): string {
-  const [, , address] = /^\s*\(\s*\w?(["'`])(.*?)\1\s*[,)]/.exec(text.slice(site.calleeTo, site.to)) ?? [];
-  const isTelling = address !== undefined && /\/\w|\s/.test(address);
-  return isTelling ? JSON.stringify([site.chain.at(-1), address]) : movedKeyOf(site, text);
-}
-
-/** Equal for two calls that differ only in the names of their variables. */
-function renamedKeyOf({ chain, from, to }: CallSite, text: string): string {
+/**
+ * A key that stays equal when a call moves to another function, and gets other variables there. If the first argument
+ * is a URL or a statement, only that argument and the callee count.
+ */
+function renamedKeyOf({ chain, from, calleeTo, to }: CallSite, text: string): string {
+  const [, , first = ""] = /^\s*\(\s*\w?(["'`])(.*?)\1\s*[,)]/.exec(text.slice(calleeTo, to)) ?? [];
+  if (/\/\w|\s/.test(first)) return `${chain.at(-1)} to ${first}`;
   const shape = text.slice(from, to).replace(TEXT_OR_VARIABLE, (found) => (/^["'`]/.test(found) ? found : "_"));
   return `${chain.at(-1)} ${shape.replace(/[\s"'`,;]/g, "")}`;
 }

@@ -1,5 +1,11 @@
 import { describe, expect, test } from "vitest";
-import { type Edits, type MarkedProject, selectedAfter, unrunAfter } from "../../dev/testing/marked-project.ts";
+import {
+  type Edits,
+  type MarkedProject,
+  markedRun,
+  selectedAfter,
+  unrunAfter,
+} from "../../dev/testing/marked-project.ts";
 import { acceptingLine } from "../../model/target/unrun-write.ts";
 
 const HERE = "    // here";
@@ -216,14 +222,22 @@ test("a block names the unreached routes that lead to it", () => {
   ]);
 });
 
-test("a change that lists a route as untested accepts its code, but an older line does not", () => {
+test("only a route that the changes add to the snapshot is newly listed, whatever its spelling", () => {
+  const old = "unreached:\n  from: router\n  POST /tips/:id: untested\n";
+  const project = { ...NODE, files: { ...NODE.files, "smoke.routes.yaml": old } };
+  const now = "unreached: { from: router, 'POST /tips/:tip': untested, POST /gifts: untested }\n# POST /old: untested";
+  expect(markedRun(project, { "smoke.routes.yaml": now }).since.newlyListed).toEqual(["POST /gifts"]);
+});
+
+test.each([
+  [{ isNewlyListed: true }, true],
+  [{ isMarked: true }, true],
+  [{}, undefined],
+] as const)("the new code of an unreached route with %j is accepted: %s", (facts, isAccepted) => {
   const server = `${NODE.files["server.js"]}app.post("/gifts", () => book(pool, 1));`;
-  const snapshot = { "smoke.routes.yaml": "unreached:\n  'POST /gifts':  untested\n" };
-  const unreached = [{ route: "POST /gifts", code: { file: "server.js", line: 17 } }];
-  const isAccepted = (project: MarkedProject, edits: Edits) =>
-    unrunAfter(project, { "server.js": server, ...edits }, [], unreached).unrunWrites.map((one) => one.isAccepted);
-  expect(isAccepted(NODE, snapshot)).toEqual([true]);
-  expect(isAccepted({ ...NODE, files: { ...NODE.files, ...snapshot } }, {})).toEqual([undefined]);
+  const unreached = [{ route: "POST /gifts", code: { file: "server.js", line: 17 }, ...facts }];
+  const { unrunWrites } = unrunAfter(NODE, { "server.js": server }, [], unreached);
+  expect(unrunWrites.map((one) => one.isAccepted)).toEqual([isAccepted]);
 });
 
 test("a branch of a router that is written by hand names its route", () => {
@@ -267,5 +281,55 @@ test("a file that no hook can watch is named, and raises no question", () => {
   expect(unrunAfter(silent, inHandler("if (gift) await book(tx, 1);"))).toEqual({
     unrunWrites: [],
     unwatched: ["server.js"],
+  });
+});
+
+describe("a file whose path looks like that of a test, a seed, or a migration", () => {
+  const WRITE = 'export const gift = () => pool.query("update wallets set balance = 1");';
+  const PATHS = ["spec/gifts.js", "gifts.test.js", "seeds/gifts.js", "migrations/v2.js", "gifts.config.js"];
+
+  test.each(PATHS)("is watched if the service loads it: %s", (file) => {
+    expect(namesAfter({ ...NODE, unloaded: /smoke/ }, { [file]: WRITE })).toEqual([`${file} > gift`]);
+  });
+
+  test.each(PATHS)("is watched if the service may load it later, and otherwise ignored: %s", (file) => {
+    const project = { ...NODE, unloaded: /smoke|gifts|v2/ };
+    expect(namesAfter(project, { ...inHandler(`if (late) await import("./${file}");`), [file]: WRITE })).toEqual([
+      `${file} > gift`,
+    ]);
+    const ofService = `import { book } from "${file.includes("/") ? ".." : "."}/db.js";\n${WRITE}`;
+    expect(unrunAfter(project, { [file]: ofService })).toEqual({ unrunWrites: [], unwatched: [] });
+  });
+
+  test("is watched if the service may load it through another such file", () => {
+    const edits = { "spec/a.js": 'import "./b.js";', "spec/b.js": WRITE, ...inHandler('import("./spec/a.js");') };
+    expect(namesAfter({ ...NODE, unloaded: /smoke|spec/ }, edits)).toEqual(["spec/b.js > gift"]);
+  });
+
+  test("is only named if it merely has the name of a package that the service imports", () => {
+    const edits = { "tests/stripe.js": WRITE, ...inHandler('await import("stripe");') };
+    const { unrunWrites, unwatched } = unrunAfter({ ...NODE, unloaded: /smoke|tests/ }, edits);
+    expect([unrunWrites, unwatched]).toEqual([[], ["tests/stripe.js"]]);
+  });
+
+  test("is only named if it is a migration that the service loads", () => {
+    const migration = {
+      "migrations/2.js": `export const up = () => { /*@start*/ };\n${WRITE.replace("gift", "down")}`,
+    };
+    const { unrunWrites, unwatched } = unrunAfter({ ...NODE, unloaded: /smoke/ }, migration);
+    expect([unrunWrites, unwatched]).toEqual([[], ["migrations/2.js"]]);
+  });
+
+  test("is named if no hook can tell, unless its own name shows what it is", () => {
+    const silent = { ...NODE, coverage: { loadedFiles: new Set<string>(), silentProcesses: ["replica 0"] } };
+    const files = [...PATHS, "migrations/002.js", "spec/pay.go", "tests/pay_test.go", "src/test/PayTest.java"];
+    const { unwatched } = unrunAfter(silent, Object.fromEntries(files.map((file) => [file, WRITE])));
+    expect(unwatched).toEqual(["spec/gifts.js", "seeds/gifts.js", "migrations/v2.js", "spec/pay.go"]);
+  });
+
+  test("excuses no write that moves from it into the service", () => {
+    const project = { ...NODE, files: { ...NODE.files, "tests/gifts.js": WRITE }, unloaded: /smoke|tests/ };
+    const edits = { "tests/gifts.js": null, "db.js": `${NODE.files["db.js"]}${WRITE}` };
+    expect(namesAfter(project, edits)).toEqual(["db.js > gift"]);
   });
 });

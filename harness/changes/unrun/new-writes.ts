@@ -9,25 +9,19 @@
  * 4. It never runs, so it becomes a question. block-names.ts gives it the name by which the owner can accept it.
  */
 import { grouped } from "../../core/grouped.ts";
-import type { CallRuns, NewWrites } from "../../model/target/selection.ts";
-import type { ServiceRoute } from "../../model/target/service-routes.ts";
+import type { CallRuns, NewWrites, UnreachedRoute } from "../../model/target/selection.ts";
 import { accepts, type UnrunWrite } from "../../model/target/unrun-write.ts";
 import type { Evidence } from "../reach/evidence.ts";
 import { type CallSite, type Piece, piecesAround, scopeOf } from "../syntax/piece.ts";
 import type { AddedCalls } from "./added-calls.ts";
 import { branchOf, conditionNameOf, conditionOf, functionNameOf } from "./block-names.ts";
 import { CallEffects } from "./call-effects.ts";
+import type { WatchedFiles } from "./watched-files.ts";
 import { nearestRequestOf, routesTo } from "./ways-in.ts";
 
-export interface WatchedCode {
-  /** The changed files of the service, also those that it has not loaded. */
-  readonly files: ReadonlySet<string>;
-  /** The changed files of the service that no hook can watch. */
-  readonly unwatched: readonly string[];
+export interface WatchedCode extends WatchedFiles {
   /** The names under `untestedCode` in the target file. */
   readonly accepted: readonly string[];
-  /** Whether the changes themselves give a route the answer `untested`. */
-  readonly isNewlyUntested: (route: string) => boolean;
 }
 
 interface Write {
@@ -43,7 +37,7 @@ export function newWritesOf(added: AddedCalls, evidence: Evidence, given: Watche
   const isOfStart = ({ piece }: CallSite): boolean =>
     scopeOf(piece).kind === "file" && runs.loadedFiles.has(piece.file);
   const writes = added
-    .without((site) => isIn(recorded.ran, site))
+    .without((site) => isIn(recorded.ran, site), given.supportFiles)
     .filter((site) => given.files.has(site.piece.file) && !isOfStart(site))
     .flatMap((site): Write | [] => {
       const effect = effects.of(site);
@@ -83,8 +77,8 @@ function outermost(all: readonly Write[], effects: CallEffects, hasRun: (scope: 
 function blockOf(
   { site, effect }: Write,
   evidence: Evidence,
-  { accepted, isNewlyUntested }: WatchedCode,
-  unreached: readonly ServiceRoute[],
+  { accepted }: WatchedCode,
+  unreached: readonly UnreachedRoute[],
 ): UnrunWrite {
   const { piece, line, from, calleeTo, chain } = site;
   const text = evidence.code.textOf(piece.file);
@@ -97,7 +91,9 @@ function blockOf(
   const name = [piece.file, within, part].filter(Boolean).join(" > ");
   const nearestRequest = nearestRequestOf(piece, evidence);
   const routes = routesTo(piece, unreached, evidence);
-  const isAccepted = accepts(accepted, name) || (routes.length > 0 && routes.every(isNewlyUntested));
+  const isLeftUntested = (route: string): boolean =>
+    unreached.some((one) => one.route === route && (one.isMarked || one.isNewlyListed));
+  const isAccepted = accepts(accepted, name) || (routes.length > 0 && routes.every(isLeftUntested));
   return {
     name,
     file: piece.file,

@@ -11,9 +11,9 @@ import type {
   RanFunction,
   Selection,
   SentStep,
+  UnreachedRoute,
   WatchedCall,
 } from "../../model/target/selection.ts";
-import type { ServiceRoute } from "../../model/target/service-routes.ts";
 
 type Files = Readonly<Record<string, string>>;
 /**
@@ -51,7 +51,7 @@ export function unrunAfter(
   project: MarkedProject,
   edits: Edits,
   accepted: readonly string[] = [],
-  unreached: readonly ServiceRoute[] = [],
+  unreached: readonly UnreachedRoute[] = [],
 ) {
   const { since, recording, files } = markedRun(project, edits, accepted);
   const all = since.newCalls?.all ?? [];
@@ -63,7 +63,7 @@ export function unrunAfter(
   return since.newCalls?.writesAfter(recording, runs).leftAfter(runs, unreached) ?? { unrunWrites: [], unwatched: [] };
 }
 
-function markedRun(project: MarkedProject, edits: Edits, accepted: readonly string[] = []) {
+export function markedRun(project: MarkedProject, edits: Edits, accepted: readonly string[] = []) {
   const { files: old, routes, unloaded } = project;
   const files = edited(old, edits);
   const changes = {

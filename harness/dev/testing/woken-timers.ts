@@ -5,22 +5,14 @@ import { join } from "node:path";
 import { expect } from "vitest";
 import { LineHook } from "../../environment/lines/line-hook.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
+import { startHooked } from "./hooked-program.ts";
 
 /** Wakes each timed job three times, and returns the jobs' names. Each job must print one letter on a separate line. */
 export async function expectWokenThrice(directory: string, command: string, letters: string): Promise<string[]> {
   const log = join(directory, "log");
   await using reaper = new Reaper();
   using hook = await LineHook.add(reaper, directory, "senders");
-  await reaper.start({
-    file: "/bin/sh",
-    args: ["-c", command],
-    env: { PATH: process.env["PATH"] ?? "" },
-    directory,
-    log,
-    secrets: [],
-    stopSignal: "SIGTERM",
-    sender: { worker: "clock" },
-  });
+  await startHooked(reaper, directory, command, { worker: "clock" });
   await expect.poll(() => hook.timers.list(), { timeout: 20_000 }).toHaveLength(letters.length);
   const timers = await hook.timers.list();
   const names = timers.map(({ name }) => name);

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { ProjectCode } from "../../changes/project-code.ts";
 import { AddedCalls } from "../../changes/unrun/added-calls.ts";
+import { startHooked } from "../../dev/testing/hooked-program.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import type { NewCalls } from "../../model/target/selection.ts";
 import { Reaper } from "../process/reaper.ts";
@@ -72,16 +73,7 @@ test.each([
   using hook = await LineHook.add(reaper, directory, "senders");
   hook.watchCalls(calls);
   hook.addCoverage();
-  const { exited } = await reaper.start({
-    file: "/bin/sh",
-    args: ["-c", command],
-    env: { PATH: process.env["PATH"] ?? "" },
-    directory,
-    log: join(directory, "log"),
-    secrets: [],
-    stopSignal: "SIGTERM",
-    sender: { replica: 0 },
-  });
+  const { exited } = await startHooked(reaper, directory, command);
   await exited;
   const { ran, watched } = CallWatch.of(calls).runs;
   const marked = [...edited.entries()].filter(([, { chain }]) => /^(yes|not)/.test(chain.at(-1) ?? ""));

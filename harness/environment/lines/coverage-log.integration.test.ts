@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { startHooked } from "../../dev/testing/hooked-program.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { Reaper } from "../process/reaper.ts";
 import { LineHook } from "./line-hook.ts";
@@ -42,17 +43,7 @@ async function covered(command: string, compiler: readonly string[] = []) {
   await using reaper = new Reaper();
   using hook = await LineHook.add(reaper, directory, "senders");
   hook.addCoverage();
-  const env = { PATH: process.env["PATH"] ?? "" };
-  await reaper.start({
-    file: "/bin/sh",
-    args: ["-c", command],
-    env,
-    directory,
-    log: join(directory, "log"),
-    secrets: [],
-    stopSignal: "SIGTERM",
-    sender: { replica: 0 },
-  });
+  await startHooked(reaper, directory, command);
   for (const [step, kind] of (["start", "request", "job"] as const).entries()) {
     await hook.coverage?.enter(kind);
     writeFileSync(join(directory, String(step)), "");

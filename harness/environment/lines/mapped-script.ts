@@ -1,11 +1,12 @@
 /** Maps the functions of a script that Node.js runs back to their source files. */
 import { readFileSync } from "node:fs";
 import { createRequire, type SourceMap } from "node:module";
-import { fileURLToPath } from "node:url";
 import { LineStarts } from "../../core/line-starts.ts";
 import { orElse } from "../../core/or-else.ts";
 
-const { readMap }: import("./node/source-maps.cts").Exports = createRequire(import.meta.url)("./node/source-maps.cjs");
+const { fileOf, readMap }: import("./node/source-maps.cts").Exports = createRequire(import.meta.url)(
+  "./node/source-maps.cjs",
+);
 
 interface Position {
   readonly file: string;
@@ -72,11 +73,4 @@ function originalOf({ line, column }: Position, map: SourceMap): Position | unde
   )
     return undefined;
   return { file: fileOf(entry.originalSource), line: entry.originalLine + 1, column: entry.originalColumn };
-}
-
-/** A bundler has a scheme of its own, as in `webpack://shop/./src/app.ts`. */
-function fileOf(url: string): string {
-  return url.startsWith("file:")
-    ? fileURLToPath(url)
-    : decodeURI(new URL(url).pathname).replace(/^\/(\[project\]\/)?/, "");
 }

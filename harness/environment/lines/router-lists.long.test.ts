@@ -3,6 +3,7 @@ import { symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { PROJECT, runProcess } from "../../dev/testing/command.ts";
+import { startHooked } from "../../dev/testing/hooked-program.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { Reaper } from "../process/reaper.ts";
 import { LineHook } from "./line-hook.ts";
@@ -100,16 +101,8 @@ test.each(Object.entries(APPS))("the hook lists the writing routes of %s", async
   await symlink(join(CACHE, "node_modules"), join(directory, "node_modules"));
   await using reaper = new Reaper();
   using hook = await LineHook.add(reaper, directory, "senders");
-  const { exited } = await reaper.start({
-    file: name.endsWith(".py") ? join(CACHE, "bin/python") : process.execPath,
-    args: [name],
-    env: {},
-    directory,
-    log: join(directory, "log"),
-    secrets: [],
-    stopSignal: "SIGTERM",
-    sender: { replica: 0 },
-  });
+  const runtime = name.endsWith(".py") ? join(CACHE, "bin/python") : process.execPath;
+  const { exited } = await startHooked(reaper, directory, `"${runtime}" ${name}`);
   expect((await exited).code).toBe(0);
   const { routes, uncounted } = hook.routers.read();
   expect(routes.map(({ route, code }) => `${route} ${code?.line ?? ""}`.trim()).sort()).toEqual(expected);

@@ -10,6 +10,7 @@ export const routeListSchema = z.strictObject({
       route: z.string().describe("The method and the path"),
       isNew: z.boolean().describe("The snapshot lacks it, so it has a question"),
       isMarked: z.literal(true).optional().describe("It has the answer `untested`"),
+      isNewlyListed: z.literal(true).optional().describe("With `--since`: the changes add it to the snapshot"),
       code: z.strictObject({ file: z.string(), line: z.int() }).optional().describe("Its declaration or its handler"),
     }),
   ),

@@ -122,18 +122,26 @@ export interface NewCalls {
   writesAfter(recording: CoveredRecording, runs: CallRuns): NewWrites;
 }
 
+/** A route that no test sends, as the report's `routeList` describes it. */
+export interface UnreachedRoute extends Pick<ServiceRoute, "route" | "code"> {
+  readonly isMarked?: true | undefined;
+  readonly isNewlyListed?: true | undefined;
+}
+
 export interface NewWrites {
   readonly ids: readonly number[];
   /** Returns the blocks that have still not run, and the changed files that no hook could watch. */
   leftAfter(
     runs: CallRuns,
-    unreached: readonly ServiceRoute[],
+    unreached: readonly UnreachedRoute[],
   ): { readonly unrunWrites: UnrunWrite[]; readonly unwatched: string[] };
 }
 
 export interface Since extends Pick<Selection, "ref" | "base"> {
   readonly selectRoutes: SelectRoutes | undefined;
   readonly newCalls: NewCalls | undefined;
+  /** The routes that the changes add to the part `unreached` of a snapshot. */
+  readonly newlyListed: readonly string[];
 }
 
 /** Joins the selections of several journeys or shards. */

@@ -3,7 +3,7 @@ const fs: typeof import("node:fs") = require("node:fs");
 const { openInspector }: import("./inspector.cts").Exports = require("./inspector.cjs");
 const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
 const { inProject, pathOf }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
-const { readMap }: import("./source-maps.cts").Exports = require("./source-maps.cjs");
+const { fileOf, readMap }: import("./source-maps.cts").Exports = require("./source-maps.cjs");
 
 type Position = readonly [line: number, column: number];
 type Call = import("../../../model/target/selection.ts").WatchedCall & { readonly id: number };
@@ -87,10 +87,8 @@ function mappedCalls(
   return found;
 }
 
-/** A bundler has a scheme of its own, as in `webpack://shop/./src/app.ts`. */
 function isSource(url: string, file: string): boolean {
-  if (url.startsWith("file:")) return inProject(url) === file;
-  return `/${file}`.endsWith(decodeURI(new URL(url).pathname).replace(/^\/\[project\]/, ""));
+  return url.startsWith("file:") ? inProject(url) === file : `/${file}`.endsWith(`/${fileOf(url)}`);
 }
 
 function isBefore([line, column]: Position, other: Position): boolean {

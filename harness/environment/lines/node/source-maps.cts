@@ -1,7 +1,7 @@
 /** Reads the source map of a script. The hook and Idemproof both use this file. */
 const fs: typeof import("node:fs") = require("node:fs");
 const modules: typeof import("node:module") = require("node:module");
-const { pathToFileURL }: typeof import("node:url") = require("node:url");
+const { fileURLToPath, pathToFileURL }: typeof import("node:url") = require("node:url");
 
 type SourceMap = InstanceType<typeof modules.SourceMap>;
 
@@ -19,6 +19,15 @@ function readMap(path: string, code: string): SourceMap | undefined {
   return new modules.SourceMap({ ...map, sources });
 }
 
-const exported = { readMap };
+/**
+ * Converts a source of a map to a path. A `file:` URL gives an absolute path. A bundler's URL, such as
+ * `webpack://shop/./src/app.ts`, gives only the end of the path.
+ */
+function fileOf(url: string): string {
+  if (url.startsWith("file:")) return fileURLToPath(url);
+  return decodeURI(new URL(url).pathname).replace(/^\/(\[project\]\/)?/, "");
+}
+
+const exported = { fileOf, readMap };
 export type Exports = typeof exported;
 module.exports = exported;

@@ -121,7 +121,7 @@ export class RouteCensus {
   }
 
   #knowledge(sent: readonly Recorded[]): Knowledge {
-    const { file, otherRequests = [] } = this.#stage.target;
+    const { file, since, otherRequests = [] } = this.#stage.target;
     const files = this.#journeys.map(([, one]) => one);
     const answers = files.flatMap(({ routes = {} }) => Object.entries(routes));
     const answered = (word: string) => answers.flatMap(([route, one]) => (plainAnswerOf(one) === word ? route : []));
@@ -134,6 +134,7 @@ export class RouteCensus {
         .filter((one) => !isJobName(one))
         .map((one) => one.replace(/\S+/, (word) => word.toUpperCase())),
       saved: files.flatMap(({ unreached }) => unreached?.routes ?? []),
+      newlyListed: since?.newlyListed,
     };
   }
 }

@@ -79,3 +79,9 @@ test("the search of the source leaves out a separate UI, and says so", () => {
   expect(routes.map(({ route }) => route)).toEqual(["POST /pay", "POST /login", "POST /x"]);
   expect(uncounted).toEqual([expect.stringContaining("ui/")]);
 });
+
+test("only a route that the changes add to the snapshot is newly listed", () => {
+  const routes = list("router", "/gifts/:id", "/tips");
+  const known = { ...NOTHING, saved: ["POST /gifts/:gift", "POST /tips"], newlyListed: ["POST /gifts/:gift"] };
+  expect(unreachedIn(routes, routes, known).map((one) => one.isNewlyListed)).toEqual([true, undefined]);
+});

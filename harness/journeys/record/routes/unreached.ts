@@ -27,6 +27,8 @@ export interface Knowledge {
   readonly expected: readonly string[];
   /** The routes that the snapshot lists as unreached. */
   readonly saved: readonly string[];
+  /** With `--since`: the routes that the changes add to `saved`. */
+  readonly newlyListed?: readonly string[] | undefined;
 }
 
 /** These statuses may mean that the path is wrong. Such a request reaches a route only if the whole path matches. */
@@ -39,12 +41,14 @@ const NO_ROUTE = [404, 405];
 export function unreachedIn(listed: Listed, basis: Listed | undefined, known: Knowledge): RouteList["unreached"] {
   const added = basis ? addedTo(basis, known) : [];
   const marked = namedBy(known.marked, listed);
+  const newlyListed = new Set(known.newlyListed?.map(shapeOf));
   const isAdded = (route: string): boolean =>
     added.some((one) => (basis?.from === listed.from ? one === route : differInPrefix(one, route)));
   return withoutSent(listed, known.sent).map((one) => ({
     route: one.route,
     isNew: !marked.has(one) && isAdded(one.route),
     ...(marked.has(one) && { isMarked: true as const }),
+    ...(namesOf(one).some((name) => newlyListed.has(shapeOf(name))) && { isNewlyListed: true as const }),
     ...(one.code && { code: one.code }),
   }));
 }

@@ -1,4 +1,5 @@
 /** Applies `--since` to one journey, and writes its selection to the history. */
+import { isDeepStrictEqual } from "node:util";
 import type { Selection } from "../../../model/target/selection.ts";
 import { coveredRecording } from "../../record/covered-recording.ts";
 import { type JourneyRequest, withoutJobs } from "../../record/journey-requests.ts";
@@ -9,6 +10,7 @@ export class ChangedRoutes {
   readonly #journey: JourneyRun;
   readonly #unrun: UnrunWrites;
   #selection: Selection | undefined;
+  #recorded: object | undefined;
   #left: ReadonlySet<string> = new Set();
 
   constructor(journey: JourneyRun, unrun: UnrunWrites) {
@@ -59,15 +61,13 @@ export class ChangedRoutes {
     this.#record(listed.length === 0 ? [...obstacles, ...lost] : undefined);
   }
 
+  /** Writes the selection to the history, unless it is there already. */
   #record(withoutRoute?: readonly string[]): void {
-    const [{ name, tools }, selection] = [this.#journey, this.#selection];
-    if (selection)
-      tools.stage.journal.record({
-        type: "selected",
-        at: tools.stage.now(),
-        journey: name,
-        selection: { ...selection, ...this.#unrun.left },
-        ...(withoutRoute && { withoutRoute }),
-      });
+    if (this.#selection === undefined) return;
+    const { name, tools } = this.#journey;
+    const entry = { selection: { ...this.#selection, ...this.#unrun.left }, ...(withoutRoute && { withoutRoute }) };
+    if (isDeepStrictEqual(entry, this.#recorded)) return;
+    this.#recorded = entry;
+    tools.stage.journal.record({ type: "selected", at: tools.stage.now(), journey: name, ...entry });
   }
 }

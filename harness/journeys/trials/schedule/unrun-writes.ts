@@ -31,11 +31,8 @@ export class UnrunWrites implements Disposable {
   add(recording: CoveredRecording): void {
     const [watch, earlier] = [this.#watch, this.#recording];
     if (watch === undefined) return;
-    this.#recording = {
-      ...recording,
-      requests: [...(earlier?.requests ?? []), ...recording.requests],
-      isLog: (table) => recording.isLog(table) || (earlier?.isLog(table) ?? false),
-    };
+    // Keep the object of a single recording, because the selection has cached its analysis of that object.
+    this.#recording = earlier ? joined(earlier, recording) : recording;
     this.#journeysLeft -= 1;
     // Wait for the last journey, because it may run any block, or be the first to show that a call writes.
     if (this.#journeysLeft > 0) return;
@@ -58,4 +55,12 @@ export class UnrunWrites implements Disposable {
     if (ran.length > this.#saved) this.#stage.progressLog?.append([{ type: "calls", ran }]);
     this.#saved = ran.length;
   }
+}
+
+function joined(earlier: CoveredRecording, latest: CoveredRecording): CoveredRecording {
+  return {
+    ...latest,
+    requests: [...earlier.requests, ...latest.requests],
+    isLog: (table) => latest.isLog(table) || earlier.isLog(table),
+  };
 }

@@ -1,0 +1,85 @@
+/** Decides in which changed files to look for new writes, and which ones to report as not watched. */
+import { isMigration } from "../files/migrations.ts";
+import { isInstalledCopy, isOfOtherProject } from "../files/other-projects.ts";
+import type { Evidence } from "../reach/evidence.ts";
+import { isReadByTool, looksLikeTest, type RunFiles } from "../run-files.ts";
+import { isCode, isPython } from "../syntax/languages.ts";
+import type { Piece } from "../syntax/piece.ts";
+
+export interface WatchedFiles {
+  /** The changed files of the service, also those that it has not loaded. */
+  readonly files: ReadonlySet<string>;
+  /** The changed files that the service may run, but whose new writes are not checked. */
+  readonly unwatched: readonly string[];
+  /** The changed tests, seeds, and migrations. A call that moves from one of them into the service is new. */
+  readonly supportFiles: ReadonlySet<string>;
+}
+
+/** The hooks cannot watch these languages. */
+const OTHER_CODE = /\.(go|java|kt|scala|cs|fs|rb|php|rs|exs?|swift|clj)$/;
+/** Matches a file whose own name marks it as a test, a tool's settings, or a numbered migration, in any folder. */
+const SUPPORT_NAME = /([._-](test|spec|config)|Tests?|(^|\/)(test_\w+|conftest|tests|V?\d[\w.-]*))\.\w+$/;
+/** The names by which migration tools find the code of a migration. */
+const MIGRATION_ENTRY = /^(up|upgrade|Migration)$/;
+
+export function watchedFilesAmong(changed: readonly string[], evidence: Evidence, run: RunFiles): WatchedFiles {
+  const { code, runs, references, startScripts } = evidence;
+  const ofTest = code.withImports(run.testFiles, looksLikeTest);
+  // The test, and the scripts that run before the start, get no hook.
+  const hasNoHook = (file: string): boolean => startScripts.has(file) || ofTest.has(file);
+  const usersInService = (file: string): readonly Piece[] =>
+    references.usersOfFile(file).filter((one) => !startScripts.has(one.file));
+  const isUsed = (file: string): boolean => runs.loadedFiles.has(file) || usersInService(file).some(importsSupport);
+  const own = changed.filter(
+    (file) => code.changes.textOf(file) !== undefined && !isOfOtherProject(file, run.startText, evidence),
+  );
+  // A path such as `spec/` or `seeds/` proves nothing: such a file is code of the service if the service uses it.
+  const used = code.withImports(
+    own.filter((file) => looksLikeSupport(file) && isCode(file) && isUsed(file)),
+    looksLikeSupport,
+  );
+  const supportFiles = new Set(
+    changed.filter((file) => looksLikeSupport(file) && (!used.has(file) || isRunAsMigration(file, evidence))),
+  );
+  const isHidden = (file: string): boolean =>
+    OTHER_CODE.test(file) || (isCode(file) && isHiddenFromHooks(file, evidence, hasNoHook(file)));
+  const mayRunUnseen = (file: string): boolean =>
+    runs.loadedFiles.has(file) ||
+    (!SUPPORT_NAME.test(file) && (isHidden(file) || (isCode(file) && usersInService(file).length > 0)));
+  const unwatched = own.filter((file) => (supportFiles.has(file) ? mayRunUnseen(file) : isHidden(file)));
+  // An unloaded file counts if the service can import it, or if it imports the service, as a nightly script does.
+  const importsService = (file: string) => [...code.withImports([file])].some((one) => runs.loadedFiles.has(one));
+  const isOfService = (file: string): boolean =>
+    runs.loadedFiles.has(file) ||
+    used.has(file) ||
+    (!hasNoHook(file) && (references.usersOfFile(file).length > 0 || importsService(file)));
+  const files = own.filter((file) => isCode(file) && !supportFiles.has(file) && !unwatched.includes(file));
+  return { files: new Set(files.filter(isOfService)), unwatched, supportFiles };
+}
+
+function looksLikeSupport(file: string): boolean {
+  return isMigration(file) || isReadByTool(file) || looksLikeTest(file);
+}
+
+/** Whether an import spells out the path of a test or a seed. `import "stripe"` does not mean `tests/stripe.js`. */
+function importsSupport({ modules, file }: Piece): boolean {
+  const paths = modules.map((one) => (isPython(file) ? one.replaceAll(/(?<=\w)\./g, "/") : one));
+  return paths.some((path) => path.startsWith(".") || [path, `${path}.js`, `${path}/`].some(looksLikeSupport));
+}
+
+/** Whether a file is a real migration. A service may load one, but its `down` step never runs in a test. */
+function isRunAsMigration(file: string, { code, runs }: Evidence): boolean {
+  const pieces = code.piecesOf(file);
+  return (
+    pieces.some(({ names, defines }) => defines !== undefined && MIGRATION_ENTRY.test(names[0] ?? "")) &&
+    pieces.every((one) => one.kind !== "function" || runs.requestsOf(one).length === 0)
+  );
+}
+
+/** Whether the service may run the file, although no hook can see that. */
+function isHiddenFromHooks(file: string, evidence: Evidence, hasNoHook: boolean): boolean {
+  const { runs, coverage, code } = evidence;
+  if (runs.loadedFiles.has(file)) return !code.isUnderstood(file);
+  const isBlind = coverage?.silentProcesses.length !== 0 || runs.outputOf(file) !== undefined;
+  return !hasNoHook && (isBlind || isInstalledCopy(file, evidence));
+}

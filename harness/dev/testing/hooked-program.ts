@@ -1,0 +1,24 @@
+/** Starts a program as Idemproof starts a replica or a worker, so that a `LineHook` of the same reaper applies to it. */
+import { join } from "node:path";
+import type { Reaper } from "../../environment/process/reaper.ts";
+
+type Start = Parameters<Reaper["start"]>[0];
+
+/** Runs a shell command in `directory`. Its output goes to the file `log` there. */
+export function startHooked(
+  reaper: Reaper,
+  directory: string,
+  command: string,
+  sender: Start["sender"] = { replica: 0 },
+) {
+  return reaper.start({
+    file: "/bin/sh",
+    args: ["-c", command],
+    env: { PATH: process.env["PATH"] ?? "" },
+    directory,
+    log: join(directory, "log"),
+    secrets: [],
+    stopSignal: "SIGTERM",
+    sender,
+  });
+}
