@@ -18,11 +18,45 @@ export interface TimedStep {
   isHousekeeping?: true;
 }
 
+interface TimedPlay {
+  readonly timeline: readonly TimedStep[];
+  /** Whether polling has picked up a job. */
+  readonly isPolled: boolean;
+  /** The longest pause before a write that no proxy sees, such as one to a file. */
+  readonly unobservedMs: number;
+}
+
+const SHORT_PAUSE_MS = 200;
+
 /** Marks the moment at which polling picked up a job. Trials wait for polling separately, so the gap before it is not counted. */
 export const FOUND_JOB: TimedStep = { name: "", kind: "", afterMs: 0 };
 
 export function kindOf({ namesKeys, text, kind, reads, writes }: Statement): string {
   return namesKeys ? `${text.replace(/(sha)? .*/s, "")} ${writes.length}` : `${kind} ${writes} ${reads}`;
+}
+
+/**
+ * Finds the pause for which each trial of a route must wait. A pause that a rare poll has caused would slow them all
+ * down. So if only one of two plays has a long pause, `playAgain` makes a third play, and that decides.
+ */
+export async function usualPauseMs(
+  first: TimedPlay,
+  second: TimedPlay,
+  playAgain: (pauseMs: number) => Promise<TimedPlay | undefined>,
+): Promise<number> {
+  const both = [pauseMsOf(first, second), pauseMsOf(second, first)];
+  const [shortMs, longMs] = [Math.min(...both), Math.max(...both)];
+  if (longMs < SHORT_PAUSE_MS || shortMs > 0) return longMs;
+  const third = await playAgain(longMs);
+  return third && [first, second].every((other) => pauseMsOf(third, other) === 0) ? 0 : longMs;
+}
+
+function pauseMsOf({ timeline, isPolled, unobservedMs }: TimedPlay, other: TimedPlay): number {
+  const observedMs = longestPauseMs(timeline, other.timeline);
+  // `JobPace` already waits through short pauses inside a job, so count only the pauses before the job.
+  return isPolled && observedMs < SHORT_PAUSE_MS
+    ? longestPauseMs(beforeJob(timeline), other.timeline)
+    : Math.max(observedMs, unobservedMs);
 }
 
 /** The longest gap between `steps`. A step that is missing from `other`, an identical run, is incidental and ends no gap. */

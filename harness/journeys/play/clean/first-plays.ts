@@ -6,7 +6,7 @@
 import { until } from "../../../environment/until.ts";
 import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
-import { beforeJob, lastLateStepOf, longestPauseMs } from "../background/pauses.ts";
+import { beforeJob, lastLateStepOf, usualPauseMs } from "../background/pauses.ts";
 import { isSamePoint } from "../gate/point-names.ts";
 import { POLL_MS_MAX, QUIET_MS } from "../service/restorable-target.ts";
 import { type Reading, sharesOneProxy, unseenWritesIn } from "./blind-spots.ts";
@@ -17,7 +17,6 @@ import { changesInWords, likelyCause, refusalInWords } from "./play-difference.t
 
 /** The safety margin on top of the longest pause that was measured in the work after a response. */
 const MARGIN = { times: 1.3, ms: 50 };
-const SHORT_PAUSE_MS = 200;
 const LOOK_EVERY_MS = 15;
 
 type Changes = readonly StateChange[];
@@ -82,7 +81,7 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs, steps }: Reco
   if (!isWhole && !isPart) return differs("the recording", first, whole);
   if (!plays.isEqual(second.play.end.changes, changes)) return differs("another one", second, changes);
   target.noise.noteSteady(changes.filter(({ place }) => second.play.end.changes.some((one) => one.place === place)));
-  const pauseMs = await usualPauseMs(plays, first, second);
+  const pauseMs = await usualPauseMs(first, second, (longMs) => playAgain(plays, first, longMs));
   const lastLateStep = lastLateStepOf(first.timeline, second.timeline);
   if (lastLateStep !== undefined) target.origin.lastLateSteps.set(main.name, lastLateStep);
   const firstNames = new Set(first.timeline.map(({ name }) => name));
@@ -149,30 +148,15 @@ async function playUntil(
 
 type FirstPlay = Awaited<ReturnType<typeof playUntil>>;
 
-/**
- * Each trial waits for this pause, so one that a rare poll has caused would slow down the whole route.
- * If only one of two plays has a long pause, a third play waits for it, and decides.
- */
-async function usualPauseMs(plays: CleanPlays, first: FirstPlay, second: FirstPlay): Promise<number> {
-  const both = [pauseMsOf(first, second), pauseMsOf(second, first)];
-  const [shortMs, longMs] = [Math.min(...both), Math.max(...both)];
-  if (longMs < SHORT_PAUSE_MS || shortMs > 0) return longMs;
-  const third = await playUntil(plays, [plays.main.name], first.play.end.changes, 0, { quietMs: withMargin(longMs) });
-  const isWhole = third.play.open.length === 0 && isAlike(plays, third.play.end.changes, first.play.end.changes);
-  const hasNone = isWhole && [first, second].every((other) => pauseMsOf(third, other) === 0);
-  return hasNone ? 0 : longMs;
+/** Plays the request once more, and waits long enough for a pause of `pauseMs`. Undefined if the result differs. */
+async function playAgain(plays: CleanPlays, first: FirstPlay, pauseMs: number): Promise<FirstPlay | undefined> {
+  const { changes } = first.play.end;
+  const again = await playUntil(plays, [plays.main.name], changes, 0, { quietMs: withMargin(pauseMs) });
+  return again.play.open.length === 0 && isAlike(plays, again.play.end.changes, changes) ? again : undefined;
 }
 
 function withMargin(pauseMs: number): number {
   return MARGIN.times * pauseMs + MARGIN.ms;
-}
-
-function pauseMsOf({ timeline, isPolled, unobservedMs }: FirstPlay, other: FirstPlay): number {
-  const observedMs = longestPauseMs(timeline, other.timeline);
-  // `JobPace` already waits through short pauses inside a job, so count only the pauses before the job.
-  return isPolled && observedMs < SHORT_PAUSE_MS
-    ? longestPauseMs(beforeJob(timeline), other.timeline)
-    : Math.max(observedMs, unobservedMs);
 }
 
 /** Whether two runs wrote the same rows and cells. Values with digits may differ, because ids and times are not yet masked. */
