@@ -81,7 +81,7 @@ export async function findWriters(
     }
     const { writer, first } = await playWriter(tools, target, request, {}, open?.end);
     if (request.job) {
-      // A poll may have finished its work during a start that was only guessed to have a job.
+      // Drop a guessed startup job that writes nothing. On a busy machine, its recorded work may be a late poll's.
       if (first.result !== "writes-nothing" || !request.job.ofStart?.isGuess) writers.push(writer);
       continue;
     }

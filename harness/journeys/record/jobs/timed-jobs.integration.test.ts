@@ -43,6 +43,24 @@ test("a job that only a start runs is tested, in a state that the test leaves ou
   expect(routes).toMatchObject([{ route: "JOB at start", repeat: "changes-nothing" }]);
 });
 
+test("the work of a poll is not taken for a job of the start, although it happens during a start", async () => {
+  // The start only reads the orders. A view hides that the poll depends on the time, so the poll is no timed job.
+  const schedule = `await jobs.sql("select pg_advisory_xact_lock(1); do $$ begin if to_regclass('stale') is null then " +
+  "create view stale as select id from orders where status = 'new' and created_at < now() - interval '1 day'; end if; end $$");
+await jobs.sql("select count(*) from orders");
+const poll = async () => {
+  for (const { id } of await jobs.sql("select id from stale"))
+    await jobs.sql("update orders set status = 'void' where id = $1", [id]);
+};
+setInterval(() => poll().catch(() => {}), 300);`;
+  const flags = "--quick --json --no-minimise --only retry-after-answer";
+  const { stdout } = await idemproof(["run", "target.yaml", ...flags.split(" ")], {
+    directory: await temporaryFiles(timedJobsProject({ isFixed: true, paths: "/orders /gifts", schedule })),
+  });
+  expect(runSummaryOf(JSON.parse(stdout)).result).toBe("pass");
+  expect(stdout).not.toContain("JOB at start");
+});
+
 test("correct jobs pass beside a timer that stops the server, and a job without work is listed", async () => {
   const { violations, report } = await run(true);
   expect(violations).toEqual([]);

@@ -129,8 +129,10 @@ export class WorkSearch {
   ) {
     const from = { ...afterTime(state.after, this.#service.target.first, ms), waitingJobs: this.#waiting };
     let ran = await this.#run(from);
-    // Let frequent polls process the aged rows first, as they would have done in real time.
-    if (this.job !== POLLS && ran.changes.length > 0 && this.#service.target.polls.timedTables.length > 0)
+    // Let the service's polls finish their work first, so that it is not taken for the work of this job.
+    const { polls } = this.#service.target;
+    const mayPoll = polls.size > 0 || polls.timedTables.length > 0 || this.job.ofStart?.isGuess;
+    if (this.job !== POLLS && ran.changes.length > 0 && mayPoll)
       ran = await this.#run((await runJob(this.#service, POLLS, from)).settled);
     const run = {
       ...ran,
