@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { AGES_MS } from "../../../journeys/play/ending/ending.ts";
 import { tryFinishedJob } from "../../../journeys/trials/columns/retry/finished-job.ts";
 import { differencesBetween, type StateChange } from "../../../model/run/state-changes.ts";
 import { extentOf } from "../races/stand-in-route.ts";
@@ -23,12 +24,25 @@ test.for<[string, Changes, Changes, number]>([
   ["a count of runs gets no trial", [wallet("101")], [wallet("102")], 0],
   ["a reminder gets no trial", [mail("paid")], [mail("paid"), mail("reminder")], 0],
 ])("after the lease of a finished job, %s", async ([, once, later, trials]) => {
+  expect(await trialsAfter(once, later)).toHaveLength(trials);
+});
+
+test("the trial sends the request once, lets the lease expire, and must end like a single request", async () => {
+  expect(await trialsAfter([wallet("130")], [wallet("160")])).toEqual([`A >  agedMs=${AGES_MS.lease} expects=[A]`]);
+});
+
+test.for([{ triesJob: false }, { isClaimed: false }])("a doubled credit gets no such trial with %j", async (more) => {
+  expect(await trialsAfter([wallet("130")], [wallet("160")], more)).toEqual([]);
+});
+
+/** Lists the trials of a job that has made the changes `once` at first, and `later` after its lease has expired. */
+async function trialsAfter(once: Changes, later: Changes, { triesJob = true, isClaimed = true } = {}) {
   const of = (_sent: unknown, _start: unknown, { agedMs = 0 } = {}) => ({
-    points: [{ claimed: ["jobs"] }],
+    points: [{ claimed: isClaimed ? ["jobs"] : undefined }],
     trial: { end: { changes: agedMs > 0 ? later : once } },
   });
   const isEqual = (one: Changes, other: Changes) => differences(one, other).length === 0;
   const { route, played } = standInRoute({ plays: { of, differences, isEqual } });
-  await tryFinishedJob(route, extentOf(true), [route]);
-  expect(played).toHaveLength(trials);
-});
+  await tryFinishedJob(route, { ...extentOf(true), triesJob }, [route]);
+  return played;
+}

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { exactRequest } from "../../../actions/request/exact-request.ts";
 import type { JourneyRequest } from "../../../journeys/record/journey-requests.ts";
 import { tryBesideJob, tryBetweenCommits, tryRace } from "../../../journeys/trials/columns/races/race.ts";
 import { UnsteadyRival } from "../../../journeys/trials/experiments/rivals/probe.ts";
@@ -159,4 +160,17 @@ test("a job that only a patient baseline sees is paused at its start, after its 
     ...(!how?.isPatient && { points: [] }),
   });
   expect(await raced(route, {}, tryBesideJob)).toEqual("A at select x, A at select y, A at select z");
+});
+
+test("a refused rival is no duplicate if only an unknown header names another user", async () => {
+  const route = twoOf(move("a", "new", "x"));
+  const rival = route.run.plays.requestOf("B");
+  const request = exactRequest(
+    "POST",
+    rival.request.path,
+    [...Object.entries(rival.request.headers), ["x-who", "bob"]],
+    Buffer.from("{}"),
+  );
+  Object.assign(rival, { request });
+  expect(await raced(route)).toContain("A at update a");
 });

@@ -2,6 +2,7 @@ import timers from "node:timers/promises";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { PHASES } from "../../../journeys/trials/columns/list.ts";
+import { TURN_MS } from "../../../journeys/trials/schedule/agenda.ts";
 import {
   falseTicks,
   keptRefused,
@@ -16,6 +17,7 @@ import {
   unplayed,
   wronglyLeftOut,
 } from "./mistakes.ts";
+import { withOneRoute } from "./one-route.ts";
 import { simulate } from "./simulate.ts";
 import { momentMs, type World, worlds } from "./world.ts";
 
@@ -67,6 +69,15 @@ test("a slow opening of duplicates ends before the errors of any route begin", a
   const titles = log.map(({ trial }) => trial?.phase.title);
   expect(titles.lastIndexOf("held duplicates")).toBeLessThan(titles.indexOf("errors"));
 });
+
+test("each turn of a phase is longer than the one before, because it repeats the phase's probes", () =>
+  withOneRoute({ deadlocks: 100, declines: 100 }, async ({ play, time }) => {
+    for (const length of [1, 2, 3]) {
+      const fromMs = time.nowMs;
+      await play("deadlocks");
+      expect(Math.floor((time.nowMs - fromMs) / TURN_MS)).toBe(length);
+    }
+  }));
 
 test("the trials that an expired token has spoiled run again", () => assertNone(OF_ANY_RUN, worlds({ tokensMs }), 50));
 

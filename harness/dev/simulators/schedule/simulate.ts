@@ -24,7 +24,8 @@ export interface Simulation extends Stage {
   readonly runs: RouteRun[];
 }
 
-export async function simulate(world: World): Promise<Simulation> {
+/** `play` replaces the usual course of a run, so that a test can set up one situation by hand. */
+export async function simulate(world: World, play = playJourney): Promise<Simulation> {
   const simulation: Simulation = {
     world,
     trials: new Map(trialsOf(world).map((one) => [one.id, one])),
@@ -38,7 +39,7 @@ export async function simulate(world: World): Promise<Simulation> {
   const originals = PHASES.map((phase) => ({ ...phase }));
   try {
     for (const phase of PHASES) Object.assign(phase, workOf(phase, simulation));
-    const hasEnded = await simulation.time.run(() => playJourney(simulation), world.budgetMs ?? HANGS_AFTER_MS);
+    const hasEnded = await simulation.time.run(() => play(simulation), world.budgetMs ?? HANGS_AFTER_MS);
     if (!hasEnded && world.budgetMs === undefined) throw new Error("the run hangs");
     return simulation;
   } finally {
@@ -90,7 +91,7 @@ async function playJourney(simulation: Simulation): Promise<void> {
 }
 
 /** Simulates the first environment. The first recording's token expires after `tokenMs`, and later tokens never do. */
-function journeyOf(simulation: Simulation, tokenMs: number): JourneyRun {
+export function journeyOf(simulation: Simulation, tokenMs: number): JourneyRun {
   const [{ agenda }, target] = [simulation, environmentOf(0)];
   const routes = new Map(recordedIn(simulation, target, tokenMs).map((one) => [one.run.name, one]));
   agenda.first = target;
@@ -109,7 +110,7 @@ function journeyOf(simulation: Simulation, tokenMs: number): JourneyRun {
   });
 }
 
-function recordedIn(simulation: Simulation, target: Environment, tokenMs: number): readonly JourneyRoute[] {
+export function recordedIn(simulation: Simulation, target: Environment, tokenMs: number): readonly JourneyRoute[] {
   const { world, time, agenda, runs } = simulation;
   const { kills } = target;
   const works = (): boolean => time.nowMs <= tokenMs && !(world.restartEndsSessions && target.kills > kills);

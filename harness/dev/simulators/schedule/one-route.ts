@@ -1,0 +1,60 @@
+/** Simulates one route in two environments, for tests that drive the scheduler by hand. */
+
+import { PHASES } from "../../../journeys/trials/columns/list.ts";
+import type { ListedPhase } from "../../../journeys/trials/columns/listed-phase.ts";
+import type { JourneyRoute } from "../../../journeys/trials/journey-route.ts";
+import { deriveList } from "../../../journeys/trials/schedule/derive-list.ts";
+import { PhasePlayer } from "../../../journeys/trials/schedule/phase-player.ts";
+import { journeyOf, recordedIn, type Simulation, simulate } from "./simulate.ts";
+import { environmentOf } from "./stand-ins.ts";
+import type { World } from "./world.ts";
+
+export type OneRoute = Awaited<ReturnType<typeof setUp>>;
+
+export function phaseNamed(title: string): ListedPhase {
+  const phase = PHASES.find((one) => one.title === title);
+  if (phase === undefined) throw new Error(`no phase is called ${title}`);
+  return phase;
+}
+
+/** `counts` gives the number of trials in each open phase. All other phases are done, and all trials are right. */
+export async function withOneRoute(
+  counts: Readonly<Record<string, number>>,
+  work: (scene: OneRoute) => Promise<void>,
+  more: Partial<World> = {},
+): Promise<void> {
+  const trials = Object.fromEntries(
+    Object.entries(counts).map(([title, count]) => [title, Array(count).fill("right")]),
+  );
+  const world: World = {
+    routes: [{ isMinor: false, trials }],
+    tokensMs: [Infinity],
+    restartEndsSessions: false,
+    restartMs: 0,
+    isQuick: false,
+    choice: undefined,
+    budgetMs: undefined,
+    seed: 1,
+    ...more,
+  };
+  await simulate(world, async (simulation) => work(await setUp(simulation, Object.keys(counts))));
+}
+
+async function setUp(simulation: Simulation, open: readonly string[]) {
+  const { agenda, world } = simulation;
+  const first = journeyOf(simulation, world.tokensMs[0] ?? Infinity);
+  const environment = environmentOf(1);
+  const route = [...first.routes.values()][0] as JourneyRoute;
+  const copy = recordedIn(simulation, environment, Infinity)[0] as JourneyRoute;
+  agenda.isSurveyed = true;
+  await deriveList(first, route, false);
+  const list = agenda.listOf(route.run.name);
+  const finishOthers = (): void => {
+    for (const { title } of PHASES) if (!open.includes(title)) list.done.add(title);
+  };
+  finishOthers();
+  /** Plays one turn of a phase, in the first environment unless `on` is the route's copy. */
+  const play = (title: string, on = route) =>
+    new PhasePlayer(first, [on], false).play({ phase: phaseNamed(title), route: on });
+  return { ...simulation, first, environment, route, copy, list, finishOthers, play };
+}
