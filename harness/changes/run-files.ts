@@ -1,4 +1,4 @@
-/** Finds the files of a repository that a target file refers to: its tests, its scripts, and its answers. */
+/** Finds the files that a target file refers to: its tests, its scripts, and its snapshots. */
 import { posix } from "node:path";
 import { orElse } from "../core/or-else.ts";
 import type { ProjectCode } from "./project-code.ts";
@@ -14,7 +14,7 @@ export interface RunSetup {
   readonly tests: readonly string[];
   /** The paths of the target file, its snapshots, and its known-failures file. */
   readonly answers: readonly string[];
-  /** The folders of reports. */
+  /** The folders into which runs write their reports. */
   readonly outputs: readonly string[];
   /** The names of the code blocks that may stay untested, from `untestedCode` in the target file. */
   readonly accepted: readonly string[];

@@ -4,7 +4,8 @@
  * 1. git-changes.ts lists the changed files, and files/inert-files.ts drops documents and comments.
  * 2. The run records the whole test. Hooks in the service report which functions each request runs.
  * 3. This file gives each changed file to the rule for its kind, in files/.
- * 4. For code, syntax/ finds the smallest pieces that differ, and reach/ follows each to the requests that depend on it.
+ * 4. For code, syntax/ finds the smallest pieces that differ, and reach/ follows each to the requests that depend on
+ *    it.
  */
 
 import { onceFor } from "../core/once-for.ts";

@@ -1,4 +1,6 @@
-/** The file from which `--resume` continues: lines of JSON. A resumed run only appends, so a kill loses no earlier line. */
+/**
+ * The file from which `--resume` continues: lines of JSON. A resumed run only appends, so a kill loses no earlier line.
+ */
 
 import { appendFileSync, existsSync, statSync, truncateSync } from "node:fs";
 import { messageOf } from "../core/fail.ts";

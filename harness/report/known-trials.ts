@@ -33,8 +33,8 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
   const unknown = wrong.filter(
     (one) => !covering.some((entry) => (isHeld ? entry.wrong?.includes(one) : covers(entry, one))),
   );
-  // Harm is measured against the nearest clean sequence, which can depend on the route that plays the race. An order
-  // that is paid in two ways has an extra debit for one route, and an extra charge for the other.
+  // Allow other harm if the race was saved under the other route, because harm depends on which route plays it. An
+  // order that is paid in two ways shows an extra debit for one route, and an extra charge for the other.
   const isOfPartner = own.length > 0 && !own.some((entry) => ofRoute.includes(entry));
   const hasAllKnownHarm = own.every((entry) => entry.wrong?.every((one) => wrong.includes(one)));
   return isOfPartner && !hasAllKnownHarm
@@ -116,8 +116,8 @@ export function triedIn(report: Report, failures: readonly KnownFailure[]): NonN
 }
 
 /**
- * The names of the route's trials whose results replace those of an earlier run. A race that the other route has played
- * counts only if it passed, because each route builds its own rival, and may see another part of the harm.
+ * Lists the route's trials whose results replace those of an earlier run. A race that the other route has played counts
+ * only if it passed, because each route builds its own rival, and may see different harm.
  */
 export function retestedIn(report: Report, route: string | undefined): readonly string[] {
   const played = playedIn(report);

@@ -67,7 +67,7 @@ export class Search {
     return this.#rate(this.#failing() ?? []);
   }
 
-  /** Repeats only the failure's own requests. Returns undefined unless each trial passes. */
+  /** Repeats only the requests of a failure, without other traffic. Returns undefined unless every trial passes. */
   async passesAlone(): Promise<Found | undefined> {
     const [own] = this.#first.slices;
     if (own === undefined) return undefined;

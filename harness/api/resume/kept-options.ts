@@ -1,4 +1,4 @@
-/** The options that decide which trials a run has. `--resume` takes those that the user omits from the last run. */
+/** The options that decide which trials a run has. If the user omits one, `--resume` takes it from the last run. */
 
 import { resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";

@@ -46,7 +46,8 @@ export function projectFilesOf(target: Target, { salt, ownPaths, onText }: Readi
     if (isRead) bytesLeft -= facts.size;
     const bytes = isRead ? orElse(() => readFileSync(path), undefined) : undefined;
     if (bytes && !isPackage && !bytes.includes(0)) onText(bytes.toString("latin1"));
-    // The folder of a Python package has its version in its name. npm lists the versions in a file.
+    // Installed packages need not be read: a Python package's folder is named after its version, and npm lists all
+    // versions.
     const content = bytes ?? (facts.isFile() ? `${facts.size} ${facts.mtimeMs}` : "");
     const digest = createHash("sha256").update(salt).update(content).digest("base64url").slice(0, 12);
     found[isPackage ? "packages" : "files"].set(relative(base, path), digest);

@@ -30,7 +30,7 @@ export function bindingsOf(
     const inFiles = (path: Path) =>
       files.flatMap((file) => bindingsOf(path, evidence.code.treeOf(file), evidence, [...via, piece]));
     if (piece.names.includes("*")) return inFiles([name, ...rest]);
-    // In CommonJS, the whole module and its default export are one value.
+    // Try both paths, because in CommonJS, the whole module and its default export are the same value.
     const ways = imported === "*" || imported === "default" ? [rest, ["default", ...rest]] : [[imported, ...rest]];
     const found = ways.flatMap(inFiles);
     return found.length > 0 ? found : { piece, name, rest };

@@ -81,7 +81,7 @@ function mayRoute(caller: Piece, routes: readonly string[]): boolean {
   );
 }
 
-/** Whether the recording shows that this call reaches another function with the same name. */
+/** Whether the recording shows that this call runs a different function that only has the same name. */
 export function callsNamesake(call: Piece, member: Piece, { runs }: Evidence): boolean {
   const caller = scopeOf(call);
   const ofCaller = runs.requestsOf(caller);

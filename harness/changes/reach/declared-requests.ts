@@ -1,4 +1,4 @@
-/** Finds the recorded requests of the routes that a piece declares. */
+/** Finds the recorded requests to the routes that a piece of code declares. */
 import type { CoveredRequest } from "../../model/target/selection.ts";
 import { type DeclaredRoutes, endsPath, hasWord } from "../syntax/declared-routes.ts";
 import { functionsIn, isRemoved, type Piece, piecesRunWith } from "../syntax/piece.ts";

@@ -1,4 +1,4 @@
-/** Follows a changed import, definition, or member to the code that uses its name. */
+/** Finds the code that uses a changed import, definition, or class member, and continues the search there. */
 
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
 import { isPython } from "../syntax/languages.ts";
@@ -88,7 +88,7 @@ function followMethod(method: Piece, owner: Piece, step: Trail["step"], search: 
   const member = isClass(owner) ? undefined : name;
   if (isHook && mayHandleErrors(method)) search.follow(owner, { step: "user", member });
   if (!isHook || step === "further" || isOnlyAdded(method, owner, search)) return;
-  // NestJS starts the timers and the listeners of a decorated class.
+  // A decorated method of a decorated class may affect all routes, because NestJS starts it as a timer or a listener.
   if (isRegistered(method) && owner.decorators.length > 0 && !isInModel(owner, search))
     search.addAll(method, UNKNOWN_USE);
   if (step === "edit" || owner.defines !== "class") search.follow(owner, { step, member });

@@ -167,7 +167,7 @@ function usersOfModule(imported: Piece, alias: string, name: string): readonly P
 
 function readsMember(piece: Piece, name: string): boolean {
   const chains = piece.uses.filter((chain) => chain.includes(name, 1));
-  // `router.delete(…)` declares a route, and calls no method of the project.
+  // Ignore a call such as `router.delete(…)`: it declares a route, and does not call a method of the project.
   return chains.some(
     (chain) => !(methodsAmong([name]).length > 0 && declaredRoutesOf(piece) && isCalled(piece, chain)),
   );

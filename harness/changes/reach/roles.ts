@@ -10,7 +10,7 @@ const PLAIN_DECORATOR =
 const LOGGER = /^(console|print|log|logger|logging)$/;
 
 export function mayHandleErrors({ names, decorators, calls, children }: Piece): boolean {
-  // Express knows an error handler by its four parameters.
+  // A function with four parameters may be an error handler, because that is how Express recognises one.
   if (children.some((one) => one.kind === "function" && one.names.length === 4 && /^_?e/.test(one.names[0] ?? "")))
     return true;
   return [...names, ...decorators, ...calls.map((chain) => chain.at(-1) ?? "")].some((word) => ERROR_WORD.test(word));

@@ -59,9 +59,7 @@ export function readersAfterCalls(calls: readonly Piece[], evidence: Evidence): 
     );
 }
 
-/**
- * Whether several routes add or remove entries of a collection through this function. That is data, not configuration.
- */
+/** Whether the write only adds or removes ordinary data in a collection, as several routes do through this function. */
 function isRoutine({ path }: Write, called: Piece, { runs }: Evidence): boolean {
   const isGiven = called.names.some((name) => name === path[0] && !SELF.test(name));
   return path.at(-1) === ANY && !isGiven && new Set(runs.requestsOf(called).map(({ route }) => route)).size > 1;

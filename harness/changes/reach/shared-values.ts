@@ -28,7 +28,7 @@ const OF_REQUEST = /^(g|request|session|current_user)$/;
 
 export class SharedValues {
   readonly readers = new Set<Piece>();
-  /** The value belongs to a library or to the runtime, so its readers are unknown. */
+  /** True if the value belongs to a library or to the runtime, so that its readers are unknown. */
   isGlobal = false;
   readonly #evidence: Evidence;
   readonly #needsCollection: boolean;

@@ -1,4 +1,4 @@
-/** Follows a function that a constant holds, as in `HOOKS = { failed: audit }`, to the code that uses this constant. */
+/** Finds the code that may call a function through a constant, such as `audit` in `HOOKS = { failed: audit }`. */
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
 import { isClass, type Piece, piecesAround, scopeOf } from "../syntax/piece.ts";
 import { isOnErrorPath } from "./callers.ts";

@@ -4,7 +4,7 @@
 import type { Search } from "./search.ts";
 import { mayName, requestsUsing, tablesInCallsOf, tablesInQueries } from "./tables.ts";
 
-/** Follows changed tables to the requests that used them, and to the code that names them. */
+/** Selects the requests that used the changed tables, and continues the search at the code that names those tables. */
 export function followTables(tables: readonly string[], search: Search): void {
   const { code, runs } = search.evidence;
   search.add(requestsUsing(tables, search.evidence));

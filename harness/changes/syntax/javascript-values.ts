@@ -1,4 +1,4 @@
-/** Notes which values a piece of JavaScript holds, passes on, and changes in place. */
+/** Records which values a piece of JavaScript code stores, passes to functions, and changes in place. */
 import { type BabelNode, chainOf, namesIn, nodeAt, nodesAt, wordOf } from "./babel-node.ts";
 import type { Piece } from "./piece.ts";
 import { ANY, noteCall, type Path, RESULT } from "./values.ts";

@@ -1,4 +1,4 @@
-/** Splits JavaScript and TypeScript into pieces. */
+/** Parses JavaScript and TypeScript into a tree of pieces, such as functions and statements. */
 import { type ParserPlugin, parse } from "@babel/parser";
 import {
   type BabelNode,
@@ -32,7 +32,7 @@ export function javascriptPieces(file: string, text: string): Piece {
     const options = { sourceType: "unambiguous", errorRecovery: true, attachComment: false, plugins } as const;
     addBody(parse(text, options).program as unknown as BabelNode, root);
   } catch (error) {
-    // Generated code can be nested too deeply for the stack.
+    // Also expect a `RangeError`, because deeply nested generated code can overflow the parser's stack.
     if (!(error instanceof SyntaxError || error instanceof RangeError)) throw error;
     root.hasErrors = true;
   }
@@ -104,7 +104,7 @@ function readValue(value: BabelNode, piece: Piece): void {
   read(value, piece);
 }
 
-/** Adds a node to the code of a piece. Functions and lists become its children. */
+/** Adds a syntax node to a piece's code. Nested functions and lists become child pieces. */
 function read(node: BabelNode, piece: Piece): void {
   for (const one of nodesAt(node, "decorators")) readDecorator(one, piece);
   if (FUNCTION.test(node.type)) addFunction(node, piece);

@@ -24,7 +24,7 @@ export type PieceKind =
 export type Chain = readonly string[];
 
 export interface Span {
-  /** Offsets in the text of the file. */
+  /** The start and end offsets in the text of the file. */
   readonly from: number;
   readonly to: number;
   readonly line: number;

@@ -1,4 +1,4 @@
-/** Notes which values a piece of Python holds, passes on, and changes in place. */
+/** Records which values a piece of Python code stores, passes to functions, and changes in place. */
 import { type Piece, piecesRunWith, scopeOf } from "./piece.ts";
 import type { PythonNode } from "./python-tree.ts";
 import { ANY, noteCall, type Path, RESULT } from "./values.ts";

@@ -1,4 +1,4 @@
-/** Splits Python into pieces. */
+/** Parses Python into a tree of pieces, such as functions and statements. */
 import { notePythonBranches } from "./call-sites.ts";
 import { addImport } from "./imports.ts";
 import { addPiece, type Chain, filePiece, isClass, type Piece } from "./piece.ts";
@@ -66,7 +66,7 @@ function addImports({ children, span }: PythonNode, parent: Piece): void {
   }
 }
 
-/** Adds a node to the code of a piece. Functions and lists become its children. */
+/** Adds a syntax node to a piece's code. Nested functions and lists become child pieces. */
 function read(node: PythonNode, piece: Piece): void {
   const { name, children, span } = node;
   noteValues(node, piece);

@@ -1,4 +1,6 @@
-/** Prepares the watch of the calls in the changed files, and later asks which of them are writes that never ran. */
+/**
+ * Lists the calls in the changed files for the hooks to watch, and later finds the writes among them that never ran.
+ */
 import type { CoveredRecording, NewCalls } from "../../model/target/selection.ts";
 import type { ProjectCode } from "../project-code.ts";
 import type { Evidence } from "../reach/evidence.ts";

@@ -1,4 +1,4 @@
-/** Reads the SQL in the source of a call. A sentence such as "delete from the list first" is no SQL. */
+/** Finds SQL statements in the source of a call. It ignores prose such as "delete from the list first". */
 
 const NAME = String.raw`(?:only\s+)?(?:[\w"\x60]+\.)?\\?["\x60]?([\w$]+|\$?\{[^}]*\})\\?["\x60]?`;
 const WRITE = new RegExp(

@@ -1,4 +1,4 @@
-/** Follows a block up through its callers, to the requests and the routes that lead to it. */
+/** Finds the requests and the routes that lead to a block of code, by following its callers. */
 import { LineStarts } from "../../core/line-starts.ts";
 import type { ServiceRoute } from "../../model/target/service-routes.ts";
 import { callersOf } from "../reach/callers.ts";

@@ -1,4 +1,6 @@
-/** On GitHub, each cause of a failure and each new route without a test becomes an annotation, which pull requests show. */
+/**
+ * On GitHub, each cause of a failure and each new route without a test becomes an annotation, which pull requests show.
+ */
 
 import { failingCauses } from "../../api/failures/failing-causes.ts";
 import { type SourceLine, sourceText } from "../../core/source-line.ts";

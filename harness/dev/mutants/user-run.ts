@@ -55,7 +55,7 @@ export async function runAsUser(mutant: Mutant, options: RunOptions): Promise<Ju
   return blamed === undefined ? ofAll : run("--route", blamed);
 }
 
-/** Writes the target file with the answers of the service. Returns a judgement only if `init` fails. */
+/** Runs `init`, and adds the service's answers to the target file. Returns a judgement only if `init` fails. */
 export async function initTarget(mutant: Mutant, options: RunOptions): Promise<Judgement | undefined> {
   const directory = folderOf(mutant, options.root);
   const { code, output } = await idemproofIn(directory, options, initArguments(mutant));

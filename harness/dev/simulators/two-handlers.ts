@@ -1,6 +1,6 @@
 /**
- * Simulates two handlers on a store with one row in each table. Transactions read committed rows, and keep their locks until
- * they commit. A write adds an entry that depends on each earlier `check`, so a stale check shows in the data.
+ * Simulates two handlers on a store with one row in each table. Transactions read committed rows, and keep their locks
+ * until they commit. A write adds an entry that depends on each earlier `check`, so a stale check shows in the data.
  */
 
 export interface Statement {

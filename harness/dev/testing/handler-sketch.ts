@@ -12,7 +12,10 @@ const KINDS: Readonly<Record<string, HandlerPoint["kind"]>> = {
   call: "call",
 };
 
-/** The text has verbs with their tables, such as `select a, update a, commit a, job, call mail`. `job` begins the background work. */
+/**
+ * The text has verbs with their tables, such as `select a, update a, commit a, job, call mail`. `job` begins the
+ * background work.
+ */
 export function sketchedHandler(text: string, member = "A"): Handler {
   const points: ObservedStep[] = [];
   const names = text.split(", ");

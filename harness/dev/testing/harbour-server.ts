@@ -57,7 +57,7 @@ const routes: Routes = {
     id: (await query("insert into crates (kilos) values ($1) returning id", body["kilos"]))?.[0],
   }),
   "POST /crates/:id/seal": ({ id }) => query("update crates set state = 'sealed' where id = $1 and state = 'open'", id),
-  // Two sealed crates may together overload the ship.
+  // Two sealed crates that each fit may together overload the ship.
   "POST /crates/:id/load": ({ id }) =>
     transaction(async (sql) => {
       if (!isBroken) await sql("select pg_advisory_xact_lock(3)");

@@ -1,4 +1,4 @@
-/** Starts a program as Idemproof starts a replica or a worker, so that a `LineHook` of the same reaper applies to it. */
+/** Starts a program like a replica or a worker, for tests of the line hook. */
 import { join } from "node:path";
 import type { Reaper } from "../../environment/process/reaper.ts";
 

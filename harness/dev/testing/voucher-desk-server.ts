@@ -1,4 +1,6 @@
-/** A test service whose repeats run again, and whose used keys get a 200. With `BROKEN`, that 200 is a plain replay. */
+/**
+ * A test service in which a repeat runs again, and a used key gets a 200. With `BROKEN`, that 200 is a plain replay.
+ */
 import { query, refusal, serve, transaction } from "./studio-kit.ts";
 
 await query(`select pg_advisory_xact_lock(1);

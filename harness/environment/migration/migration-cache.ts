@@ -39,7 +39,7 @@ import {
  */
 const SLOW_MS = 2_000;
 
-/** Matches a setting that requests need and a schema rarely does: a secret, a rate limit, a mock, or a port. */
+/** Matches settings that affect requests, but rarely the schema: a secret, a rate limit, a mock, or a port. */
 const OF_REQUESTS = /^\w*(SECRET|KEY|TOKEN|RATE_?LIMIT\w*)=|=.*\$\{(dependency|port|sharedPort)\b/;
 
 /** The name of a mock does not count, because the migration sees only an address that differs in each run. */

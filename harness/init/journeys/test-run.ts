@@ -41,7 +41,6 @@ export class FailedTest extends Failure {
   readonly requests: readonly Recorded[];
   readonly problem: string;
   readonly output: string;
-  /** The errors that the service logged during the test. */
   readonly logged: readonly string[];
   /** The message says what to write into the response of a mock. */
   readonly hasAdvice: boolean;

@@ -54,8 +54,8 @@ export function askedVariables(log: string, known: readonly string[], { files, s
 }
 
 /**
- * The variables that the errors of a running service ask for. An error code such as `TITLE_REQUIRED` looks like a name,
- * so the project must read the variable, or the error must call it one.
+ * Lists the environment variables that a running service's errors ask for. To exclude error codes such as
+ * `TITLE_REQUIRED`, a name counts only if the project reads it, or if the error calls it a variable.
  */
 export function loggedVariables(errors: readonly string[], known: readonly string[], project: Project) {
   const reads = readVariables(project.files).map(({ name }) => name);

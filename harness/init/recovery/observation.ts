@@ -112,7 +112,8 @@ async function withChanges<Result>(
       ...variableLeads(failure, given, service),
       ...lastLeads(failure, given, service),
     ];
-    // One error may need two changes, such as a secret and then a longer one.
+    // Give up only if the same failure suggests nothing new. It may need two changes, such as a secret and then a
+    // longer one.
     const isStuck = open && isSameFailure(failure, open.failure) && leads.every(({ subject }) => subjects.has(subject));
     for (const { subject } of leads) subjects.add(subject);
     const isSolved =

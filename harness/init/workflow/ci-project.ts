@@ -41,7 +41,6 @@ export class CiProject {
     return valueIn(this.target, ["start", "compose"]) !== undefined;
   }
 
-  /** The names of the journeys in the target file. */
   get journeys(): readonly string[] {
     return Object.keys(valueIn(this.target, ["journeys"]) ?? {});
   }

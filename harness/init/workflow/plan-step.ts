@@ -1,6 +1,6 @@
 /**
- * The step that decides how many shards a night needs. It counts the routes in the snapshots at that time, because
- * `init --run` fills them after it writes the workflow, and a service grows.
+ * Builds the workflow step that decides how many shards the nightly run needs. It counts the snapshots' routes when it
+ * runs, because `init --run` fills the snapshots after writing the workflow, and because services grow.
  */
 import { dirname, join } from "node:path";
 import { shellWord } from "../../core/shell-word.ts";
@@ -9,7 +9,7 @@ import { valueIn } from "../../target-file/file-value.ts";
 import type { CiProject } from "./ci-project.ts";
 import { type Step, verbatim } from "./step.ts";
 
-/** A quick run of ten routes takes up to an hour in a large product. A full run gets five times as long. */
+/** How many routes one shard gets. In a large product, a quick run of ten routes takes up to an hour. */
 const ROUTES_PER_SHARD = 10;
 
 /** Builds the step whose output `shards` is a list such as `[1,2,3]`. Without snapshots, there is one shard. */

@@ -1,6 +1,6 @@
 /**
- * The steps that prepare a runner. They do not install pipx, Yarn, Docker, or database clients, because GitHub's runners
- * already have them.
+ * The steps that prepare a runner. They do not install pipx, Yarn, Docker, or database clients, because GitHub's
+ * runners already have them.
  */
 
 import { shellWord } from "../../core/shell-word.ts";

@@ -25,7 +25,7 @@ export interface LeaseFacts {
   readonly unchanged: readonly string[];
 }
 
-/** Plans a takeover at each step at which a lease can expire. */
+/** Plans a trial for each step at which a lease can expire, so that another process takes over the work. */
 export function leaseTrials(handler: Handler, facts: LeaseFacts): readonly PlannedTrial[] {
   const [{ member, points }, { isLate, pauseMs, isOnce, unchanged }] = [handler, facts];
   const [held, likely] = [heldPoints(handler, isLate), leasePoints(handler, isLate)];

@@ -150,7 +150,7 @@ export function followsOpenWrite(step: ObservedStep, all: readonly ObservedStep[
   return last?.at.kind === "write";
 }
 
-/** Whether the other request can change this step, or has to wait for it. A plain read sees a write only at its commit. */
+/** Whether this step conflicts with the other request, which can change its result or must wait for its lock. */
 export function conflicts(step: ObservedStep, other: Handler): boolean {
   return other.points.some((one) => (one.at.kind === "write" || (step.isLocking && one.isLocking)) && meet(step, one));
 }

@@ -315,7 +315,7 @@ export class RouteRun {
     }
   }
 
-  /** Checks once whether a call at one of these places also varies without a disturbance. */
+  /** Checks once whether a call to one of these providers' routes also varies without a fault. */
   async probeCalls(places: readonly string[]): Promise<void> {
     const { changes } = (await this.plays.of([this.name])).trial.end;
     const isAboutCall = changes.some(({ kind, place }) => kind === "call" && places.includes(place));

@@ -1,6 +1,6 @@
 /**
- * Splits a route whose requests run different handlers, so that `/json?func=save` becomes `POST /json save`.
- * Only the statements and calls of the recording decide, so each language and each command gets the same names.
+ * Splits a route whose requests run different handlers, so that `/json?func=save` becomes `POST /json save`. It uses
+ * only the recorded statements and calls, so the names do not depend on the language or the command.
  */
 
 import { grouped } from "../../core/grouped.ts";

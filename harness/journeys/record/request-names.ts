@@ -27,7 +27,6 @@ export function withFailingRoutes(file: JourneyFile, failingRoutes: readonly str
   return failingRoutes.length === 0 ? file : { ...file, failingRoutes };
 }
 
-/** Names all requests of a recording. */
 export function withNames<One extends Exchange & Pick<Exchanged, "outcome" | "steps">>(
   all: readonly One[],
   file: Settings,

@@ -26,7 +26,7 @@ export function ledByWorst(members: Members): Members {
   return [{ ...worst, reported }, ...byRepair.filter((one) => one !== worst)];
 }
 
-/** Puts first the most severe failure with the group's fix, preferably with a known source line. */
+/** Moves to the front the most severe failure that has the group's fix, preferring one with a known source line. */
 function ledByRepair(members: Members): Members {
   const costOf = ({ route, reported }: Listed): number =>
     2 * severityOf(route) + Number(reported.route?.source === undefined);

@@ -51,7 +51,9 @@ export interface Extent {
   readonly triesJob: boolean;
   /** If set, the phase plays only the trials that most likely show harm. A later call plays the rest. */
   readonly opening?: Opening | undefined;
-  /** Plays the parts of a phase with the help of idle environments. It skips those that an earlier call has finished. */
+  /**
+   * Plays the parts of a phase with the help of idle environments. It skips those that an earlier call has finished.
+   */
   share(parts: readonly Part[]): Promise<void>;
 }
 

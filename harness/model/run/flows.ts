@@ -1,4 +1,7 @@
-/** A flow is a request with the earlier requests whose values or rows it needs. These types are plain data for the history. */
+/**
+ * A flow is a request with the earlier requests whose values or rows it needs. These types are plain data for the
+ * history.
+ */
 
 import type { StoredEdit } from "./rivals.ts";
 

@@ -34,7 +34,7 @@ export interface RivalSetup {
   readonly hasOtherValues?: true;
   /** The rival and its prerequisites send the amount `to` in place of `from`, so that it uses up a limit. */
   readonly amount?: { readonly field: string; readonly from: number; readonly to: number };
-  /** If no amount reaches the limit, this is written to the stores before the race. */
+  /** An edit that is written to the stores before the race, if no amount reaches the limit. */
   readonly edit?: StoredEdit;
   /** Plans of 0.10.0 have this single edited cell instead of `edit`. */
   readonly cell?: RowAt & { readonly column: string; readonly value: number };

@@ -79,9 +79,13 @@ export interface RouteFacts {
   readonly hasFormToken?: true;
   /** The user's setting for this route in the target file: `once`, `allowed`, or `untested`. */
   readonly answer?: RouteAnswer;
-  /** The snapshot accepts that a repeat runs again. The route gets no question, and is judged as one without an answer. */
+  /**
+   * The snapshot accepts that a repeat runs again. The route gets no question, and is judged as one without an answer.
+   */
   readonly isAccepted?: true;
-  /** The setting `differentRequest` for this route, or `open`. Absent in older histories, which are judged as `runs`. */
+  /**
+   * The setting `differentRequest` for this route, or `open`. Absent in older histories, which are judged as `runs`.
+   */
   readonly differentRequest?: "open" | "runs" | "refused" | "ignored";
   /** The scope of the answer `once`, as in `once per :id`. */
   readonly scope?: Scope;
@@ -94,7 +98,7 @@ export interface RouteFacts {
   readonly wasSafe?: RepeatEffect;
   /** The journey's snapshot file has no entry for what a duplicate of this request does. */
   readonly isUnsaved?: true;
-  /** Only in histories of earlier releases, with a journey's first route: the routes that its test never called. */
+  /** The routes that the test never called. Only older histories have this, on the first route of a journey. */
   readonly unreached?: readonly string[];
   /** The routes of an in-process test suite that got no trial. Stored only with the journey's first route. */
   readonly suiteGaps?: readonly RouteGap[];

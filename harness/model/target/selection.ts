@@ -5,7 +5,6 @@ import type { ServiceRoute } from "./service-routes.ts";
 import { type UnrunWrite, unrunWriteSchema } from "./unrun-write.ts";
 
 export const selectionSchema = z.strictObject({
-  /** The value of `--since`. */
   ref: z.string(),
   /** The commit with which the files were compared: the merge base of `ref` and `HEAD`. */
   base: z.string(),

@@ -95,8 +95,8 @@ export class SentLines {
   }
 
   /**
-   * Removes the frame of a wrapper in another file that only runs a callback, such as `transaction(work)`, and the
-   * frame that calls it. A handler between two frames of its base class stays.
+   * Removes the stack frames of a wrapper in another file that only runs a callback, such as `transaction(work)`. A
+   * handler between two frames of its base class is kept.
    */
   #withoutDetours(source: Source): Source {
     const at = source.findIndex((inner, index) => {

@@ -11,7 +11,7 @@ const UNKNOWN_TO_US = /^--\s*\+goose\s+(?!\s|(up|down|statement(begin|end)|no tr
 /** Matches the markers that end a statement for Drizzle, goose, or sql-migrate, even without a semicolon. */
 export const STATEMENT_END = /--> statement-breakpoint|--[ \t]*\+(?:goose|migrate)[ \t]+StatementEnd/i;
 
-/** Empties the lines that undo the migration. Throws at a line that only its own tool can run. */
+/** Blanks the lines that undo the migration. Throws at a line that only the migration's own tool can run. */
 export function forwardPartOf(file: string, path: string): string {
   const lines = file.split(/\r\n?|\n/);
   const [isOfNodePg, isOfTern] = [hasNodePgSections(lines), file.includes(TERN_DOWN)];

@@ -13,7 +13,7 @@ export function hasPlainReads(code: string): boolean {
 
 function throughViews(code: string): string {
   const views = (code.match(/(?<=create table if not exists )\w+/g) ?? []).map(
-    // Replacing a view would make a restart wait for the transactions of other replicas.
+    // Create each view only once, because replacing it would make a restart wait for other replicas' transactions.
     (table) =>
       `;\n  do $$ begin create view ${table}_view as select * from ${table}; exception when duplicate_table then null; end $$`,
   );

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { type Case, NO_KEY, playPhase, RUNS_AGAIN, type Sketch } from "./stand-in-route.ts";
 
-/** The first request fails, and its key blocks each retry for `leaseMs`. */
+/** Builds a service whose first request fails, and whose key then blocks each retry for `leaseMs`. */
 const leased = (leaseMs: number, retry: string): Sketch => ({
   serve: ({ nth, ageMs }) =>
     nth === 1 ? "500 insert first, lookup first" : ageMs < leaseMs ? "503 select keys" : `201 ${retry}`,

@@ -53,7 +53,7 @@ test.for<[string, World, string[]]>([
   expect((await racesOf(tryOtherObjects, world)).filter((one) => !one.startsWith("never-refused"))).toEqual(races);
 });
 
-/** An order must be paid before it can fill a van. */
+/** Builds a service in which an order must be paid before it can be loaded into a van. */
 function shipping(balance: number, isSteady = (_id: number) => true): World {
   const ship: Call = {
     path: "/orders/1/ship",

@@ -1,7 +1,7 @@
 /** The requests from which the tests of races compose their recordings. */
 import { idIn, type Script, script } from "./scripted-service.ts";
 
-/** Reads the row of a table, and then changes it. */
+/** Builds a handler that reads the row of a table, and then changes it. */
 export const edit = (table: string) => `select ${table}, update ${table}, commit ${table}`;
 export const move = (table: string, from: string, to: string) =>
   `need ${table} ${from}, update ${table} ${to}, commit ${table}`;

@@ -31,8 +31,7 @@ class Coverage:
         return int.from_bytes(self.shared[:4], "little", signed=True)
 
     def note(self, code: CodeType) -> bool:
-        """Log a call, and return whether later calls of this function still matter. Errors must not reach the service.
-        """
+        """Log a call, and return whether later calls of this function still matter. It raises no error."""
         with contextlib.suppress(Exception):
             path, window = code.co_filename, self.window()
             if path not in self.is_own:

@@ -1,6 +1,4 @@
-"""Lists the Django views that accept a writing method. Django's URL patterns name no methods, so each kind of view
-needs its own rule.
-"""
+"""Lists the Django views that accept a writing method. URL patterns name no methods, so each kind has its rule."""
 
 from __future__ import annotations
 
@@ -49,14 +47,13 @@ def content_of(resolver: Any) -> dict[str, object]:
 
 
 def views_in(resolver: Any, above: list[object], is_of_admin: bool) -> Iterator[tuple[list[object], Any, bool]]:
-    """Yield the parts of each path with its view. A language prefix is left out, because it differs between requests.
-    """
+    """Yield the parts of each path with its view. A language prefix is left out, because it varies."""
     for entry in resolver.url_patterns:
         kind, text = type(entry.pattern).__name__, str(entry.pattern)
         parts = [*above, {"pattern": text} if kind == "RegexPattern" else "" if kind == "LocalePrefixPattern" else text]
         if hasattr(entry, "url_patterns"):
             yield from views_in(entry, parts, is_of_admin or entry.app_name == "admin")
-        # DRF repeats each route with a suffix such as `.json`.
+        # Skip the copy of each route that Django REST Framework adds for a suffix such as `.json`.
         elif not (hasattr(entry.callback, "cls") and ("(?P<format>" in text or "<drf_format_suffix" in text)):
             yield parts, entry.callback, is_of_admin
 

@@ -1,6 +1,4 @@
-"""Finds the jobs of APScheduler 3 and of `schedule`. These libraries check the clock when they wake, so a trial calls a
-job's function directly.
-"""
+"""Finds the jobs of APScheduler 3 and of `schedule`. These check the clock, so a trial calls a job directly."""
 
 from __future__ import annotations
 

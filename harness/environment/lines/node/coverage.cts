@@ -1,4 +1,6 @@
-/** Reports which functions ran in each window of a recording, from V8's coverage. `../coverage-log.ts` has the protocol. */
+/**
+ * Reports which functions ran in each window of a recording, from V8's coverage. `../coverage-log.ts` has the protocol.
+ */
 const fs: typeof import("node:fs") = require("node:fs");
 const { threadId }: typeof import("node:worker_threads") = require("node:worker_threads");
 const { openInspector }: import("./inspector.cts").Exports = require("./inspector.cjs");

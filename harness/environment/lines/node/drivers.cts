@@ -9,7 +9,7 @@ type Method = import("./patch.cts").Method;
 /** Words are cut to this length, because a trace shows only the start of a key and no long value. */
 const WORD_CHARACTERS_MAX = 1_000;
 
-/** The adapters of Waterline, the ORM of Sails. */
+/** Matches the database adapters of Waterline, the ORM of Sails. */
 const DEFERS = /\/node_modules\/sails-(postgresql|mysql)\//;
 /** How many stack frames to read to get past the hook's own frames to the caller. */
 const CALLER_DEPTH = 6;

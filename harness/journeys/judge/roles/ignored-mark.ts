@@ -13,7 +13,7 @@ import { unansweredRepeat } from "../unanswered-repeat.ts";
 import { isBookkeeping, isNamedAsCode } from "./names.ts";
 import { roleOf } from "./roles.ts";
 
-/** The first request has changed the cell from `expected` to `actual`. */
+/** A cell that the first request has changed from `expected` to `actual`, such as a status. */
 export type Mark = Extract<StateDifference, { side: "other" }>;
 
 const FLAG = /^(true|false|[tf01])$/i;

@@ -1,6 +1,7 @@
 /**
  * Collects writes that arrive after their trial has ended. A trial ends as soon as its state is correct, but a timer in
- * the service may write later, during another trial. trials/schedule/late-writes.ts then finds the trial that caused each write.
+ * the service may write later, during another trial. trials/schedule/late-writes.ts then finds the trial that caused
+ * each write.
  */
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 

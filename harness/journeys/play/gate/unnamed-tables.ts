@@ -1,4 +1,7 @@
-/** Finds the tables that a statement uses without naming them, so that other SQL with the same meaning gets the same trials. */
+/**
+ * Finds the tables that a statement uses without naming them, so that other SQL with the same meaning gets the same
+ * trials.
+ */
 
 import { type Catalogue, linkedTables } from "../../../store-proxy/catalogue.ts";
 import type { Statement } from "../../../store-proxy/statement.ts";

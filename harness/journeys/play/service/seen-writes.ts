@@ -39,7 +39,9 @@ export class SeenWrites {
     return [...this.#times.keys()].some((store) => this.#written(store, since).includes(table));
   }
 
-  /** Whether a statement may have reached the table through a trigger, a cascade, or a name that is not among `tables`. */
+  /**
+   * Whether a statement may have reached the table through a trigger, a cascade, or a name that is not among `tables`.
+   */
   mayReach({ store, table, since }: TableChange, catalogue: Catalogue, tables: readonly string[]): boolean {
     const reached = linkedTables(catalogue, "writes", this.#written(store, since));
     return reached.has(table) || [...reached].some((one) => one === ANY_TABLE || !tables.includes(one));

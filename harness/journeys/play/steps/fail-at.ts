@@ -20,7 +20,7 @@ import { actionOf, callsInDoubtOf, faultStepOf, OTHER_REPLICA, type StepOf } fro
 
 /** The delay before a kill, in which a response that is already on its way can reach the client. */
 const BEFORE_KILL_MS = 30;
-/** A server notices a closed connection in this time. */
+/** How long to wait after a disconnect, so that the server notices the closed connection. */
 const AFTER_DISCONNECT_MS = 50;
 
 /** Sends a request, and injects the fault. Returns false if the request never reached the step to fail. */

@@ -28,7 +28,7 @@ export async function overtake(
       await play.ageTo(pauseMs, false);
       play.end.hasExpired = true;
     }
-    // A job may begin before the client has the id that the competing request needs.
+    // Wait for the id that the competing request needs, because a job may begin before the client has received it.
     if (other && play.setting.requestOf(other).follows) await until(() => play.outcomes.length > 0, HOLD_MS.most);
     const replica = replicaOfRival(process, isAfter);
     await (otherWaitsAt ? rival.runUpTo(otherWaitsAt, first.promise) : rival.run(replica, untilPassed && at));

@@ -19,8 +19,9 @@ const TRIES = 2;
 export interface Stall {
   /** Where the competitor stalled: its route, its replica, and its statements so far. */
   readonly place: string;
-  /** The times from sending the competitor to the end of the pause, and to its response. */
+  /** The time from sending the competing request until the pause ended. */
   readonly heldMs: number;
+  /** The time from sending the competing request until its response. */
   tookMs: number;
 }
 

@@ -13,7 +13,7 @@ import { RivalProgress } from "./rival-progress.ts";
 import { HOLD_MS, type Stall } from "./rival-waits.ts";
 import { OTHER_REPLICA } from "./step-choices.ts";
 
-/** The job of a competing request counts as finished after this silence. If it wrote last, it could hide a stale write. */
+/** The job of a competing request counts as finished after it has been idle for this long. */
 const OTHER_JOB_MS = 80;
 
 /** The competitor that runs while a handler is paused: another request, or else the next background poll. */
@@ -45,7 +45,9 @@ export class Rival {
     await this.run(OTHER_REPLICA).finally(disarm);
   }
 
-  /** Resolves when the competitor has finished, is waiting for a lock, has stalled, or has passed the statement `goal`. */
+  /**
+   * Resolves when the competitor has finished, is waiting for a lock, has stalled, or has passed the statement `goal`.
+   */
   async run(replica: number, goal?: HandlerPoint): Promise<void> {
     const [play, member] = [this.#play, this.#member];
     const { target, quietMs } = play.setting;

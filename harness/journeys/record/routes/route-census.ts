@@ -129,7 +129,7 @@ export class RouteCensus {
     return {
       sent: [...sent, ...otherRequests.map((line) => ({ line }))],
       marked: [...(file.untested ?? []), ...answered("untested")],
-      // The keys of `saved` are in lower case.
+      // Restore the upper case of each method, because the keys of `saved` are in lower case.
       expected: expected
         .filter((one) => !isJobName(one))
         .map((one) => one.replace(/\S+/, (word) => word.toUpperCase())),

@@ -1,5 +1,3 @@
-/** Plays a list of planned trials. */
-
 import { implied } from "../../../model/run/candidates.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { candidateIdOf, type PlannedTrial, settled, toPlay } from "../../plans/planned-trial.ts";
@@ -42,7 +40,10 @@ export async function tryAll(run: RouteRun, plans: readonly PlannedTrial[]): Pro
   for (const plan of listed(run, plans)) await unlessPlayed(run, plan, async () => void (await run.try(plan)));
 }
 
-/** Runs trials that pause a request at a breakpoint. `--quick` spares those at which the other request is known to block. */
+/**
+ * Runs trials that pause a request at a breakpoint. `--quick` spares those at which the other request is known to
+ * block.
+ */
 export async function tryHolds(
   run: RouteRun,
   plans: readonly PlannedTrial[],

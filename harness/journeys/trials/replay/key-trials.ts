@@ -10,7 +10,9 @@ import { otherFormPlans } from "../columns/retry/other-forms.ts";
 import { otherUserPlans, secondCredentialPlans } from "../columns/user/user-plans.ts";
 import { hasOwnKey, type JourneyRoute } from "../journey-route.ts";
 
-/** Recreates the request variants and checkpoints of the key-reuse trials, until every request of the saved one exists. */
+/**
+ * Recreates the request variants and checkpoints of the key-reuse trials, until every request of the saved one exists.
+ */
 export async function prepareKeyTrials(route: JourneyRoute, saved: TrialPlan): Promise<void> {
   const { requests, checkpoints } = route.run.plays;
   const members = saved.steps.flatMap(membersIn);

@@ -5,7 +5,8 @@
  *
  * 1. milestones.ts has noted each finished candidate, and route-saver.ts has saved it with its trials and baselines.
  * 2. `--resume` records the test again, and plays the clean plays, because no checkpoint outlives a run.
- * 3. earlier-routes.ts marks the finished phases as done. The errors begin again, and pass over their finished candidates.
+ * 3. earlier-routes.ts marks the finished phases as done. The errors begin again, and pass over their finished
+ *    candidates.
  * 4. joined-runs.ts adds the earlier trials to the route, like those of a further environment.
  */
 

@@ -133,7 +133,6 @@ export class Milestones {
     this.mark({ phase: undefined });
   }
 
-  /** Ends the current milestone. */
   mark(end: End = {}): void {
     const { tools, restoring } = this.#run.plays;
     const news = this.#takeNews();

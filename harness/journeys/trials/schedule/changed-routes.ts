@@ -47,7 +47,7 @@ export class ChangedRoutes {
     return !this.#left.has(route);
   }
 
-  /** Call this when the trials end, also early, because they may have run new code. */
+  /** Records the selection again, because trials may have run new code. Call this whenever the trials end. */
   update(): void {
     this.#record();
   }

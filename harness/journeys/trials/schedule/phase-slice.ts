@@ -1,4 +1,4 @@
-/** Decides what one turn of a phase plays: its opening, its other trials, or those that it has postponed. */
+/** Decides what one turn of a phase plays: its likeliest trials, its other trials, or those that it has postponed. */
 
 import type { Extent, Part } from "../journey-route.ts";
 import { type Agenda, type Task, TURN_MS } from "./agenda.ts";

@@ -31,7 +31,7 @@ export class UnrunWrites implements Disposable {
   add(recording: CoveredRecording): void {
     const [watch, earlier] = [this.#watch, this.#recording];
     if (watch === undefined) return;
-    // Keep the object of a single recording, because the selection has cached its analysis of that object.
+    // Reuse the same object if there is only one recording, because its analysis is cached by identity.
     this.#recording = earlier ? joined(earlier, recording) : recording;
     this.#journeysLeft -= 1;
     // Wait for the last journey, because it may run any block, or be the first to show that a call writes.

@@ -1,4 +1,4 @@
-/** The open questions. A likely defect has its trace and its repair, and the plain repeats share a table. */
+/** Shows the open questions. A likely defect gets a trace and a repair, and the plain repeats share one table. */
 
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";

@@ -1,4 +1,4 @@
-/** The questions in the brief report. Without a failure, the first likely defect has its trace. */
+/** Prints the questions of the brief report. If nothing has failed, the first likely defect also gets its trace. */
 import type { Report } from "../../report.ts";
 import { traceLines } from "../failures/trace-text.ts";
 import { askedLines, evidenceLines, questionsOf, type Warning } from "../questions.ts";

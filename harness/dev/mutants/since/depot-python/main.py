@@ -1,4 +1,4 @@
-"""Five routes that share no table. Their guards lie in the schema, in constants, and in code that no clean play runs."""
+"""A service with five unrelated routes. Their guards are in the schema, in constants, and in code that tests skip."""
 
 import os
 import re

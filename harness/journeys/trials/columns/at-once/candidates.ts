@@ -39,7 +39,9 @@ export function likeliestHold(plans: readonly PlannedTrial[], handler: Handler, 
   );
 }
 
-/** Plans trials that pause a request or its background job while a worker, possibly in another process, polls for work. */
+/**
+ * Plans trials that pause a request or its background job while a worker, possibly in another process, polls for work.
+ */
 export function jobRaces({ member, points }: Handler, isQuick: boolean): readonly PlannedTrial[] {
   const late = points.filter(({ at }) => at.isLate && !at.isImplicit);
   // A worker may pick up a committed row that the request is about to send itself.

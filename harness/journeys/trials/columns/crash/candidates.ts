@@ -16,7 +16,10 @@ interface KillFacts {
    * A kill there would leave the same state, so `--quick` skips it.
    */
   readonly stops: ReadonlySet<number>;
-  /** The request's log and cache tables. A kill leaves the same business effects before and after a commit of only these. */
+  /**
+   * The request's log and cache tables. A kill leaves the same business effects before and after a commit of only
+   * these.
+   */
   readonly records: readonly string[];
   /** Whether the request writes to a store. No proxy sees the commits of SQLite, so they may come before any call. */
   readonly hasRows?: boolean;

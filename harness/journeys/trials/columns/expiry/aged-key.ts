@@ -1,4 +1,6 @@
-/** Simulates an old idempotency key: moves its stored timestamps back, and wakes or awaits the service's cleanup job. */
+/**
+ * Simulates an old idempotency key: moves its stored timestamps back, and wakes or awaits the service's cleanup job.
+ */
 
 import { until } from "../../../../environment/until.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
@@ -69,7 +71,9 @@ export async function agedAnew(route: JourneyRoute, ms: number): Promise<Checkpo
   return aged(route, await justCompleted(route), ms, CLEANUP_MS_MAX.whole);
 }
 
-/** Lists the background statements that may delete or release the route's idempotency key, and that no trial can wake. */
+/**
+ * Lists the background statements that may delete or release the route's idempotency key, and that no trial can wake.
+ */
 export async function sweepsOf(route: JourneyRoute): Promise<readonly Sweep[]> {
   const { plays, name } = route.run;
   const { gate, polls } = plays.target;

@@ -1,4 +1,7 @@
-/** Runs the cleanup of keys between a request and its repeat. It must keep a young key, and one whose request still runs. */
+/**
+ * Runs the cleanup of idempotency keys between a request and its repeat. The cleanup must keep recent keys, and those
+ * whose request is still running.
+ */
 
 import { pointInWords } from "../../../../model/run/handler-words.ts";
 import { routeOfJob } from "../../../../model/run/timed-job.ts";

@@ -1,4 +1,4 @@
-/** Sends a used key with another payload, object, or route. */
+/** Trials that send a used idempotency key with another payload, object, or route. */
 
 import { SAME_EFFECT } from "../../experiments/requests/field-list.ts";
 import { otherFieldsOf } from "../../experiments/requests/other-fields.ts";

@@ -71,10 +71,13 @@ export function keyOwners(request: JourneyRequest, all: readonly JourneyRequest[
   });
 }
 
-/** Plans to send `other` at the position of the later request `donor` in the recording, because it is not valid earlier. */
+/**
+ * Plans to send `other` at the position of the later request `donor` in the recording, because it is not valid earlier.
+ */
 export function inPlaceOf(route: JourneyRoute, donor: JourneyRequest, other: FixedRequest): readonly TrialPlan[] {
   const { request, run } = route;
-  // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state back.
+  // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state
+  // back.
   if (run.plays.losesMemory || !laterThan(route).includes(donor) || !haveOneUser(donor, request)) return [];
   const story = `before ${donor.name}`;
   run.plays.checkpoints.set(story, donor.before);

@@ -1,4 +1,4 @@
-/** Explains why a route gets no trials of its key. */
+/** Explains why a route gets no trials that reuse its idempotency key. */
 
 import { impossible } from "../../../../model/run/candidates.ts";
 import { clientIdsOf, isNamedAsId, isRandom } from "../../../record/identity/client-ids.ts";

@@ -41,7 +41,10 @@ export function pairTrials(held: Handler, other: Handler, facts: PairFacts, isQu
   );
 }
 
-/** Each pair gets a plain race. It needs several rounds if the requests depend on each other, and no write can be paused. */
+/**
+ * Each pair gets a plain race. It needs several rounds if the requests depend on each other, and no write can be
+ * paused.
+ */
 export function plainRaces(one: Handler, other: Handler, { orders }: PairFacts): readonly TrialPlan[] {
   const isHeld = one.points.some(({ at }) => at.statement && at.kind === "write");
   return burstTrials(one, other.member).filter((_, round) => round === 0 || !(isHeld || orders === "independent"));
@@ -56,7 +59,10 @@ export function betweenCommitTrials(held: Handler, other: Handler, isQuick: bool
   );
 }
 
-/** Pauses a job after the poll that found it, after each read of what `other` writes, and between its commits. */
+/**
+ * Plans pauses for a job: after the poll that found it, after each read of what `other` writes, and between its
+ * commits.
+ */
 export function jobInputTrials(held: Handler, other: Handler): readonly PlannedTrial[] {
   const job = held.points.filter(({ at }) => at.isLate && at.statement);
   const isOfQueue = ({ tables, unnamed }: ObservedStep): boolean => tables.includes("*") && !unnamed;

@@ -50,7 +50,9 @@ export const tryOtherObjects: Phase = async (route, extent) => {
   await raceForLast(route, extent, maker.request);
 };
 
-/** A second object may need more than its creation: an order must be paid before it can fill a van. */
+/**
+ * Races two objects that need more setup than their creation, such as orders that must be paid before they are shipped.
+ */
 async function raceAfterSetup(route: JourneyRoute, extent: Extent): Promise<void> {
   const side = { request: route.request, row: undefined };
   try {
@@ -64,7 +66,7 @@ async function raceAfterSetup(route: JourneyRoute, extent: Extent): Promise<void
   }
 }
 
-/** Whether the request may sum up or count rows that it writes. The pairs of the route cover each single row. */
+/** Whether the request may sum or count the rows that it writes. Races for a single row are tested elsewhere. */
 function computesTotal({ steps, changes }: JourneyRequest): boolean {
   const written = changes.map(({ place }) => baseNameOf(place));
   return steps.some((one) => {

@@ -22,7 +22,7 @@ import { triggersWebhook, tryOtherOrders } from "./event-trials.ts";
 import { type Outcome, tryPair } from "./pair-race.ts";
 import { conflictFactsOf, type Pair, pairsOf, resultBeforePlays } from "./pairs.ts";
 
-/** The most other requests that one route races. Without a limit, the trials would grow with the square of the routes. */
+/** The maximum number of other requests that one route races against. Otherwise trials would grow quadratically. */
 const PARTNERS_MAX = { quick: 24, whole: 100 };
 
 const NO_CONFLICT = impossible("no-conflict", "no further request of the test writes what it uses");
@@ -115,7 +115,7 @@ function note(route: JourneyRoute, pair: Pair, { result, reason }: Outcome): voi
     result,
     ...(reason && { reason: redacted(reason, plays.tools.stage.secrets) }),
   };
-  // Do not list further requests of the route's own kind, because its race with its own copy covers them.
+  // Record the pair, unless it is a further request of this same route. The route's race with itself covers those.
   if (pair.other === route.request || pair.other.shape !== route.request.shape)
     facts.pairs = [...(facts.pairs ?? []).filter((one) => one.id !== id), entry];
 }

@@ -1,4 +1,4 @@
-/** Races each pair of steps whose two orders end differently in a state that the search has found. */
+/** Races each pair of steps whose result depends on their order, in the states that the state search has found. */
 
 import { grouped } from "../../../../core/grouped.ts";
 import { implied } from "../../../../model/run/candidates.ts";

@@ -96,7 +96,7 @@ export async function answerPlans(route: JourneyRoute): Promise<readonly BoundPl
   const effects = (moves.length > 0 ? moves.map(({ pattern }) => pattern) : rows).map(
     ({ place, column }: EffectPattern) => ({ place, column }),
   );
-  // Find the later requests of the same kind. They test the answer only in the parts that they share with this request.
+  // Find the later requests of the same kind, with which to test the owner's answer about this route.
   const later = laterThan(route).filter(({ shape }) => shape === request.shape);
   const variants = [
     ...(request.key === undefined ? [] : [request]),

@@ -48,7 +48,7 @@ export async function prepareBatch(route: JourneyRoute, { words }: TrialPlan): P
   route.run.plays.itemWork = (lists.find(({ plans }) => plans.some((one) => one.words === words)) ?? lists[0])?.work;
 }
 
-/** Plans the trials of each list whose items are operations. */
+/** Plans the trials for each list in the payload whose items are separate operations. */
 async function batchLists(route: JourneyRoute): Promise<readonly ListPlans[]> {
   const search = searches(route.run);
   search.lists ??= await searchedLists(route);

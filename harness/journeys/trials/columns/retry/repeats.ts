@@ -11,7 +11,10 @@ import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
 
 const REPEATS_AFTER_SURPLUS = 6;
 
-/** Sends the request twice, and records whether the second one is replayed, is refused, changes nothing, or executes again. */
+/**
+ * Sends the request twice, and records whether the second one is replayed, is refused, changes nothing, or executes
+ * again.
+ */
 export async function learnRepeat(run: RouteRun): Promise<void> {
   const { plays, name } = run;
   await plays.of([]);
@@ -43,7 +46,8 @@ async function withLateStates({ plays, name }: RouteRun, once: CleanPlay, twice:
 export async function tryRepeat(run: RouteRun): Promise<void> {
   const { name, plays, facts } = run;
   if (facts.repeat?.effect === "runs-again" && !plays.requestOf(name).onceBy && !facts.wasSafe) return;
-  // If a retry has already executed twice in the baseline, one passing trial is not enough: the defect may be intermittent.
+  // If a retry has already executed twice in the baseline, one passing trial is not enough: the defect may be
+  // intermittent.
   for (let left = facts.repeat?.effect === "runs-again" ? REPEATS_AFTER_SURPLUS : 1; left > 0; left -= 1) {
     const played = await run.try(sequenceTrial("repeat", [name, name], { expects: [[name]] }));
     if (played?.review.level !== "right") return;

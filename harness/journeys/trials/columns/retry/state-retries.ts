@@ -1,4 +1,4 @@
-/** Starts late retries in the states that the search has found, and that the test never reached. */
+/** Sends late retries in the object states that the state search has found, and that the test never reached. */
 
 import { grouped } from "../../../../core/grouped.ts";
 import { hasEffect } from "../../../../model/run/object-states.ts";

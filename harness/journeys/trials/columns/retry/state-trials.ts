@@ -108,7 +108,7 @@ function noteMemory(route: JourneyRoute): void {
 }
 
 function lostGuards({ run }: JourneyRoute, { walker, check, own }: Explored): readonly Suspect[] {
-  // The failure of the plain repeat already says that.
+  // Report nothing more for a route that used to be safe, because its plain repeat already fails.
   if (run.facts.wasSafe) return [];
   const lost = own.flatMap((passage) => check.lost.filter((one) => one.passage === passage));
   const where = `${linesInWords(lost.map(({ line }) => line))} of ${run.facts.snapshot?.name}`;
@@ -145,7 +145,7 @@ function secondUses(route: JourneyRoute, { walker, search, check, own }: Explore
   // If even a plain repeat runs again, the route already has a failure, a question, or an answer about that.
   if (run.facts.repeat?.effect === "runs-again" || answerOf(route, "secondUse") === "allowed") return [];
   return own.flatMap((passage): Suspect | [] => {
-    // After a lost guard, the numbers of the object mean nothing.
+    // Skip this check if a guard was lost, because the object's numbers are then unreliable.
     if (check.lost.some((one) => !one.work && passage.from.path.includes(one.passage))) return [];
     if (!isNatural(passage.to)) return [];
     const forbidden = forbiddenBooking(route, walker, passage);

@@ -49,7 +49,7 @@ export function renewedValues(
 export class FlowClient {
   readonly #recording: Recording;
   readonly #values: UserValues;
-  /** Absent for the first customer, who sends the recorded keys. */
+  /** The second customer. It is absent for the first customer, who sends the recorded keys. */
   readonly #second: (SecondCustomer & { readonly replaces: JourneyRequest }) | undefined;
   /** The responses that this flow has received, latest first. */
   readonly #heard: (readonly [JourneyRequest, Responded])[] = [];

@@ -19,7 +19,7 @@ export interface Remainder {
   readonly others: readonly Row[];
 }
 
-/** Lists the sets of rows that may have a minimum. `rows` are the first request's rows that the second one may read. */
+/** Lists the sets of rows that may have a required minimum, such as the admins of a team. */
 export function remaindersOf(
   rows: readonly ChangedRow[],
   changes: Changes,

@@ -21,7 +21,7 @@ import { ceilingsOf, gaugeOf, grainOf, REACH, readColumnsOf } from "./stored-dia
 import { editOf, type StoredNumbers } from "./stored-edits.ts";
 import { isLength } from "./stored-lists.ts";
 
-/** Two requests that each work at a checkpoint. */
+/** Two requests that each succeed alone from the same checkpoint. */
 export interface Two {
   readonly members: readonly [string, string];
   readonly from: Start;
@@ -102,7 +102,7 @@ export function storedIn(
   return { numbers, tables, steps, hasRoom, members, from, checked: checkedByUs.length > 0 ? checked : [] };
 }
 
-/** The new rows that no statement reads, and that start no job. */
+/** Lists the inserted rows that no statement reads, and that start no job. */
 export function unreadMoves({ run }: JourneyRoute, { numbers, checked }: Stored): readonly Move[] {
   const unread = numbers.moves.filter(
     ({ row: { place, before } }) =>
@@ -178,7 +178,7 @@ async function isWritten(target: RestorableTarget, apply: (now: Checkpoint) => C
   return added.every(({ place, table }) => (tables.get(place)?.rows.size ?? 0) >= table.rows.size);
 }
 
-/** Writes a limit into the stores, and returns that state. The positions may come from a saved plan. */
+/** Edits the stores so that they are at a limit, and returns that state. The positions may come from a saved plan. */
 export async function editedState(
   { run }: JourneyRoute,
   { numbers, from }: Stored,

@@ -1,6 +1,6 @@
 /**
- * Lists the stored numbers that a request may use up: a stock that it lowers, a capacity that it fills, and the sum of a
- * ledger. Such a "supply" is test data. What is left of it is its "room". measure-supplies.ts confirms each guess.
+ * Lists the stored numbers that a request may use up: a stock that it lowers, a capacity that it fills, and the sum of
+ * a ledger. Such a "supply" is test data. What is left of it is its "room". measure-supplies.ts confirms each guess.
  */
 
 import { rounded } from "../../../../core/rounded.ts";

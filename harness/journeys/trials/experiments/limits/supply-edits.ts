@@ -1,4 +1,4 @@
-/** Changes how much is left of a supply. */
+/** Edits how much is left of a supply, such as a stock or a balance. */
 
 import { rounded } from "../../../../core/rounded.ts";
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";

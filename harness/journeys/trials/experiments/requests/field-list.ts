@@ -9,7 +9,7 @@ import { TOO_MANY_REQUESTS } from "../../../play/play.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 
-/** Up to this many fields, each item of a list gets its own trials. */
+/** In a payload with at most this many fields, each item of a list gets its own trials. */
 const FEW_FIELDS = 40;
 
 export const INNER_ITEM = implied("inner-item", "this field is changed in the first and the last item of its list");

@@ -38,7 +38,7 @@ export interface OtherFields {
   /** The fields for which no other valid value was found. */
   readonly untried: readonly string[];
   readonly unvaried: readonly UnvariedField[];
-  /** The fields in the middle of a long list. */
+  /** The fields of the middle items of a long list, which get no trials. */
   readonly inner: readonly string[];
 }
 

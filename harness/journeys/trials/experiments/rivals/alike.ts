@@ -30,9 +30,7 @@ export function distinctRows(rows: readonly ChangedRow[]): readonly (readonly Ch
   return [first, [...ways.values()].flatMap(([row]) => (first.includes(row) ? [] : row))];
 }
 
-/**
- * Drops similar requests from a long recording, because linking takes quadratic time. Their values become constants.
- */
+/** Drops similar requests from a long recording, because linking them takes quadratic time. */
 export function distinctRequests(all: readonly JourneyRequest[], own?: JourneyRequest): readonly JourneyRequest[] {
   if (all.length <= FIRST_REQUESTS.atStart) return all;
   const [kept, seen] = [new Set(all.slice(0, FIRST_REQUESTS.atStart)), new Set<string>()];

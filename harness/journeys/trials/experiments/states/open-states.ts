@@ -18,7 +18,7 @@ const IN_MEMORY = "the service keeps its state in memory, or refuses a recorded 
  */
 const firstRoutes = new WeakMap<Recording, JourneyRoute>();
 
-/** Whether the snapshot may have guards for this route. It avoids finding objects, which would need all clean plays. */
+/** Whether the snapshot may have guards for this route. This quick check works before all clean plays have run. */
 export function hasSavedStates(route: JourneyRoute): boolean {
   const { request, run } = route;
   const used = [...request.changes.map(({ place }) => place), ...request.steps.flatMap(({ tables }) => tables)];

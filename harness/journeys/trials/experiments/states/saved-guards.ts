@@ -42,7 +42,7 @@ export interface SavedCheck {
 
 const MORE_STOCK = "either it has lost a guard, or the test has more stock or funds than for this older snapshot";
 
-/** Checks the snapshot's guards. It replays the steps of each line, so it does not depend on today's search. */
+/** Checks the guards in the snapshot by replaying their saved steps, without relying on today's search of states. */
 export async function checkSaved(walker: Walker): Promise<SavedCheck> {
   const lost: LostGuard[] = [];
   const unchecked: UnplayedLine[] = [];

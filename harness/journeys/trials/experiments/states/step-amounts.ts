@@ -1,4 +1,4 @@
-/** Works out how much a step asks for in a state, and how much is left for it. */
+/** Computes the amount that a step requests in a state, and how much of each supply is left for it. */
 
 import { type AmountLimit, SHARE, unitOf } from "../limits/amount-limit.ts";
 import type { Supplies } from "../limits/measure-supplies.ts";

@@ -34,7 +34,10 @@ export interface Step {
   readonly name: string;
   readonly action: ObjectAction;
   readonly way: keyof typeof WAYS;
-  /** For `whole` and `above`: the column whose value gives the amount. For `short`: the supply. */
+  /**
+   * The column that the step refers to. For `whole` and `above` it supplies the amount, and for `short` it is the
+   * supply.
+   */
   readonly site: string;
   readonly room?: "little" | "last";
   readonly isStale?: true;
