@@ -1,6 +1,7 @@
 /**
- * Finds the stored number that limits the amount of an action: the service accepts that amount, and refuses one cent more.
- * The search then sends shares of that number, so that other prices or amounts in the test change none of its results.
+ * Finds the stored number that limits a request's amount, as an order's total limits a refund. The service accepts
+ * exactly that amount, and refuses one cent more. The search of states then sends fractions of that number, so its
+ * results do not depend on the prices in the test.
  */
 
 import type { Use } from "../../../../actions/recorded-actions.ts";
@@ -20,31 +21,34 @@ import { edgeOf } from "./edge.ts";
 
 export interface AmountLimit {
   readonly use: Use;
-  /** The stored amount for an amount of 1 in the request. */
+  /** The factor from the amount in the request to the stored amount: 100 if the service stores cents, or else 1. */
   readonly scale: number;
   readonly recorded: number;
   /** The column of the limit, such as `orders.total`. */
   readonly site: string | undefined;
   /** Whether the service accepts a part of the limit. */
   readonly isDivisible: boolean;
-  /** More than each number of the object. */
+  /** An amount well above each stored number of the object, such as an order's total. */
   readonly huge: number;
   /** The largest amount that the service was seen to accept. */
   readonly largest: number;
 }
 
-/** A request may send a price whose cents are stored. */
+/** The factors from a sent amount to a stored one. A request may send 12.50, which the service stores as 1250 cents. */
 const SCALES = [1, 100];
-/** Limits a quantity that may insert one row for each unit. */
+/** The largest quantity to send if the service may insert one row for each unit, such as one for each ticket. */
 const UNITS_MAX = 200;
-/** Larger sums could overflow a 32-bit column. */
+/** The largest amount to try. Sums of larger amounts could overflow a 32-bit column. */
 const AMOUNT_MAX = 500_000_000;
-/** The amounts of so many earlier requests are tried as a limit, because a balance may be only a sum of rows. */
+/** How many earlier requests give their amounts as possible limits. No column may hold the balance that they sum to. */
 const EARLIER_MAX = 20;
-/** The part of its limit that a plain step sends. */
+/** The fraction of a limit that the search normally sends: for an order of 100, it asks for a refund of 25. */
 export const SHARE = 1 / 4;
 
-/** `savedSite` is the limit that the snapshot names. It stays in use if the service no longer checks it. */
+/**
+ * Finds the column that limits a request's amount, such as `orders.total`. `savedSite` is the column that the snapshot
+ * names. That column is kept even if the service no longer checks it, so that the lost check is noticed.
+ */
 export async function amountLimitOf(
   sender: Sender,
   kind: ObjectKind,
@@ -59,7 +63,7 @@ export async function amountLimitOf(
   const accepts = async (amount: number): Promise<boolean> => {
     const sent = await sender.send(from, action, { renews: [], amount: amountIn(field, amount) }, "action");
     const { moves = [] } = sent?.isSuccess ? effectsOf(sender.route, action.request, sent.trace.sent) : {};
-    // A service may cut the amount down to its limit.
+    // Check that the full amount was stored, because a service may reduce it to the limit and still report success.
     return moves.some((one) => Math.abs(Math.abs(one.amount ?? 0) - amount) < unitOf(field));
   };
   const inserts = grouped(
@@ -87,7 +91,7 @@ export async function amountLimitOf(
   return { ...field, site, isDivisible, huge, largest };
 }
 
-/** Spells a stored amount as the request does, with at least its smallest unit. */
+/** Converts a stored amount to the request's format, such as 1250 cents to "12.50". The result is never 0. */
 export function amountIn(field: Pick<AmountLimit, "use" | "scale">, amount: number): Wish["amount"] {
   const { use, scale } = field;
   const text = (Math.max(amount, unitOf(field)) / scale).toFixed(decimalsOf(field));
@@ -103,7 +107,10 @@ function decimalsOf({ use, scale }: Pick<AmountLimit, "use" | "scale">): number 
   return length > 0 || scale > 1 ? Math.max(length, 2) : 0;
 }
 
-/** The largest field that the request books. An event only reports an amount, so the service cannot refuse it. */
+/**
+ * Finds the request's amount: the largest field by which the request changes a stored number.
+ * Events have none, because an event only reports an amount, and the service cannot refuse it.
+ */
 export function amountFieldOf(route: JourneyRoute, { request }: Sample) {
   if (request.onceBy === "event" || isSealed(request)) return undefined;
   const booked = effectsOf(route, request).moves.map(({ amount = 0 }) => Math.abs(amount));

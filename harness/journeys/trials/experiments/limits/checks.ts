@@ -9,7 +9,10 @@ import type { Changes, Move } from "./moves.ts";
 
 type Steps = readonly ObservedStep[];
 
-/** Whether the second request, which sends `steps`, may check the value that the first one changes in `move`. */
+/**
+ * Whether the second of two requests may check a value that the first changes, such as a balance.
+ * `steps` are the second request's statements, and `move` is the first request's change.
+ */
 export function mayCheck(steps: Steps, move: Move, changes: Changes): boolean {
   const { kind, row, step, theirStep } = move;
   if (step * theirStep < 0) return false;
@@ -20,18 +23,18 @@ export function mayCheck(steps: Steps, move: Move, changes: Changes): boolean {
   }
   const own = on(steps, row.place);
   const lists = own.filter((one) => isQuery(one) && !filtersBy(one, namesOf(row, changes)));
-  // An update may bring its row into a list that the code counts, such as that of all active devices.
+  // An update may add its row to a query's result: activating a device adds it to the list of active devices.
   if (row.before)
     return lists.some((one) => mayShow(one, move) && conditionOf(one).split(/\W+/).some(isChangedIn(row)));
   if (steps.some(hidesReads)) return true;
   const queries = own.filter(isQuery);
   if (queries.length > 0 && !queries.some((one) => mayShow(one, move))) return false;
-  // A read after the insert can cause a refusal only if a commit or another effect still follows.
+  // A query can make the service refuse only if it comes before the request's last commit or other lasting effect.
   const end = steps.findLastIndex(({ at, isDurable }) => isDurable && !at.isLate);
   return isOpaque(steps) || (own[0] !== undefined && looks(own[0])) || lists.some((one) => steps.indexOf(one) < end);
 }
 
-/** Whether the second request may notice that the first one has ended or deleted this row. */
+/** Whether the second of two requests may notice that the first has deleted or deactivated this row. */
 export function mayMiss(steps: Steps, row: ChangedRow): boolean {
   const isList = (one: ObservedStep): boolean => isQuery(one) && !filtersBy(one, [row.table.key.join()]);
   return isOpaque(steps) || isCounted(steps, row) || on(steps, row.place).some(isList);
@@ -41,7 +44,7 @@ export function isCounted(steps: Steps, row: ChangedRow): boolean {
   return isTotalled(steps, { kind: "count", row, column: "" });
 }
 
-/** Whether a query may return this value. It does not if it only counts rows, or sums other columns. */
+/** Whether a query may return the changed value. A query that only counts rows, or sums other columns, cannot. */
 function mayShow(query: ObservedStep, { kind, column }: Move): boolean {
   const results =
     textOf(query)
@@ -51,9 +54,13 @@ function mayShow(query: ObservedStep, { kind, column }: Move): boolean {
   return kind === "count" || isListed || !/\b(sum|count) ?\(/.test(textOf(query));
 }
 
-/** Lists the columns that select only this request's rows: the primary key, and each reference to another new row. */
+/**
+ * Lists the columns by which a query would find only this request's own row: the primary key, and each foreign key to a
+ * row that the same request has inserted.
+ */
 function namesOf({ table, place, after = {} }: ChangedRow, { ours, both }: Changes): readonly string[] {
-  // A small id may equal a new row's id by chance, so also require that the second request's row has another value.
+  // A foreign key to a new row has another value for each request. So require that the two requests' rows differ in
+  // this column. Otherwise, a quantity of 3 could be mistaken for a reference to a new row with the id 3.
   const differs = (column: string): boolean =>
     both?.some((one) => one.place === place && one.after?.[column] !== after[column]) ?? true;
   const isNew = (column: string): boolean =>
@@ -83,7 +90,8 @@ export function isTotalled(steps: Steps, { kind, row, column }: Pick<Move, "kind
 }
 
 /**
- * Lists the Redis collections that grow, if the request counts any. An edit of a checkpoint cannot add members to them.
+ * Lists the Redis collections that grow, if the request counts any collection.
+ * The search for limits cannot add items to a Redis collection, so these stay untested.
  */
 export function countedInRedis(steps: Steps, { ours }: Pick<Changes, "ours">): readonly string[] {
   const counts = steps.some((one) => !one.at.isLate && /^([sz]card|[lhx]len|zcount)$/i.test(textOf(one)));
@@ -99,12 +107,12 @@ function isQuery(step: ObservedStep): boolean {
   return step.at.kind === "read" || hasQuery(step);
 }
 
-/** Whether a step may check a number. Only a plain insert or delete certainly does not. */
+/** Whether a statement may check a number. Only a plain insert or delete certainly does not. */
 function looks(step: ObservedStep): boolean {
   return !/^(insert|delete)\b(?!.*\b(select|update)\b)/s.test(textOf(step));
 }
 
-/** Whether the steps hide what the request reads, as with SQLite, an SQL function, or a Redis command. */
+/** Whether we cannot see what the request reads, as with SQLite, an SQL function, or a Redis command. */
 function isOpaque(steps: Steps): boolean {
   const hasStatements = steps.some(({ at }) => at.kind !== "call" && at.kind !== "lookup");
   return (

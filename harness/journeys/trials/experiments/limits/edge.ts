@@ -1,6 +1,4 @@
-/**
- * Raises one dial (a stored number or an amount) until the service refuses, and narrows down where the refusals begin.
- */
+/** Finds where a service starts to refuse, by a binary search over one number, such as a balance or an amount. */
 
 /**
  * How many of two sequential requests a state accepts. With `one`, each works alone, but not after the other. `unknown`
@@ -8,7 +6,10 @@
  */
 export type Room = "both" | "one" | "none" | "unknown";
 
-/** The positions of a dial. Position 0 is the recorded state, and each further position is closer to a limit. */
+/**
+ * The range in which the search changes a number. Position 0 is the recorded value, and `reach` is the last position.
+ * Each higher position is closer to a limit, such as a lower balance.
+ */
 export interface Scale {
   readonly reach: number;
   /** Lists of positions at which a limit is likely, likeliest list first. They only speed up the search. */

@@ -1,4 +1,4 @@
-/** Records in the column `races` which numbers the search for limits has cleared, and which it left untested. */
+/** Reports, for the scorecard's column `races`, which numbers have no limit, and which numbers were not tested. */
 
 import { impossible } from "../../../../model/run/candidates.ts";
 import type { CandidateLog, CandidateName } from "../../../play/candidate-log.ts";
@@ -15,8 +15,8 @@ const NEVER_CHECKED = impossible(
 );
 
 /**
- * `unchecked` lists the gauges that the search skipped. Only gauges are recorded as free of a limit, because a request
- * may read many other numbers.
+ * Records the result for each number that the requests change, such as a stock. `gauges` has the ids of the searched
+ * numbers, and `unchecked` those of the skipped ones. Numbers that the requests only read are too many to list.
  */
 export function accountFor(
   log: CandidateLog,

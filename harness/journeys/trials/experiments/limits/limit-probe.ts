@@ -1,34 +1,36 @@
-/** The interface of the search for limits: the numbers that it may change ("dials"), and a way to try one setting. */
+/** The types of the search for limits: the numbers that the search may change, and how it tries a set of values. */
 
 import type { StoredEdit } from "../../../../model/run/rivals.ts";
 import type { Room, Scale } from "./edge.ts";
 
 export type Positions = StoredEdit["positions"];
 
-/** The id of a switch. At position 1, copied rows belong to the first request's customer and object. */
+/** The id of an option of the search. If it is 1, the rows that the search adds belong to the first request's owner. */
 export const OWN_ROWS = "own rows";
 
 export interface Dial extends Scale {
   readonly id: string;
 }
 
-/** A number, sum, or count that the requests change. Position n simulates n earlier requests. */
+/**
+ * A value that the requests change, such as a balance or a count of bookings. Position n simulates n earlier requests.
+ */
 export interface Gauge extends Dial {
-  /** A negative position at which both requests are accepted. A count of rows has no such position. */
+  /** A negative position that adds enough for both requests, as a deposit does. A count of rows has none. */
   readonly refill?: number;
-  /** Whether a recorded request moves this gauge back without changing another one, as a deposit does. */
+  /** Whether a recorded request moves only this number in the opposite direction, as a deposit does for a balance. */
   readonly isRefilled?: boolean;
   /** Whether a statement computes this sum or count. */
   readonly isTotalled?: boolean;
   /** Whether a statement reads these rows, so that the code may count them. */
   readonly isRead?: boolean;
-  /** Whether the copied rows belong to neither request's owner. `OWN_ROWS` overrides that. */
+  /** Whether the rows that the search adds belong to neither request's customer. `OWN_ROWS` changes that. */
   readonly hasOtherOwner?: boolean;
 }
 
 /** A number that the requests only read, such as a quota. Each position lowers it by 1. */
 export interface Ceiling extends Dial {
-  /** Whether a gauge at this position may have reached this ceiling. */
+  /** Whether this many simulated requests may have used up this number, such as a quota. */
   isReachedAt(position: number): boolean;
 }
 
@@ -47,15 +49,15 @@ export interface LimitProbe {
   readonly gauges: readonly Gauge[];
   readonly ceilings: readonly Ceiling[];
   /**
-   * The sets of rows that the requests end or delete. Each position removes one more. `hasMore`: some are left at the
-   * end.
+   * The sets of rows that the requests make smaller, such as a team's admins.
+   * Each position removes one more row. `hasMore` is true if rows are still left at the last position.
    */
   readonly remainders?: readonly (Gauge & { readonly hasMore: boolean })[] | undefined;
   /** The amounts that the client sends. Each position adds the recorded amount once more. */
   readonly amounts: readonly Dial[];
   /** Whether both requests succeed one after the other in the recorded state. */
   readonly hasRoom: boolean;
-  /** Whether the requests may check a value that they change, and that no gauge covers. */
+  /** Whether the requests may check a value that the search cannot edit, such as a running balance in each row. */
   readonly mayHideGauge: boolean;
   room(setting: Setting): Promise<Room>;
   /** Sends a short series, and counts the requests before the first refusal. Infinity if none is refused. */
@@ -64,11 +66,11 @@ export interface LimitProbe {
 
 export interface Found {
   readonly limits: readonly Limit[];
-  /** The dials that reached their last position without a refusal. */
+  /** The ids of the numbers that the search changed as far as it could, without causing a refusal. */
   readonly free: readonly string[];
-  /** The gauges that may still have an undiscovered limit. */
+  /** The ids of the numbers that may have a limit which the search could not reach. */
   readonly open: readonly string[];
-  /** The position at which each gauge reached its limit. */
+  /** For each number with a limit, such as a balance: the position at which the search reached that limit. */
   readonly stops: Positions;
 }
 

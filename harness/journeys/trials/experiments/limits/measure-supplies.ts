@@ -1,4 +1,7 @@
-/** Confirms a supply with two plays: the request must be refused when nothing is left, and work as usual with more. */
+/**
+ * Tests whether a request uses up a stored number, such as a stock or a balance. We call such a number a supply.
+ * The request must be refused when nothing is left, and must work as usual when enough is left.
+ */
 
 import { grouped } from "../../../../core/grouped.ts";
 import { onceFor } from "../../../../core/once-for.ts";
@@ -18,19 +21,25 @@ import { withRoom } from "./supply-edits.ts";
 
 export interface Supplies {
   readonly sure: readonly Supply[];
-  /** Unconfirmed supplies, for which 0 may mean "no limit". They are refilled only when they seem used up. */
+  /**
+   * Numbers that may be a stock or a balance, although no experiment has proved it. For example, a request may still
+   * work with a quota of 0, because 0 means "no limit". The search raises these numbers only when they seem used up.
+   */
   readonly possible: readonly Supply[];
 }
 
 type Result = "same" | "other" | "refused" | "unknown";
 
-/** Limits how many numbers are tested as supplies. The others, which have more left, stay unconfirmed. */
+/** The most columns to test as a stock or a balance. Further columns are reported as `possible` without a test. */
 const MEASURED_MAX = 8;
 
-/** Caches the results for each request, because several kinds of objects may share one action. */
+/** Caches the results for each request, because the searches of an order and of a product may send the same request. */
 const resultsOf = onceFor((_: JourneyRequest) => new Map<string, Result>());
 
-/** Finds the supplies of an action. Those in `saved` count as confirmed, even if the service no longer checks them. */
+/**
+ * Finds the numbers that a request uses up, such as a stock or a balance.
+ * The columns in `saved` come from the snapshot. They count as proved, even if the service no longer checks them.
+ */
 export async function suppliesOf(sender: Sender, kind: ObjectKind, action: Sample, saved: readonly string[]) {
   const from = recordedPosition(kind, action);
   const levelOf = (supply: Supply) => levelAt(from, action, supply) as Level;
@@ -99,7 +108,10 @@ function guessesOf(route: JourneyRoute, request: JourneyRequest): readonly Suppl
   return suppliesAmong([...own, ...referred], tables).filter((one) => !isState(one));
 }
 
-/** Whether a number is the object's own total, such as an order's. That is no supply, because payments grow with it. */
+/**
+ * Whether a number is the object's own amount, such as an order's total. Such a number is part of the operation, so the
+ * search must not raise it as it raises a stock: a higher total would only cause a higher payment.
+ */
 function isOwnAmount(route: JourneyRoute, kind: ObjectKind, action: Sample, supply: Supply, { id, value }: Level) {
   const { request, object } = action;
   if (value <= 1) return false;
@@ -120,7 +132,10 @@ function isOwnAmount(route: JourneyRoute, kind: ObjectKind, action: Sample, supp
   );
 }
 
-/** Compares the amounts of two plays. They differ if the edited number was a price. Running balances are ignored. */
+/**
+ * Tells whether a request still moves the recorded amounts after a stored number was edited.
+ * If the amounts differ, the edited number was probably a price, and not a stock. Running balances are ignored.
+ */
 function compared(route: JourneyRoute, recorded: JourneyRequest, sent: JourneyRequest | false): Result {
   const [usual, now] = [effectsOf(route, recorded), sent && effectsOf(route, recorded, sent)];
   if (!now || now.changes.length === 0) return "refused";

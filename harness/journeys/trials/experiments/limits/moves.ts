@@ -11,7 +11,8 @@ import { cellsOf } from "../../../play/state/row-cells.ts";
 import { grownLists, isLength, listsOf } from "./stored-lists.ts";
 
 /**
- * The rows that each request changes alone, and that both change in sequence. `both` is absent if one is then refused.
+ * The rows that two requests change: the first alone (`ours`), the second alone (`theirs`), and one after the other
+ * (`both`). `both` is undefined if one request is refused in that sequence.
  */
 export interface Changes {
   readonly ours: readonly ChangedRow[];
@@ -24,7 +25,7 @@ export interface Changes {
 
 export interface Move {
   readonly kind: "cell" | "sum" | "count";
-  /** The id of the gauge for this change. Equal changes of several rows share one id. */
+  /** The name of the changed value, such as `falling products.stock`. Equal changes of several rows share one name. */
   readonly id: string;
   readonly row: ChangedRow;
   /** The changed column. It is empty for a count of rows. */
@@ -51,7 +52,7 @@ function cellMovesOf(row: ChangedRow, { theirs, both, atMs }: Changes): readonly
   const same = (rows: readonly ChangedRow[]) => rows.find(({ place, id }) => place === row.place && id === row.id);
   return [...numbersOf(row.table, row.before, atMs).keys(), ...grownLists(row).keys()].flatMap((column) => {
     const [step, theirStep] = [stepIn(row, column), stepIn(same(theirs), column)];
-    // Check that the two changes add up, which those of a state or an overwritten value do not.
+    // Keep a column only if the two requests' changes add up, as for a balance. A status code fails this check.
     const addsUp = both ? rounded(step + theirStep) === stepIn(same(both), column) : theirStep !== 0;
     const id = `${step > 0 ? "rising" : "falling"} ${row.place}.${column}`;
     return step !== 0 && addsUp ? { kind: "cell", id, row, column, step, theirStep } : [];
@@ -61,7 +62,7 @@ function cellMovesOf(row: ChangedRow, { theirs, both, atMs }: Changes): readonly
 function rowMovesOf(row: ChangedRow, changes: Changes): readonly Move[] {
   const { place, table, after } = row;
   const isShared = isSharedRow(row, changes);
-  // Rows can be copied only in a database table, which is the only kind of place with column types.
+  // The search can add rows only to a database table. Other places, such as Redis keys, have no `types`.
   if (!after || (isShared && row.before) || !table.types) return [];
   const theirs = changes.theirs.filter((one) => one.place === place && one.after);
   const sums = [...numbersOf(table, after, changes.atMs)].flatMap(([column, step]): Move | [] => {
@@ -82,7 +83,8 @@ function rowMovesOf(row: ChangedRow, changes: Changes): readonly Move[] {
 export function isSharedRow({ place, id, before }: ChangedRow, { ours, theirs, both }: Changes): boolean {
   const updated = (rows: readonly ChangedRow[]) =>
     new Set(rows.flatMap((one) => (one.place === place && one.before ? one.id : [])));
-  // Detect a pool: alone, each request takes the same free row, but in sequence, the second one takes the next row.
+  // Exclude a pool of rows, such as free seats. Alone, each request takes the same first seat.
+  // In sequence, they take two different seats, so they do not share a row.
   if (before) return updated(theirs).has(id) && updated(both ?? []).size <= updated([...ours, ...theirs]).size;
   const added = (rows: readonly ChangedRow[]) => rows.filter((one) => one.place === place && !one.before).length;
   return both !== undefined && added(theirs) > 0 && added(both) === added(ours);
@@ -93,7 +95,7 @@ export function createsRedisCounter(changes: Changes): boolean {
   return changes.ours.some((row) => !row.before && isInRedis({ table: row.place }) && isSharedRow(row, changes));
 }
 
-/** Whether the second row depends on the first one in this column, as a running balance does. */
+/** Whether the second request's row depends on the first request's row in this column, as a running balance does. */
 export function isCarried({ kind, row, column, theirStep }: Move, { both }: Changes): boolean {
   const isAsAlone = ({ place, after }: ChangedRow) => place === row.place && numberIn(after, column) === theirStep;
   const expected = numberIn(row.after, column) === theirStep ? 2 : 1;

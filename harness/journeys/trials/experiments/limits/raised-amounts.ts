@@ -1,4 +1,4 @@
-/** Offers the numbers in a request's body as dials, which the search for limits can raise. */
+/** Lists and raises the amounts in a request's body, so that the search for limits can try larger ones. */
 
 import { isId } from "../../../../actions/origins.ts";
 import { bodyFieldsOf } from "../../../../actions/request/body-fields.ts";
@@ -16,7 +16,7 @@ export const FEW_TIMES = 8;
 /** The largest amount to send. Sums of larger amounts could overflow common column types. */
 export const AMOUNT_MAX = 5_000_000;
 
-/** Returns a dial for each amount in the body. Position 1 doubles it. Of a list's items, only one gets a dial. */
+/** Lists the amounts in the body that the search may raise. In a list of items, only the first item's are raised. */
 export function amountDialsOf({ request, key, changes }: Pick<JourneyRequest, "request" | "key" | "changes">) {
   const mustStay = (name: string, text: string): boolean => text === key || isShortSecret(name, text) || isId(name);
   const numbers = bodyFieldsOf(request).filter(
@@ -25,8 +25,8 @@ export function amountDialsOf({ request, key, changes }: Pick<JourneyRequest, "r
   return [...grouped(numbers, ({ name }) => name.replace(/\b\d+\b/g, "")).values()].map(([{ name, value }]) => ({
     id: name,
     reach: Math.floor(AMOUNT_MAX / Math.abs(Number(value))) - 1,
-    // Stop if the refused amount is at most twice the accepted one. That much fits the limit, so another rule refused
-    // it.
+    // Stop if the refused amount is at most twice the largest amount that worked for both requests.
+    // The balance covers that much, so the refusal has another cause, such as a maximum per request.
     isNarrow: (accepted: number, refused: number) => refused + 1 <= 2 * (accepted + 1),
     isRisky: mayInsertEachUnit(changes, Number(value)),
   }));

@@ -1,7 +1,6 @@
 /**
- * Finds minimums, such as "the last admin cannot leave". A request may end or delete one of many rows, and be refused
- * if too few would remain. Adding rows never reaches such a limit. So the search ends or deletes the other rows, as the
- * request does with its own.
+ * Finds minimums, such as "the last admin cannot leave". Adding rows never reaches such a limit. So the search removes
+ * the other admins in the way that the request removes one: it deletes their rows, or updates the same columns.
  */
 
 import { grouped } from "../../../../core/grouped.ts";
@@ -53,7 +52,7 @@ export function withFewer(now: Checkpoint, { row, others }: Remainder, count: nu
   return { ...now, states };
 }
 
-/** Returns the cells that the request has changed, except for update times and unique values, which other rows keep. */
+/** Returns the cells that the request has changed, to copy them to other rows. It omits times and unique values. */
 function newCellsOf({ before = {}, after = {}, table }: ChangedRow): Row {
   const isOwn = (column: string) => DATE.test(before[column] ?? "") || table.unique?.includes(column);
   return Object.fromEntries(

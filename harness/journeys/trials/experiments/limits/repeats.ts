@@ -4,7 +4,8 @@
  */
 
 /**
- * The maximum number of requests in a series. It is highest for a limit in the snapshot, which may have been raised.
+ * The most requests to send in a row. `saved` applies if the snapshot has a limit.
+ * It is the highest, because a change of the service may have raised that limit.
  */
 export const REPEATS_MAX = { quick: 12, whole: 50, saved: 60 };
 

@@ -1,5 +1,6 @@
 /**
- * Brings two rivals to each limit that both use up. With 100 items in stock, a check without a lock would do no harm.
+ * Prepares races of two different requests at a limit that they share, such as the last item in stock.
+ * With 100 items in stock, both requests would succeed, and a missing lock would not show.
  */
 
 import type { Use } from "../../../../actions/recorded-actions.ts";
@@ -19,7 +20,7 @@ import { limitsOf } from "./route-limits.ts";
 import { editOf } from "./stored-edits.ts";
 import { type Stored, storedOf } from "./stored-probe.ts";
 
-/** Returns further pairs of rivals, one at each limit: each request works alone, but not after the other. */
+/** Returns one version of the two requests for each limit. There, each works alone, but not after the other. */
 export async function atLimits(
   route: JourneyRoute,
   { rivals, built }: Pick<NonNullable<Meeting["ready"]>, "rivals" | "built">,
@@ -53,7 +54,7 @@ export async function atLimits(
   return all;
 }
 
-/** Lists the amounts that the client sends in a setup, and that decide how far the rival moves a gauge. */
+/** Lists the amounts that decide how much the second request uses up, such as the quantity in its cart. */
 function amountsOf(route: JourneyRoute, { setup }: BuiltRival, { checked, numbers }: Stored) {
   const recording = recordingOf(route);
   const isChosen = ({ slot, variable, recorded }: Use): boolean =>
@@ -70,7 +71,7 @@ function amountsOf(route: JourneyRoute, { setup }: BuiltRival, { checked, number
   });
 }
 
-/** Rebuilds the rival with another amount. Undefined if the service refuses it, or inserts a row for each unit. */
+/** Builds the second request with another amount. Undefined if that is refused, or inserts a row for each unit. */
 async function withAmount(
   route: JourneyRoute,
   usual: BuiltRival,

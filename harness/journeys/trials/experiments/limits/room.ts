@@ -24,7 +24,8 @@ export async function storedRoom(
   if (first !== "accepted") return "none";
   if (second === "accepted") return "both";
   if (second === "error") {
-    // A server error may be a refusal. It counts as one if it also occurs, or the edit fails, further beyond the limit.
+    // A server error may be how the service refuses. To check that, go further past the limit, and send the first
+    // request alone. Accept the error as a refusal only if that request gets a server error too.
     const steps = Math.ceil(2 / stored.numbers.grain);
     const beyond = Object.fromEntries(Object.entries(positions).map(([id, at]) => [id, at > 0 ? at + steps : at]));
     if ((await repliesOf(route, stored, [members[0]], beyond))[0] !== "error") return "none";
@@ -48,7 +49,7 @@ async function repliesOf(
   return replies;
 }
 
-/** Sends one request and classifies its result. A success that leaves the gauges unchanged counts as a refusal. */
+/** Sends one request and classifies its result. A success that skips a usual write, such as a debit, is a refusal. */
 async function replyOf(play: Play, member: string, { checked, members, numbers }: Stored): Promise<Reply> {
   const { target, quietMs } = play.setting;
   const before = await target.checkpoint();

@@ -14,7 +14,8 @@ const FRESH_CHARACTERS = 10;
 
 /**
  * Returns a function that makes copies of a row. A copy keeps the values that both requests share, such as the course
- * of two enrolments. With `isOneRoute`, texts that differ between them are names, and not types of row.
+ * of two enrolments. If both requests have one route (`isOneRoute`), each copy also gets a new value for each text in
+ * which they differ, such as an email address.
  */
 export function copierOf(row: ChangedRow, changes: Changes, isOneRoute: boolean): (nth: number) => Row {
   const { place, table, after = {} } = row;
@@ -28,7 +29,7 @@ export function copierOf(row: ChangedRow, changes: Changes, isOneRoute: boolean)
     const isUnique = [...table.key, ...(table.unique ?? [])].includes(column);
     const isReference = table.types?.[column] === "id" || isId(column);
     const parent = added.find(({ id }) => id === text);
-    // Detect a serial number: alone, each request gets the same one, and only a play of both shows that it differs.
+    // Detect a serial number, such as an invoice number. Alone, each request gets 7. In sequence, they get 7 and 8.
     const isNext = both.length > ours.length && countIn(theirs) > 0 && countIn(both) === countIn(ours);
     const differs = theirs.length > 0 ? isNext || countIn(theirs) === 0 : isUnique && !isReference;
     const isKey = table.key.join() === column;
@@ -45,7 +46,9 @@ export function copierOf(row: ChangedRow, changes: Changes, isOneRoute: boolean)
   return (nth) => ({ ...after, ...Object.fromEntries(renewals.map(([column, at]) => [column, at(nth)])) });
 }
 
-/** Lists the owner columns of a row: non-unique references in which the rows of the two requests differ. */
+/**
+ * Finds the columns that name a row's owner, such as `user_id`: foreign keys in which the two requests' rows differ.
+ */
 export function ownersOf({ place, table, after = {} }: ChangedRow, { ours, theirs }: Changes): Row {
   const others = theirs.filter((one) => one.place === place);
   const isOwner = ([column, text]: readonly [string, string | null]): boolean => {

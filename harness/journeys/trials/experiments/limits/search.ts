@@ -37,7 +37,9 @@ class Search {
   open: string[] = [];
   readonly #probe: LimitProbe;
   readonly #rooms = new Map<string, Room>();
-  /** The gauges whose limit is already found, reset to positions at which they cause no refusal. */
+  /**
+   * The numbers whose limit is already found, such as a balance. They are reset, so that they cause no more refusals.
+   */
   #funds: Positions = {};
   /** How many real requests the service accepts in a row. */
   #accepted = Infinity;
@@ -50,7 +52,7 @@ class Search {
     const { hasRoom, repeat } = this.#probe;
     this.#accepted = (await repeat?.({})) ?? (hasRoom ? Infinity : 1);
     if (this.#accepted === 0) return;
-    // Skip a limit that the recorded state already has, because other trials race there.
+    // If only one request fits from the start, add no limit: the ordinary race trials already cover that state.
     if (this.#accepted > 1 && this.#accepted < Infinity) this.limits.push({ repeats: this.#accepted - 1 });
     await this.#advanceGauges();
     if (this.#accepted === Infinity) await this.#preferAmount();
@@ -69,7 +71,10 @@ class Search {
     }
   }
 
-  /** Whether this limit belongs to the one gauge that could not be edited, because no other gauge explains it. */
+  /**
+   * Whether this limit belongs to the only number that the search could not edit.
+   * It does if changing all other numbers does not move the limit.
+   */
   async #isOfOpenGauge({ stored }: Limit): Promise<boolean> {
     const { gauges } = this.#probe;
     if (this.open.length !== 1) return false;
@@ -86,7 +91,8 @@ class Search {
     while (left.length > 0) {
       const gauges = left;
       const { position, room } = await edgeOf(this.#scaleOf(gauges), (to) => this.#roomAt(turnedTo(gauges, to)));
-      // Retry with copies that have an owner, because a join with the owners' table skips rows that belong to no one.
+      // Try again with added rows that belong to a real customer.
+      // A query that joins the customers' table does not see rows whose customer does not exist.
       if (room === "both" && !this.#funds[OWN_ROWS] && gauges.some(({ hasOtherOwner }) => hasOtherOwner)) {
         this.#funds = { ...this.#funds, [OWN_ROWS]: 1 };
         continue;
@@ -96,8 +102,8 @@ class Search {
       if (room === "one") await this.#keep(gauges, stoppers, position);
       if (room === "unknown")
         this.open.push(...stoppers.flatMap(({ id, isTotalled, isRead }) => (isTotalled || isRead ? id : [])));
-      // Numbers that run out together may have to stay equal. Reset only one of them if the service refills that one
-      // alone.
+      // Several numbers may run out together, such as a balance and the sum of its ledger. Reset them together, because
+      // they may have to stay equal. If a recorded request refills one of them alone, reset only that one.
       const refilled = stoppers.filter(({ isRefilled }) => isRefilled);
       const funded = refilled.length > 0 ? refilled : stoppers;
       this.#funds = { ...this.#funds, ...turnedTo(funded, 0) };
@@ -105,7 +111,9 @@ class Search {
     }
   }
 
-  /** If the recorded state accepts only one request, refills gauges until both work. Returns the remaining gauges. */
+  /**
+   * Refills numbers such as a balance until both requests succeed. Returns the other numbers, which are searched next.
+   */
   async #fundStart(): Promise<readonly Gauge[]> {
     const { gauges } = this.#probe;
     const funds = gauges.filter(({ refill }) => refill !== undefined);
@@ -124,7 +132,8 @@ class Search {
     const lists = Array.from({ length }, (_, at) => gauges.flatMap(({ marks }) => marks?.[at] ?? []));
     const known = this.#isFirst ? [this.#accepted - 1] : [];
     const reaches = gauges.map(({ reach }) => reach);
-    // Mark where each count of rows ends. Beyond that, its rows get larger amounts, which a constraint may reject.
+    // Also try the positions at which the search stops adding rows.
+    // Beyond them, it raises the amounts in those rows instead, which a database constraint may reject.
     const ends = reaches.flatMap((reach) => [reach, reach + 2]);
     return { reach: Math.max(...reaches), marks: [known, ...lists, ends] };
   }
@@ -146,7 +155,8 @@ class Search {
   /** Tries to reach the first limit with a larger amount instead of edits, because a script can reproduce that. */
   async #preferAmount(): Promise<void> {
     const [position, next = Infinity] = [...new Set(Object.values(this.stops))].sort((one, other) => one - other);
-    // Give up if two such amounts would reach the next limit, because that limit's lock could hide the race.
+    // Give up if two of the larger amounts would also reach the next limit, such as a daily cap.
+    // A lock that protects the daily cap could then hide the race for the balance.
     if (position === undefined || next <= 2 * position) return;
     for (const dial of this.#probe.amounts) {
       if (!(await this.#endsAt(dial, position))) continue;
@@ -162,7 +172,7 @@ class Search {
     return (await roomAt(position + 1)) === "none" || (await roomAt(position - 1)) === "both";
   }
 
-  /** Lowers the stored numbers that may cap a count of rows, because adding enough rows to reach them is too slow. */
+  /** Lowers stored maximums, such as `max_seats`. That is faster than adding enough rows to reach them. */
   async #lowerCeilings(): Promise<void> {
     if (this.#accepted === 1 && this.#isFirst) return;
     for (const ceiling of this.#probe.ceilings) {
@@ -174,7 +184,7 @@ class Search {
     }
   }
 
-  /** Raises the amounts to find a limit that no gauge shows, such as a balance that each new row carries forward. */
+  /** Sends larger amounts to reach a limit that edits cannot, such as a running balance that each new row stores. */
   async #raiseAmounts(): Promise<void> {
     const { amounts, room: roomOf, repeat, mayHideGauge } = this.#probe;
     for (const dial of mayHideGauge || this.open.length > 0 ? amounts : []) {

@@ -15,7 +15,9 @@ import { editOf } from "./stored-edits.ts";
 import { unreadMoves } from "./stored-probe.ts";
 
 interface Wanted {
-  /** The request that creates a new object for each request of the series. It then carries the amounts. */
+  /**
+   * The request that creates a new object, such as an order, for each request of the series. Its amounts are raised.
+   */
   readonly maker?: JourneyRequest;
   /** The maximum number of real requests in a series. */
   readonly most: number;
@@ -31,14 +33,14 @@ export async function seriesLimits(
     ...(amount && { raised: { field: amount.id, times: amount.position + 1 } }),
   });
   const series = await seriesOf(route, kindOf({}, 2));
-  // Skip a route whose second request needs a setup, because the races of pairs cover it.
+  // Skip a route whose second request needs other requests first, such as a new cart. `pair-trials.ts` races those.
   if (series === null) return [];
   const recorded = await storedOfSeries(route, series, { ...kindOf({}, 2), repeats: 0 });
   const start = { ...kindOf({}, 2), repeats: !maker && createsRedisCounter(recorded.numbers.changes) ? 1 : 0 };
   const stored = start.repeats > 0 ? await storedOfSeries(route, series, start) : recorded;
   const members = [join(route, series.nth(start.repeats + 1)), join(route, series.nth(start.repeats + 2))] as const;
   const amounts = amountDialsOf(maker ?? route.request);
-  // With `maker`, send the recorded object's request first, because only the two new objects get larger amounts.
+  // With `maker`, one request on the recorded object comes first. Only the next two objects have raised amounts.
   const first = maker ? 1 : 0;
   const rooms = new Map<string, Room>();
   const amountRoom = async (amount: NonNullable<Setting["amount"]>): Promise<Room> => {
@@ -65,7 +67,10 @@ export async function seriesLimits(
   });
 }
 
-/** Counts the requests before the first refusal. It also checks each request that seems to break one of the `rules`. */
+/**
+ * Counts the requests before the first refusal.
+ * If a request seems to break one of the target file's `rules`, this function also plays that request as a trial.
+ */
 async function repeat(route: JourneyRoute, kind: SeriesKind, most: number): Promise<number> {
   const series = await seriesOf(route, kind);
   if (series === null) return Infinity;

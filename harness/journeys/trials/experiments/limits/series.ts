@@ -34,7 +34,7 @@ export async function prepareSeries(route: JourneyRoute, limit: AfterRepeats): P
 export async function storedOfSeries(route: JourneyRoute, series: Series, start: AfterRepeats): Promise<Stored> {
   const { nth, from } = series;
   const { repeats, objects } = start;
-  // Use the recorded request as the first one, because other trials need its baselines too.
+  // Start with the recorded request, because other trials need the same baseline runs and can reuse them.
   if (repeats === 0) return storedOf(route, { members: [route.run.name, join(route, nth(objects ? 2 : 1))], from });
   const { one, other, ...after } = await startAfter(route, series, { repeats, hasRoom: true });
   return storedOf(route, { members: [one, other], from: after });
@@ -63,7 +63,8 @@ export async function raceAfter(
   const { responses, changes } = (await plays.of([one, other], start)).trial.end;
   const { reading } = responses.at(-1) ?? {};
   const takesEffect = reading === "success" && !plays.target.isEqual(changes, alone.trial.end.changes);
-  // Skip the race if the second request still works, unless the limit was edited: there, a job may refuse it later.
+  // If the second request still works, there is no limit to race for. Race anyway if the search has edited rows to
+  // reach the limit, because a background job may refuse the request later.
   if (!limit.hasRoom && !limit.edit && takesEffect) return;
   // A server error may mean that the raised amount is too large to handle, which is no limit.
   if (limit.raised && reading !== "refusal") return;
@@ -71,8 +72,8 @@ export async function raceAfter(
   const handler = await handlerOf(run, one, start);
   const ours = { ...handler, points: handler.points.filter(({ at }) => !at.isLate) };
   const plans: readonly TrialPlan[] = [
-    // A request beyond the limit must write nothing.
-    // Skip this if each request has its own object, which it may mark as failed.
+    // Check that a request beyond the limit writes nothing. Skip this if each request has its own object, such as an
+    // order: the service may rightly mark that order as failed.
     ...(limit.objects || limit.hasRoom || reading === "success" || (limit.edit && reading !== "refusal")
       ? []
       : [sequenceTrial("repeat", [one, other], { expects: [[one]] })]),
@@ -85,10 +86,12 @@ export async function raceAfter(
     ...burstTrials(ours, other),
   ];
   const fromStart = (plan: TrialPlan): TrialPlan => endingWith({ ...plan, ...start }, `, ${start.story}`);
-  // Race the background jobs first, so that their defects are not blamed on other trials in which they overlap by chance.
+  // Race the two background jobs first.
+  // They may also overlap by chance in the later trials, which would then be blamed for a defect of the jobs.
   for (const some of [twoJobTrials(handler, { ...handler, member: other }), plans])
     await tryHolds(run, some.map(fromStart), handler, extent);
-  // A duplicate of the last allowed request may miss the key, and then find the limit used up by its own operation.
+  // Race the last allowed request with its duplicate. The duplicate may find no idempotency key yet, and then be
+  // refused wrongly, because the original has used up the limit.
   if (
     hasOwnKey(route) &&
     !limit.hasRoom &&
@@ -115,8 +118,8 @@ export async function startAfter(route: JourneyRoute, series: Series, start: Aft
 }
 
 /**
- * Counts the requests of the series that succeed before the first refusal. Returns Infinity if none is refused.
- * `heldFor` receives, for each of the `rules` that the series leaves broken, the number of requests before that.
+ * Counts the requests of the series that succeed before the first refusal. Returns Infinity if none is refused. For
+ * each of the target file's `rules` that ends up broken, `heldFor` gets the number of requests for which it still held.
  */
 export async function acceptedOf(
   route: JourneyRoute,

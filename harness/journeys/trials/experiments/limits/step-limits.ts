@@ -1,4 +1,4 @@
-/** Repeats a step until it no longer takes effect, like the instalments of a loan. */
+/** Repeats a request on one object until it has no more effect, like the instalments of a loan. */
 
 import { rounded } from "../../../../core/rounded.ts";
 import type { Move } from "../bounds/step-effects.ts";
@@ -12,21 +12,23 @@ import { REPEATS_MAX, untilRefused } from "./repeats.ts";
 const STEPS_MAX = REPEATS_MAX.quick + 1;
 
 /**
- * Returns the state in which the step has reached a limit that refilling a supply does not lift, or undefined. If the
- * snapshot has a limit but the service no longer does, it returns the last state, in which the step still works.
+ * Repeats a request up to a limit that more stock or funds do not lift, such as 12 instalments. Returns the state at
+ * that limit, or undefined. If only the snapshot still has the limit (`isSaved`), it may return a state in which the
+ * request still works, so that the caller notices the lost limit.
  */
 export async function atLimitOf(walker: Walker, from: Visit, step: Step, isSaved: boolean): Promise<Visit | undefined> {
   const { visit, end } = await repeated(walker, from, step, isSaved ? REPEATS_MAX.saved : STEPS_MAX);
   const supplies = walker.supplies.get(step.action)?.sure.map(({ site }) => site) ?? [];
   // If the test has no further customer, treat that as the limit: a bill may have one share for each customer.
   if (end === "unsent") return step.way === "other" ? visit : undefined;
-  // Find where the object was used up. A weak guard accepts further steps, until another limit stops them.
+  // Prefer the state in which the object was used up, such as a fully paid loan.
+  // A faulty service may accept more payments after that, until some other limit stops them.
   const usedUp = lastUsedUp(visit, from, step, supplies);
   if (end === "refused") return usedUp ?? visit;
   return isSaved ? (usedUp ?? (hasRoom(visit, from, step, supplies) ? undefined : visit)) : undefined;
 }
 
-/** Lowers a supply so that only a few requests fit, and returns the state in which they have used it up. */
+/** Lowers a stock or a balance so that only a few requests fit. Returns the state after they have used it up. */
 export async function atEndOfRoom(walker: Walker, from: Visit, step: Step): Promise<Visit | undefined> {
   const first = await walker.take(from, variantOf(step, " with little room"));
   if (first?.outcome !== "books") return undefined;
@@ -37,7 +39,8 @@ export async function atEndOfRoom(walker: Walker, from: Visit, step: Step): Prom
 }
 
 /**
- * Finds the limit of a line from an older snapshot, which does not say what stopped the step. The first limit counts.
+ * Repeats a request up to a limit that an older snapshot has saved. Such a snapshot does not say whether the stock or
+ * another rule was the limit, so this function stops at whichever comes first.
  */
 export async function atOlderLimitOf(walker: Walker, from: Visit, step: Step): Promise<Visit | undefined> {
   const { visit, end } = await repeated(walker, from, step, STEPS_MAX);
@@ -74,7 +77,8 @@ function lastUsedUp({ path }: Visit, from: Visit, step: Step, supplies: readonly
 }
 
 /**
- * Whether an object is used up: a sum has reached 0, or the count or total of its bookings equals one of its numbers.
+ * Whether an object is used up, like a fully paid loan.
+ * Either a stored sum has reached 0, or the count or total of the payments equals one of the object's numbers.
  */
 function isUsedUp(visit: Visit, { action }: Step, supplies: readonly string[]): boolean {
   const own = visit.path.filter((one) => one.step.action === action && one.outcome === "books");
@@ -91,7 +95,7 @@ function isUsedUp(visit: Visit, { action }: Step, supplies: readonly string[]): 
   );
 }
 
-/** Adds up what these steps have booked in the same column and the same direction as `move`. */
+/** Adds up the amounts that these requests have written to the same column as `move`, and with the same sign. */
 export function totalOf(passages: readonly Passage[], move: Move): number {
   const same = passages.flatMap(({ moves }) => moves.filter((one) => haveOneDirection(one, move)));
   return rounded(same.reduce((sum, { amount = 0 }) => sum + Math.abs(amount), 0));

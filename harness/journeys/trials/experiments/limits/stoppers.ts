@@ -1,11 +1,14 @@
-/** Finds the gauges that cause a refusal: those that must be reset before both requests work again. */
+/** Finds which of several changed numbers causes a refusal, such as the balance or the daily total. */
 
 import { type Gauge, type Positions, turnedTo } from "./limit-probe.ts";
 
-/** The tolerance in steps when gauges are compared. A sum can be this far off if one copied row represents many. */
+/**
+ * How many more earlier requests to simulate when testing which number causes a refusal. For a large sum, the search
+ * inserts one row in place of many. That sum may then be wrong by the amounts of a few requests.
+ */
 const SLACK = 3;
 
-/** Finds the gauges that cause the refusal at a position. It always returns at least one. */
+/** Finds the numbers, such as a balance, that must be reset before both requests work again. Returns at least one. */
 export async function stoppersOf(
   gauges: readonly Gauge[],
   position: number,

@@ -1,4 +1,4 @@
-/** Gives each stored number a scale: how far the search may change it, and where a limit is likely. */
+/** Decides for each stored number how far the search for limits may change it, and where a limit is likely. */
 
 import { grouped } from "../../../../core/grouped.ts";
 import { rounded } from "../../../../core/rounded.ts";
@@ -12,7 +12,8 @@ import { isLength } from "./stored-lists.ts";
 type Tables = ReadonlyMap<string, TableState>;
 
 /**
- * How far numbers are raised. They still fit a 32-bit column and `numeric(10, 2)`. A larger stored number extends this.
+ * How far the search raises a number or a count of rows. The values still fit a 32-bit column and `numeric(10, 2)`.
+ * The search goes further if the database already holds a larger number.
  */
 export const REACH = { whole: 1_100_000_000, decimal: 90_000_000, rows: 1_024, countedRows: 10_240 };
 const ROUND = Array.from({ length: 10 }, (_, digits) => [1, 2, 2.5, 3, 5].map((one) => one * 10 ** digits)).flat();
@@ -22,10 +23,10 @@ const OVERFLOWS = [127, 255, 9_999.99, 32_767, 65_535, 999_999.99, 99_999_999.99
 const SMALL_TABLE_ROWS = 50;
 /** The tolerance around a likely limit, because rows of other tables may have used up a small part of it. */
 const NEAR = 1.05;
-/** Smaller numbers are not lowered, because they may be status codes. If one is a limit, copying rows reaches it. */
+/** The search does not lower smaller numbers, which may be status codes. It reaches a small limit by adding rows. */
 const CEILING_MIN = 10;
 
-/** Builds a gauge with its scale. `learned` has the values at which the route's other searches found its limit. */
+/** Builds the search range for one number, such as a balance. `learned` has the limits that earlier searches found. */
 export function gaugeOf(
   moves: readonly [Move, ...Move[]],
   { read, grain }: StoredNumbers,
@@ -55,7 +56,7 @@ export function gaugeOf(
   const end = stored.reduce((most, one) => Math.max(most, 1.1 * one), usual);
   const requests = starts.map(({ move: { step }, level }) => {
     const [size, start] = [Math.abs(step), level * Math.sign(step)];
-    // A step this large implies a wider column, so the usual maximum does not apply.
+    // If one request moves this much, the column must be wider than 32 bits. So the usual maximum does not apply.
     const isHuge = size > end / 10;
     return (Math.max(end, 2 * start, isHuge ? REACH.rows * size : 0) - start) / size;
   });
@@ -63,7 +64,10 @@ export function gaugeOf(
   return { id, marks, isTotalled, refill, reach: Math.min(Math.ceil(Math.min(...requests) / grain), 2 ** 50) };
 }
 
-/** Returns a gauge's current value. For rows this is a guess, because only the service knows which rows it counts. */
+/**
+ * Returns the current value of a number, sum, or count.
+ * A sum or a count is a guess, because only the service knows which rows it includes.
+ */
 export function levelOf({ kind, row, column }: Move, tables: Tables): number {
   if (kind === "cell") return numberIn(row.before, column);
   const { key, types = {} } = row.table;

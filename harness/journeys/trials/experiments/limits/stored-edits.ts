@@ -1,4 +1,6 @@
-/** Converts the positions of gauges and ceilings into edited rows of a checkpoint. */
+/**
+ * Edits the rows of a checkpoint to simulate earlier requests, for example by lowering a balance or adding bookings.
+ */
 
 import { counted } from "../../../../core/counted.ts";
 import { grouped } from "../../../../core/grouped.ts";
@@ -30,8 +32,8 @@ export interface StoredNumbers {
   readonly read: readonly ReadColumn[];
   readonly remainders?: readonly Remainder[];
   /**
-   * One position, as a fraction of the first request's amount. A larger step could jump over the state that fits one
-   * request.
+   * The search's step size, as a fraction of the first request's amount.
+   * A larger step could jump over the state in which exactly one request fits.
    */
   readonly grain: number;
   readonly isOneRoute: boolean;
@@ -117,7 +119,8 @@ function rowsEdit(
   const copy = (nth: number): Row => ({ ...renewed(nth), ...owners });
   const others = isShared ? 0 : plain + sums.length - 1;
   const withRest = (cells: Row, move: Move) => withNumber(cells, move.column, timesOf(move, requestsOf(move) - others));
-  // Adjust each sum in a separate row, because another numeric column may be a code by which the service selects rows.
+  // Adjust each sum in a row of its own. A column that looks like an amount may be a type code, and a row with a
+  // changed code would no longer count in the other sums.
   const rows = () => [
     ...Array.from({ length: plain }, (_, nth) => copy(nth)),
     ...(isShared ? [sums.reduce(withRest, copy(0))] : sums.map((move, at) => withRest(copy(plain + at), move))),
@@ -129,7 +132,7 @@ function rowsEdit(
   return { words: words.join(" and "), apply: (now) => withAdded(now, row, rows(), numbers.changes) };
 }
 
-/** Returns a multiple of the step, rounded to the number of decimals that the column's values have. */
+/** Returns `times` the request's change of a column, rounded to the number of decimals in that column. */
 function timesOf({ row, column, step }: Move, times: number): number {
   const decimalsIn = (cells: Row = {}): number => cellsOf(cells)[column]?.split(".")[1]?.length ?? 0;
   const unit = 10 ** Math.min(9, Math.max(decimalsIn(row.before), decimalsIn(row.after)));

@@ -29,12 +29,12 @@ export interface Two {
 
 export type Stored = ReturnType<typeof storedIn>;
 
-/** What one play has written, and the steps in which it may check a limit. */
+/** The rows that one run has written, and its statements, any of which may check a limit. */
 type Played = Pick<CleanPlay["play"], "base" | "rows"> & Pick<CleanPlay, "points">;
 
 /**
- * If a request inserts into at most this many tables, those that it never reads are searched too: a trigger may read
- * them.
+ * If a request inserts into at most this many tables that it never reads, the search for limits covers them too.
+ * A database trigger may read those tables.
  */
 const UNREAD_TABLES = 2;
 
@@ -98,7 +98,8 @@ export function storedIn(
     grain: grainOf(checked, checkedByUs),
     isOneRoute: requests[0]?.route === requests[1]?.route,
   };
-  // Both requests must check. If only one checks the other, each race ends as if the checking one came first.
+  // A race needs each request to check what the other one changes.
+  // If only request A checks, every race ends as if A had run first, which is a correct result.
   return { numbers, tables, steps, hasRoom, members, from, checked: checkedByUs.length > 0 ? checked : [] };
 }
 
@@ -137,7 +138,10 @@ export function dialsOf(
   return { gauges, remainders, ceilings: hasCount ? ceilingsOf(numbers, tables) : [] };
 }
 
-/** Whether a recorded request moves this number back, and changes no other number that the requests read. */
+/**
+ * Whether a recorded request moves this number in the opposite direction, as a deposit does for a balance.
+ * That request must change no other number that the two racing requests read.
+ */
 function isRefilled({ all }: JourneyRoute, { kind, row, column, step }: Move, { numbers, checked }: Stored): boolean {
   const others = numbers.read.filter((one) => one.place !== row.place || one.column !== column);
   const isApart = ({ place, cells }: (typeof all)[number]["changes"][number]): boolean =>
@@ -152,7 +156,8 @@ function isRefilled({ all }: JourneyRoute, { kind, row, column, step }: Move, { 
 }
 
 /**
- * Writes an edit to the stores. If a constraint rejects the negative row that keeps a sum at 0, it lets that sum grow.
+ * Writes an edit to the stores. To add rows without changing their sum, the edit includes one row with a negative
+ * amount. If a constraint rejects that row, this function tries again and lets the sum grow.
  */
 export async function writeEdit(
   target: RestorableTarget,

@@ -12,7 +12,8 @@ import { numberIn, numbersOf, stepIn } from "./moves.ts";
 export interface StoredRows {
   readonly tables: ReadonlyMap<string, TableState>;
   /**
-   * Maps a recorded row's id to that of its current counterpart. Without `place`, the id refers to the explored object.
+   * Maps the id of a recorded row to the id of the row that replaces it in this run, such as a newly created order.
+   * Without `place`, the id is that of the object whose states are searched.
    */
   idOf(id: string, place?: string): string;
 }
@@ -21,9 +22,9 @@ export interface Supply {
   readonly kind: "stock" | "capacity" | "ledger";
   readonly place: string;
   readonly column: string;
-  /** The table and column of the supply, such as `products.stock`. */
+  /** The table and the column, such as `products.stock`. */
   readonly site: string;
-  /** How much of the supply the recorded request uses. */
+  /** How much the recorded request uses up, such as 2 items of the stock. */
   readonly need: number;
   /** Returns how much is left, and the row whose cell controls that. Undefined if that row does not exist. */
   levelIn(rows: StoredRows): Level | undefined;
@@ -42,8 +43,8 @@ interface Usage {
 }
 
 /**
- * Lists the possible supplies in the `rows` that a request writes or reads. A capacity gets one entry for each way to
- * count its use, smallest first.
+ * Lists the numbers in `rows` that a request may use up, such as a stock or a capacity. A capacity gets one entry for
+ * each way to measure its use, such as counting bookings or summing their seats. The smallest use comes first.
  */
 export function suppliesAmong(rows: readonly ChangedRow[], tables: StoredRows["tables"]): readonly Supply[] {
   const kept = rows.filter(({ before, after }) => before && after);
@@ -78,7 +79,8 @@ function countersOf(row: ChangedRow): readonly Usage[] {
 }
 
 /**
- * Lists the counts and sums of the rows that have the same owner as the new row. A small id may match several columns.
+ * Lists ways to measure the use of a capacity: count or sum the rows with the new row's owner, such as an event's
+ * bookings. A small owner id may match several columns by chance, so each of them is tried.
  */
 function countsOf(row: ChangedRow, owners: readonly ChangedRow[]): readonly Usage[] {
   const { after = {} } = row;

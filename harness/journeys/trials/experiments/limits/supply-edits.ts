@@ -10,7 +10,7 @@ import type { Level, Supply } from "./supplies.ts";
 export type Edit = (now: Checkpoint) => Checkpoint;
 
 /**
- * For how many requests a refilled supply lasts. The second number is the fallback if a constraint rejects the first.
+ * For how many requests a refilled stock or balance lasts. The second number applies if a constraint rejects the first.
  */
 export const PLENTY = [100, 1] as const;
 
