@@ -1,4 +1,4 @@
-/** Names the actions of an object for its lines in the snapshot, such as `ship` or `cards (card.frozen)`. */
+/** Names the requests on an object as the snapshot shows them, such as `ship` or `cards (card.frozen)`. */
 
 import { onceFor } from "../../../../core/once-for.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
@@ -24,7 +24,10 @@ export function actionNamesIn<One extends { readonly request: JourneyRequest }>(
   });
 }
 
-/** The first word of the request that selects its work, such as the type of an event. Empty if its route has one kind of work. */
+/**
+ * Returns the value that selects what a request does, such as the event type in `(card.frozen)`.
+ * The result is empty if all requests of the route do the same work.
+ */
 export function labelsOf(route: JourneyRoute, request: JourneyRequest, all: readonly JourneyRequest[]): string {
   const recording = recordingOf(route);
   const fieldsIn = (one: JourneyRequest) =>
@@ -39,7 +42,7 @@ export function labelsOf(route: JourneyRoute, request: JourneyRequest, all: read
     });
   const same = all.filter((one) => one.route === request.route && recording.all.includes(one));
   const { size: kindsOfWork } = new Set(same.map((one) => kindOfWork(route, one)));
-  // A small number may also be a version, so a word goes first.
+  // Prefer a word to a number as the label, because a small number may be a version and not a status.
   const fields = fieldsIn(request).toSorted(
     (one, other) => Number(isNumeric(one.recorded)) - Number(isNumeric(other.recorded)),
   );
@@ -64,7 +67,7 @@ export function labelIn(name: string): string | undefined {
   return / \((.*)\)$/.exec(name)?.[1];
 }
 
-/** Keeps the last word of the path, the operation after it, and a method other than POST. */
+/** Shortens a route, such as `POST /orders/:id/ship` to `ship`. It keeps other methods, and an operation's name. */
 export function shortNameOf(route: string): string {
   const [method, path = "", ...operation] = route.split(" ");
   const word = path.split("/").findLast((one) => /^[\w\p{L}]/u.test(one)) ?? path;

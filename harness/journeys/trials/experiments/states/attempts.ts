@@ -1,6 +1,6 @@
 /**
- * Lists the attempts to take one step. The first uses the test data as it is. Later ones edit a supply, such as a
- * stock, so that the outcome does not depend on the test data. The walker stops at the first attempt with an effect.
+ * Lists the ways to try one request in a state. The first try normally uses the test data as it is. Later tries edit a
+ * stock or a balance, so that the outcome does not depend on the test data. The first try with an effect counts.
  */
 
 import type { Level, Supply } from "../limits/supplies.ts";
@@ -8,36 +8,38 @@ import type { Edit } from "../limits/supply-edits.ts";
 import { PLENTY, withMoreRoom, withRoom } from "../limits/supply-edits.ts";
 import type { Step } from "./steps.ts";
 
-/** A supply that the step uses, as it is when the step begins. */
+/** A stock or a balance that a request uses, with how much is left before that request. */
 export interface Reserve {
   readonly supply: Supply;
   readonly level: Level;
   readonly isSure: boolean;
-  /** Whether an earlier step has lowered this supply on purpose, to test its limit. */
+  /** Whether an earlier request of the search has lowered this stock or balance on purpose, to test its limit. */
   readonly isUnderTest: boolean;
 }
 
 export interface Situation {
   readonly step: Pick<Step, "way" | "site" | "room">;
   readonly reserves: readonly Reserve[];
-  /** The amount to send. Undefined keeps the recorded amount, and null means that the step has none in this state. */
+  /**
+   * The amount to send. Undefined keeps the recorded amount. Null means that no suitable amount exists in this state.
+   */
   readonly amount: number | undefined | null;
   /** The amount of the recorded request, if the client chooses one. */
   readonly field: { readonly recorded: number; readonly unit: number; readonly site: string | undefined } | undefined;
-  /** Whether another limit, such as "at most 10 in one order", prevents the step from taking the whole number. */
+  /** Whether another limit, such as "at most 10 in one order", prevents one request from taking the whole stock. */
   readonly isCapped: boolean;
 }
 
 export interface Attempt {
   readonly amount: number | undefined;
   readonly edits: readonly Edit[];
-  /** The supplies that this attempt refills. */
+  /** The columns that this attempt refills, such as `products.stock`. */
   readonly raised: readonly string[];
   /** True if this attempt is only a fallback, for when a store rejects the edits of the previous attempt. */
   readonly isSpare?: boolean;
 }
 
-/** For how many requests a supply lasts after it is lowered on purpose. */
+/** For how many requests a stock or a balance lasts after the search lowers it on purpose. */
 const LITTLE = 3;
 
 export function attemptsIn(situation: Situation): readonly Attempt[] {
@@ -56,7 +58,7 @@ export function attemptsIn(situation: Situation): readonly Attempt[] {
   const tooLittle = field?.recorded === supply.need ? supply.need - field.unit : 0;
   const leaving = (room: number) => withFallback(situation, undefined, [withRoom(supply, level, room)]);
   if (step.way === "short") return leaving(tooLittle);
-  // As a further attempt, lower the supply until the recorded amount takes all of it.
+  // If a request cannot ask for the whole stock, lower the stock to about the recorded amount instead.
   const used = level.value - level.room;
   if (step.way === "above") return isCapped || amount === null ? leaving(Math.max(0, tooLittle - used)) : natural;
   return named.isUnderTest ? natural : [...natural, ...leaving(Math.max(0, supply.need - used))];
@@ -67,7 +69,8 @@ function withFallback({ step, reserves, field }: Situation, amount: number | und
     ({ supply, level, isSure, isUnderTest }) =>
       supply.site !== step.site && !isUnderTest && (isSure || level.room < supply.need),
   );
-  // If the amount is a share of a supply, use the recorded amount: the share may be too large or too small to work.
+  // If the amount is a fraction of a balance that is refilled now, send the recorded amount instead.
+  // The fraction may be too large or too small to work.
   const isShare = step.site === "" && free.some(({ supply }) => supply.site === field?.site);
   const usual = isShare && step.way !== "huge" && step.way !== "large" ? undefined : amount;
   const size = Math.max(1, usual && field ? usual / field.recorded : 1);

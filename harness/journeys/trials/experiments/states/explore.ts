@@ -1,4 +1,4 @@
-/** Explores the objects of a route. The first route of an object plays the search, and the others find its result. */
+/** Searches the states of the objects that a route acts on. Routes that share an object share one search. */
 
 import type { ObjectStates } from "../../../../model/run/object-states.ts";
 import { hasEffect } from "../../../../model/run/object-states.ts";
@@ -16,7 +16,8 @@ import type { Passage } from "./walker.ts";
 import { type Walker, walkerOf } from "./walker.ts";
 
 /**
- * Typical figures for estimating the cost of a search: steps to measure an action, states per action, steps per state.
+ * Typical figures for estimating the cost of a search: the requests that measure the limits of one action, the states
+ * that one action adds, and the requests for one action in each state.
  */
 const USUAL = { stepsToMeasure: 8, statesPerAction: 2, stepsPerState: 1.5 };
 
@@ -24,7 +25,7 @@ export interface Explored {
   readonly walker: Walker;
   readonly search: Search;
   readonly check: SavedCheck;
-  /** The route's own steps, the shortest sequences first. */
+  /** The requests of this route that the search has sent, ordered by how many requests came before them. */
   readonly own: readonly Passage[];
 }
 
@@ -37,7 +38,7 @@ export async function explore(route: JourneyRoute, routes: readonly JourneyRoute
   const books = all.some(({ own }) => own.some(({ outcome }) => outcome === "books"));
   const isSaved = (ownKindOf(route)?.name ?? "") in (settingsOf(route).states ?? {});
   const alone = (books && !isSaved) || request.isScheduled ? undefined : ownKindOf(route);
-  // Two uses of a route may have one name in the snapshot. The first one keeps it.
+  // The test may send one route in two ways that get the same name in the snapshot. Search only the first of them.
   const isFirst =
     routes.find((one) => one.request.route === request.route && ownKindOf(one)?.name === alone?.name)?.run.name ===
     run.name;
@@ -48,7 +49,7 @@ export async function explore(route: JourneyRoute, routes: readonly JourneyRoute
   );
 }
 
-/** Estimates how many steps a route adds to the searches of its objects. Each action is sent in each state. */
+/** Estimates how many requests a route adds to the searches of states. Each of its actions is sent in each state. */
 export function stepsToSearch(route: JourneyRoute): number {
   if (route.run.plays.losesMemory) return 0;
   const shared = objectKindsOf(route).filter((kind) => actionsOf(kind, route).length > 0);
@@ -66,7 +67,7 @@ export function isRestorable(kind: ObjectKind, routes: readonly JourneyRoute[]):
 export function noteStates({ run }: JourneyRoute, all: readonly Explored[], marks: Marks = new Map()): void {
   const marksOf = ({ passages }: Walker): Marks => new Map([...marks].filter(([one]) => passages.includes(one)));
   const graphs = all.map(({ walker, search, check }) => graphOf(walker, search, check, marksOf(walker)));
-  // An object on which each step always takes effect has nothing to guard.
+  // Report an object only if the service refuses or ignores some request on it. Otherwise there is no check to save.
   const hasGuard = ({ states, unchecked }: ObjectStates): boolean =>
     unchecked !== undefined ||
     states.some(({ steps }) => steps.some(({ outcome, mark }) => mark || !hasEffect(outcome)));

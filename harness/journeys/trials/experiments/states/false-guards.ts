@@ -1,6 +1,6 @@
 /**
- * Recognises a saved refusal that was caused by the test data or a stale version, not by a guard. Older snapshots have
- * many.
+ * Recognises refusals in the snapshot that had no business reason, but came from too little stock or a stale version.
+ * If such a request now succeeds, the service has not lost a check. Older snapshots have many of these refusals.
  */
 
 import { hasEffect } from "../../../../model/run/object-states.ts";
@@ -11,7 +11,8 @@ import { FRESH, stepNamed, stepOf, TO_LIMIT, variantOf } from "./steps.ts";
 import type { Passage, Visit, Walker } from "./walker.ts";
 
 /**
- * Whether a saved refusal was not caused by a guard. The snapshot lists the step `name` as refused, but it now works.
+ * The snapshot lists the request `name` as refused, but it now works. Returns true if the old refusal came only from
+ * the test data or a stale version, so that the service has not lost a check.
  */
 export async function wasNoGuard(walker: Walker, line: SavedState, name: string, passage: Passage): Promise<boolean> {
   const { step, from, raised, hasVersion } = passage;
@@ -22,7 +23,8 @@ export async function wasNoGuard(walker: Walker, line: SavedState, name: string,
     const stale = await walker.take(from, variantOf(step, " with the recorded version"));
     if (stale && !hasEffect(stale.outcome)) return true;
   }
-  // A huge amount is derived from the test's amounts. If those shrink, it may fit a fixed limit or a ledger's balance.
+  // The "huge" amount is a multiple of the test's amounts. If the test now uses smaller ones, the service may rightly
+  // accept it. So check whether the balance covers it, or whether ten times as much is still refused.
   if (step.way === "huge") {
     const isCovered = sure.some(
       (one) => one.kind === "ledger" && (levelAt(passage.to, step.action, one)?.room ?? -1) >= 0,
@@ -33,7 +35,8 @@ export async function wasNoGuard(walker: Walker, line: SavedState, name: string,
   }
   if (!sure.some(({ place }) => place === step.action.object?.place)) return false;
   const closing = await closingSaleOf(walker, line, passage);
-  // A lost guard against a second sale looks the same, unless the last sale changes a state, or there were several.
+  // "Sold out" and "may be sold only once" both refuse a second sale. Blame the stock only with more evidence: selling
+  // the last item changes a status, or the snapshot covers several sales.
   const hasFurtherSale =
     from.path.filter((one) => one.step.name === step.name).length > 1 ||
     line.steps[stepOf(step.action, "other").name] !== undefined ||
@@ -42,19 +45,21 @@ export async function wasNoGuard(walker: Walker, line: SavedState, name: string,
   return Boolean(isTelling && (await isRightAfter(walker, line, closing, from)));
 }
 
-/** Whether a refusal in an older snapshot may have come from a supply that ran out, and not from a guard. */
+/**
+ * Whether a refusal in an older snapshot may have come from an empty stock or balance, and not from a business rule.
+ */
 export async function mayHaveRunOut(walker: Walker, line: SavedState, passage: Passage): Promise<boolean> {
   const { action } = passage.step;
   const sites = walker.supplies.get(action)?.sure.map(({ site }) => site) ?? [];
   if (sites.length === 0 || savedSuppliesOf(walker, action).length > 0) return false;
-  // If a step marks its object, for example with a payment time, then a guard and not a supply stops its repeat.
+  // If the request marks its object, for example with a payment time, then that mark stops a repeat, not the stock.
   const marksObject = ({ transitions }: Passage): boolean =>
     transitions.some(({ place, column }) => !sites.includes(`${place}.${column}`));
   const closing = await closingSaleOf(walker, line, passage);
   return closing !== undefined && !marksObject(closing) && isRightAfter(walker, line, closing, passage.from);
 }
 
-/** Repeats the line's last request of this action, with a supply so low that the request uses it up. */
+/** Sends the latest earlier request of this action again, with the stock so low that the request takes all of it. */
 async function closingSaleOf(walker: Walker, line: SavedState, { step, from }: Passage): Promise<Passage | undefined> {
   const sales = from.path.filter((one) => one.step.action === step.action);
   const last = sales.at(-1);

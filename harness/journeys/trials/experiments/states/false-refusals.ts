@@ -1,6 +1,6 @@
 /**
  * Finds refusals that contradict the recording. If the test ships a paid order but the search cannot, then the search
- * built a wrong request. Saving that refusal as a guard would cause a false failure once the request works.
+ * built a wrong request. Saving that refusal in the snapshot would cause a false failure once the request works.
  */
 
 import { hasEffect } from "../../../../model/run/object-states.ts";
@@ -9,7 +9,10 @@ import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { isSameSubject } from "./subjects.ts";
 import type { Passage, Walker } from "./walker.ts";
 
-/** Lists the false refusals: first the contradicted one, then the other refusals of its action if that never works. */
+/**
+ * Lists the refusals that the search has probably caused itself. The first is a request that worked in the test.
+ * If that action works in no state, its other refusals follow.
+ */
 export function falseRefusalsOf(walker: Walker): readonly Passage[] {
   const first = contradictedIn(walker);
   if (first === undefined) return [];
@@ -37,7 +40,8 @@ function contradictedIn({ kind, passages, sender }: Walker): Passage | undefined
 }
 
 /**
- * Whether one request may write something that another one needs. Without statements, as with SQLite, any write may.
+ * Whether the first request may write something that the second one needs.
+ * If the second one's statements are not visible, as with SQLite, every write counts.
  */
 function mayPrepare({ changes }: JourneyRequest, { steps }: JourneyRequest): boolean {
   const used = steps.flatMap(({ tables }) => tables);

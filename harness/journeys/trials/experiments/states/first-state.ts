@@ -1,4 +1,4 @@
-/** Makes an object ready for a search: it is new, and all that its actions need exists. */
+/** Prepares a new object, such as an order, for a search of its states, with all the data that its requests need. */
 
 import { isSealed } from "../../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
@@ -11,8 +11,8 @@ import type { Sender } from "./sender.ts";
 import { isSameSubject } from "./subjects.ts";
 
 /**
- * The recorded object serves if its checkpoint lacks nothing. Otherwise a copy is made at the end of the test, where all
- * customers and funds exist, in whatever order the test made them.
+ * Returns the state in which the search starts. It uses the recorded object if all needed data exists at that point.
+ * Otherwise it creates a new object at the end of the test, when all customers and funds exist.
  */
 export async function firstPosition(sender: Sender, kind: ObjectKind): Promise<Position> {
   const recording = recordingOf(sender.route);

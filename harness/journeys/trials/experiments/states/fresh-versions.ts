@@ -1,6 +1,6 @@
 /**
- * Gives each step the current version of its object. With a stale version, a service refuses every step, guarded or
- * not.
+ * Puts the object's current version into each request, for optimistic locks. With a stale version, the service would
+ * refuse every request, and the search would learn nothing about its other checks.
  */
 
 import type { Variable } from "../../../../actions/action.ts";
@@ -38,7 +38,7 @@ export async function freshVersions(client: Client, at: Position, sample: Sample
   for (const version of stored) {
     const { place, id } = version.row;
     const now = rowAt(at, { place, id: idAt(at, sample, id, place) })?.[version.column];
-    // Protect this timestamp, because a restore shifts each recent time that no request contains.
+    // Tell restores to leave this timestamp alone. They shift other recent times, which would make this version stale.
     if (now && WHOLE_TIME.test(now)) client.route.run.plays.target.origin.namedTimes.add(epochMsOf(now));
     if (now) values.set(version.use.variable, spelled(version, now));
   }
@@ -54,8 +54,8 @@ export async function freshVersions(client: Client, at: Position, sample: Sample
 }
 
 /**
- * Confirms a version field: with a newer stored value, the recorded request must be refused, and an updated one
- * succeed.
+ * Tests which fields of a request are versions. After the stored value is made newer, the service must refuse the
+ * recorded request, and accept a request with the newer value.
  */
 async function confirm(client: Client, sample: Sample): Promise<readonly StoredVersion[]> {
   const { request, object } = sample;
@@ -77,7 +77,10 @@ async function confirm(client: Client, sample: Sample): Promise<readonly StoredV
   return found;
 }
 
-/** Gets a current ETag by repeating the read that gave it to the test. If a write gave it, uses the latest write's. */
+/**
+ * Gets a current ETag. If the test got its ETag from a read, this repeats that read.
+ * Otherwise it takes the ETag from the response to the latest write.
+ */
 async function validatorAt(client: Client, at: Position, sample: Sample, { slot, recorded }: Use) {
   const tagOf = (one: JourneyRequest | undefined) => one?.response.headers[VALIDATORS.get(slot.name) ?? ""];
   const source = recordingOf(client.route)

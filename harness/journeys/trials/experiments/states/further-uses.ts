@@ -1,4 +1,6 @@
-/** Prepares a repeat that a plain one cannot stand for: that of another customer, and one with something new to use up. */
+/**
+ * Prepares two special repeats of a request: one by another customer, and one after a new setup, such as a new cart.
+ */
 
 import type { Use } from "../../../../actions/recorded-actions.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
@@ -19,7 +21,7 @@ export interface FurtherUse {
   readonly wish: Partial<Wish>;
 }
 
-/** The nth further customer, from 0: first those of the test, and then new ones. */
+/** Prepares the request for the nth other customer, counted from 0. The test's customers come before new ones. */
 export function otherCustomerOf(route: JourneyRoute, action: ObjectAction, nth: number): FurtherUse | undefined {
   const recording = recordingOf(route);
   const { request, object, peers } = action;

@@ -17,7 +17,7 @@ import { forSameRow, namedRows } from "../requests/named-rows.ts";
 import { haveOneUser, UNUSED_KEY, withCredentialsOf, withNewKey } from "../requests/variants.ts";
 
 interface Reached {
-  /** The recorded request from which this state was reached, with the checkpoints and changes of the last step. */
+  /** A recorded request that led to this state. Its checkpoints and changes are those of the last request sent. */
   readonly state: JourneyRequest;
   readonly steps: readonly string[];
   readonly place: string;
@@ -26,7 +26,7 @@ interface Reached {
   readonly namer: JourneyRequest;
 }
 
-/** Limits the steps of this search, because their number grows with the square of the actions. */
+/** The most requests that this search sends. Their number grows with the square of the number of routes. */
 const STEPS_MAX = 200;
 const WORD = /^\p{L}[\p{L}_-]{0,31}$/u;
 

@@ -1,4 +1,4 @@
-/** Gives the requests and a state of the search their names, so that the trials of a route can use them. */
+/** Registers requests and a checkpoint from the search of states under names, so that a trial's plan can use them. */
 
 import { Failure } from "../../../../core/fail.ts";
 import type { Walk } from "../../../../model/run/object-states.ts";
@@ -34,7 +34,7 @@ export function joinWalk(route: JourneyRoute, { kind }: Walker, from: Visit, pas
   return { members, start };
 }
 
-/** Reaches the state of a saved plan on a new recording. */
+/** Sends the requests that lead to the starting state of a saved trial, using a new recording. */
 export async function prepareWalk(route: JourneyRoute, story: string, walk: Walk): Promise<void> {
   const kind = [...objectKindsOf(route), ownKindOf(route)].find((one) => one?.name === walk.object);
   const visitOf = async (names: readonly string[]): Promise<Visit> => {
@@ -51,7 +51,10 @@ export async function prepareWalk(route: JourneyRoute, story: string, walk: Walk
   register(route, { story, walk }, await visitOf(walk.after), passages);
 }
 
-/** A repair may refuse an earlier step, without which the later ones cannot be sent. That refusal then stands for them. */
+/**
+ * Sends the named requests in order, and returns the resulting state. After a fix, the service may refuse an early
+ * request, so that later ones cannot be built. This function then returns the state after that refusal.
+ */
 async function furthestVisit(walker: Walker, names: readonly string[]): Promise<Visit | undefined> {
   const visit = await visitAfter(walker, names);
   if (visit || names.length === 0) return visit;
@@ -59,7 +62,7 @@ async function furthestVisit(walker: Walker, names: readonly string[]): Promise<
   return shorter?.path.find(({ outcome }) => !hasEffect(outcome))?.to;
 }
 
-/** The requests of a sequence for people. */
+/** Describes the requests that led to a state, for the report. */
 export function sequenceInWords({ path }: Visit): readonly string[] {
   return withCounts(path.map(requestInWords));
 }
@@ -70,13 +73,13 @@ function register(
   from: Visit,
   passages: readonly Passage[],
 ): void {
-  // The checkpoint before a step also has the rows of its setup.
+  // Prefer the checkpoint right before the request, because it includes setup rows, such as a refilled cart.
   plays.checkpoints.set(story, passages.find((one) => one.from === from)?.sent.before ?? from.checkpoint);
   for (const [at, name] of Object.keys(walk.members).entries()) {
     const { step, sent } = passages[at] as Passage;
     const { request, key } =
       passages.findIndex((one) => one.sent === sent) < at && !isSealed(sent) ? withNewKey(sent, UNUSED_KEY) : sent;
-    // Responses are read against the recorded one, because the step may have been refused.
+    // Keep the recorded response as the example of a success, because the search's own request may have been refused.
     if (!plays.requests.has(name))
       plays.requests.set(name, { ...step.action.request, name, request, key, amountFields: [] });
   }

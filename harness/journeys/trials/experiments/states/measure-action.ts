@@ -1,4 +1,4 @@
-/** Learns the limits of an action before the search uses it. */
+/** Measures what limits a request, such as a stock or an order's total, before the search of states sends it. */
 
 import type { SavedState } from "../../../../model/target/saved-state.ts";
 import { amountFieldOf, amountLimitOf } from "../limits/amount-limit.ts";
@@ -19,7 +19,8 @@ export async function measureAction(
   const supplies = await suppliesOf(sender, kind, action, named);
   if (amountFieldOf(sender.route, action) === undefined) return { supplies, limit: undefined };
   const from = recordedPosition(kind, action);
-  // Refill small supplies, because they would hide other limits. Skip that for an older snapshot, which did not.
+  // Refill a small stock or balance first, because it would hide other limits.
+  // Skip that for an older snapshot, whose results were saved without a refill.
   const edits = (saved.length > 0 && named.length === 0 ? [] : supplies.sure).flatMap((supply) => {
     const level = levelAt(from, action, supply);
     return level && level.room < PLENTY[0] * supply.need ? withMoreRoom(supply, level, PLENTY[0]) : [];

@@ -1,4 +1,4 @@
-/** Makes a new operation from a recorded request, for the object at a position. */
+/** Builds a new operation from a recorded request: with a new key, and with the ids of the object being searched. */
 
 import type { Variable } from "../../../../actions/action.ts";
 import { replyOf, takenText } from "../../../../actions/action.ts";
@@ -17,7 +17,7 @@ import { creatorAt, partAt, rowAt } from "./position.ts";
 import type { Subject } from "./subjects.ts";
 
 export interface Wish {
-  /** The kinds of values that the client makes anew. The key is always new. */
+  /** The kinds of values to generate again, such as ids and names. The idempotency key is always new. */
   readonly renews: readonly ClientValue["kind"][];
   readonly amount?: { readonly use: Use; readonly text: string } | undefined;
   /** The version values for an optimistic lock. If they are absent, the sender reads current ones. */
@@ -32,7 +32,10 @@ export interface Wish {
 /** The numbers of new keys begin here, after those that other trials use for the same request. */
 const FIRST_KEY = 20;
 
-/** Undefined if the request names a part that the object does not have yet, or cannot be signed. */
+/**
+ * Builds the request. Returns undefined if it needs a row that does not exist yet, as a refund needs a payment, or if
+ * the request cannot be signed again.
+ */
 export function newOperation(recording: Recording, position: Position, sample: Sample, wish: Wish) {
   const { request: recorded, object, part } = sample;
   const { trail } = position;
@@ -67,12 +70,12 @@ export function newOperation(recording: Recording, position: Position, sample: S
   const own = customer ? withCredentialsOf({ ...customer, request: theirs(customer) }, filled) : filled;
   const keyUse = uses.find((one) => one.recorded === recorded.key);
   const key = keyUse ? textOf(keyUse) : recorded.key;
-  // A service may rightly drop an event that is older than the last one.
+  // Make each event newer than the previous one, because a service may rightly drop an older event.
   const isEvent = (one: JourneyRequest): boolean => isLikeEvent(one, recording.all);
   const last = isEvent(recorded) && trail.findLast((one) => one.role === "action" && isEvent(one.recorded));
   const request = last ? newerThan({ request: own, key }, last.sent.request, wish.label) : own;
   const copy = { ...recorded, request, key };
-  // A key that is a small number, or a part of a header, has no variable of its own.
+  // The code above misses a key that is a small number, or only a part of a header. Replace such a key here.
   const isGiven =
     keyUse && ("source" in keyUse.variable || naming.includes(keyUse.variable) || wish.versions?.has(keyUse.variable));
   const lacksKey = key !== undefined && key === recorded.key && !isGiven;
@@ -80,7 +83,10 @@ export function newOperation(recording: Recording, position: Position, sample: S
   return { copy: { ...recorded, ...signed }, chosen };
 }
 
-/** A value comes from the request on the way that stands for its source, or else from the row that it names. */
+/**
+ * Finds the current value for a field of the request, such as an order id. The value comes from the row that the field
+ * names, or else from the response that issued it in this sequence. The recorded value is the fallback.
+ */
 function valueAt(recording: Recording, position: Position, { request, object, part }: Sample, use: Use): string {
   const { variable, recorded } = use;
   const trail = position.trail.filter(({ role }) => role !== "aside");
@@ -100,7 +106,7 @@ function valueAt(recording: Recording, position: Position, { request, object, pa
   return cell ?? (from && takenText(replyOf(from.sent.response), variable)) ?? recorded;
 }
 
-/** Spells the id of `row` as the request has spelled that of its own row. */
+/** Returns the id of `row` in the format of the recorded request, keeping a prefix such as `order_`. */
 function cellFor(use: Use, subject: Subject | undefined, row: Row | undefined): string | undefined {
   const { column = "" } = subject?.naming.find((one) => one.use.variable === use.variable) ?? {};
   const [was, now] = [subject?.cells[column], row?.[column]];

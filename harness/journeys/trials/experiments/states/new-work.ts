@@ -1,4 +1,4 @@
-/** Finds the rows and messages that a step now creates, although the snapshot says that it has no effect. */
+/** Finds the rows and messages that a request now creates, although the snapshot says that it has no effect. */
 
 import type { StateChange } from "../../../../model/run/state-changes.ts";
 import { senseOfTable } from "../../../../model/run/usual-names.ts";
@@ -10,7 +10,7 @@ import type { Passage, Walker } from "./walker.ts";
 
 export function newWorkOf({ sender }: Walker, passage: Passage, was: StepOutcome): readonly StateChange[] {
   const { outcome, changes, sent, step } = passage;
-  // Ignore a refused step, because a refusal may be logged, and may notify the customer.
+  // Skip a refused request, because the service may rightly log the refusal or notify the customer.
   if (outcome === was || outcome === "refused" || outcome === "books") return [];
   if (!sent.changes.some(({ kind }) => kind === "insert" || kind === "call")) return [];
   const { run } = sender.route;
@@ -19,7 +19,7 @@ export function newWorkOf({ sender }: Walker, passage: Passage, was: StepOutcome
     const isUsual = step.action.request.changes.some((one) => one.place === place);
     if (kind !== "insert" || (expires && !isUsual)) return false;
     if (was === "refused" || senseOfTable(place) === "effect" || isListed(rules.count, { table: place })) return true;
-    // Ignore rows that look like logs, because the service may still ignore the step and only log that.
+    // Skip rows that look like logs. The service may still ignore the request, and only log that it did.
     return isUsual && senseOfTable(place) !== "maybe-log" && !facts.evidence?.repeatLogs?.[place];
   };
   const messages = changedRows(sent.before, sent.settled).flatMap((row) => (isMessage(row) ? row.place : []));

@@ -29,32 +29,32 @@ export interface Sample {
   readonly request: JourneyRequest;
   /** Undefined if the request has no stored object. */
   readonly object: Subject | undefined;
-  /** The row that the request names, if another action of the object creates that row. */
+  /** A child row that the request names, such as the payment of an order. Another request on the order creates it. */
   readonly part?: Subject | undefined;
 }
 
 export interface ObjectAction extends Sample {
   readonly name: string;
-  /** The further requests of the test that take this action. */
+  /** The test's other requests that do the same thing, for example for other customers. */
   readonly peers: readonly Sample[];
 }
 
 export interface ObjectKind {
   readonly name: string;
-  /** The first request on the recorded object that the search takes as its model. */
+  /** The first request on the recorded object that the search uses as its example. */
   readonly first: Sample;
   readonly samples: readonly Sample[];
-  /** In the order of their names, so that the order of the test does not matter. */
+  /** The actions, sorted by name, so that the order of requests in the test does not matter. */
   readonly actions: readonly ObjectAction[];
   /** The actions to search. `cut.rest` has those that were left out for lack of time. */
   readonly cut: Cut<ObjectAction>;
 }
 
-/** A row with more routes than this is an object of its own. */
+/** A child row, such as a payment, gets a search of its own if more routes than this act on it. */
 const ROUTES_OF_PART_MAX = 2;
 /** Limits the similar requests that are sampled. Further ones add no new action, only more customers and objects. */
 const ALIKE_MAX = 12;
-/** The work of a search grows with the square of its actions. Each further action is explored alone. */
+/** The most actions in one search, whose work grows with their square. Each further action is searched alone. */
 const ACTIONS_MAX = 16;
 
 const known = new WeakMap<Recording, readonly ObjectKind[]>();
@@ -66,13 +66,13 @@ export function objectKindsOf(route: JourneyRoute): readonly ObjectKind[] {
   return kinds;
 }
 
-/** The route's request as the only action of its own object. It serves if no shared object accepts the request. */
+/** Builds a search that sends only this route's request. It is the fallback if no shared search covers the route. */
 export const ownKindOf = onceFor((route: JourneyRoute): ObjectKind | undefined => {
   const { request, all } = route;
-  // Keep an action that an older snapshot saved because it mistook a Unix time for an amount.
+  // An older release mistook a Unix time for an amount, and saved such routes in the snapshot. Keep checking them.
   const isSaved = withoutEnvironment(request.route) in (settingsOf(route).states ?? {}) && setsFarTime(request);
   if (!isAction(route, request) || (effectsOf(route, request).moves.length === 0 && !isSaved)) return undefined;
-  // A plain repeat already shows all that such a request can do.
+  // Skip a request without an amount, a key, or a stored object. The ordinary repeat trial already covers it.
   const hasAmount = effectsOf(route, request).moves.some(({ amount }) => amount !== undefined);
   if (!hasAmount && !isSaved && request.key === undefined && subjectsOf(route, request).length === 0) return undefined;
   const samples = all.filter((one) => one.route === request.route && isAction(route, one)).slice(0, ALIKE_MAX);
@@ -81,7 +81,7 @@ export const ownKindOf = onceFor((route: JourneyRoute): ObjectKind | undefined =
   return kindOf(route, withoutEnvironment(`${request.route} ${labels}`.trim()), [sample]);
 });
 
-/** Whether the kind has the route's request, or one that does the same. */
+/** Lists the actions of an object that are this route's request, or a request of the same shape. */
 export function actionsOf(
   { actions }: Pick<ObjectKind, "actions">,
   { request }: JourneyRoute,
@@ -142,7 +142,9 @@ function find(route: JourneyRoute): readonly ObjectKind[] {
     );
 }
 
-/** Whether one route has created such rows in different ways for this object, as it does for a seat and a waiting list. */
+/**
+ * Whether one route creates this object's child rows in different ways, such as a seat or a place on a waiting list.
+ */
 function decidesCreation(route: JourneyRoute, all: readonly Sample[], whole: Subject, { creator }: Subject): boolean {
   const same = all.filter(({ request, object }) => request.route === creator?.route && isSameSubject(object, whole));
   return new Set(same.map(({ request }) => effectsOf(route, request).moves.length)).size > 1;
@@ -164,7 +166,10 @@ function ranksOf(route: JourneyRoute, kind: ObjectKind): readonly number[] {
   ];
 }
 
-/** A coupon that one action names keeps its own search, because there it meets a second order. */
+/**
+ * Whether the search of `larger` makes the search of another object unnecessary. A coupon that only one route names
+ * still needs its own search, because only that search uses the coupon for a second order.
+ */
 function covers(route: JourneyRoute, larger: ObjectKind, { name, actions, samples, first }: ObjectKind): boolean {
   if (actions.length === 1 && first.object?.naming.length) return false;
   const hasNoState = !isSaved(route, larger) && stateChangesIn(route, larger.name, larger.actions) === 0;
@@ -172,7 +177,9 @@ function covers(route: JourneyRoute, larger: ObjectKind, { name, actions, sample
   return samples.every(({ request }) => larger.samples.some((one) => one.request === request));
 }
 
-/** The model is the object on which the test takes the most actions. */
+/**
+ * Builds a kind of object from its requests. Its example is the recorded object that gets the most different actions.
+ */
 function kindOf(route: JourneyRoute, name: string, all: readonly Sample[]): ObjectKind {
   const nameOf = actionNamesIn(route, all);
   const namesOf = ({ object }: Sample) =>
@@ -186,7 +193,8 @@ function kindOf(route: JourneyRoute, name: string, all: readonly Sample[]): Obje
     !isSealed(request) && [object, part].some((one) => one?.naming.length);
   const recording = recordingOf(route);
   const ofModel = all.filter(isOfModel);
-  // A member can leave only after joining. So each action comes from the customer who takes the most actions.
+  // Take the requests of one customer where possible, because only a customer who has joined can leave.
+  // Prefer the customer who sends the most different actions.
   const reachOf = onceFor(
     ({ request }: Sample) =>
       new Set(ofModel.filter((one) => recording.haveOneCustomer(one.request, request)).map(nameOf)).size,

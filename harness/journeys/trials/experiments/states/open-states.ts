@@ -1,4 +1,7 @@
-/** Records as untested the states that the search has not reached, and the saved lines that were not replayed. */
+/**
+ * Reports two things as untested: the states of an object that the search did not reach, and the states in the snapshot
+ * file that this run could not check again.
+ */
 
 import type { SituationId } from "../../../../model/run/scorecard.ts";
 import type { SavedState } from "../../../../model/target/saved-state.ts";
@@ -14,11 +17,12 @@ import { linesInWords, savedStatesOf } from "./saved-lines.ts";
 const IN_MEMORY = "the service keeps its state in memory, or refuses a recorded request";
 
 /**
- * The route that reports objects without any action. It is the first route to check, so that they are reported once.
+ * The first route that was checked in each recording. If the snapshot has an object that no request uses any more, only
+ * this route reports that, so that the report appears once.
  */
 const firstRoutes = new WeakMap<Recording, JourneyRoute>();
 
-/** Whether the snapshot may have guards for this route. This quick check works before all clean plays have run. */
+/** Whether the snapshot may have saved states for this route. This check needs no baseline runs. */
 export function hasSavedStates(route: JourneyRoute): boolean {
   const { request, run } = route;
   const used = [...request.changes.map(({ place }) => place), ...request.steps.flatMap(({ tables }) => tables)];

@@ -1,4 +1,4 @@
-/** Finds the pairs of steps that both take effect in a state, and whose two orders end differently. */
+/** Finds pairs of requests that both work in a state, but may affect each other, such as "cancel" and "ship". */
 
 import { grouped } from "../../../../core/grouped.ts";
 import { hasEffect } from "../../../../model/run/object-states.ts";
@@ -7,7 +7,10 @@ import type { StepEffects } from "../bounds/step-effects.ts";
 import type { Search } from "./search.ts";
 import type { Passage } from "./walker.ts";
 
-/** Returns each pair once for each kind of work, in the first state that has it. A step may pair with itself. */
+/**
+ * Lists the pairs of requests in which one may change the outcome of the other.
+ * Pairs that do the same work appear once, with the first state that has them. A pair may be the same request twice.
+ */
 export function orderedPairsIn({ states }: Search): readonly (readonly [Passage, Passage])[] {
   const pairs = states.flatMap(({ passages, targets, like }) => {
     const ready = passages.filter(
@@ -31,7 +34,7 @@ export function orderedPairsIn({ states }: Search): readonly (readonly [Passage,
   return [...grouped(pairs, idOf).values()].map(([first]) => first);
 }
 
-/** Returns a key for a step's work. Two steps of one action with the same key most likely run the same code. */
+/** Summarises what a request has changed. Two requests of one action with equal summaries likely ran the same code. */
 export function workOf({ changes, transitions }: StepEffects): string {
   const states = transitions.flatMap(({ column, from, to }) => (isNumeric(to) ? column : `${column} ${from} ${to}`));
   return String([...new Set([...changes.map(({ kind, place }) => `${kind} ${place}`), ...states])].sort());

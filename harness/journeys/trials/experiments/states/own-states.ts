@@ -1,6 +1,6 @@
 /**
- * Decides to which object a step belongs. An order refers to its user, just as a payment refers to its order. But only
- * the order's state decides whether it can be shipped, so shipping is not a step of the user.
+ * Decides to which object a request belongs. An order refers to its user, just as a payment refers to its order.
+ * But only the order's state decides whether it can be shipped, so shipping belongs to the order and not to the user.
  */
 import { likenessOf } from "../../../../actions/value-sources.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
@@ -20,7 +20,9 @@ interface Use {
   readonly object: Subject;
 }
 
-/** Whether a request that acts on a child row of the object `whole` counts as a step of `whole`. */
+/**
+ * Whether a request on a child row, such as a payment, belongs to the search of its parent `whole`, such as an order.
+ */
 export function isStepOf(route: JourneyRoute, whole: Subject, use: Use, all: readonly Use[]): boolean {
   const { request, object: row } = use;
   const columns = Object.keys(row.cells).filter((one) => one !== row.table.key.join() && row.cells[one] === whole.id);
@@ -44,7 +46,9 @@ export function stateChangesIn(route: JourneyRoute, place: string, all: readonly
   return new Set(changing.map(({ request }) => request.route)).size;
 }
 
-/** Whether the snapshot lists the step under this object. It then stays there, so that its lines can be replayed. */
+/**
+ * Whether the snapshot lists the request under this object. It must then stay there, so that it can be checked again.
+ */
 function isSavedUnder(route: JourneyRoute, { place }: Subject, use: Use): boolean {
   const names = [actionNamesIn(route, [use])(use), use.request.route];
   return (settingsOf(route).states?.[place] ?? [])

@@ -1,4 +1,4 @@
-/** An object at one checkpoint, with the requests that have brought it there. */
+/** An object, such as an order, at one checkpoint, with the requests that led to that checkpoint. */
 
 import type { Variable } from "../../../../actions/action.ts";
 import { grouped } from "../../../../core/grouped.ts";
@@ -21,13 +21,15 @@ import type { ObjectKind, Sample } from "./object-kinds.ts";
 import type { Subject } from "./subjects.ts";
 import { isLowered, isSameSubject } from "./subjects.ts";
 
-/** One request that was sent on the way. */
+/** One of the requests that led to an object's current state. */
 export interface Trace {
   readonly recorded: JourneyRequest;
   readonly sent: JourneyRequest;
-  /** The values that the client has made up for it. */
+  /** The values that the client generated for this request, such as ids and names. */
   readonly chosen: ReadonlyMap<Variable, string>;
-  /** `aside`: it served only one step, as the sign-up of another customer does. */
+  /**
+   * Why the request was sent. `aside` means that only one other request needed it, as with a second customer's sign-up.
+   */
   readonly role: "creator" | "action" | "setup" | "aside";
 }
 
@@ -37,7 +39,7 @@ export interface Position {
   readonly trail: readonly Trace[];
 }
 
-/** Where the recorded object was before this request. */
+/** Returns the state of the recorded object right before this request. */
 export function recordedPosition({ samples }: ObjectKind, { request, object }: Sample): Position {
   const own = samples.filter((one) => isSameSubject(one.object, object)).map((one) => one.request);
   const trace = (one: JourneyRequest, role: Trace["role"]): Trace => ({
@@ -58,7 +60,10 @@ export function rowAt({ checkpoint }: Position, row: Pick<Subject, "place" | "id
   return row && tablesIn(checkpoint).get(row.place)?.rows.get(row.id);
 }
 
-/** The request on the way that stands for the creator of a recorded part: the latest, of the same user if it can. */
+/**
+ * Finds the request in this sequence that created a child row, such as an order's payment.
+ * It takes the latest one, and prefers one from the same user as in the recording.
+ */
 export function creatorAt({ trail }: Position, { creator, place }: Subject): Trace | undefined {
   const all = trail.filter(
     ({ role, recorded, sent }) => role === "action" && recorded.route === creator?.route && newRowOf(sent, place),
@@ -66,7 +71,7 @@ export function creatorAt({ trail }: Position, { creator, place }: Subject): Tra
   return all.findLast(({ recorded }) => creator && haveOneUser(recorded, creator)) ?? all.at(-1);
 }
 
-/** The row that now stands for a recorded part. Undefined if no step has created one. */
+/** Returns the current version of a child row, such as an order's payment. Undefined if no request has created one. */
 export function partAt(position: Position, part: Subject | undefined): Row | undefined {
   const creator = part && creatorAt(position, part);
   const row = creator && newRowOf(creator.sent, part.place);
@@ -74,7 +79,8 @@ export function partAt(position: Position, part: Subject | undefined): Row | und
 }
 
 /**
- * Maps a recorded row's id to that of its current counterpart. Without `place`, the id refers to the explored object.
+ * Maps the id of a recorded row to the id of the row that replaces it in this run, such as a newly created order.
+ * Without `place`, the id is that of the object whose states are searched.
  */
 export function idAt(position: Position, { object, part }: Sample, id: string, place = object?.place ?? ""): string {
   if (object?.place === place && object.id === id) return position.object?.id ?? id;
@@ -97,8 +103,8 @@ export function newRowOf(request: JourneyRequest, place: string): ChangedRow | u
 }
 
 /**
- * The numbers that may limit an action, by their columns: those of the object and its part, those of the other rows
- * that the action changes, and the sums of what the object's requests have inserted.
+ * Lists the numbers that may limit a request, by column. They come from the object, its child row, and the other rows
+ * that the request changes. The list also has the sums of inserted amounts, such as all payments of an order.
  */
 export function numbersAt(route: JourneyRoute, position: Position, sample: Sample): ReadonlyMap<string, number> {
   const { moves } = effectsOf(route, sample.request);
@@ -118,7 +124,7 @@ export function numbersAt(route: JourneyRoute, position: Position, sample: Sampl
   return new Map([...grouped(all, ([site]) => site).values()].map(([first]) => first));
 }
 
-/** The numbers in the row of the object, and in the part that the action names. */
+/** Lists the numbers in the object's row, and in the child row that the request names, such as an order's payment. */
 export function ownNumbersAt(position: Position, { object, part }: Sample): ReadonlyMap<string, number> {
   return new Map([
     ...(object ? numbersOf(position, object, rowAt(position, position.object)) : []),

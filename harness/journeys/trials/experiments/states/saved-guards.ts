@@ -1,5 +1,6 @@
 /**
- * Replays the snapshot's lines. Finds steps that had no effect then, but now move money, add rows, or send messages.
+ * Checks that the service still refuses or ignores what the snapshot says it does, such as paying a paid order.
+ * It finds the requests that had no effect when the snapshot was saved, but now move money, add rows, or send messages.
  */
 
 import { slotsIn } from "../../../../actions/templates.ts";
@@ -21,17 +22,18 @@ export interface LostGuard {
   readonly line: SavedState;
   readonly was: StepOutcome;
   /**
-   * Set if the harm comes from a later step. It is the step that used to have no effect, and that now allows that harm.
+   * Set if the harm takes two requests. This is the first of them, which used to have no effect.
+   * For example, it reopens a paid order, and `passage` then pays that order again.
    */
   readonly opening?: Passage;
-  /** The new rows and messages, for a step that moves no amount. */
+  /** The new rows and messages, if the request moves no amount. */
   readonly work?: readonly StateChange[];
 }
 
 export interface UnplayedLine {
   readonly line: SavedState;
   readonly cause: string;
-  /** The actions whose steps were not checked. The list is empty if the test no longer sends them. */
+  /** The actions that were not checked in this state. The list is empty if the test no longer sends them. */
   readonly actions: readonly ObjectAction[];
 }
 
@@ -42,7 +44,10 @@ export interface SavedCheck {
 
 const MORE_STOCK = "either it has lost a guard, or the test has more stock or funds than for this older snapshot";
 
-/** Checks the guards in the snapshot by replaying their saved steps, without relying on today's search of states. */
+/**
+ * Goes to each state in the snapshot, and sends the requests that had no effect there.
+ * It follows the saved sequences, so it does not depend on which states this run's search finds.
+ */
 export async function checkSaved(walker: Walker): Promise<SavedCheck> {
   const lost: LostGuard[] = [];
   const unchecked: UnplayedLine[] = [];
@@ -75,7 +80,7 @@ export async function checkSaved(walker: Walker): Promise<SavedCheck> {
   return { lost, unchecked };
 }
 
-/** Replays the steps of a line. Returns the resulting state, or the reason why it was not reached. */
+/** Sends the named requests in order. Returns the resulting state, or the reason why that state was not reached. */
 async function reach(walker: Walker, names: readonly string[]): Promise<Visit | string> {
   let visit = await walker.start();
   for (const name of names) {
@@ -88,7 +93,10 @@ async function reach(walker: Walker, names: readonly string[]): Promise<Visit | 
   return visit;
 }
 
-/** Whether a saved step raised an id that an older release mistook for an amount. Its refusal was not a guard. */
+/**
+ * Whether a "too large amount" test in the snapshot really changed an id. An older release mistook some numeric ids for
+ * amounts, and sent larger ones. The service refused the unknown id, so that refusal proves no check of an amount.
+ */
 function raisedAnId({ way, action: { request } }: Step): boolean {
   if (way !== "huge" && way !== "above") return false;
   const numbers = slotsIn(request.request).filter(
@@ -102,7 +110,7 @@ function whyUnsent(name: string, step: Step | undefined): string {
   return name.endsWith(TO_LIMIT) ? `\`${step.name}\` reached no limit` : `\`${name}\` could not be sent`;
 }
 
-/** Returns the state after these steps, or undefined if one of them can no longer be sent. */
+/** Returns the state after the named requests, or undefined if one of them can no longer be sent. */
 export async function visitAfter(walker: Walker, names: readonly string[]): Promise<Visit | undefined> {
   let visit: Visit | undefined = await walker.start();
   for (const name of names) visit &&= await follow(walker, visit, name);
@@ -119,8 +127,9 @@ async function follow(walker: Walker, from: Visit, name: string): Promise<Visit 
 }
 
 /**
- * Checks whether a step that newly runs reopens its object, so that a paid object can be paid again. It repeats the
- * line's steps afterwards. It skips a step that books a row or makes a call, which may pay for the second round.
+ * Checks whether `opening`, a request that used to have no effect, now lets a paid object be paid again. After
+ * `opening`, it repeats the earlier requests that led to the payment, and then the payment. It leaves out earlier
+ * requests that insert an amount or send one to a provider, because those could make a second payment legitimate.
  */
 async function reopenedBy(walker: Walker, opening: Passage, line: SavedState): Promise<readonly LostGuard[]> {
   const { path } = opening.from;
@@ -147,7 +156,10 @@ async function reopenedBy(walker: Walker, opening: Passage, line: SavedState): P
   return [];
 }
 
-/** Whether the step `later` undoes `earlier`: it moves an amount back, or sends one to another route of a provider. */
+/**
+ * Whether the request `later` undoes `earlier`, as a refund undoes a charge.
+ * It either moves a stored amount back, or sends the same amount to another route of a provider.
+ */
 export function reverses(later: Passage, earlier: Passage): boolean {
   const [[ours], [theirs]] = [later.moves, earlier.moves];
   if (ours?.isCall && theirs?.isCall && ours.site !== theirs.site && ours.amount === theirs.amount) return true;

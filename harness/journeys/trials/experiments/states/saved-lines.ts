@@ -1,4 +1,4 @@
-/** Finds the lines that the snapshot has for an object. */
+/** Reads an object's saved states from the snapshot. Each line there has one state, and the outcome of each request. */
 
 import type { SavedState } from "../../../../model/target/saved-state.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
@@ -13,7 +13,9 @@ interface SavedObject {
   readonly saved: readonly SavedState[];
 }
 
-/** Finds the snapshot's lines for an object. After a table is renamed, it recognises them by their actions. */
+/**
+ * Finds an object's saved states in the snapshot. If its table was renamed, the names of the requests identify them.
+ */
 export function savedStatesOf(route: JourneyRoute, kind: ObjectKind): readonly SavedState[] {
   const { states = {} } = settingsOf(route);
   const tables = tablesIn(route.request.settled);
@@ -35,7 +37,7 @@ export function savedStepsOf({ saved, kind }: SavedObject, action: ObjectAction)
   return [...names].flatMap((name) => stepNamed(kind, name) ?? []).filter((step) => step.action === action);
 }
 
-/** Lists the supplies that were refilled when the action's refusals were saved. An older snapshot lists none. */
+/** Lists the stocks and balances that the snapshot names for an action. An older snapshot names none. */
 export function savedSuppliesOf(object: SavedObject, action: ObjectAction): readonly string[] {
   return savedStepsOf(object, action).flatMap(({ way, site }) => (way === "short" ? site : []));
 }

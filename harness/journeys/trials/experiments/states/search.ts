@@ -20,10 +20,10 @@ export interface State {
   readonly after: readonly string[];
   readonly visit: Visit;
   readonly parent: State | undefined;
-  /** The earlier state that behaves alike. The steps lead where they do from there. */
+  /** An earlier state with the same values and outcomes. Each request leads to the same next state from both. */
   readonly like?: State;
   readonly passages: readonly Passage[];
-  /** Where each step with an effect leads, by its name. */
+  /** For each request that has an effect here, by name: the state to which it leads. */
   readonly targets: Map<string, State>;
 }
 
@@ -32,20 +32,21 @@ export interface Search {
   readonly bound: string | undefined;
 }
 
-/** The same for `--quick`, a full run, and `init`, so that all three find the same lines. */
+/** The bounds of the search. `--quick`, a full run, and `init` share them, so that they save the same snapshot. */
 export const BOUNDS = { depth: 10, states: 40 };
 
 const searches = new WeakMap<Walker, Search>();
 
 /**
- * Runs the search. If it is interrupted, the next call reuses the steps that the walker has played. `onStates` gets the
- * states found so far, because the run may end at any time.
+ * Runs the search. If it is interrupted, the next call reuses the results of the requests sent so far.
+ * `onStates` gets the states found so far, because the run may end at any time.
  */
 export async function searchOf(walker: Walker, onStates?: (states: readonly State[]) => void): Promise<Search> {
   let search = searches.get(walker);
   if (search) return search;
   search = await new StateSearch(walker, false).run(onStates);
-  // If an action never works, search again with memos as states: a text such as a carrier may be needed steps later.
+  // If an action works in no state, search again, and let free text count as a new state.
+  // For example, shipping may work only after an earlier request has stored the name of a carrier.
   const working = walker.passages.filter(({ outcome }) => hasEffect(outcome));
   const isStuck = walker.kind.actions.some((action) => working.every(({ step }) => step.action !== action));
   if (isStuck && working.some(isMemo)) search = await new StateSearch(walker, true).run(onStates);
@@ -58,7 +59,7 @@ class StateSearch {
   readonly #countsText: boolean;
   readonly #states: State[] = [];
   readonly #byFingerprint = new Map<string, State>();
-  /** The steps that were seen to lead from a state to itself. */
+  /** The names of the requests that have left a state as it was. */
   readonly #loops = new Set<string>();
   readonly #repeated = new Set<ObjectAction>();
   readonly #probed = new Set<ObjectAction>();
@@ -88,8 +89,8 @@ class StateSearch {
   }
 
   /**
-   * Whether to skip a step at the end of a supply. Only steps that work nowhere else are followed, such as closing a
-   * loan.
+   * Whether to skip a request in a state whose stock or balance was lowered on purpose.
+   * From there, the search follows only requests that work in no other state, such as closing a repaid loan.
    */
   #onlyHasLessRoom({ step, from }: Passage): boolean {
     const isScarce = ({ path }: Visit): boolean => path.some((one) => one.step.room);
@@ -142,7 +143,10 @@ class StateSearch {
     return passages.filter((one) => one !== undefined);
   }
 
-  /** A step with an effect is tried at its limit. A repeat without one may lack only another customer, or a new cart. */
+  /**
+   * Chooses the variants of a request to try next. If the request worked, they send amounts at and above its limit.
+   * If a repeat had no effect, they use another customer or a new setup, such as a new cart.
+   */
   async #furtherSteps({ step: { action }, outcome, from }: Passage): Promise<readonly Step[]> {
     const walker = this.#walker;
     const limit = walker.limits.get(action);
@@ -157,14 +161,15 @@ class StateSearch {
     const other = stepOf(action, "other");
     if (!this.#servesOthers.has(action)) {
       const theirs = await walker.take(first.from, other);
-      // Use the other customer only if the step works for them, and needs a refill only if the first customer did too.
+      // First check that the other customer can send this request at all, with no more refills than the first one
+      // needed. Otherwise, a later refusal would say nothing about the object's state.
       this.#servesOthers.set(action, hasEffect(theirs?.outcome) && (first.isEdited || !theirs?.isEdited));
     }
     const isRepeat = from.path.at(-1)?.step.action === action;
     return [...(this.#servesOthers.get(action) ? [other] : []), ...(isRepeat ? [stepOf(action, "refilled")] : [])];
   }
 
-  /** Repeats each action that books twice in a row up to its limit, from the first state in which it does. */
+  /** If a request moves an amount twice in a row, repeats it up to its limit. This is done once for each action. */
   async #repeat(state: State, { step, from, to }: Passage): Promise<void> {
     const [walker, { action }] = [this.#walker, step];
     const booksAgain = to.next.get(step.name)?.outcome === "books";
@@ -183,7 +188,7 @@ class StateSearch {
   async #addLimit(state: State, step: Step, room: string, visit: Visit | undefined): Promise<void> {
     if (visit === undefined) return;
     const name = step.name + room + TO_LIMIT;
-    // Whether a smaller amount still fits there is chance.
+    // Skip other amounts of the same action at the limit. Whether a smaller one still fits depends on the test data.
     const others = (await this.#tryAll(visit)).filter((one) => one.step.action !== step.action);
     const passages = [...others, ...[await this.#walker.take(visit, step)].filter((one) => one !== undefined)];
     const end: State = { after: [...state.after, name], visit, parent: state, passages, targets: new Map() };
@@ -197,11 +202,12 @@ class StateSearch {
   }
 
   #behaviourOf({ visit, passages }: State): string {
-    // Identify a state only by plain steps and steps with an effect, because the others are not tried in every state.
+    // Compare states only by unmodified requests and by requests with an effect.
+    // Other variants, such as "with a huge amount", are not tried in every state.
     const telling = passages.filter(
       ({ step: { way }, outcome }) => (hasEffect(outcome) && way !== "short") || way === "plain",
     );
-    // A repeated memo has no effect, but that must not make this state look new.
+    // Saving the same memo text twice changes nothing. Count that as a normal write, or this state would look new.
     const isRewrite = ({ step, outcome }: Passage): boolean =>
       outcome === "ignored" && visit.path.some((one) => one.step.name === step.name && this.#isMemo(one));
     const outcomes = telling.map((one) => `${one.step.name} ${isRewrite(one) ? "runs" : one.outcome}`);

@@ -1,4 +1,4 @@
-/** Finds the steps whose numbers suggest harm: they book a finished object again, or more than its own amount. */
+/** Finds requests that seem to do harm: they pay for a finished object again, or pay more than its total. */
 
 import { fieldsOf } from "../../../../actions/request/exact-request.ts";
 import { rounded } from "../../../../core/rounded.ts";
@@ -25,18 +25,18 @@ import { isNatural } from "./walker.ts";
 
 export interface SecondBooking {
   readonly passage: Passage;
-  /** The step that has made the same booking before. */
+  /** The earlier request that had the same effect, such as the first payment. */
   readonly earlier: Passage | undefined;
   readonly moves: readonly Move[];
-  /** Describes the harm. `EFFECT` stands for the booking. */
+  /** Describes the harm. The placeholder `EFFECT` stands for the table or the call that was affected. */
   readonly words: string;
-  /** The answer that forbids it. */
+  /** The answer with which a user can forbid this behaviour, such as `once per :id`. */
   readonly answer: string;
 }
 
 const INSTALMENTS = { least: 13, most: 60 };
 
-/** These names only raise a question that the numbers alone do not. */
+/** Column names that suggest an amount owed. A match can only cause a question to the user, and never a pass. */
 const OWED = /total|amount/i;
 
 export function secondBookingOf(walker: Walker, search: Search, passage: Passage): SecondBooking | undefined {
@@ -46,12 +46,14 @@ export function secondBookingOf(walker: Walker, search: Search, passage: Passage
     ({ after, visit }) =>
       after.at(-1)?.endsWith(TO_LIMIT) && visit.path.at(-1)?.step.action === action && isNatural(visit),
   );
-  // Count only the object's own supplies as a limit. The customer's funds do not limit how often it may be booked.
+  // Count only the object's own stock or balance as a limit.
+  // The customer's funds do not limit how often one order may be paid.
   const hasLimit =
     hasEnd || (walker.supplies.get(action)?.sure ?? []).some(({ place }) => place === action.object?.place);
   const repeat = repeatIn(passage);
   const room = repeat ? roomFor(passage, repeat) : 0;
-  // A near limit would have been found. A number that holds very many such bookings, as a total holds its bonus, is unrelated.
+  // Treat the repeat as an instalment if a number of the object holds 13 to 60 such payments. The search would have
+  // reached a lower limit itself. A number that holds more, as a total holds a small bonus, is probably unrelated.
   const isInstalment = hasLimit || room === Infinity || (room >= INSTALMENTS.least && room <= INSTALMENTS.most);
   const isPart = isInstalment || (room >= 2 && walker.limits.get(action) !== undefined);
   const again =
@@ -64,7 +66,10 @@ interface Repeat {
   readonly moves: readonly Move[];
 }
 
-/** The last step with an equal booking, if no other amount has moved since. Two actions may send different mails. */
+/**
+ * Finds the earlier request that had the same effect, if no other amount has moved since. An effect without an amount,
+ * such as an email, must come from the same action, because two actions may send different emails.
+ */
 function repeatIn({ from, step, moves: all }: Passage): Repeat | undefined {
   const earlier = from.path.findLast((one) => movesAmount(one) || one.step.action === step.action);
   const moves = all.filter(({ site, amount }) =>
@@ -76,7 +81,10 @@ function repeatIn({ from, step, moves: all }: Passage): Repeat | undefined {
   return earlier && moves.length > 0 ? { earlier, moves } : undefined;
 }
 
-/** The bookings of this step and of those before it, back to one that moves another amount or begins the same cycle. */
+/**
+ * Lists the unbroken series of similar payments that ends with this request. The series starts after the last request
+ * that moved another amount, or that changed a status from the same value as this request does.
+ */
 export function runOf(passage: Passage, move: Move): readonly Passage[] {
   const isCycle = (one: Passage): boolean =>
     one !== passage &&
@@ -91,7 +99,10 @@ export function excessInWords(total: number, site: string, whole: number): strin
   return `its bookings at ${EFFECT} add up to ${total}, although ${site} is ${whole}`;
 }
 
-/** How many such bookings fit into a fixed number of the object. Those for different periods have no limit. */
+/**
+ * Computes how many such payments fit into the object's largest unchanged number, such as its total.
+ * Returns Infinity if the payments are for different periods, as for a subscription.
+ */
 function roomFor(passage: Passage, { earlier, moves }: Repeat): number {
   const datesOf = ({ changes }: Passage) =>
     changes.flatMap(({ cells }) => Object.values(cells).filter((one) => /^<in |^20\d\d-/.test(one ?? "")));
@@ -107,7 +118,7 @@ function roomFor(passage: Passage, { earlier, moves }: Repeat): number {
 function afterFinish(walker: Walker, passage: Passage, { earlier, moves }: Repeat): SecondBooking | undefined {
   const { step, to } = passage;
   const since = to.path.slice(earlier.to.path.length).flatMap(({ transitions }) => transitions);
-  // Another action finishes the object only if it leads to the same state by itself.
+  // If the two requests are different actions, require that each of them alone sets the same final status.
   const alone = step.action === earlier.step.action ? earlier : earlier.from.next.get(step.name);
   const finished = earlier.transitions.find(
     (one) =>
@@ -121,7 +132,10 @@ function afterFinish(walker: Walker, passage: Passage, { earlier, moves }: Repea
   return { passage, earlier, moves, words, answer: `once per ${partsNaming(passage)}` };
 }
 
-/** A part of the object's amount finishes nothing. A flag on a row that the request does not name only describes the user. */
+/**
+ * Whether a change marks the object as finished, such as `status = paid`. A partial payment finishes nothing.
+ * A flag counts only on a row that the request names, because another row's flag may describe the user.
+ */
 function finishes(passage: Passage, { place, to }: Transition): boolean {
   const { object, part } = passage.step.action;
   const isNamed = [object, part].some((one) => one?.place === place && one.naming.length > 0);
@@ -129,7 +143,9 @@ function finishes(passage: Passage, { place, to }: Transition): boolean {
   return /^(t|f|true|false|<today>)$/.test(to) ? isNamed : isWhole(passage, place) && (isNamed || !isNumeric(to));
 }
 
-/** Whether the request books no amount of its own choice, or one that the row has stored. */
+/**
+ * Whether the request pays in full: it sends no amount, or an amount that the row already stores, such as its total.
+ */
 function isWhole({ sent, moves }: Passage, place: string): boolean {
   const stored = writtenRows(sent).flatMap((one) =>
     one.place === place ? Object.values(one.before ?? {}).map(Number) : [],
@@ -141,8 +157,9 @@ function isWhole({ sent, moves }: Passage, place: string): boolean {
 }
 
 /**
- * A time that each operation moves may be that of the last use. A second redemption moves its time too, so something else
- * must show that the object is used many times. A time in whole seconds may only seem to stay.
+ * Whether a timestamp means "last used at", and not "finished at". A faulty second redemption also updates
+ * `redeemed_at`, so an update alone is no proof: other evidence must show that the object is used many times. A
+ * timestamp in whole seconds counts as updated, because two requests may fall in the same second.
  */
 function isTimeOfUse(walker: Walker, passage: Passage, { place, column, to }: Transition): boolean {
   const timesIn = (one: JourneyRequest) =>
@@ -155,7 +172,7 @@ function isTimeOfUse(walker: Walker, passage: Passage, { place, column, to }: Tr
   return isMovedByTest || !isWhole(passage, place) || isSale(walker, passage);
 }
 
-/** An event with a new id stores the id of the same payment with a second booking. */
+/** Detects that two events with different ids, but about the same payment, were both stored as payments. */
 function ofOneFact({ sender }: Walker, passage: Passage, { earlier, moves }: Repeat): SecondBooking | undefined {
   if (!isLikeEvent(passage.step.action.request, sender.route.all) || earlier.step.action !== passage.step.action)
     return undefined;
@@ -197,7 +214,11 @@ export function isRequested({ sent }: Passage, { amount = 0 }: Move, { scale }: 
   return partsOf(sent.request, "").some(({ value }) => rounded(Math.abs(Number(value)) * scale) === Math.abs(amount));
 }
 
-/** A number is owed if another request has booked all of it. The first amount of a gift card is no limit for its top-ups. */
+/**
+ * Whether a number of the object is an amount owed, which payments must not exceed. It is if an earlier request moved
+ * exactly that amount, or if its column is named like a total. The opening balance of a gift card is not owed, so it
+ * does not limit top-ups.
+ */
 function isDebt(
   { sender: { route } }: Walker,
   { from, moves }: Passage,
@@ -214,7 +235,10 @@ function isDebt(
   return ofWhole.length > 0 || OWED.test(site.replace(/^.*\./, ""));
 }
 
-/** A price is rightly booked many times: by others, in a sale, with a count of its uses, or from a seeded list. */
+/**
+ * Whether the object's number is a price, which may rightly be paid many times. Signs of a price are: another customer
+ * pays it, the request is a sale, the object counts its uses, or the object comes from seed data.
+ */
 function isPrice(walker: Walker, passage: Passage): boolean {
   const { step, changes } = passage;
   const { object, part } = step.action;
@@ -230,7 +254,10 @@ function isPrice(walker: Walker, passage: Passage): boolean {
   return !isNamedAsBill && (!isOwn || counts || isSale(walker, passage));
 }
 
-/** Whether the step takes from a stock or makes a new order, or the test itself takes it twice on this object. */
+/**
+ * Whether the request looks like a sale, which may be repeated. A sale takes one item from a stock, creates a new
+ * order, has a quantity of 1, or is sent twice for this object by the test itself.
+ */
 function isSale({ sender }: Walker, { step, moves }: Passage): boolean {
   const { object, peers, request } = step.action;
   const hasStock = moves.some(({ amount, now }) => amount === -1 && now !== undefined);
@@ -239,7 +266,7 @@ function isSale({ sender }: Walker, { step, moves }: Passage): boolean {
   return hasStock || isRepeatedByTest || createsObject || quantitiesOf(request).includes(1);
 }
 
-/** The numbers of the object that have not changed since the step `first`. */
+/** Lists the object's numbers that have not changed since before the request `first`, such as an order's total. */
 function fixedNumbersOf({ to, step }: Passage, first: Passage): readonly (readonly [string, number])[] {
   const before = ownNumbersAt(first.from, step.action);
   return [...ownNumbersAt(to, step.action)].filter(([site, value]) => before.get(site) === value);
@@ -252,7 +279,7 @@ export function senderOf({ step, sent }: Passage, earlier: Passage): string {
   return sent.onceBy === "event" ? "an event with a new id" : "a request with a new key";
 }
 
-/** The part of the request that names its object, as an answer spells it. */
+/** Returns the field by which the request names its object, such as `:id`, for the answer `once per :id`. */
 export function partsNaming({ step: { action } }: Passage): string {
   const { request, object, part } = action;
   const { use } = [object, part].flatMap((one) => one?.naming ?? [])[0] ?? {};

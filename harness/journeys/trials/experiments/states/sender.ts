@@ -22,7 +22,7 @@ import { levelAt } from "./position.ts";
 export interface SentOperation {
   readonly trace: Trace;
   readonly isSuccess: boolean;
-  /** Whether one of the target file's `rules` seemed broken afterwards. */
+  /** Whether one of the target file's `rules` seemed broken after this request. */
   readonly breaksRule: boolean;
   readonly hasVersion: boolean;
   readonly next: Position;
@@ -31,7 +31,7 @@ export interface SentOperation {
 const STORY = "in a search of states";
 
 export class Sender {
-  /** The route whose turn it is. All routes of an object share one search. */
+  /** The route that is being tested now. It changes, because all routes of an object share one search. */
   route: JourneyRoute;
   requests = 0;
   ms = 0;
@@ -41,7 +41,7 @@ export class Sender {
     this.route = route;
   }
 
-  /** Undefined if the operation cannot be built, or if its result says nothing about the object. */
+  /** Sends one operation. Returns undefined if it cannot be built or sent, or if it hits a rate limit. */
   async send(from: Position, sample: Sample, wish: Wish, role: Trace["role"]): Promise<SentOperation | undefined> {
     const { request: recorded } = sample;
     const versions = wish.versions ?? (await freshVersions(this, from, sample));
@@ -50,7 +50,7 @@ export class Sender {
     const startedAt = performance.now();
     let play = await this.#playAt(from.checkpoint, {});
     let { exchange: sent, problem } = await sendAction(this.route, play, recorded, copy);
-    // A restart resets a rate limit that counts in memory.
+    // After a rate limit, restart the service and try again. That resets a limit which is counted in memory.
     if (play.hasMetRateLimit && this.route.run.facts.repeat?.status !== TOO_MANY_REQUESTS) {
       play = await this.#playAt(from.checkpoint, { restarts: true });
       ({ exchange: sent, problem } = await sendAction(this.route, play, recorded, copy));
@@ -73,13 +73,13 @@ export class Sender {
     };
   }
 
-  /** Sends recorded requests again, with fresh names. The object may do without one that fails. */
+  /** Sends recorded requests again, with new ids and names. It skips one that fails, because it may not be needed. */
   async replay(from: Position, requests: readonly JourneyRequest[], role: Trace["role"] = "setup"): Promise<Position> {
     let position = from;
     for (const request of requests) {
       const send = (...renews: Wish["renews"]) => this.send(position, { request, object: undefined }, { renews }, role);
       const first = await send("id", "name");
-      // One of its plain texts may have to be unique.
+      // If the request was refused, try again with new texts too, because a text such as a title may have to be unique.
       const sent = first?.isSuccess === false ? await send("id", "name", "text") : first;
       const last = sent?.isSuccess === false && role === "setup" ? await this.#sendWithStock(position, request) : sent;
       if (last?.isSuccess) position = last.next;
@@ -99,7 +99,8 @@ export class Sender {
   }
 
   /**
-   * Sends a request after refilling its supplies, because the test may have seeded only enough for its own requests.
+   * Refills the stock or balance that a request needs, and sends it.
+   * The test may have seeded only enough for its own requests.
    */
   async #sendWithStock(from: Position, request: JourneyRequest): Promise<SentOperation | undefined> {
     const sample = { request, object: undefined };

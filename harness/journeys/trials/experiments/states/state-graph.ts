@@ -12,14 +12,15 @@ import type { Passage, Walker } from "./walker.ts";
 
 export type Marks = Map<Passage, "failed" | "asked">;
 
-/** A bulk request has thousands. */
+/** The most changed amounts to keep for one request, because a bulk request may have thousands. */
 const BOOKINGS_MAX = 8;
 
 export function graphOf(walker: Walker, { states, bound }: Search, check: SavedCheck, marks: Marks): ObjectStates {
   const { kind, sender, saved, passages } = walker;
   const { run } = sender.route;
   const { target } = run.plays.tools.stage;
-  // If an action from another object works in no state, it may not fit this one, and its refusals say nothing.
+  // Leave out a request that was recorded for another object and works in no state of this one.
+  // It may not apply to this object at all, so its refusals prove nothing.
   const working = new Set(passages.flatMap(({ step, outcome }) => (hasEffect(outcome) ? step.action : [])));
   for (const action of kind.actions) if (isSameSubject(action.object, kind.first.object)) working.add(action);
   const doubted = falseRefusalsOf(walker);
@@ -63,7 +64,10 @@ export function graphOf(walker: Walker, { states, bound }: Search, check: SavedC
   };
 }
 
-/** A marked step may begin in a sequence that the search has joined with a shorter one. Its mark belongs to that state. */
+/**
+ * Marks a request in the graph as failed or asked about. The search may have merged the request's starting state with
+ * an equal state that a shorter sequence reaches. The mark then goes to that state.
+ */
 function withMark(
   states: ObjectState[],
   found: readonly State[],

@@ -1,4 +1,4 @@
-/** Reduces an object to the values that may decide its next step, without using the names of its columns. */
+/** Reduces an object to the values that may decide what it accepts next. It does not rely on the names of columns. */
 
 import { fieldsOf } from "../../../../actions/request/exact-request.ts";
 import { grouped } from "../../../../core/grouped.ts";
@@ -9,9 +9,12 @@ import type { Transition } from "../bounds/step-effects.ts";
 import type { Passage, Visit } from "./walker.ts";
 
 /**
- * Returns a key for a state, from the cells that differ from the first state. A word counts by its value, and a sum by
- * its sign. A small number may be a state or a version, so it counts by the action that wrote it. One of the `supplies`
- * counts only after a step that takes all of it, because otherwise the test data decides when it runs out.
+ * Returns a key that is equal for equal states. It uses the cells that differ from the first state. A word counts by
+ * its value, and a sum by its sign. A small number may be a status or a version, so it counts by the action that wrote
+ * it.
+ *
+ * A stock or a balance in `supplies` counts only after a request that takes all of it on purpose.
+ * Otherwise, the test data would decide in which state it runs out.
  */
 export function fingerprintOf({ path, object }: Visit, supplies: readonly string[], countsText: boolean): string {
   const states = changedStates(path).flatMap(({ site, to, by, isText }) =>
@@ -37,8 +40,8 @@ export function valuesOf({ path, object, checkpoint }: Visit): readonly string[]
 }
 
 /**
- * Whether the step has only stored free text from the client, such as a memo. Call this after the next steps were
- * tried, because it checks whether a repeat changes nothing.
+ * Whether a request has only stored free text from the client, such as a memo.
+ * Call this after the search has tried the next requests, because it checks whether a repeat changed nothing.
  */
 export function isMemo({ step, outcome, changes, transitions, sent, to }: Passage): boolean {
   if (outcome !== "runs" || changes.some(({ kind }) => kind !== "update")) return false;

@@ -1,4 +1,4 @@
-/** Computes the amount that a step requests in a state, and how much of each supply is left for it. */
+/** Computes the amount that a request sends in a state, and how much stock or balance is left for that request. */
 
 import { type AmountLimit, SHARE, unitOf } from "../limits/amount-limit.ts";
 import type { Supplies } from "../limits/measure-supplies.ts";
@@ -9,7 +9,7 @@ import type { Step } from "./steps.ts";
 
 type Numbers = ReadonlyMap<string, number>;
 
-/** Maps a saved step to its column's current name, because the step keeps its old name after a rename. */
+/** Updates the column name in a step from the snapshot, such as "with all of orders.total", after a rename. */
 export function withPresentSite(
   step: Step,
   limit: AmountLimit | undefined,
@@ -38,7 +38,8 @@ export function amountOf(
 }
 
 /**
- * Lists the supplies of a step. A supply is under test from the step that lowered it on purpose, until it is refilled.
+ * Lists the stocks and balances that a request uses.
+ * One that the search has lowered on purpose is marked `isUnderTest`, until a later request raises it again.
  */
 export function reservesOf(
   position: Position,
@@ -49,7 +50,7 @@ export function reservesOf(
   return [...sure, ...possible].flatMap((supply) => {
     const level = levelAt(position, action, supply);
     if (level === undefined) return [];
-    // Another customer shares only the object's own supplies, and not the first customer's funds.
+    // Another customer shares the object's own stock, but not the first customer's funds.
     const site = way !== "other" || supply.place === action.object?.place ? supply.site : undefined;
     const last = path.findLast(({ step }) => (step.room ? step.action === action : step.site === site));
     const isUnderTest = last !== undefined && level.room <= (levelAt(last.to, action, supply)?.room ?? 0);

@@ -1,4 +1,4 @@
-/** Reads the outcome of a step from its response and its changes. */
+/** Decides from a request's response and its changes what it did: `books`, `runs`, `ignored`, or `refused`. */
 
 import { lastingWorkIn } from "../../../../model/run/effect-bound.ts";
 import type { StepOutcome } from "../../../../model/target/saved-state.ts";
@@ -8,7 +8,8 @@ import { effectsOf } from "../bounds/step-effects.ts";
 import type { SentOperation } from "./sender.ts";
 
 /**
- * Classifies a step's outcome. A refused step counts as booking only if it still made its usual call, or changed a sum.
+ * Classifies a request's outcome.
+ * A request with an error response still counts as `books` if it made its usual call, or changed a stored sum as usual.
  */
 export function outcomeOf(
   route: JourneyRoute,

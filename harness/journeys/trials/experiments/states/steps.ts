@@ -12,17 +12,18 @@ const WAYS = {
   refilled: " after a new setup",
 } as const;
 
-/** The suffix for the name of a step that is repeated until it no longer takes effect. */
+/** The suffix for the name of a request that is repeated until it has no more effect. */
 export const TO_LIMIT = " up to its limit";
 
-/** The suffix before `TO_LIMIT` if the step's supply was refilled, and another limit stopped it. */
+/** The suffix before `TO_LIMIT` if the stock or balance was refilled, so that another limit stopped the request. */
 export const MORE_ROOM = " with more room";
 /**
- * The suffix for a guard in the snapshot that was tested with a current version. Earlier releases used stale ones too.
+ * The suffix for a refusal in the snapshot that was tested with the object's current version.
+ * A refusal without it may come from an earlier release, which also sent stale versions.
  */
 export const FRESH = " with a fresh version";
 
-/** Variants of a step that occur only in saved failures, and never in the snapshot. */
+/** Variants of a request that occur only in saved failures, and never in the snapshot. */
 const VARIANTS = {
   " with little room": { room: "little" },
   " with the last room": { room: "last" },
@@ -35,8 +36,8 @@ export interface Step {
   readonly action: ObjectAction;
   readonly way: keyof typeof WAYS;
   /**
-   * The column that the step refers to. For `whole` and `above` it supplies the amount, and for `short` it is the
-   * supply.
+   * A column, such as `orders.total`. For the variants `whole` and `above`, it gives the amount to send.
+   * For `short`, it is the stock or balance that is set too low.
    */
   readonly site: string;
   readonly room?: "little" | "last";
@@ -52,7 +53,7 @@ export function variantOf(step: Step, suffix: keyof typeof VARIANTS): Step {
   return { ...step, ...VARIANTS[suffix], name: step.name + suffix };
 }
 
-/** Finds the step with a saved name. Returns undefined if the test no longer sends that action. */
+/** Parses a name from the snapshot, such as "pay with a huge amount". Undefined if the test no longer sends `pay`. */
 export function stepNamed(kind: ObjectKind, saved: string): Step | undefined {
   const name = saved.replace(TO_LIMIT, "").replace(MORE_ROOM, "").replace(FRESH, "");
   const suffix = (Object.keys(VARIANTS) as (keyof typeof VARIANTS)[]).find((one) => name.endsWith(one));
@@ -67,7 +68,7 @@ export function stepNamed(kind: ObjectKind, saved: string): Step | undefined {
     .find((step) => step.name === name);
 }
 
-/** Whether a step only tests a limit. The search does not continue from the state after such a step. */
+/** Whether a variant of a request only tests a limit. The search does not continue from the state after it. */
 export function isProbe({ way }: Step): boolean {
   return way === "above" || way === "huge" || way === "short";
 }

@@ -23,13 +23,13 @@ export interface Subject {
   readonly id: string;
   readonly table: TableState;
   readonly cells: Row;
-  /** Undefined for seed data. */
+  /** The request that inserted the row. Undefined for seed data. */
   readonly creator: JourneyRequest | undefined;
   /** The values of the request that name the row, each with its column. */
   readonly naming: readonly { readonly use: Use; readonly column: string }[];
 }
 
-/** Returns at most one row of each table. Of the two rows of a transfer, that is the one that pays. */
+/** Lists the rows that a request is about, at most one per table. For a transfer, it takes the account that pays. */
 export function subjectsOf(route: JourneyRoute, request: JourneyRequest): readonly Subject[] {
   const recording = recordingOf(route);
   const { changes, transitions, moves } = effectsOf(route, request);
@@ -55,10 +55,13 @@ export function isSameSubject(one: Subject | undefined, other: Subject | undefin
   return one?.place === other?.place && one?.id === other?.id && one?.creator === other?.creator;
 }
 
-/** Most tables have a row 1. So the table that issued a small number counts first, and then the first one that is used. */
+/**
+ * Finds the row that a value in the request refers to. A small id such as 1 exists in most tables. So prefer the table
+ * whose insert returned that id, then a table named like the field, then the first table that the request uses.
+ */
 function rowNamedBy(recording: Recording, request: JourneyRequest, use: Use) {
   const { slot, recorded } = use;
-  // A request that has sent the value itself has not issued it.
+  // Find the request that returned this value. Skip requests of the same route, which only echo what they were sent.
   const source = recording.sourcesOf(request, [use]).find((one) => one.route !== request.route);
   const used = [
     ...request.steps.flatMap(({ at, tables }) => (at.isLate ? [] : tables)),

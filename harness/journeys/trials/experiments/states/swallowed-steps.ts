@@ -1,4 +1,6 @@
-/** Finds a new operation that is taken for a repeat after another step has undone the first, as in "pause, resume, pause". */
+/**
+ * Finds a new operation that the service mistakes for a duplicate, such as the second pause in "pause, resume, pause".
+ */
 
 import type { EffectBound, EffectPattern } from "../../../../model/run/effect-bound.ts";
 import { EFFECT } from "../../../../model/run/effect-bound.ts";
@@ -19,7 +21,7 @@ export function swallowedIn(passage: Passage): SwallowedStep | undefined {
   const [earlier, undo] = from.path.slice(-2);
   if (!earlier || !undo || earlier.step.name !== step.name || outcome === "refused") return undefined;
   const isNew = sent.onceBy === undefined || sent.key !== earlier.sent.key;
-  // A number that both steps raise is a version.
+  // Require that the second request undid each change of the first. Numbers are exempt, because a version only rises.
   const isBack = (one: Transition): boolean =>
     undo.transitions.some((back) => isSameCell(one, back) && back.to === one.from);
   const state = earlier.transitions.find(isBack);
@@ -33,7 +35,7 @@ export function swallowedIn(passage: Passage): SwallowedStep | undefined {
     const bound = boundOf([{ place: state.place, column: state.column }], stateInWords(state, state.from));
     return { earlier, bound, byDefault: "question" };
   }
-  // If the undo has reached a provider, that provider now needs the new call too.
+  // If the provider was told about "resume", it must also be told about the second "pause".
   const told = undo.moves.flatMap(({ isCall, site }) => (isCall ? routeAt(site).dependency : []));
   const dropped = earlier.moves.filter(
     ({ isCall, site }) =>
@@ -47,6 +49,6 @@ export function swallowedIn(passage: Passage): SwallowedStep | undefined {
     dropped.map(({ site }) => ({ place: site })),
     `its call to ${EFFECT} has the key of the first one, and no effect`,
   );
-  // A service may rightly charge a period only once, so only a call without an amount fails at once.
+  // Only ask the user if the dropped call has an amount, because a service may rightly charge a period only once.
   return { earlier, bound, byDefault: dropped.some(({ amount }) => amount !== undefined) ? "question" : "failure" };
 }

@@ -21,7 +21,8 @@ export const VALIDATORS = new Map([
 const LAST_NUMBER = /\d+(?=\D*$)/;
 
 /**
- * Guesses which values of a request are versions. A play must confirm each, since a quantity of 1 may match by chance.
+ * Guesses which values of a request are versions.
+ * An experiment must confirm each guess, because a quantity of 1 may equal the stored version by chance.
  */
 export function versionsAmong(uses: readonly Use[], rows: readonly ChangedRow[]): readonly StoredVersion[] {
   return rows.flatMap((row) =>

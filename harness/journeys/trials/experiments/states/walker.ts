@@ -1,4 +1,4 @@
-/** Plays sequences of steps on one object. Each sequence is played once, and keeps its checkpoint. */
+/** Sends sequences of requests to one object. Each sequence is sent once, and the checkpoint after it is kept. */
 
 import { hasEffect } from "../../../../model/run/object-states.ts";
 import type { SavedState, StepOutcome } from "../../../../model/target/saved-state.ts";
@@ -27,31 +27,31 @@ import type { Step } from "./steps.ts";
 import { stepOf } from "./steps.ts";
 import { isSameSubject } from "./subjects.ts";
 
-/** The state of the object after a sequence of steps. */
+/** The state of the object after a sequence of requests. */
 export interface Visit extends Position {
   readonly path: readonly Passage[];
-  /** The steps that were tried from this state. The value is undefined for a step that could not be sent. */
+  /** The requests that were tried in this state, by name. The value is undefined for one that could not be sent. */
   readonly next: Map<string, Passage | undefined>;
 }
 
-/** One step that was sent, with its outcome. It leads from one state to the next. */
+/** One request that the search has sent, with its outcome. It leads from one state to the next. */
 export interface Passage extends StepEffects {
   readonly step: Step;
   readonly sent: JourneyRequest;
   readonly outcome: StepOutcome;
   readonly breaksRule: boolean;
-  /** Whether a supply was edited right before the step. */
+  /** Whether the search edited a stock or a balance right before this request. */
   readonly isEdited: boolean;
-  /** The supplies that had to be refilled before the step had an effect. */
+  /** The columns, such as `products.stock`, that had to be refilled before this request had an effect. */
   readonly raised: readonly string[];
-  /** True if the step had no effect, and a supply that may be the cause could not be refilled. */
+  /** True if the request had no effect, and the cause may be a low stock or balance that could not be refilled. */
   readonly mayLackRoom: boolean;
   readonly hasVersion: boolean;
   readonly from: Visit;
   readonly to: Visit;
 }
 
-/** Whether this sequence works with the test data alone, without edited supplies. */
+/** Whether this sequence works with the test data alone, without an edit of a stock or a balance. */
 export function isNatural({ path }: Visit): boolean {
   return path.every(({ isEdited }) => !isEdited);
 }
@@ -68,7 +68,7 @@ export function walkerOf(route: JourneyRoute, kind: ObjectKind): Walker {
 export class Walker {
   readonly kind: ObjectKind;
   readonly sender: Sender;
-  /** The object's lines in the snapshot. */
+  /** The states that the snapshot has saved for this object, each with the outcomes of its requests. */
   readonly saved: readonly SavedState[];
   readonly passages: Passage[] = [];
   readonly limits = new Map<ObjectAction, AmountLimit | undefined>();
@@ -129,7 +129,10 @@ export class Walker {
     return passage;
   }
 
-  /** Tries the attempts at a step in order. Returns the first one with an effect, or else the very first one. */
+  /**
+   * Sends a request, and tries again with an edited stock or balance if it has no effect.
+   * Returns the first result with an effect, or else the result of the first try.
+   */
   async #attempt(from: Visit, named: Step, use: FurtherUse) {
     const [{ sender }, { action, way }] = [this, named];
     const [limit, supplies] = [this.limits.get(action), this.supplies.get(action) as Supplies];
@@ -141,7 +144,7 @@ export class Walker {
     const reserves = reservesOf(ready, from.path, step, supplies);
     const field = limit && { ...limit, unit: unitOf(limit) };
     const amount = amountOf(step, limit, numbers, supplies);
-    // A plain repeat keeps the ids of the earlier request, like two events about the same payment.
+    // An unmodified repeat keeps the ids of the earlier request, like two events about the same payment.
     const isRepeat = from.path.some((one) => one.step.action === action) && (way === "plain" || way === "refilled");
     const results = [];
     let isRefusedByStore = false;
@@ -169,7 +172,10 @@ export class Walker {
     return results[0] && { ...results[0], mayLackRoom: (isRefusedByStore && isShort) || hasEmptyLedger };
   }
 
-  /** Finds the owner of the explored object, who must send any action that a customer sent for their own object. */
+  /**
+   * Finds the owner of the object being searched.
+   * If the test sent this request as the owner of another object, the search must send it as the owner of this one.
+   */
   #ownerFor({ request, object }: Sample): JourneyRequest | undefined {
     const [recording, { first, samples }] = [recordingOf(this.sender.route), this.kind];
     const ownerOf = (row: Sample["object"]) =>
