@@ -1,4 +1,4 @@
-/** Finds the values that make a request, and its prerequisites, name another row of the same table. */
+/** Finds the values that make a request refer to another row of the same table, such as another product. */
 import { replyOf, takenText, type UserValues } from "../../../../actions/action.ts";
 import type { Use } from "../../../../actions/recorded-actions.ts";
 import { isDistinct, likenessOf } from "../../../../actions/value-sources.ts";
@@ -15,7 +15,7 @@ const CERTAIN = 100;
 export function aimedValues(recording: Recording, action: JourneyRequest, from: UsedRow, to: UsedRow): UserValues {
   const values: UserValues = new Map();
   for (const request of [...recording.before(action), action]) {
-    // A transfer that names both rows gets them the other way round.
+    // If the request names both rows, as a transfer names two accounts, swap them.
     const namesBoth =
       request === action && recording.rowsOf(action).some((row) => row.place === to.place && row.id === to.id);
     for (const [old, wanted] of namesBoth ? [[to, from] as const, [from, to] as const] : [[from, to] as const])
@@ -25,7 +25,8 @@ export function aimedValues(recording: Recording, action: JourneyRequest, from: 
         if (cell) values.set(use.variable, prefix + cell);
       }
   }
-  // The response that created the row also has the ids of its parts, and ids that no table spells in the same way.
+  // Also take the values from the response that created the target row, such as the ids of an order's items.
+  // No table may store those in the same format.
   if (from.creator && from.creator !== to.creator && from.creator.route === to.creator?.route)
     for (const taken of recording.actionOf(from.creator).takes) {
       const value = takenText(replyOf(to.creator.response), taken);
@@ -54,7 +55,10 @@ export function usesNaming(recording: Recording, request: JourneyRequest, row: U
   return [...named].map(([use, column]) => ({ use, column }));
 }
 
-/** A small number may be an amount, or the id of another table. A play shows whether the choice was right. */
+/**
+ * Scores how likely a value in a request refers to this row. A small number may also be an amount, or the id of another
+ * table. A later experiment shows whether the choice was right.
+ */
 function fitOfNumber(recording: Recording, request: JourneyRequest, use: Use, row: UsedRow, column: string): number {
   const { kind, name } = use.slot;
   const isKey = row.table.key.join() === column;

@@ -14,10 +14,13 @@ export const ALIKE_REQUESTS = implied(
 );
 
 /**
- * The first rows of a table are always kept, even if they are similar, because saved failures refer to them by number.
+ * How many rows of a table are always kept, even if they are similar.
+ * Saved failures refer to these rows by their position.
  */
 const FIRST_ROWS = 8;
-/** How many similar requests are kept anyway: at the start, and before each later request that does something new. */
+/**
+ * How many similar requests are always kept: at the start of the test, and before each request that does something new.
+ */
 const FIRST_REQUESTS = { atStart: 300, before: 40 };
 const STATE = /^([a-z_-]+|[A-Z_]+)$/;
 

@@ -1,4 +1,7 @@
-/** Finds the jobs that a setup need not wait for, so that one poll serves all of its requests. */
+/**
+ * Finds the background jobs that the next requests of a setup do not depend on.
+ * The setup then waits once for all of these jobs, and not after each request.
+ */
 
 import type { ObservedStep } from "../../../plans/route-plans.ts";
 import { ANY_TABLE } from "../../../play/background/polls.ts";
@@ -7,7 +10,7 @@ interface Observed {
   readonly steps: readonly ObservedStep[];
 }
 
-/** Whether the later requests use no table of this request's polled job, except to queue their own jobs. */
+/** Whether the later requests use no table that this request's background job uses, except to queue their own jobs. */
 export function isJobApart(
   request: Observed,
   later: readonly Observed[],

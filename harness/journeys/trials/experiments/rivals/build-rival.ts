@@ -1,4 +1,7 @@
-/** Plays a setup: sends the prerequisites of a rival, takes a checkpoint, and sends the rival once to see what it does. */
+/**
+ * Prepares the second request of a race. It sends the requests that must come first, such as a sign-up.
+ * Then it takes a checkpoint, and sends the second request once to see what it does.
+ */
 
 import { onceFor } from "../../../../core/once-for.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
@@ -16,20 +19,20 @@ import type { Setup } from "./setups.ts";
 export interface BuiltRival {
   readonly setup: Setup;
   readonly client: RivalClient;
-  /** The prerequisites that succeeded, with their new responses. */
+  /** The preparing requests that succeeded, such as a sign-up, with their new responses. */
   readonly sent: readonly JourneyRequest[];
-  /** The rival with its response and changes. Its race starts from `before`. Absent if the setup ended earlier. */
+  /** The competing request, with its response and changes. Undefined if the setup failed before sending it. */
   readonly rival?: JourneyRequest;
-  /** The step that failed, in words. */
+  /** Says which request failed, and how. */
   readonly problem?: string;
 }
 
-/** A longer setup takes more time than the race that it prepares. */
+/** The most preparing requests to send. More would take longer than the race that they prepare. */
 const PREREQUISITES_MAX = 40;
 
 const builtIn = onceFor((_: RouteRun) => new Map<string, BuiltRival>());
 
-/** Each setup is played once for a route. */
+/** Sends the requests that prepare a race, and then the competing request. The result is cached for each route. */
 export async function buildRival(route: JourneyRoute, setup: Setup): Promise<BuiltRival> {
   const { plays } = route.run;
   const [known, id] = [builtIn(route.run), JSON.stringify([setup, plays.restoring])];
@@ -61,7 +64,7 @@ async function playSetup(route: JourneyRoute, play: Play, setup: Setup): Promise
       .sourcesOf(one)
       .map((source) => failed.get(source))
       .find(Boolean);
-  // The rival may work without a step that fails, such as a coupon that is used up.
+  // Continue after a preparing request fails. The race may not need it, as with a coupon that is used up.
   const { target, quietMs } = route.run.plays;
   const isPolled = (table: string): boolean => target.polls.reads(table);
   const leftJobs = steps.filter((step, at) => isJobApart(step, steps.slice(at + 1), isPolled));
@@ -81,7 +84,7 @@ async function playSetup(route: JourneyRoute, play: Play, setup: Setup): Promise
   return { ...built, ...(exchange && { rival: exchange }), ...(words && { problem: words }) };
 }
 
-/** Returns the problem, if there is one. */
+/** Writes the setup's stored value, such as a stock, if it has one. Returns a message if that fails. */
 async function writeCell(route: JourneyRoute, { anchor, cell }: Setup): Promise<string | undefined> {
   if (cell === undefined) return undefined;
   const row = recordingOf(route).rowAt(recordingOf(route).named(anchor), cell);
@@ -90,7 +93,7 @@ async function writeCell(route: JourneyRoute, { anchor, cell }: Setup): Promise<
   return isWritten ? undefined : `${cell.place}.${cell.column} could not be set to ${cell.value}`;
 }
 
-/** If the service refuses a copy, one of its plain texts may have to be unique. */
+/** Sends a request with new ids and names. If it is refused, tries new texts too, because one may have to be unique. */
 async function sendAnew(client: RivalClient, step: JourneyRequest, send: () => Promise<Sent>): Promise<Sent> {
   client.renew(step, ["key", "id", "name"]);
   let sent = await send();

@@ -1,4 +1,4 @@
-/** Code shared by rivals and flows: it copies recorded requests, and gives them new values. */
+/** Copies recorded requests with new values, for the second client of a race. */
 
 import { replyOf, requestFor, takenText, type UserValues } from "../../../../actions/action.ts";
 import type { Use } from "../../../../actions/recorded-actions.ts";
@@ -15,7 +15,7 @@ interface Client {
   /** Whether the copy needs a new idempotency key. */
   readonly isNewOperation: boolean;
   textOf(use: Use): string;
-  /** Whether a value comes from one of this client's responses, although no action links it. */
+  /** Whether a value comes from one of this client's responses, although the recording shows no such link. */
   isGiven?(use: Use): boolean;
 }
 
@@ -30,7 +30,7 @@ export function clientCopyOf(recording: Recording, recorded: JourneyRequest, cli
   const ofKey = recording.actionOf(recorded).uses.find((one) => one.recorded === recorded.key);
   const copy = { ...recorded, request, key: ofKey ? textOf(ofKey) : recorded.key };
   const isIssued = ofKey !== undefined && ("source" in ofKey.variable || client.isGiven?.(ofKey));
-  // Replace the key separately if it has no variable, as when it is a small number or a part of a header.
+  // The code above misses a key that is a small number, or only a part of a header. Replace such a key here.
   const hasOldKey = copy.key !== undefined && copy.key === recorded.key && !isIssued;
   if (client.isNewOperation && hasOldKey) return { ...recorded, ...withNewKey(copy, UNUSED_KEY) };
   return request === recorded.request ? recorded : { ...recorded, ...copyOf(copy, "again", request) };

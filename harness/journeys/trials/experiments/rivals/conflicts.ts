@@ -1,6 +1,7 @@
 /**
- * Two actions conflict if one writes what the other reads or writes. Rows of one table count as one row here, because
- * a rival can be aimed at any of them. Plays then show whether both really meet.
+ * Finds the requests that may race. Two requests conflict if one writes what the other reads or writes. All rows of a
+ * table count as one here, because a request can be changed to use any of them. Experiments then show whether the two
+ * requests really use the same row.
  */
 
 import { baseNameOf, isInRedis } from "../../../../model/run/writes.ts";
@@ -27,13 +28,13 @@ export interface Side {
 
 export interface Conflict {
   readonly kind: (typeof CONFLICT_KINDS)[number];
-  /** For a `job`, the request with the job comes first. */
+  /** The two requests. For the kind `job`, the request that starts the job comes first. */
   readonly sides: readonly [Side, Side];
 }
 
 export interface ConflictFacts {
   readonly recording: Recording;
-  /** False for logs, caches, and keys, and for what the run does not compare. */
+  /** Whether a table or a column holds business data. False for logs, caches, idempotency keys, and ignored data. */
   isEffect(place: string, column?: string): boolean;
   isPolled(table: string): boolean;
 }
@@ -42,7 +43,7 @@ const VALUE = String.raw`(?:\$\d+|\?)`;
 const INCREMENT = new RegExp(String.raw`^update \S+ set (\w+) ?= ?\1 ?[+-] ?${VALUE} where (?!\1\b)\w+ ?= ?${VALUE}$`);
 const PLAIN_INSERT = /^insert (?!.*\b(select|conflict|duplicate)\b)/;
 
-/** `one` and `other` may be the same request, which then stands for two operations. */
+/** Lists the conflicts of two requests. They may be the same request, which then means two separate operations. */
 export function conflictsBetween(
   one: JourneyRequest,
   other: JourneyRequest,
@@ -69,7 +70,7 @@ export function conflictsBetween(
     const [ours, theirs] = [columnsOf(one, pair[0], facts), columnsOf(other, pair[1], facts)];
     if (ours.length === 0 || theirs.length === 0) continue;
     const { place } = pair[0];
-    // On a row that exists, an insert writes only what its `do update` names.
+    // If the row already exists, an upsert writes only the columns in its `do update` clause.
     const [own, their] = [
       ours.filter((column) => pair[0].before || upserts(one, place, column)),
       theirs.filter((column) => pair[1].before || upserts(other, place, column)),
@@ -79,7 +80,8 @@ export function conflictsBetween(
       their.length > 0 &&
       (own.some((column) => their.includes(column) || sets(other, place, column)) ||
         their.some((column) => sets(one, place, column)));
-    // The two rows of a transfer have different guards, but the three items of a cart do not.
+    // Keep one conflict for each way in which a row changes. A transfer lowers one account and raises another, which
+    // needs two races. A cart lowers three stocks in the same way, which needs only one.
     const ways = [wayOf(pair[0], ours), wayOf(pair[1], theirs)];
     const id = `${place} ${one === other ? ways.sort() : ways}`;
     if (!ofWrites.has(id)) ofWrites.set(id, on(isShared ? "column" : "row", pair));
@@ -112,7 +114,7 @@ export function commute(one: JourneyRequest, other: JourneyRequest): boolean {
   const isBlind = ({ steps, reads, changes }: JourneyRequest, rival: JourneyRequest): boolean => {
     const effects = steps.filter(({ at }) => at.kind !== "read" && at.kind !== "commit");
     const [update, ...more] = effects.filter((step) => !PLAIN_INSERT.test(textOf(step)));
-    // A trigger or a function may read and write anything.
+    // Require a statement for each changed table. Otherwise a trigger or a function ran, which may read anything.
     const isPlain = changes.every(({ place }) => effects.some(({ tables }) => tables.includes(baseNameOf(place))));
     const readsRival =
       reads.includes("*") ||
@@ -127,13 +129,16 @@ export function isSameRow(one: UsedRow, other: UsedRow): boolean {
   return one.place === other.place && one.id === other.id && one.creator === other.creator;
 }
 
-/** No proxy sees the statements of SQLite, and a function or a Redis command names no table. */
+/** Whether a request may read this table. If none of its statements is visible, as with SQLite, it may read any. */
 export function mayRead({ reads, steps }: JourneyRequest, place: string): boolean {
   const read = [...reads, ...steps.filter((one) => !one.at.isLate && hasQuery(one)).flatMap(({ tables }) => tables)];
   return read.includes(baseNameOf(place)) || steps.every(({ at }) => at.kind === "call" || at.kind === "lookup");
 }
 
-/** Whether one request reads in a single statement what the other commits in one step. Such a race cannot go wrong. */
+/**
+ * Whether `reader` reads the data of `writer` in one statement, and `writer` commits that data all at once.
+ * The reader then sees all of the change or none of it, so their race cannot go wrong.
+ */
 export function seesInOneLook(
   reader: JourneyRequest,
   writer: JourneyRequest,
@@ -166,7 +171,7 @@ function columnsOf({ changes }: JourneyRequest, row: UsedRow, { isEffect }: Conf
   return [...new Set(compared)].filter((column) => before[column] !== after[column] && isEffect(place, column));
 }
 
-/** An ORM may save a whole row, and so write a column that it does not change. */
+/** Whether an update of the request sets this column, even to its old value, as when an ORM saves a whole row. */
 export function sets({ steps }: Pick<JourneyRequest, "steps">, place: string, column: string): boolean {
   return steps.some(({ at, tables }) => {
     const [, list = ""] = /^update .*? set (.*?)(?: where |$)/.exec(at.statement?.name ?? "") ?? [];
@@ -187,7 +192,10 @@ function wayOf({ before, after }: UsedRow, columns: readonly string[]): string {
   return columns.map((column) => `${column} ${Number(after?.[column]) > Number(before?.[column])}`).join();
 }
 
-/** A new row of a queue is a job of its own, and no input of the running one. */
+/**
+ * Whether `writer` changes data that the other request's background job uses.
+ * A new row in a queue does not count, because it starts another job.
+ */
 function writesInputOfJob(writer: JourneyRequest, { steps }: JourneyRequest, facts: ConflictFacts): boolean {
   const job = steps.filter(({ at }) => at.isLate && !PLAIN_INSERT.test(at.statement?.name ?? ""));
   return writer.changes.some(({ place, kind }) => {

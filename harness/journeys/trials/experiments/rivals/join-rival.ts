@@ -1,4 +1,4 @@
-/** Gives a built rival a name and a checkpoint, so that the trials of a route can send it. */
+/** Registers the second request of a race under a name, with its checkpoint, so that a trial's plan can use it. */
 import { Failure } from "../../../../core/fail.ts";
 import { onceFor } from "../../../../core/once-for.ts";
 import type { RivalSetup, StoredEdit } from "../../../../model/run/rivals.ts";
@@ -35,7 +35,7 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
     client.take(anchor, response);
     return client.copyOf(action).request;
   };
-  // Responses are read against the recorded one, because the probe may have been refused.
+  // Keep the recorded response as the example of a success, because the copy of the request may have been refused.
   const request: FixedRequest = {
     ...action,
     name,
@@ -57,7 +57,7 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
     rival: name,
     start: isPlain ? {} : { ...from, setup: { name, ...setup, ...(aliases && { aliases }) } },
   };
-  // No script can write to the store.
+  // Remember the requests for a reproduction script, unless stored data was edited. A script can only send requests.
   if (!isPlain && !isEdited)
     requestsUpToRival.set(plays.requestOf(name), [...recording.before(anchor), ...built.sent, { ...sent, name }]);
   joined.set(built, rivals);
@@ -66,7 +66,9 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
 
 const editsOf = onceFor((_: BuiltRival) => new Map<string, BuiltRival>());
 
-/** Registers the rival again, with stored numbers that are edited so that only one of the two requests fits. */
+/**
+ * Registers the competing request again, with a stock or a balance edited so that only one of the two requests fits.
+ */
 export async function joinEdited(route: JourneyRoute, usual: BuiltRival, edit: StoredEdit, savedName?: string) {
   if (usual.rival === undefined) return undefined;
   let built = editsOf(usual).get(edit.words);
@@ -78,12 +80,12 @@ export async function joinEdited(route: JourneyRoute, usual: BuiltRival, edit: S
     editsOf(usual).set(edit.words, built);
   }
   const rivals = joinRival(route, built, built.rival ?? usual.rival, savedName);
-  // This baseline shows whether the limit refuses with 429.
+  // Send both requests in turn once, to learn whether the service refuses with 429 at this limit.
   await route.run.plays.of([rivals.anchor, rivals.rival], rivals.start);
   return rivals;
 }
 
-/** Makes the rival of a saved plan ready on a new recording. */
+/** Prepares the competing request of a saved trial again, using a new recording. */
 export async function prepareRival(
   route: JourneyRoute,
   { name, aliases, edit, ...setup }: RivalSetup,
@@ -113,7 +115,7 @@ function wordsOf(route: JourneyRoute, { setup, sent: steps }: BuiltRival, { key 
     setup.edit?.words,
   ].filter(Boolean);
   const hasNewKey = key !== recordingOf(route).named(setup.action).key;
-  // The trials of `user` send a request of this name with the recorded key, and a name stands for one request only.
+  // Make the name unique. The trials of the column `user` use the same words for a request with the recorded key.
   if (isBorrowed && words.length === 1 && key !== undefined) words.push("with its own key");
   if (words.length > 0) return words.join(" ");
   return steps.length > 0 ? "after its own setup" : hasNewKey ? "with its own key" : "with new ids";

@@ -1,4 +1,4 @@
-/** Tries the setups of a conflict until both requests are ready at one checkpoint, and can meet on their row. */
+/** Tries ways to prepare a race, until both requests work from one checkpoint and use the same row. */
 
 import type { JourneyRoute } from "../../journey-route.ts";
 import type { BuiltRival } from "./build-rival.ts";
@@ -11,13 +11,19 @@ import { type Candidate, candidatesFor } from "./setups.ts";
 export interface Meeting {
   /** Both requests work from this checkpoint. */
   ready?: { readonly rivals: Rivals; readonly built: BuiltRival; readonly candidate: Candidate };
-  /** These rivals are refused before their anchors, but may get in between two of its commits, or beside its job. */
+  /**
+   * Pairs whose second request is refused before the first has run.
+   * The second request may still be accepted between two commits of the first, or while the job of the first runs.
+   */
   readonly between: Rivals[];
-  /** Whether plays have shown that the rival is ready only when the anchor no longer is. */
+  /** Whether the two requests can never both work in one state, so that they cannot race. */
   isApart: boolean;
-  /** The step that failed in the most complete setup. */
+  /** Says which request failed in the most complete setup. */
   problem?: string | undefined;
-  /** The step that kept a second customer from a row that all customers share. A closer rival does not replace that race. */
+  /**
+   * Says why a second customer could not use a shared row, such as a product's stock.
+   * This is reported even if one customer could race two requests, because that race may miss a defect.
+   */
   problemOfCustomer?: string | undefined;
 }
 
@@ -25,7 +31,7 @@ export async function meetingOn(route: JourneyRoute, conflict: Conflict): Promis
   const recording = recordingOf(route);
   const meeting: Meeting = { between: [], isApart: false };
   const settled = new Set<string>();
-  /** Why a new customer could not send the rival itself. It counts if the recorded customer can. */
+  /** Why a new customer's competing request was refused. This is reported only if the recorded customer's works. */
   let refusal: string | undefined;
   for (const candidate of candidatesFor(recording, conflict)) {
     const { setup, anchor, owns } = candidate;
@@ -46,7 +52,8 @@ export async function meetingOn(route: JourneyRoute, conflict: Conflict): Promis
     if (found.between) meeting.between.push(found.between);
     if (found.is === "unready" && (!isStranger || isShared)) meeting.problem = found.problem;
     meeting.isApart ||= found.is === "apart";
-    // On a shared row, prerequisites of its own may still make a rival ready that has only followed the anchor.
+    // Stop trying similar setups, with one exception. If the row is shared, and the second request worked only after
+    // the first, a longer setup may still make it work alone.
     if (found.is === "apart" && (!isShared || !found.between)) settled.add(`${setup.anchor} ${owns}`);
   }
   return meeting;

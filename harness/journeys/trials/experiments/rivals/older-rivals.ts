@@ -1,4 +1,4 @@
-/** Up to 0.9.0, a saved race had only the name of its rival, and no setup. This makes the rivals of such plans. */
+/** Rebuilds the competing requests for races that releases up to 0.9.0 saved. Those saved only a name, and no setup. */
 import type { FixedRequest } from "../../../play/play.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";

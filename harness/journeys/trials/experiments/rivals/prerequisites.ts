@@ -1,4 +1,4 @@
-/** Lists the earlier requests that an action may need. Only a play confirms that a list is enough. */
+/** Lists the earlier requests that a request may need, such as filling a cart. Only an experiment confirms the list. */
 
 import type { Variable } from "../../../../actions/action.ts";
 import type { Use } from "../../../../actions/recorded-actions.ts";
@@ -26,7 +26,7 @@ export interface Given {
   readonly variables: ReadonlySet<Variable>;
 }
 
-/** The result is in the order of the recording. */
+/** Lists the earlier requests to send again before a request, in the order of the recording. */
 export function prerequisitesOf(recording: Recording, { request: action, row }: Side, depth: Depth, given: Given) {
   const earlier = recording.before(action).filter((one) => !given.kept.includes(one) && one.answer !== "untested");
   const writers =
@@ -36,7 +36,7 @@ export function prerequisitesOf(recording: Recording, { request: action, row }: 
   const isRelated = (one: JourneyRequest, member: JourneyRequest): boolean =>
     (recording.haveOneCustomer(one, member) && (!isAnonymous(one) || isAnonymous(action))) ||
     recording.sourcesOf(one).some((source) => chain.has(source) || source === row?.creator);
-  // Such a request would use up what the race is about.
+  // Detect requests that write the row of the race. Sending one again could use up that row, such as the last item.
   const writesRow = (one: JourneyRequest): boolean =>
     recording.rowsOf(one).some((own) => row && own.before !== own.after && isSameRow(own, row));
   for (let size = 0; size < chain.size; ) {
@@ -53,7 +53,10 @@ export function prerequisitesOf(recording: Recording, { request: action, row }: 
   return earlier.filter((one) => chain.has(one));
 }
 
-/** The requests that name a row of another table which the anchor locks, such as a voucher. That lock could hide the race. */
+/**
+ * Lists the earlier requests that name a further row which the racing request locks, such as a voucher.
+ * If both customers used that voucher, its lock could hide their race for the stock.
+ */
 export function extrasOf(
   recording: Recording,
   { request, row }: Side,

@@ -1,4 +1,4 @@
-/** The plays that test one setup: does the rival work, does the anchor still work, and do both write the contested row? */
+/** Tests the setup of a race: both requests must work alone, and must write the same row. */
 import type { StateDifference } from "../../../../model/run/state-changes.ts";
 import { afterFirstEffect } from "../../../plans/route-plans.ts";
 import type { CleanPlay } from "../../../play/clean/clean-plays.ts";
@@ -16,11 +16,11 @@ import type { Candidate } from "./setups.ts";
 
 type Finding =
   | { readonly is: "ready"; readonly rivals: Rivals }
-  /** `between`: the rival is refused before its anchor, but is worth sending while that runs. */
+  /** `between` is set if the second request is refused before the first, but may be accepted while the first runs. */
   | { readonly is: "apart"; readonly between?: Rivals }
   | { readonly is: "unready"; readonly between?: Rivals; readonly problem: string | undefined };
 
-/** A request that has worked is refused on the same checkpoint, so its races would prove nothing. */
+/** Thrown if a request worked once, but is refused later on the same checkpoint. Its races would prove nothing. */
 export class UnsteadyRival extends Error {
   readonly rivals: Rivals;
 
@@ -30,7 +30,7 @@ export class UnsteadyRival extends Error {
   }
 }
 
-/** Other values do not help against these statuses. */
+/** Statuses of refusals that other values in the request's body cannot fix. */
 const NOT_ALLOWED = [401, 403, 404];
 
 export function hasWorked({ play, trial }: CleanPlay): boolean {
@@ -50,7 +50,10 @@ export class Probe {
     this.#action = recordingOf(route).named(candidate.setup.action);
   }
 
-  /** Undefined if the rival would be a duplicate of the anchor, or differ only in its key. Other trials send those. */
+  /**
+   * Builds the competing request. Returns undefined if it would equal the recorded request, except perhaps for its key.
+   * Other trials send such duplicates.
+   */
   async build(): Promise<BuiltRival | undefined> {
     const [route, action, { setup, owns }] = [this.#route, this.#action, this.#candidate];
     const recording = recordingOf(route);
@@ -88,7 +91,8 @@ export class Probe {
       return { is: "unready", problem, ...((this.#kind === "column" || this.#kind === "job") && { between: rivals }) };
     }
     if (await this.#anchorWorks(rivals)) return { is: "ready", rivals };
-    // Only a change of the contested row shows that both exclude each other. A second sign-in may just end a session.
+    // The setup has made the recorded request fail. The two requests exclude each other only if the setup changed their
+    // shared row. Otherwise the cause may be unrelated, such as a second sign-in that ended the first session.
     const [{ status } = { status: 0 }] = (await this.#route.run.plays.of([rivals.anchor], rivals.start)).trial.end
       .responses;
     if (status !== 401 && built.sent.some((one) => this.#meets(writtenRows(one)))) return { is: "apart" };
@@ -105,7 +109,7 @@ export class Probe {
       : `${rival.route} did not change the same row of ${this.#candidate.anchor.row?.place}`;
   }
 
-  /** Whether a rival that is not ready is worth a play after its anchor. It then needs no more than its sign-in. */
+  /** Whether to try a refused competing request again, after the recorded one. Its setup must be only a sign-in. */
   #isOnRow({ setup, rival }: BuiltRival): boolean {
     const signIn = recordingOf(this.#route)
       .signInOf(this.#action)
@@ -122,7 +126,7 @@ export class Probe {
     const isUntouched = this.#candidate.setup.prerequisites.length === 0;
     if (isUntouched && alone.play.open.length > 0)
       throw new UnsteadyRival(this.#candidate.anchor.request.route, rivals);
-    // The row may be written by a job for which this baseline does not wait.
+    // If the request has a background job, skip the check of the row: that job may write it after this run has ended.
     const hasJob = this.#candidate.anchor.request.steps.some(({ at }) => at.isLate);
     return hasWorked(alone) && (isUntouched || hasJob || this.#meets(alone.play.rows));
   }

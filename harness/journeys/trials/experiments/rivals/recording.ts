@@ -18,7 +18,7 @@ import { distinctRequests, distinctRows } from "./alike.ts";
 
 /** A row that a request writes or names. If it only names the row, `before` and `after` are one object. */
 export interface UsedRow extends ChangedRow, RowAt {
-  /** Undefined for seed data. */
+  /** The request that inserted the row. Undefined for seed data. */
   readonly creator: JourneyRequest | undefined;
 }
 
@@ -45,7 +45,7 @@ export class Recording {
 
   readonly sequenceOf = onceFor((request: JourneyRequest) => sequenceOf(request, this.all));
 
-  /** The requests whose rows the checkpoint before this one has. */
+  /** Lists the earlier requests whose effects are in the checkpoint before this request. */
   readonly before = onceFor((request: JourneyRequest): readonly JourneyRequest[] => {
     const sequence = this.sequenceOf(request);
     return sequence.slice(0, sequence.indexOf(request));
@@ -58,13 +58,13 @@ export class Recording {
 
   /** The earlier requests from which these values of the request come. */
   sourcesOf(request: JourneyRequest, uses = this.actionOf(request).uses): readonly JourneyRequest[] {
-    // A key, or a plain text, that two requests share does not make one need the other.
+    // Count only issued values, ids, and names. Two requests may share a key or a text without needing each other.
     const needs = ({ variable, slot }: Use): boolean =>
       "source" in variable || (["id", "name"].includes(variable.kind) && slot.kind !== "header");
     return [...new Set(uses.filter(needs).flatMap((use) => this.before(request)[originOf(use) ?? -1] ?? []))];
   }
 
-  /** These requests, their sources, the sources of those, and so on. */
+  /** Returns these requests and all earlier ones from which they take values, directly or indirectly. */
   withSources(requests: readonly JourneyRequest[]): readonly JourneyRequest[] {
     const found = new Set(requests);
     for (const one of found) for (const source of this.sourcesOf(one)) found.add(source);
@@ -82,14 +82,14 @@ export class Recording {
     return this.withSources(this.sourcesOf(request, this.credentialsOf(request)));
   }
 
-  /** The cookies of one customer change during a test, so one common token or account is enough. */
+  /** Whether two requests come from one customer. One shared token or account is enough, because cookies change. */
   haveOneCustomer(one: JourneyRequest, other: JourneyRequest): boolean {
     const [ours, theirs] = [this.#customerOf(one), this.#customerOf(other)];
     const isFixed = ours.issued.length + theirs.issued.length === 0;
     return ours.fixed === theirs.fixed && (isFixed || ours.issued.some((value) => theirs.issued.includes(value)));
   }
 
-  /** Whether the customer of the request has created the row, or it was created for that customer. */
+  /** Whether the row was created by or for the customer who sends this request. */
   owns(request: JourneyRequest, { creator }: UsedRow): boolean {
     if (creator === undefined) return false;
     const signIn = this.signInOf(request);
@@ -100,7 +100,7 @@ export class Recording {
     return [creator, ...named].some((one) => signIn.includes(one)) || this.haveOneCustomer(request, creator);
   }
 
-  /** The rows have the same order in each recording, although their ids may be random. */
+  /** Lists the rows that a request writes or names. Their order is the same in each recording, even with random ids. */
   readonly rowsOf = onceFor((request: JourneyRequest): readonly UsedRow[] => {
     const earlier = [...this.before(request), request];
     const used = [...writtenRows(request), ...this.#namedBy(request)].filter(({ table }) => !table.dependency);

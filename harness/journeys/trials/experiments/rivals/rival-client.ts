@@ -1,4 +1,6 @@
-/** Fills in the actions of one setup, as a client would: with fresh keys and names, and the values of its own responses. */
+/**
+ * Fills in the requests that prepare a race, as a client would: with new keys and names, and ids from its responses.
+ */
 
 import type { UserValues } from "../../../../actions/action.ts";
 import { isId } from "../../../../actions/origins.ts";
@@ -18,7 +20,7 @@ export class RivalClient {
   readonly #setup: Setup;
   readonly #action: JourneyRequest;
   readonly #anchor: JourneyRequest;
-  /** The values that name the contested row. No response changes them. */
+  /** The values that refer to the row for which the requests race. Later responses do not replace them. */
   readonly #aimed: UserValues;
   readonly #values: UserValues = new Map();
   readonly #renewed = new Set<JourneyRequest>();
@@ -38,7 +40,7 @@ export class RivalClient {
   renew(request: JourneyRequest, kinds: readonly ClientValue["kind"][]): boolean {
     const recording = this.#recording;
     const credentials = recording.credentialsOf(request);
-    // An id that the anchor sends too names their common object.
+    // Keep the ids that the other racing request sends too, because they name the object that both use.
     const common = request === this.#action && request !== this.#anchor ? recording.actionOf(this.#anchor).uses : [];
     const own = recording.actionOf(request).uses.flatMap((use) => {
       const { variable } = use;
@@ -53,7 +55,7 @@ export class RivalClient {
     return own.length > 0;
   }
 
-  /** Makes the rival a new operation, unless the checkpoint has never seen it. */
+  /** Gives the competing request a new key and new ids, if the service has already seen them at the checkpoint. */
   renewAction(): void {
     const [action, anchor] = [this.#action, this.#anchor];
     const isUnused = this.#recording.before(action).includes(anchor) && (!action.key || action.key !== anchor.key);
@@ -87,7 +89,10 @@ export class RivalClient {
   }
 }
 
-/** The values of a request that replace those of a stored row. An amount that replaces 0 may have been added. */
+/**
+ * Lists the values of a request that overwrite stored cells.
+ * Cells that were 0 are left out, because the request may have added its amount to them.
+ */
 export function overwritesOf(recording: Recording, request: JourneyRequest): readonly Use[] {
   const written = recording.rowsOf(request).flatMap(({ place, table, before, after = {} }) => {
     if (!before && !upserts(request, place)) return [];

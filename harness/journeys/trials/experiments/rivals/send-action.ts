@@ -16,7 +16,7 @@ export interface Sent {
   readonly problem?: string;
 }
 
-/** `leavesJob`: the caller waits for the request's usual job later. */
+/** Sends a copy of a recorded request. With `leavesJob`, the caller must wait for the request's background job. */
 export async function sendAction(
   route: JourneyRoute,
   play: Play,
@@ -43,7 +43,7 @@ export async function sendAs(
   requests.set(name, { ...copy, name });
   play.forget(name);
   const { length: stepCount } = target.gate.observed;
-  // The response may have a new token, which the log of the service must not show.
+  // Treat the request as a login, so that a new token in its response is hidden in the service's log.
   const [read] = await asLogin(() => play.send([name], 0));
   const response = play.outcomes.at(-1);
   if (response?.kind !== "responded") return { problem: `${recorded.route} got no response` };
@@ -84,8 +84,8 @@ export async function sendAs(
 }
 
 /**
- * Waits for the polls that are known to find jobs, and returns whether the request has then made the writes of its
- * recording. Slower polls found no work after those writes, so they need no wait.
+ * Waits only for the polling loops that are known to run jobs. Returns whether the request has then made the same
+ * writes as in the recording. If so, slower loops had no work in the recording, and the caller need not wait for them.
  */
 async function endsAsRecorded({ setting }: Play, recorded: JourneyRequest, before: Checkpoint): Promise<boolean> {
   const { target, quietMs } = setting;

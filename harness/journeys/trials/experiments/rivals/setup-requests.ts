@@ -2,5 +2,5 @@
 import type { FixedRequest } from "../../../play/play.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 
-/** For each rival: all requests that lead to its race, with their responses and checkpoints, and then the rival itself. */
+/** For each competing request: all requests that prepare its race, with their responses, and then that request. */
 export const requestsUpToRival = new WeakMap<FixedRequest, readonly JourneyRequest[]>();

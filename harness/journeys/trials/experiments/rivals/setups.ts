@@ -1,9 +1,10 @@
 /**
- * Lists the ways to make a rival ready for a conflict, in the order in which they are tried.
+ * Lists the ways to prepare the second request of a race (the rival), in the order in which they are tried.
+ * The first request (the anchor) stays as it was recorded.
  *
- * One rule gives them: keep the request that created the contested row, and repeat what else the rival needs. For
- * stock, that is a new customer with a new cart. For a wallet, it is a new order of the same customer. The rival that
- * shares the least with the anchor goes first, because a lock on a shared cart would hide a race for the stock.
+ * Each setup keeps the row that both requests use, and repeats the other requests that the rival needs. For a stock,
+ * that is a new customer with a new cart. For a wallet, it is a new order of the same customer. The rival that shares
+ * the least with the anchor goes first, because a lock on a shared cart would hide a race for the stock.
  */
 
 import { isDistinct } from "../../../../actions/value-sources.ts";
@@ -17,20 +18,22 @@ import type { Recording } from "./recording.ts";
 
 export type Setup = Omit<RivalSetup, "name">;
 
-/** What the rival has of its own. */
+/** What the competing request does not share with the recorded one: nothing, its objects, or also its customer. */
 const DISTANCES = ["nothing", "objects", "customer"] as const;
 
 export interface Candidate {
   readonly setup: Setup;
-  /** The side that stays as it was recorded. */
+  /** The request that stays as it was recorded, with its row. */
   readonly anchor: Side;
   readonly owns: (typeof DISTANCES)[number];
 }
 
-/** How many other customers of the test may send a rival. */
+/** How many of the test's other customers are tried as the sender of the competing request. */
 const CUSTOMERS_MAX = 2;
 
-/** Either request may be the anchor, so the order of the test does not matter. */
+/**
+ * Lists the setups for a race. Either request may be the one that stays as recorded, so the test's order is irrelevant.
+ */
 export function candidatesFor(recording: Recording, conflict: Conflict): readonly Candidate[] {
   const { kind, sides } = conflict;
   const isOneWay = kind === "job" || sides[0].request === sides[1].request;
@@ -49,7 +52,7 @@ class Setups {
   readonly #kind: Conflict["kind"];
   readonly #anchor: Side;
   readonly #rival: Side;
-  /** The requests that have run at the checkpoint of the anchor. */
+  /** The requests that the test had sent before the recorded request of the race. */
   readonly #present: readonly JourneyRequest[];
 
   constructor(recording: Recording, { kind, sides: [anchor, rival] }: Conflict) {
@@ -63,7 +66,8 @@ class Setups {
   all(): readonly Candidate[] {
     const [recording, anchor, rival] = [this.#recording, this.#anchor, this.#rival];
     if (anchor.row && !anchor.row.before) {
-      // Only the anchor's response can tell a client a random id.
+      // If the first request creates a row with a random id, no client can know that id before the response.
+      // So no race.
       const random = recording
         .actionOf(rival.request)
         .uses.filter(({ variable, recorded }) => "source" in variable && isDistinct(recorded));
@@ -71,7 +75,7 @@ class Setups {
       const plain = this.#candidate("nothing", "values", [...this.#present, anchor.request]);
       return [this.#kind === "job" ? { ...plain, setup: { ...plain.setup, followsAnchor: true } } : plain];
     }
-    // A second request that creates the row writes the same one only if it is an upsert.
+    // Here the competing request creates the row. Sent again, it writes that same row only if it is an upsert.
     if (rival.row && !rival.row.before) {
       const taken = recording.actionOf(anchor.request).uses.filter(({ variable }) => "source" in variable);
       const isNewRow = this.#kind === "row" && recording.sourcesOf(anchor.request, taken).includes(rival.request);
@@ -92,7 +96,7 @@ class Setups {
             ...this.#ofOtherCustomers(this.#creators),
           ]
         : [];
-    // Others can seldom use a customer's own row, so one try is enough.
+    // If the row belongs to one customer, try another customer only once, because the service will probably refuse.
     const isOwn = anchor.row && recording.owns(anchor.request, anchor.row);
     const mayBorrow = !hasOneCustomer && this.#haveLikeCredentials(anchor.request);
     const borrowed = mayBorrow ? this.#ofOneCustomer(anchor.request) : [];
@@ -118,7 +122,7 @@ class Setups {
     const ofAnchor = recording.withSources([this.#anchor.request]);
     const sharesObject = recording.sourcesOf(request).some((one) => !common.includes(one) && ofAnchor.includes(one));
     const kept = this.#present.filter((one) => common.includes(one));
-    // A key that the service has issued works only once.
+    // If the service issued the request's key, get a new one, because such a key works only once.
     const keys = recording.actionOf(request).uses.filter(({ recorded }) => recorded === request.key);
     const used = recording.sourcesOf(request, keys).filter((one) => !common.includes(one));
     const present = this.#present.filter((one) => !used.includes(one));
@@ -126,12 +130,16 @@ class Setups {
     return [
       this.#candidate(sharesObject ? "nothing" : "objects", "values", present, customer),
       ...depths.map((depth) => this.#candidate("objects", depth, [...kept, this.#anchor.request], customer)),
-      // The last try may need a copy of the anchor. If only that makes the rival ready, the two cannot meet.
+      // As a last try, let the setup repeat the recorded request too, as a refund needs its own payment.
+      // If only this setup works, the two requests cannot race.
       ...depths.slice(1).map((depth) => this.#candidate("objects", depth, kept, customer)),
     ];
   }
 
-  /** Two customers may compete for a seat that is only a count of rows. They name the same objects, or each their own. */
+  /**
+   * Lists setups in which two customers send the same request. They may compete for a seat that is only a count of
+   * rows. The second customer uses either the same objects, or new ones.
+   */
   #besideItself(): readonly Candidate[] {
     const [recording, { request }] = [this.#recording, this.#rival];
     const signIn = recording.signInOf(request);
@@ -142,9 +150,7 @@ class Setups {
     return [...this.#ofOtherCustomers(objects, ["rows"]), ...this.#ofOtherCustomers(foreign, ["rows"]).slice(0, 1)];
   }
 
-  /**
-   * Lists setups in which the same customer repeats the steps on a new object, reusing older objects where possible.
-   */
+  /** Lists setups in which the same customer repeats the requests for a new object. Older objects are reused first. */
   #onSecondObject(): readonly Candidate[] {
     const [recording, present] = [this.#recording, this.#present];
     const creators = recording.rowsOf(this.#rival.request).map(({ creator }) => creator);
@@ -160,7 +166,7 @@ class Setups {
     if (request.onceBy === "event" || signIn.some((one) => kept.includes(one))) return [];
     const sent = signIn.flatMap((one) => recording.actionOf(one).uses);
     const isMade = ({ variable }: (typeof sent)[number]): boolean => "kind" in variable && variable.kind !== "constant";
-    // The sign-in of a seeded account gives a new session, but no new customer.
+    // Detect a seeded account. Repeating its sign-in gives a new session, but not a new customer.
     const isSeeded =
       !sent.some(isMade) && sent.some(({ slot, recorded }) => isSecretField(slot.name) || recorded.includes("@"));
     const canSignUp = signIn.length > 0 ? !isSeeded : recording.credentialsOf(request).some(isMade);
@@ -178,7 +184,8 @@ class Setups {
       return { ...candidate, setup: { ...candidate.setup, isNewCustomer: true } };
     });
     const recorded = depths.flatMap((depth) => others.map((one) => this.#candidate("customer", depth, kept, one)));
-    // Without a new name, a sign-in may give a guest or the same customer. One who uses this route is the safer choice.
+    // If the sign-in sends no new name, repeating it may give a guest or the same customer.
+    // Then prefer another recorded customer who has used this route.
     const isSure = !sent.some(isMade) && others[0]?.route === request.route;
     return isSure ? [...recorded, ...fresh] : [...fresh, ...recorded];
   }
