@@ -12,7 +12,10 @@ import { sketchedRequests } from "../../testing/recording-sketch.ts";
 import { VirtualTime } from "../schedule/virtual-time.ts";
 import { changesOf, responseOf, type Serve, scriptedService, stepsOf } from "./scripted-service.ts";
 
-/** The parts of the simulated route whose members a test can override. `play` and `review` are each trial's result. */
+/**
+ * The objects of the simulated route whose properties a test can override. For example, `{ plays: { replicas: 2 } }`
+ * sets `route.run.plays.replicas`. `play` and `review` override the result that each simulated trial returns.
+ */
 type Part =
   | "request"
   | "run"

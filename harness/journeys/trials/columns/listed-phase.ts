@@ -1,4 +1,4 @@
-/** What the agenda knows about one kind of trial. */
+/** Describes one kind of trial (a "phase") to the scheduler. */
 
 import type { SituationId } from "../../../model/run/scorecard.ts";
 import type { Handler } from "../../plans/route-plans.ts";
@@ -8,7 +8,7 @@ import type { JourneyRoute, Phase } from "../journey-route.ts";
 export interface CleanFacts {
   readonly route: JourneyRoute;
   readonly isQuick: boolean;
-  /** Its steps, without those of a job that another route tests. */
+  /** The request's statements and calls. Those of its background job are left out if another route tests that job. */
   readonly handler: Handler;
   readonly isOnce: boolean;
   readonly hasKey: boolean;
@@ -21,23 +21,25 @@ export interface ListedPhase {
   readonly situation: SituationId;
   readonly play: Phase;
   /**
-   * About how many trials the phase has on a route. A fraction says that few such routes get one.
-   * With exactly 0 it only gives its reason, which it does before all trials.
+   * Estimates how many trials the phase has on a route. A fraction such as 0.1 means that few such routes get one.
+   * A phase of size 0 runs before all trials, and only records why it has none.
    */
   readonly size: (clean: CleanFacts) => number;
-  /** How many plays one of its trials takes with its setups, baselines, and waits, until the run has measured that. */
+  /**
+   * Estimates the cost of one trial in plays, with setups, baselines, and waits. The run later measures the real cost.
+   */
   readonly effort?: number;
   /** Whether the phase has an opening: its likeliest trials, which run before the other phases of all routes. */
   readonly hasOpening?: (clean: CleanFacts) => boolean;
-  /** The phase needs the search of states, which is slow, and goes last. */
+  /** The phase needs the slow search of object states, so it runs last. */
   readonly searches?: true;
   /** The titles of phases in other cells whose results it needs. */
   readonly after?: readonly string[];
   /** The scenario ids by which `--only` and `--except` select this phase. A phase without ids always runs. */
   readonly scenarios?: readonly string[];
   /**
-   * Runs the phase on every route. `--quick` skips the other phases for routes that write only logs or caches, and for
-   * installers and sign-ins that need slow restarts.
+   * Runs the phase on every route. Without this flag, `--quick` skips the phase for routes that write only logs or
+   * caches, and for installers and sign-ins that need slow restarts.
    */
   readonly isBasic?: true;
   /** Says for which routes the phase counts as `isBasic`. */
@@ -53,13 +55,16 @@ export interface ListedPhase {
    * True if the phase does not use its trials' results. A trial that needs a slow restart may then wait until the end.
    */
   readonly mayPostpone?: true;
-  /** The phase shares its work among the routes, so it waits until all are known. */
+  /** The phase divides its work among the routes, so it starts only when all routes are known. */
   readonly needsAllRoutes?: true;
   /** Before other work follows this phase, the run waits for delayed writes that its trials may have caused. */
   readonly awaitsLateWrites?: true;
-  /** The phase also tests the route's job. If `--quick` does that on another route, the cell waits for that one. */
+  /**
+   * The phase also tests the route's job.
+   * If `--quick` tests that job on another route, this route waits for the result.
+   */
   readonly testsJob?: true;
-  /** The phase restarts the service. It goes last, and after all others if a restart may end the sessions. */
+  /** The phase restarts the service, so it runs late. If a restart may end user sessions, it runs after all others. */
   readonly restarts?: true;
 }
 
@@ -68,8 +73,8 @@ export interface CellList {
   /** How likely its trials find a defect that is worth fixing, compared with the other columns. */
   readonly worth: number;
   /**
-   * The titles of simpler phases whose failure would also explain a failure here. This cell, except for its opening,
-   * waits until each of them has ended or failed.
+   * The titles of simpler phases whose failure would also explain a failure in this column.
+   * Only this column's likeliest trials run before each of those phases has ended or failed.
    */
   readonly follows?: readonly string[];
   readonly phases: readonly Omit<ListedPhase, "situation">[];

@@ -41,8 +41,8 @@ export async function tryAll(run: RouteRun, plans: readonly PlannedTrial[]): Pro
 }
 
 /**
- * Runs trials that pause a request at a breakpoint. `--quick` spares those at which the other request is known to
- * block.
+ * Runs trials that pause a request at a breakpoint.
+ * `--quick` skips the pauses at which the other request is known to wait for a lock.
  */
 export async function tryHolds(
   run: RouteRun,
@@ -60,7 +60,8 @@ export async function tryHolds(
       return { wasBlocked: played?.play.wasBlocked, rivalCommits: played?.play.rivalCommits };
     });
     if (!isQuick || !wasBlocked || index < 0) continue;
-    // Skip later pauses only until a commit, or a read of what the rival has committed. After that, they may differ.
+    // The other request waited for a lock here, so it would also wait at the next pauses.
+    // Skip those, up to the next commit or the next statement that uses a table which the other request has committed.
     const end = points.findIndex(
       (one, later) => later >= index && (one.at.kind === "commit" || rivalCommits.some((table) => mayUse(one, table))),
     );

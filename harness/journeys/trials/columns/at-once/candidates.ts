@@ -1,6 +1,6 @@
 /**
- * Plans the races of a job with its own next run, and picks the likeliest pause. plans/ has the other pauses and
- * bursts.
+ * Plans races between a background job and its own next run, and picks the pause that most likely shows a race.
+ * `plans/` builds the other pauses, and the bursts.
  */
 
 import { implied } from "../../../../model/run/candidates.ts";
@@ -44,7 +44,7 @@ export function likeliestHold(plans: readonly PlannedTrial[], handler: Handler, 
  */
 export function jobRaces({ member, points }: Handler, isQuick: boolean): readonly PlannedTrial[] {
   const late = points.filter(({ at }) => at.isLate && !at.isImplicit);
-  // A worker may pick up a committed row that the request is about to send itself.
+  // Also pause before each call that follows a commit. A worker may see the committed row, and make the same call.
   const calls = afterFirstEffect(points).filter(({ at }) => at.kind === "call");
   const isNew = (one: ObservedStep): boolean =>
     one === late[0] || calls.includes(one) || points[points.indexOf(one) - 1]?.at.kind === "commit";

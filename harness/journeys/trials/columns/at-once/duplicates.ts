@@ -10,7 +10,9 @@ import { jobRaces, likeliestHold } from "./candidates.ts";
 
 /** The rounds of concurrent duplicates under `--quick`, for a route that needs a service restart before each round. */
 const BURSTS_WITH_RESTARTS = 2;
-/** An opening with at most this many trials plays them in order. With more, it tries the likeliest one first. */
+/**
+ * A route's first, quick round of races runs in order if it has at most this many. Otherwise the likeliest goes first.
+ */
 const IN_ORDER_MAX = 2;
 
 export async function tryDuplicates(run: RouteRun, extent: Extent): Promise<void> {
@@ -30,7 +32,8 @@ function upToLikeliest(run: RouteRun, plans: readonly PlannedTrial[], handler: H
 }
 
 /**
- * Tries the last plan first. If it fails, the caller plays all in order, because the first failure locates the defect.
+ * Plays the last trial first, and returns whether it passed.
+ * If it fails, the caller plays all trials in order, because the earliest failing pause shows best where the defect is.
  */
 async function passesLast(run: RouteRun, plans: readonly PlannedTrial[]): Promise<boolean> {
   const last = plans.at(-1);

@@ -25,7 +25,8 @@ export async function tryThirdCopy(
   const isTurnedAway = play.end.responses[0]?.reading !== "success";
   const hasClaim = afterFirstEffect(points).some(({ at }) => at === step.at);
   if (!play.hasRivalEnded || !(isTurnedAway || hasClaim)) return;
-  // The first request does most harm once it has passed all of its checks, so `--quick` pauses it before its next effect.
+  // `--quick` pauses the first request right before its next write or call.
+  // It has passed its checks by then, so it does the most harm there.
   const rest = points.slice(points.findIndex(({ at }) => at === step.at)).map(({ at }) => at);
   const effect = rest.find(({ kind, isLate }) => (kind === "write" || kind === "call") && !isLate);
   const plan = trialOf("interleaving", [

@@ -1,4 +1,4 @@
-/** Derives the kills of a request from the steps of its clean play. */
+/** Plans where to kill the service, from the commits and calls that a request makes in its baseline run. */
 
 import { type CandidateRule, implied } from "../../../../model/run/candidates.ts";
 import { type PlannedTrial, settled, toPlay } from "../../../plans/planned-trial.ts";
@@ -12,13 +12,13 @@ const AS_LOST_RESPONSE = implied("kill-as-lost-response", "a kill after the last
 interface KillFacts {
   readonly isOnce: boolean;
   /**
-   * The counts of completed effects at which an injected error has already stopped the request.
-   * A kill there would leave the same state, so `--quick` skips it.
+   * The points at which an injected error has already stopped the request, each as the number of commits and calls
+   * before it. A kill there would leave the same state, so `--quick` skips it.
    */
   readonly stops: ReadonlySet<number>;
   /**
-   * The request's log and cache tables. A kill leaves the same business effects before and after a commit of only
-   * these.
+   * The request's log and cache tables.
+   * If a commit writes only these tables, a kill before it and a kill after it leave the same business data.
    */
   readonly records: readonly string[];
   /** Whether the request writes to a store. No proxy sees the commits of SQLite, so they may come before any call. */
@@ -27,8 +27,8 @@ interface KillFacts {
 
 /**
  * Plans trials that kill the process. One kill between two commits or calls is enough, because any moment there leaves
- * the same state. A kill before the first one matters only if the response was already sent. A kill after the last one
- * acts as a lost response, which matters if the request must be idempotent.
+ * the same state. A kill before the first commit or call matters only if the response was already sent. A kill after
+ * the last commit or call acts as a lost response, which matters if the request must be idempotent.
  */
 export function killTrials(
   { member, points }: Handler,

@@ -1,4 +1,4 @@
-/** Derives the errors of a request from the steps of its clean play. */
+/** Plans which errors to inject, from the statements and calls that a request makes in its baseline run. */
 
 import { implied, impossible } from "../../../../model/run/candidates.ts";
 import type { HandlerFault, HandlerPoint, TrialPlan } from "../../../../model/run/trial-plan.ts";
@@ -25,12 +25,13 @@ const LATER_DEADLOCK = implied(
 
 /** Plans an error at each statement and call, and the loss of the reply to each call. */
 export function errorTrials({ member, points }: Handler): readonly PlannedTrial[] {
-  // Skip implicit commits. The service does not send them, so they fail together with their write.
+  // Skip the implicit commit of an autocommit statement. It cannot fail apart from that statement.
   return points
     .filter(({ at }) => !at.isImplicit)
     .flatMap((one) => {
       const { at } = one;
-      // Inside a transaction, skip only steps of very long loops, because one ignored error loses all of its writes.
+      // The middle iterations of a loop normally get no trials. After an uncommitted write, skip them only in very long
+      // loops: if the service ignores just one error there, the whole transaction may be lost.
       const inLoop = loopRuleOf(one, points, followsOpenWrite(one, points) ? LONG_LOOP_TURNS : undefined);
       const rule = at.isLate && at.statement?.name === "eval" ? OF_QUEUE : inLoop;
       const faults: readonly HandlerFault[] =
@@ -40,8 +41,8 @@ export function errorTrials({ member, points }: Handler): readonly PlannedTrial[
 }
 
 /**
- * Chooses the errors that most likely leave work half done: those of each call, and the first one after each commit or
- * call. If no step follows a commit, it chooses the loss of that commit's reply.
+ * Chooses the errors that most likely leave work half done: the errors of each call, and the first error after each
+ * commit or call. If nothing follows a commit, it chooses the loss of that commit's reply.
  */
 export function errorsAfterCommits(plans: readonly TrialPlan[], { points }: Handler): readonly TrialPlan[] {
   const faults = plans.flatMap((plan) => {
@@ -70,8 +71,8 @@ export function lostCommitTrials({ member, points }: Handler): readonly PlannedT
 }
 
 /**
- * Plans trials in which a duplicate arrives while the first request is paused, and the first then fails.
- * A success for the duplicate may be premature.
+ * Plans trials in which a duplicate arrives while the first request is paused, and the first request then fails.
+ * They find a service that tells the duplicate "done" before the work is really done.
  */
 export function earlySuccessTrials({ member, points }: Handler): readonly PlannedTrial[] {
   return afterFirstEffect(points)

@@ -51,7 +51,8 @@ export const tryDeclines: Phase = async (route, extent) => {
   const isMessage = ({ place }: HandlerPoint): boolean => run.facts.evidence?.messages?.includes(place) === true;
   const effects = awaited.filter((call) => changes.some(({ place }) => place === call.place));
   const candidates = effects.filter((call) => hasAmount(call) || !isMessage(call));
-  // The names only choose the call whose decline can fail the route. The decline of any other call can raise a question.
+  // Find the payment call, by its name or by its amount. A mishandled decline of that call can fail the route.
+  // The other calls may not be payments, so they raise only a question, unless the target file lists them as required.
   const at =
     awaited.find(({ place }) => changes.some((one) => one.place === place && isPayment(one))) ??
     candidates.filter(hasAmount).find(({ place }) => required.includes(place));
@@ -74,8 +75,8 @@ export const tryDeclines: Phase = async (route, extent) => {
 };
 
 /**
- * Any call may be a payment. A service need not expect the decline of an unlikely one, so there only a success without
- * the call counts.
+ * Declines a call that may or may not be a payment. If it probably is not (`isLikely` is false), the service need not
+ * expect a decline. A wrong result then counts only if the client was told of a success.
  */
 async function tryOtherDecline(route: JourneyRoute, at: HandlerPoint, isLikely: boolean): Promise<void> {
   const { name, facts } = route.run;
@@ -109,7 +110,7 @@ export const tryDisconnects: Phase = async (route, extent) => {
 
 /**
  * Keeps a provider down until the background job gives up. This needs a 202 response, which shows that the job is the
- * main work. Routes that share a job are each tested, because they may handle its failure differently.
+ * main work. If several routes share a job, each is tested, because they may handle the job's failure differently.
  */
 export const tryOutages: Phase = async (route, extent) => {
   const { run, request } = route;

@@ -1,6 +1,6 @@
 /**
- * Injects an error into the retry of a finished request.
- * A lookup of the key that fails must not count as an unknown key, or as another payload.
+ * Injects an error into the retry of a finished request. If the lookup of the idempotency key fails, the service must
+ * not treat the key as new, or as used with another payload.
  */
 
 import { inTurn, trialOf } from "../../../../plan/trials/trial-steps.ts";
@@ -20,7 +20,7 @@ export const tryRetryErrors: Phase = async ({ request, run }) => {
   const { points } = await plays.of([name]);
   await plays.send(sequenceTrial("clean", [name, name]), async (play) => {
     await play.send([name], 0);
-    // Let the job end first, because all steps beside a running job count as background work.
+    // Let the job end first. While a job runs, the retry's statements would be mistaken for background work.
     await plays.target.drain(plays.quietMs);
     await plays.target.settle(plays.quietMs, points.some(({ at }) => at.isLate) ? POLL_MS_MAX : 0);
     plays.target.gate.reset();

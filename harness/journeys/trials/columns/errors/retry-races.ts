@@ -1,7 +1,7 @@
 /**
  * Races two retries after an error. The first retry takes over the idempotency key, at once or when the lease has
- * expired. The second arrives at each write of that takeover, and again just before the effect, where it must be locked
- * out.
+ * expired. The second retry arrives at each write of that takeover, and right before the effect. The service must not
+ * let both do the work.
  */
 
 import { trialOf } from "../../../../plan/trials/trial-steps.ts";
@@ -41,7 +41,8 @@ export const tryRetryRaces: Phase = async ({ request, run }) => {
   });
   const takeovers = takeoverWrites(observed, await handlerOf(run, name));
   const race = { do: "overtake", members: [name, name], ...aged } as const;
-  // Try both timings, because a faulty takeover may respect a completed key and still steal one that is in progress.
+  // Resume the paused retry at two moments: after the other retry has finished, and while it still runs.
+  // A faulty takeover may respect a completed key, but steal one that is in progress.
   const atTakeover = takeovers.flatMap((one) => [
     { ...race, at: one.at },
     { ...race, at: one.at, untilPassed: true as const },

@@ -18,7 +18,7 @@ import {
   lostResponseTrial,
 } from "./candidates.ts";
 
-/** If a request has at most this many error trials, all of them run in the opening, in the order of their steps. */
+/** If a request has at most this many error trials, all of them run in the first round, in statement order. */
 const FEW_ERRORS = 8;
 
 const AS_REPEAT = implied("lost-response-as-repeat", "without Toxiproxy, the plain repeat stands for a lost response");
@@ -31,8 +31,8 @@ export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
   const early = withoutTriedJobs(mayBeEarly ? earlySuccessTrials(handler) : [], extent);
   // Lost commit replies come last, because a plain error explains the same defect better.
   const plans = [...plain, ...early, ...withoutTriedJobs(lostCommitTrials(handler), extent)];
-  // Keep errors with a duplicate out of the opening. They wait for the held duplicates, whose failure would explain
-  // theirs.
+  // Keep the trials with both an error and a duplicate out of the first round.
+  // The races without an error must run before them, because a failure there would be the simpler explanation.
   const inOrder = toPlay(toPlay(early).length > 0 ? plain : plans);
   const first = toPlay(plain).length > FEW_ERRORS ? errorsAfterCommits(toPlay(plans), handler) : inOrder;
   const unobserved: Part = {
@@ -107,8 +107,8 @@ async function noteUntriedWrites(run: RouteRun, { member, points }: Handler): Pr
 }
 
 /**
- * Returns `named` if a step names this place, or a rule if it is written indirectly. Undefined if no error can reach
- * it.
+ * Tells how an injected error reaches the writes to a table. Returns `named` if a statement names the table, or a rule
+ * if a trigger or a cascade writes it. Returns undefined if no error can reach these writes.
  */
 export function fateOfWrite(place: string, points: readonly ObservedStep[]): "named" | CandidateRule | undefined {
   if (isFile(place)) return undefined;

@@ -37,8 +37,8 @@ export const tryTimeouts: Phase = async (route, extent) => {
 };
 
 /**
- * Plans a timeout trial for each call, because each route handles timeouts with its own code. The wait takes real time,
- * so it is shortened once another request has shown no timeout for that endpoint.
+ * Plans a timeout trial for each call, because each route handles timeouts with its own code. The wait takes real time.
+ * So it is shortened if another request has already waited for that endpoint without timing out.
  */
 export function timeoutTrials(
   { member, points: calls }: Handler,

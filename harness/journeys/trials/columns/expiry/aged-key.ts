@@ -50,8 +50,8 @@ export async function aged(route: JourneyRoute, from: Checkpoint, ms: number, wa
 }
 
 /**
- * Runs the request and its job, and returns a fresh checkpoint.
- * The recorded checkpoint will not do, because some of its timestamps have aged since.
+ * Runs the request and its job, and returns a new checkpoint.
+ * The recorded checkpoint is not suitable, because real time has passed since its timestamps were written.
  */
 export async function justCompleted({ run: { plays, name } }: JourneyRoute): Promise<Checkpoint> {
   const hasJob = (await plays.of([name])).points.some(({ at }) => at.isLate);
@@ -72,7 +72,8 @@ export async function agedAnew(route: JourneyRoute, ms: number): Promise<Checkpo
 }
 
 /**
- * Lists the background statements that may delete or release the route's idempotency key, and that no trial can wake.
+ * Lists the background statements that may delete or release the route's idempotency key.
+ * It omits those of jobs that a trial can start on demand.
  */
 export async function sweepsOf(route: JourneyRoute): Promise<readonly Sweep[]> {
   const { plays, name } = route.run;

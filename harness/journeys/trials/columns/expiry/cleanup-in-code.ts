@@ -2,7 +2,7 @@
 
 /** How far from the word `delete` to look for the table name and the age condition. */
 const NEAR_CHARACTERS = 120;
-/** Any column may be the time, in SQL and in the forms of ORMs. */
+/** Matches a condition such as `created_at < …`, in SQL or in an ORM call. The column may have any name. */
 const IS_OLDER =
   /\bwhere\s[^;`]*?\w"?\s*<(?!>)|\.\w+ <=? |["'],\s*["']<=?["']|["']\w+ <=? [?:$@%]|(at|on|until|time|expir\w*|created)"?\s*<|(\b|__)lte?\b|LessThan|[a-z]Before\(|(at|time|date)Before/i;
 

@@ -55,8 +55,8 @@ export async function cleanupPlans(route: JourneyRoute): Promise<readonly TrialP
       ...during([name, cleanup], cleanup, more),
     ];
   });
-  // For a cleanup that polls, pause the request without a competitor. That pause lasts until each frequent poll has
-  // run.
+  // If the cleanup is a polling loop, pause the request and send nothing else.
+  // The pause lasts until each frequent polling loop has run once.
   const ofPolls = during([name], "the cleanup of keys", { cleanup: routeOfJob(POLLS), expects: [[name]] });
   return [...ofJobs, ...((await deletingSweepsOf(route)).quick ? ofPolls : [])];
 }
@@ -67,9 +67,7 @@ async function pausesOf({ run: { plays, name } }: JourneyRoute): Promise<readonl
   return steps.filter(({ at }, index) => steps[index - 1]?.commits && !at.isImplicit).map(({ at }) => at);
 }
 
-/**
- * Says whether polls delete keys. A `quick` poll runs often enough to meet a paused request, and a `slow` one does not.
- */
+/** Tells whether polling loops delete keys. A `quick` loop runs during a request's pause, and a `slow` one may not. */
 async function deletingSweepsOf(route: JourneyRoute): Promise<{ readonly quick: boolean; readonly slow: boolean }> {
   const sweeps = (await sweepsOf(route)).filter(({ deletes }) => deletes);
   const areQuick = sweeps.map(({ name }) =>

@@ -1,4 +1,4 @@
-/** Derives the candidates of the column `lease` from a clean play. */
+/** Plans the trials of the scorecard's column `lease`, from the statements of a request's baseline run. */
 
 import { type CandidateRule, impossible } from "../../../../model/run/candidates.ts";
 import { AFTER_LEASE_MS, type LeaseFacts, leasePoints, leaseTrials } from "../../../plans/lease-plans.ts";
@@ -28,7 +28,7 @@ interface Facts extends Omit<LeaseFacts, "isLate"> {
 
 interface LeaseCandidates {
   readonly plans: readonly PlannedTrial[];
-  /** The candidates without a plan, each with the rule that settles it, or the reason why it stays open. */
+  /** The trials that are not played. Each has the rule that makes it unnecessary, or the reason why it is untested. */
   readonly unplanned: readonly { readonly id: string; readonly why: CandidateRule | string }[];
 }
 

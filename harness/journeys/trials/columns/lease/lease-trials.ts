@@ -67,7 +67,7 @@ async function longestSafePause(run: RouteRun, pauses: readonly number[]): Promi
       await one.send([name], 0);
     });
     await plays.lookBeforeJobs(play);
-    // The repeat may have queued a job that does nothing, which shows only once it has run.
+    // Wait for queued jobs. The repeat may have queued a job, and only its end shows whether it did the work again.
     if (facts.queues?.length) await plays.target.settle(plays.quietMs, POLL_MS_MAX).then(() => play.look());
     const twice = (await plays.of([name, name])).trial.end;
     const hasSameReading = play.end.responses[1]?.reading === twice.responses[1]?.reading;

@@ -35,7 +35,7 @@ export async function differentOperationPlans(route: JourneyRoute): Promise<read
   return hasOwnKey(route) ? withoutKeyPlans(route, probe) : keylessPlans(route, probe);
 }
 
-/** Sends two different requests without their optional key. The control is the same pair with two keys. */
+/** Plans to send two different requests without their optional key. The same pair with two keys is the comparison. */
 async function withoutKeyPlans(route: JourneyRoute, probe: Probe): Promise<readonly TrialPlan[]> {
   const { request } = route;
   const { key = "", before } = request;
@@ -47,7 +47,7 @@ async function withoutKeyPlans(route: JourneyRoute, probe: Probe): Promise<reado
     otherField: one.otherField,
   });
   const first = await probe.send(bare(request).request, before);
-  // If even an equal request runs again, the service keeps no record for a missing key.
+  // If even an identical request without a key runs again, the service does not deduplicate such requests at all.
   if (!probe.hasRun(first) || probe.hasRun(await probe.send(bare(request).request, first.end))) return [];
   noteRemark(route, "a second, equal request without a key does not run, even if the client means a new one");
   const { requests } = await otherFieldsOf(route);
@@ -60,19 +60,22 @@ async function withoutKeyPlans(route: JourneyRoute, probe: Probe): Promise<reado
       lost.push({ other: bare(other), isSuccess: result.isSuccess });
   }
   const ignored = lost.flatMap(({ other, isSuccess }) => (isSuccess ? other : []));
-  // The service derives a missing key from some fields. Only the owner knows whether those are enough.
+  // Some changed requests ran, so the service builds its own key from some fields. Ask the user if those are enough.
   if (hasRun) return asAnswered(route, bare(request), ignored);
-  // A refusal loses nothing, because the client hears of it.
+  // A refused request is only a remark. The client sees the refusal, so no operation is silently lost.
   if (ignored.length < lost.length)
     noteRemark(route, "only the first request without a key runs, and the next one is refused");
   return ignored.slice(0, 1).map((other) => planOf(route, bare(request), other));
 }
 
-/** Finds the fields whose change creates another object alone, but gets the first object after the recorded request. */
+/**
+ * Changes one field at a time, and finds the changed requests that the service mistakes for the recorded request.
+ * Such a request has its own effect when sent alone, but returns the first object when sent second.
+ */
 async function keylessPlans(route: JourneyRoute, probe: Probe): Promise<readonly TrialPlan[]> {
   const { request } = route;
   const { requests } = await otherFieldsOf(route);
-  // Two random ids have equal effects, because comparisons mask them. They still mean two operations.
+  // Also change each client-made id. Comparisons mask random ids, so the search above sees no new effect in them.
   const withNewIds = clientIdsOf(request)
     .filter((id) => id.place === "field" && suggestsKey(id))
     .filter((id) => requests.every(({ otherField }) => otherField !== id.name))
@@ -98,7 +101,9 @@ async function getsFirstObject(route: JourneyRoute, other: FixedRequest): Promis
   return one?.kind === "responded" && two?.kind === "responded" && sameBody(one.body, two.body);
 }
 
-/** Asks about the ignored requests, unless the owner has answered. */
+/**
+ * Plans a trial for an ignored request if the target file says that it must run. With no answer there, asks the user.
+ */
 function asAnswered(route: JourneyRoute, first: FixedRequest, ignored: readonly FixedRequest[]): readonly TrialPlan[] {
   if (ignored.length === 0) return [];
   const mustOf = (other: FixedRequest) => mustRun(route, "differentRequest", first, other);

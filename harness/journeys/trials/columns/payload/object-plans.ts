@@ -84,7 +84,8 @@ async function plansAt(route: JourneyRoute, place: IdPlace): Promise<readonly Tr
   if (later.length > 0) return later;
   const why = ruleOfParent(recordingOf(route), request, place) ?? unplayed ?? ONE_OBJECT;
   noteUnplayed(route, "payload", `its key for another ${place.name} that accepts the request`, why);
-  // If the new object refuses the request, a success is a wrong replay of the first object's response.
+  // Play the trial even if the second object refuses the request.
+  // A success would then be a wrong replay of the first object's response.
   return atSecond();
 }
 

@@ -85,7 +85,8 @@ async function bodyPlans(route: JourneyRoute, varied: readonly string[]): Promis
 }
 
 /**
- * Plans trials for a field in which no guessed value changed the effect. It may be the id of an object from the test.
+ * Plans trials for a field in which no guessed value changed the effect.
+ * The field may hold an object's id, so this function creates a second object to get another valid id.
  */
 async function secondIdPlans(route: JourneyRoute, field: UnvariedField): Promise<readonly TrialPlan[]> {
   const [{ request, run }, { name }] = [route, field];
@@ -103,7 +104,8 @@ async function secondIdPlans(route: JourneyRoute, field: UnvariedField): Promise
     const other = second.joinCopy({ ...second.other, name: `${request.name} with another ${name}`, otherField: name });
     return [planOf(route, other, second.first, second.start)];
   }
-  // A service may accept an unknown id and do nothing, which says nothing about a valid one.
+  // If the field names a stored row, do not conclude that its value has no effect.
+  // A service may accept an unknown id and do nothing, but treat a valid id differently.
   const namesRow = recordingOf(route)
     .rowsOf(request)
     .some(({ id, before }) => before && id === String(field.value));

@@ -27,7 +27,8 @@ export function donorsIn(route: JourneyRoute): readonly JourneyRequest[] {
 }
 
 /**
- * Copies the request with other recorded bodies, one for each set of differing fields. `varied` fields have own trials.
+ * Copies the request with other recorded bodies, one for each set of differing fields.
+ * `varied` lists the fields that already have their own trials.
  */
 export function otherBodies(request: JourneyRequest, donors: readonly JourneyRequest[], varied: readonly unknown[]) {
   const own = fieldsOf(request.request);
@@ -71,9 +72,7 @@ export function keyOwners(request: JourneyRequest, all: readonly JourneyRequest[
   });
 }
 
-/**
- * Plans to send `other` at the position of the later request `donor` in the recording, because it is not valid earlier.
- */
+/** Plans to send `other` later in the test, in place of the request `donor`, because it is not valid before then. */
 export function inPlaceOf(route: JourneyRoute, donor: JourneyRequest, other: FixedRequest): readonly TrialPlan[] {
   const { request, run } = route;
   // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state

@@ -33,7 +33,8 @@ export interface SecondObject extends SecondRequest {
 }
 
 /**
- * The result of a search for a second object. Both fields are set if it exists but refuses, as an empty wallet does.
+ * The result of a search for a second object.
+ * Both fields are set if the object exists but the service refuses the request for it, as for an empty wallet.
  */
 export interface ObjectSearch {
   readonly second?: SecondObject;
@@ -81,8 +82,8 @@ async function objectIn(
   if (ours === undefined || used?.route !== request.route)
     return { unplayed: unbuilt(place, "the request is refused after that setup") };
   const withUsedKey = (one: JourneyRequest): FixedRequest => withKey(one, "", used.key ?? "");
-  // Change only this id first, because a second change could cause a refusal. Then change all ids, which may belong
-  // together.
+  // First change only this id, because changing more could cause a refusal.
+  // Then change all ids, because they may have to match, like an order and its item.
   const alone = { ...request, request: place.set(id) };
   const whole = { ...rival, request: withCredentialsOf(request, rival.request) };
   for (const copy of [alone, whole]) {

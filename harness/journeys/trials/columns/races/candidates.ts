@@ -28,7 +28,8 @@ interface PairFacts {
 }
 
 /**
- * Plans the races of two requests. If they are independent, `--quick` plays only the pause that finds shared memory.
+ * Plans the races of two requests. If neither affects the other's stored data, `--quick` plays only the last pause.
+ * That pause can still show a race for a variable in the service's memory.
  */
 export function pairTrials(held: Handler, other: Handler, facts: PairFacts, isQuick: boolean): readonly PlannedTrial[] {
   const ofEffects = other.points.filter(
@@ -42,15 +43,15 @@ export function pairTrials(held: Handler, other: Handler, facts: PairFacts, isQu
 }
 
 /**
- * Each pair gets a plain race. It needs several rounds if the requests depend on each other, and no write can be
- * paused.
+ * Plans races in which two requests are sent at once, without a pause.
+ * One round is enough, unless the requests affect each other and no write can be paused.
  */
 export function plainRaces(one: Handler, other: Handler, { orders }: PairFacts): readonly TrialPlan[] {
   const isHeld = one.points.some(({ at }) => at.statement && at.kind === "write");
   return burstTrials(one, other.member).filter((_, round) => round === 0 || !(isHeld || orders === "independent"));
 }
 
-/** Plans pauses between a request's commits. A rival that is refused before the request may be accepted there. */
+/** Plans pauses between a request's commits. Another request that is refused before it may be accepted in between. */
 export function betweenCommitTrials(held: Handler, other: Handler, isQuick: boolean): readonly PlannedTrial[] {
   const ours = withoutJob(held);
   const gaps = afterFirstEffect(ours.points).map(({ at }) => at);
@@ -60,8 +61,8 @@ export function betweenCommitTrials(held: Handler, other: Handler, isQuick: bool
 }
 
 /**
- * Plans pauses for a job: after the poll that found it, after each read of what `other` writes, and between its
- * commits.
+ * Plans where to pause a background job: after the poll that found it, after it reads data that the request `other`
+ * writes, and between its commits.
  */
 export function jobInputTrials(held: Handler, other: Handler): readonly PlannedTrial[] {
   const job = held.points.filter(({ at }) => at.isLate && at.statement);

@@ -5,8 +5,8 @@ import type { UsedRow } from "../../experiments/rivals/recording.ts";
 import type { Pair } from "./pairs.ts";
 
 /**
- * Lists the columns that both requests change. A route's race with itself gets a separate entry, because safe restocks
- * say nothing about checkouts. If both change different columns of one row, it lists the table.
+ * Lists the columns that both requests change. If they change different columns of one row, it lists the table.
+ * A route's race with itself gets its own entry, because a safe race of two restocks says nothing about two checkouts.
  */
 export function contestedColumns(request: JourneyRequest, { other, conflicts }: Pair): readonly string[] {
   const columns = conflicts.flatMap(({ kind, sides: [ours, theirs] }) => {

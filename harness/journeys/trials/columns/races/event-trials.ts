@@ -1,4 +1,6 @@
-/** Delivers a webhook too early or too late, and races the requests that wrote nothing where the test sent them. */
+/**
+ * Delivers webhooks too early or too late. Also races requests that wrote nothing in the test, but may if sent earlier.
+ */
 
 import { fieldsOf } from "../../../../actions/request/exact-request.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
@@ -42,10 +44,10 @@ export async function tryOtherOrders(route: JourneyRoute, extent: Extent, isTest
 async function tryPossibleEvents(route: JourneyRoute, extent: Extent, isTested: (one: JourneyRequest) => boolean) {
   const { request, run, all } = route;
   const mayBeLate = mayBeEvent(request, all);
-  // Two routes without ids are more likely the steps of one client.
+  // Events on two different routes must both have ids. Otherwise they are more likely two requests of one client.
   const isOtherEvent = (one: JourneyRequest): boolean =>
     mayBeEvent(one, all) && (one.route === request.route || Boolean(one.key && request.key));
-  // A report on a call may also come after the next request of a user.
+  // A webhook about an outgoing call may also arrive late, after the user's next request.
   const isReport = mayBeLate && all.some((one) => reportsCall(one, request));
   const isPeer = (one: JourneyRequest): boolean =>
     mayBeLate && sharesRow(request, one) && (isReport || isOtherEvent(one));
@@ -107,7 +109,10 @@ export function isAboutCall(request: JourneyRequest, event: JourneyRequest): boo
   return idsOfCall(request, event).length > 0;
 }
 
-/** A client names its object by the id of the row. A provider knows its own id, or gives its event one. */
+/**
+ * Whether `event` looks like a provider's webhook about this request's call. It must have an event id, or mention a new
+ * id that is not a primary key. A client would use the primary key of the row.
+ */
 function reportsCall(request: JourneyRequest, event: JourneyRequest): boolean {
   const isRowId = (value: string): boolean => [...tablesIn(request.after).values()].some(({ rows }) => rows.has(value));
   return idsOfCall(request, event).some((value) => event.key !== undefined || !isRowId(value));

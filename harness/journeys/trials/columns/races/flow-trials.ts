@@ -88,7 +88,7 @@ async function tryFlow(route: JourneyRoute, flow: Flow): Promise<FlowResult> {
     const result = await trySplits(two);
     if (result === "failed") return { hasFailed: true };
     played.push(two);
-    // If both flows booked, they may have shared one cart, so also try a customer who shares less with the first.
+    // If both flows had their effect, they may have shared one cart. So go on to a customer who shares less.
     if (result === "both") whole.push(second);
     else if (bookedInTurn(two) === 2) continue;
     for (const edit of await limitsOfFlows(two)) {

@@ -1,4 +1,4 @@
-/** Compares the two orders of a pair. How they end decides how many pauses `--quick` needs. */
+/** Compares the results of two requests in both orders. The comparison decides how many pauses `--quick` needs. */
 
 import type { StateChange } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
@@ -33,7 +33,7 @@ export function ordersOf(pair: CleanPair, isEqual: (one: Changes, other: Changes
   return agree(...inTurn) && agree(insertsIn(inTurn[0]), insertsIn(alone.flat())) ? "equal" : "different";
 }
 
-/** Removes the changes that only jobs make, because a clean play may end before or after a poll. */
+/** Removes the changes that only background jobs make, because a baseline run may end before or after its job runs. */
 function withoutJobs(changes: Changes, steps: readonly ObservedStep[]): Changes {
   const [job, handler] = [steps.filter(({ at }) => at.isLate), steps.filter(({ at }) => !at.isLate)];
   return changes.flatMap((change) => {

@@ -1,4 +1,4 @@
-/** Races one pair of requests on each of its conflicts, and says what has become of the pair. */
+/** Races two requests on each row or table in which they conflict, and reports whether the pair was tested. */
 
 import { implied } from "../../../../model/run/candidates.ts";
 import type { PairResult } from "../../../../model/run/rivals.ts";
@@ -64,8 +64,8 @@ function settleAlikeRows(route: JourneyRoute, { sides }: Conflict): void {
 }
 
 /**
- * Combines the results of a pair's conflicts. One untested conflict leaves the pair untested, but in each table, it is
- * enough to reach one row.
+ * Combines the results of a pair's conflicts. One untested conflict leaves the pair untested.
+ * Of several conflicts of one kind in one table, testing one is enough.
  */
 export function outcomeOf(ends: readonly ConflictEnd[]): Outcome {
   const { reason } = ends.find(({ id }) => ends.every((one) => one.id !== id || one.reason)) ?? {};
@@ -74,8 +74,8 @@ export function outcomeOf(ends: readonly ConflictEnd[]): Outcome {
 }
 
 /**
- * An older row is shared more widely, so its rival has the least in common with the anchor. Among the rows of the seed
- * data, the shortest setup has.
+ * Sorts conflicts so that the two requests share as little as possible in the first race. Older rows go first, because
+ * more customers share them. Among seeded rows, the row with the shortest setup goes first.
  */
 async function mostDistantFirst(route: JourneyRoute, conflicts: readonly Conflict[]): Promise<readonly Conflict[]> {
   const { all } = recordingOf(route);
@@ -95,12 +95,15 @@ export function lackOf(
   hasRaced: boolean,
 ): string | undefined {
   if (ready && !hasRaced) return "one of them ends the session that both use";
-  // One request creates the row, and the other can write it only afterwards.
+  // No race is missing if one request creates the row, because the other can write that row only afterwards.
   if (kind === "row" && sides.some(({ row }) => !row?.before)) return undefined;
   return problemOfCustomer ?? (ready || isApart ? undefined : (problem ?? "no setup made both ready"));
 }
 
-/** On a row that the request names or owns, its only rival may be its duplicate. Any other row needs a second operation. */
+/**
+ * Explains why a route's race with itself is untested, if it is. For a row that the request names or its customer owns,
+ * the race with a duplicate may be the only one possible. A shared row, such as a stock, needs a second operation.
+ */
 function lackBesideItself(
   route: JourneyRoute,
   { kind, sides: [{ row }] }: Conflict,
@@ -114,7 +117,7 @@ function lackBesideItself(
   return isNamed || recording.credentialsOf(request).length === 0 ? undefined : (meeting.problem ?? ONE_CUSTOMER);
 }
 
-/** Several conflicts of a pair may lead to the same rivals, which race only once. */
+/** Plays the races of one pair. Several conflicts may lead to the same two requests, which race only once. */
 class Races {
   /** Whether a second operation takes effect after the first one, without a setup. */
   runsTwice = false;
@@ -156,12 +159,13 @@ class Races {
     return this.#raced.some(({ built: { rival }, candidate: { anchor } }) => {
       const { row } = sides.find(({ request }) => request === anchor.request) ?? {};
       const isWritten = rival && writtenRows(rival).some(({ place, id }) => place === row?.place && id === row.id);
-      // Two rows of the seed data may each have a rival that avoids the other one.
+      // An earlier race never covers a seeded row, because another setup may reach that row without the first row's
+      // lock.
       return isWritten && row?.creator !== undefined && row.place !== anchor.row?.place;
     });
   }
 
-  /** Returns whether both requests have raced while they were ready. */
+  /** Plays the races for one conflict. Returns whether the two requests have really raced. */
   async of({ kind }: Conflict, { ready, between }: Meeting): Promise<boolean> {
     const { findings } = this.#route.run;
     if (kind === "job") {

@@ -40,7 +40,8 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     one.answer !== "untested" &&
     !routes.some((other) => other.request.shape === one.shape && other.run.facts.notTested);
   if (!isTested(request)) return leaveOpen("any race", "another request of this route differs from its recording");
-  // Settle the placeholder race. The report still leaves the cell open if the route may race but has found no rival.
+  // Record by default that no other request conflicts with this one.
+  // The report still shows `races` as untested if the route may race, but no competing request was found.
   run.candidates.settle(
     { situation: "races", id: "a race with any other request" },
     run.facts.mayRace ? NO_CONFLICT : ONLY_INSERTS,
@@ -56,7 +57,7 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     if (isEarlyEvent(pair)) return false;
     const result = resultBeforePlays(request, pair, facts);
     const reason = result ? undefined : obstacleOf(route, pair, isTested(pair.other));
-    // An earlier turn of this phase may have finished the pair.
+    // Keep an existing result, because this phase may have finished the pair before it was interrupted.
     if (!run.facts.pairs?.some((one) => one.id === idOf(route, pair) && one.result !== "open"))
       note(route, pair, { result: result ?? "open", ...(reason && { reason }) });
     return !result && !reason && !isLeftToEarlier(route, pair, routes, extent);
@@ -84,7 +85,8 @@ async function tryContested(route: JourneyRoute, pairs: readonly Pair[], extent:
 }
 
 /**
- * Wraps a pair's trials as a part for other environments. They may also confirm a failure, as it affects no other pair.
+ * Wraps a pair's trials so that another copy of the service can play them.
+ * That copy may also confirm a failure, because the failure affects no other pair.
  */
 function partOf(route: JourneyRoute, pair: Pair, extent: Extent): Part {
   const { name } = pair.other;
@@ -142,8 +144,8 @@ function isLeftToEarlier(
 ): boolean {
   const earlier = routes.find(({ request }) => request.shape === other.shape);
   if (earlier === undefined || !comesEarlier(route, other)) return false;
-  // Do not rely on a route that needs restarts or gets few trials, because it may be tested later, or not play the
-  // pair.
+  // Do not leave the pair to a route that needs restarts or gets few trials.
+  // That route may be tested much later, or may skip the pair.
   if (route.run.plays.target.hasMemory || earlier.run.writesOnlyRecords || earlier.run.plays.isCostly) return false;
   return pairsToPlay(earlier).some((pair, at) => pair.other.shape === route.request.shape && at < mostOf(extent));
 }
@@ -163,7 +165,8 @@ function mostOf({ isQuick }: Extent): number {
 }
 
 /**
- * Runs `work`, and repeats it with new ids and tokens if a rival works only once, as when the service caches customers.
+ * Runs `work`. If a request works once but not after a restore, runs `work` again with new ids and tokens.
+ * That helps if the service caches customers in memory.
  */
 async function withFreshCustomers<Result>({ run }: JourneyRoute, work: () => Promise<Result>) {
   const { plays } = run;

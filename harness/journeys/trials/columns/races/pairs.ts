@@ -46,7 +46,7 @@ export function pairsAmong(request: JourneyRequest, facts: ConflictFacts): reado
   return [...new Set([...(isFirst ? [own] : []), ...near, own, ...pairs])];
 }
 
-/** Returns the result of a pair that needs no play. */
+/** Returns the result for two requests that need no race, such as two plain increments. Otherwise undefined. */
 export function resultBeforePlays(
   request: JourneyRequest,
   { other, conflicts }: Pair,

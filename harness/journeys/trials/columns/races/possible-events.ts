@@ -1,6 +1,6 @@
 /**
- * An unsigned webhook with unknown names looks like the request of a client. So each request that a provider could have
- * sent also comes early and out of order. If that does harm, the run asks who sends it.
+ * An unsigned webhook with unusual field names looks like a client's request. So each request that a provider could
+ * have sent is also tried early and out of order. If that does harm, the run asks the user who sends the request.
  */
 import { fieldsOf } from "../../../../actions/request/exact-request.ts";
 import { answerLine } from "../../../../model/run/answer-line.ts";
@@ -13,14 +13,15 @@ import { ask, wrongPlayOf } from "../../experiments/unpromised.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 
 /**
- * A provider posts its fields without the session of a user, and without a key that is named as one. A request that says
- * which of two is the newer one may have any method, an id in its path, and the token that the whole test uses.
+ * Whether a request may be an unrecognised webhook. Usually that is a POST without a user's session, and without an
+ * explicit idempotency key. If a field shows which of two requests is newer, the rules are looser: any method, an id in
+ * the path, and a token that the whole test uses are allowed.
  */
 export function mayBeEvent(one: JourneyRequest, all: readonly JourneyRequest[]): boolean {
   const { request, onceBy, key, measuredKey, sender, answer, isScheduled, response } = one;
   const isDecided = onceBy === "event" || sender || isScheduled || answer === "allowed" || (key && !measuredKey);
   if (isDecided || response.status >= 300 || fieldsOf(request).size === 0) return false;
-  // The URL of a webhook seldom names an object, so such a request needs an id of its own.
+  // A webhook's URL seldom has an object's id. So accept such a URL only if the request also has an event id.
   if (request.method === "POST" && (key !== undefined || !one.route.includes(":id")) && !isOfUser(one, all))
     return true;
   return all.some((other) => areInOrder(one, other) || areInOrder(other, one)) && userOf(one, all) === undefined;
@@ -31,7 +32,10 @@ export function isLikeEvent(one: JourneyRequest, all: readonly JourneyRequest[])
   return one.onceBy === "event" || (one.key !== undefined && mayBeEvent(one, all));
 }
 
-/** A refusal does no harm, because a provider delivers its event again. `when` describes the arrival. */
+/**
+ * Sends a possible webhook out of order, and asks who sends it if the data ends up wrong. A refusal is harmless,
+ * because a provider would deliver the event again. `when` describes the order, such as "after POST /ship".
+ */
 export async function tryAsEvent(
   route: JourneyRoute,
   event: JourneyRequest,

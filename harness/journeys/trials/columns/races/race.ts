@@ -1,4 +1,4 @@
-/** Plays the races of two rivals: each one is paused in turn while the other runs. */
+/** Plays the races of two requests: each one is paused in turn while the other runs. */
 
 import { bodyTextOf } from "../../../../actions/request/exact-request.ts";
 import { implied } from "../../../../model/run/candidates.ts";
@@ -84,11 +84,11 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
 }
 
 /**
- * A rival that is aimed at the anchor's object may become the same request. Both may then succeed with one effect, and the
- * trials of duplicates judge that.
+ * Whether two requests are identical. That can happen after one is changed to use the other's object.
+ * Both may then rightly succeed with one effect, which the trials of duplicates check.
  */
 function isDuplicate(one: FixedRequest, other: FixedRequest): boolean {
-  // Any header may name the user.
+  // Compare the headers too, because any header may identify the user.
   const headersIn = ({ request }: FixedRequest) =>
     headerParts(request).map(({ name, value }) => `${name.toLowerCase()} ${value}`);
   const textOf = (sent: FixedRequest) =>
@@ -96,7 +96,7 @@ function isDuplicate(one: FixedRequest, other: FixedRequest): boolean {
   return other.follows === undefined && textOf(one) === textOf(other);
 }
 
-/** Sends a rival that is not ready before the anchor in between the anchor's commits, where a guard may admit it. */
+/** Sends the second request between the commits of the first. It is refused earlier, but may be accepted there. */
 export async function tryBetweenCommits({ run }: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent) {
   const ours = withoutJob(await handlerOf(run, anchor, start));
   if (afterFirstEffect(ours.points).length === 0) return;
@@ -106,7 +106,7 @@ export async function tryBetweenCommits({ run }: JourneyRoute, { anchor, rival, 
   await tryHolds(run, from(start, holds), ours, extent);
 }
 
-/** Sends the rival while the anchor's job is paused. It may rightly end as if it came before that job, or after it. */
+/** Sends the second request while the first one's job is paused. It must end as if it came before or after that job. */
 export async function tryBesideJob({ run }: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent) {
   const { plays } = run;
   const ours = await withJob(run, anchor, start);
@@ -123,7 +123,9 @@ export async function playBeforeJob(run: RouteRun, members: readonly string[], s
   if (first) await run.plays.of(members, start, { delaysJobAt: first.at, isPatient: true });
 }
 
-/** A plain baseline does not wait for a slow poll. */
+/**
+ * Lists the statements and calls of a request and its job. It waits for a slow polling loop if it sees no job at first.
+ */
 async function withJob({ plays }: RouteRun, member: string, start: Start): Promise<Handler> {
   const plain = await plays.of([member], start);
   const { points } = plain.points.some(({ at }) => at.isLate)

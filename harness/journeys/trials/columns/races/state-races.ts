@@ -1,4 +1,4 @@
-/** Races each pair of steps whose result depends on their order, in the states that the state search has found. */
+/** Races each pair of requests whose result depends on their order, in the object states that the search has found. */
 
 import { grouped } from "../../../../core/grouped.ts";
 import { implied } from "../../../../model/run/candidates.ts";
@@ -36,7 +36,7 @@ export const tryRacesInStates: Phase = async (route, extent, routes) => {
   );
   for (const { walker, search, own } of all)
     for (const [one, other] of orderedPairsIn(search)) {
-      // The route of the first step plays the race for both routes, unless this run does not test that route.
+      // The first request's route plays the race for both routes, unless this run does not test that route.
       const isFirstTested = tested.some((some) => actionsOf(walker.kind, some).includes(one.step.action));
       if (own.includes(one)) await tryPair(route, walker, [one, other], extent);
       else if (own.includes(other) && !isFirstTested) await tryPair(route, walker, [other, one], extent);
@@ -44,7 +44,8 @@ export const tryRacesInStates: Phase = async (route, extent, routes) => {
 };
 
 /**
- * Whether the recorded requests already race this pair. Of requests with the same writes, only the first gets trials.
+ * Whether the races of the recorded requests already cover this pair.
+ * Among recorded requests of the same shape, only the first counts, because only that one gets trials.
  */
 export function isAsRecorded(pair: Pair, facts: RecordedFacts): boolean {
   const [one, other] = pair.map((passage) => {

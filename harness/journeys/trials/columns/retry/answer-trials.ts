@@ -1,4 +1,7 @@
-/** Checks an answer such as `once per user, code`: requests that agree in those parts book once, and others run or are refused. */
+/**
+ * Checks a rule from the target file such as `once per user, code`.
+ * Requests with the same user and code must take effect once. Other requests must run or be refused.
+ */
 
 import { grouped } from "../../../../core/grouped.ts";
 import { suggestion } from "../../../../core/nearest-name.ts";
@@ -28,7 +31,10 @@ export function withoutBooking(moves: readonly Move[], words: string): EffectBou
   return { kind: "secondUse", effects: moves.map(({ pattern }) => pattern), most: 0, words };
 }
 
-/** The bound that a step of the search breaks by the owner's answer. An undo in between allows a new booking. */
+/**
+ * Checks a request from the search of states against the target file's rule, such as `once per code`. Returns the limit
+ * that the request breaks, if any. A second effect is allowed if another request has undone the first.
+ */
 export function forbiddenBooking(route: JourneyRoute, walker: Walker, passage: Passage): EffectBound | undefined {
   const { upTo, parts } = route.request.scope ?? {};
   const { step, from, sent, moves } = passage;
@@ -82,7 +88,10 @@ export async function tryAnswer(route: JourneyRoute, explored: readonly Explored
   for (const plan of await answerPlans(route)) if (await tryBound(route, plan)) return;
 }
 
-/** Sends each variant of the request after the recorded one, if it has the same kind of effect alone. */
+/**
+ * Plans to send variants of the request, such as another user's, after the recorded one.
+ * It keeps only the variants that have the same kind of effect when sent alone.
+ */
 export async function answerPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
   const { request, run, all } = route;
   const { parts } = request.scope ?? {};
@@ -119,7 +128,7 @@ export async function answerPlans(route: JourneyRoute): Promise<readonly BoundPl
       words: `a second request with the same ${named} has an effect on ${EFFECT}`,
     };
     const isSame = agree(parts, request, other);
-    // With only a new key, a request may rightly find nothing left to do.
+    // If the rule includes the key, do not require an effect: a request with a new key may rightly find nothing to do.
     if (!isSame && parts.includes("key")) continue;
     const { play, trial } = await run.plays.of([join(route, other)], {}, { isPatient: true });
     if (play.open.length === 0 && breachOf(runs, trial.end.changes) === undefined)

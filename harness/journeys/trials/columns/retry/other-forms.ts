@@ -1,4 +1,4 @@
-/** Checks that an operation counts once in each form: with its key's header twice, or as a new delivery of an event. */
+/** Checks that a repeat in another form takes effect once: with its key's header twice, or as a redelivered event. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { changed, headersOf } from "../../../../actions/request/exact-request.ts";
@@ -18,7 +18,7 @@ import { type JourneyRoute, join, type Phase } from "../../journey-route.ts";
 import { noteUnplayed } from "../../keys/unplayed.ts";
 import { tryAll } from "../try-plans.ts";
 
-/** A signature has its time in whole seconds. */
+/** How long to wait so that a new signature differs. Signatures contain the time in whole seconds. */
 const NEW_SIGNATURE_MS = 1_000;
 
 export const tryOtherForms: Phase = async (route) => {
@@ -36,8 +36,8 @@ export async function otherFormPlans(route: JourneyRoute): Promise<readonly Tria
 }
 
 /**
- * Node.js and WSGI join two headers to `K, K`, so most services on them see a new key. Only a faulty client or proxy
- * sends that, so it fails only if the target file says so.
+ * Sends the idempotency key's header twice. Node.js and WSGI join the two into `K, K`, so most services on them see a
+ * new key. Only a faulty client or proxy does this, so the route fails only if the target file asks for that.
  */
 async function headerTwicePlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
   const { request, run } = route;
@@ -78,7 +78,7 @@ async function redeliveryPlans(route: JourneyRoute): Promise<readonly TrialPlan[
       `a new delivery with another ${absent}`,
       `deliveryFields names ${absent}, but the request has no such counter, time, or flag`,
     );
-  // Without an id, the time in the body may be all that tells two events apart.
+  // Change the body's time only if the event has an id. Otherwise that time may be all that tells two events apart.
   const copy =
     request.onceBy === "event" || listed
       ? redelivered(request.request, request.key !== undefined, listed)

@@ -27,7 +27,8 @@ export async function learnRepeat(run: RouteRun): Promise<void> {
   const again = plays.differences(twice.trial.end.changes, once.trial.end.changes);
   const isReplayed = callCountOf(twice) > callCountOf(once) && !again.some(({ change }) => change.kind === "call");
   const hasAmount = again.some(({ change }) => Object.values(change.cells).some(isNumeric));
-  // Booking an amount twice is always wrong if the provider deduplicated the call, so such a route must be idempotent.
+  // If the provider deduplicated the repeat's call, money moved only once.
+  // Storing the amount twice is then always wrong, so require this route to be idempotent.
   const booksReplayAgain = effect === "runs-again" && isReplayed && hasAmount;
   if (booksReplayAgain && !plays.main.onceBy && !run.facts.answer)
     plays.requests.set(name, { ...plays.main, onceBy: "provider" });

@@ -54,8 +54,8 @@ async function newKeyPlans(route: JourneyRoute, once: CleanPlay): Promise<readon
 
 /**
  * Handles a request that was not executed despite its new idempotency key. That is correct if a unique field or the
- * object allows only one operation. It is a defect if the service uses keys, but treats a new key like the used one
- * whichever field changes.
+ * object allows only one operation. It is a defect if the service supports keys, but still treats the new key as used
+ * after each field of the request was changed in turn.
  */
 async function ignoredKeyPlans(route: JourneyRoute, both: CleanPlay): Promise<readonly TrialPlan[]> {
   const { run } = route;

@@ -41,7 +41,7 @@ import { forbiddenBooking, tryAnswer, withoutBooking } from "./answer-trials.ts"
 interface Suspect extends Pick<BoundPlan, "bound" | "byDefault" | "answers"> {
   readonly walker: Walker;
   readonly passage: Passage;
-  /** A question to ask instead of the usual one about the route's settings. */
+  /** A question to ask the user instead of the usual one about the route's settings. */
   readonly question?: Question;
 }
 
@@ -61,7 +61,7 @@ export const tryStates: Phase = async (route, _, routes) => {
     }
   const surplus = [...all.flatMap((one) => lostGuards(route, one)), ...all.flatMap((one) => secondUses(route, one))];
   const fails = ({ byDefault }: Suspect): number => Number(byDefault === "failure");
-  // Stop each list at its first confirmed suspect, because one defect shows in many states.
+  // Stop at the first confirmed problem in each list, because one defect shows in many states.
   for (const suspects of [surplus, all.flatMap((one) => swallowed(route, one))])
     for (const suspect of suspects.toSorted((one, other) => fails(other) - fails(one))) {
       if (!(await isConfirmed(route, suspect))) continue;
@@ -76,7 +76,7 @@ export const tryStates: Phase = async (route, _, routes) => {
 async function isConfirmed(route: JourneyRoute, { walker, passage, question, ...rest }: Suspect): Promise<boolean> {
   const { members, start } = joinWalk(route, walker, passage.from, [passage]);
   const plan = trialOf("variation", inTurn(members), { ...start, phrases: sequenceInWords(passage.to), expects: [[]] });
-  // A job of an earlier step may have been too slow for the search.
+  // First wait without sending anything. An earlier request's slow job may be the real cause of the suspect effect.
   const { changes } = (await route.run.plays.of([], start, { isPatient: true })).trial.end;
   if (rest.bound.most === 0 && breachOf(rest.bound, changes)) {
     const reason = "the job of an earlier step still books in that state, so a suspect booking was not judged";
@@ -108,7 +108,7 @@ function noteMemory(route: JourneyRoute): void {
 }
 
 function lostGuards({ run }: JourneyRoute, { walker, check, own }: Explored): readonly Suspect[] {
-  // Report nothing more for a route that used to be safe, because its plain repeat already fails.
+  // If the snapshot says that this route's repeat was safe and it no longer is, that failure is enough.
   if (run.facts.wasSafe) return [];
   const lost = own.flatMap((passage) => check.lost.filter((one) => one.passage === passage));
   const where = `${linesInWords(lost.map(({ line }) => line))} of ${run.facts.snapshot?.name}`;
@@ -145,7 +145,7 @@ function secondUses(route: JourneyRoute, { walker, search, check, own }: Explore
   // If even a plain repeat runs again, the route already has a failure, a question, or an answer about that.
   if (run.facts.repeat?.effect === "runs-again" || answerOf(route, "secondUse") === "allowed") return [];
   return own.flatMap((passage): Suspect | [] => {
-    // Skip this check if a guard was lost, because the object's numbers are then unreliable.
+    // Skip a state that was reached through a request which should have been refused. Its numbers are unreliable.
     if (check.lost.some((one) => !one.work && passage.from.path.includes(one.passage))) return [];
     if (!isNatural(passage.to)) return [];
     const forbidden = forbiddenBooking(route, walker, passage);
@@ -153,7 +153,7 @@ function secondUses(route: JourneyRoute, { walker, search, check, own }: Explore
     const found = secondBookingOf(walker, search, passage);
     if (found === undefined) return [];
     const { earlier, moves, words, answer } = found;
-    // Up to 0.9.0, the setting of the route that finishes an object also covered the other routes.
+    // Also accept the setting of the earlier request's route, because releases up to 0.9.0 applied it to this one too.
     const setting = answerOf(route, "secondUse") ?? answerOf(route, "secondUse", earlier?.sent.route);
     const isForbidden =
       setting === "once" ? !answer.startsWith("once up to") : isSameScope(request.scope, scopeOf(answer));

@@ -1,6 +1,6 @@
 /**
- * Looks for a sign that a request without a key must not insert its row twice, although the row has no amount.
- * A second comment is usual, so the run asks only about a row with such a sign.
+ * Looks for signs that a request without a key must not insert its row twice, although the row has no amount. A second
+ * comment is normal, but a second booking of one time slot is not. The run asks the user only if it finds a sign.
  */
 
 import { grouped } from "../../../../core/grouped.ts";
@@ -39,7 +39,7 @@ export async function noteUniqueRow(route: JourneyRoute): Promise<void> {
       side === "extra" && change.kind === "insert" && !change.expires ? change.place : [],
     );
   for (const place of new Set(doubled)) {
-    // A table may be named like a log, and hold the only work of the request, as the booked `sessions` of a studio do.
+    // Check a log-like table too if the request writes nothing else. A yoga studio's `sessions` may be its bookings.
     const because = records.includes(place)
       ? run.writesOnlyRecords && !facts.ofEachRequest?.includes(place)
         ? sentSlotIn(request)
@@ -62,7 +62,7 @@ function isFuture({ value }: { readonly value: unknown }): boolean {
 
 function signOfUniqueRow(request: JourneyRequest, place: string): string | undefined {
   const changed = changedRows(request.before, request.settled);
-  // A request that updates an object may note that in a history.
+  // Skip a request that also updates a row, because its inserted row is probably a history entry for that update.
   if (changed.some(({ before }) => before !== undefined) && request.request.method !== "POST") return undefined;
   if (request.request.method === "PUT") return "HTTP lets clients and proxies retry a PUT";
   const row = Object.entries(changed.find((one) => one.place === place && one.before === undefined)?.after ?? {});
@@ -71,7 +71,7 @@ function signOfUniqueRow(request: JourneyRequest, place: string): string | undef
   if (id) return `both rows have the same ${id.name}`;
   const fields = partsOf(request.request, request.route).filter((one) => one.place === "field");
   const stored = cellsNamedBy(request).map((one) => ({ name: one.column, value: one.cell }));
-  // A comment on a future event books nothing. A booking has no free text.
+  // Ignore stored future dates if the request has free text. It is then probably a comment on an event, not a booking.
   const hasText = fields.some(({ value }) => String(value).split(" ").length > NAME_WORDS_MAX);
   const slot = [...fields, ...(hasText ? [] : stored)].find(isFuture);
   if (slot) return `both rows book the same ${slot.name}`;

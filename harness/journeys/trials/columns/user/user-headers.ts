@@ -1,6 +1,7 @@
 /**
- * Looks for a user in the headers with unknown names. If another recorded value gives the request another effect, but
- * gets a replay under the used key, the header names a user or only describes the request. The owner knows which.
+ * Looks for a header with an unknown name that identifies the user, such as `X-Shop`. Suppose another value of that
+ * header changes the request's effect, but gets a replay if the key was already used. That is a defect only if the
+ * header identifies the user, so the run asks about it.
  */
 
 import { sequenceTrial } from "../../../plans/route-plans.ts";
@@ -48,7 +49,10 @@ async function sharesKeys(route: JourneyRoute, header: RequestPart): Promise<boo
   return false;
 }
 
-/** A long value that is new in each request is a trace id or a time. A user comes again, or is known before. */
+/**
+ * Lists other recorded values of a header that may identify a user. It skips long values that are new in each request,
+ * such as trace ids. A user's id occurs again, or is stored or issued before the request.
+ */
 function otherValuesOf({ request, all }: JourneyRoute, { name, value }: RequestPart): readonly string[] {
   const values = all.flatMap((one) => one.request.headers[name.toLowerCase()] ?? []);
   const distinct = new Set(values);
