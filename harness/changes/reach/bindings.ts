@@ -58,14 +58,14 @@ export function functionsCalled(callee: Path, user: Piece, evidence: Evidence): 
   const own = SELF.test(root) && callee.length === 2 ? methodsOf(selfOf(user), [method]) : [];
   const found = [...defined, ...own].flatMap(({ children }) => children.filter(({ kind }) => kind === "function"));
   if (found.length > 0 || !isName(method)) return found;
-  // The class of an injected object is unknown. So choose the method of this name that ran in the same requests.
+  // The class of an injected object is unknown. So look for a method of this name that ran in the caller's requests.
   const { runs } = evidence;
   const requests = runs.requestsOf(scopeOf(user));
   const beside = runs.named(method).filter((one) => runs.requestsOf(one).some((request) => requests.includes(request)));
   return beside.length === 1 ? beside : [];
 }
 
-/** The class or the object that `this` means in a piece. */
+/** Finds the class or the object that `this` refers to in a piece of code. */
 export function selfOf(piece: Piece): Piece | undefined {
   const method = piecesAround(scopeOf(piece)).find(({ kind }) => kind === "member");
   return method && ownerOf(method);

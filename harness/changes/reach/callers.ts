@@ -12,7 +12,11 @@ export function callersOf({ parent }: Piece, { references }: Evidence): readonly
   return [parent, ...references.usersOfMember(parent, "near"), ...(owner ? references.usersOf(owner) : [])];
 }
 
-/** Finds indirect callers of a function that did not call it during the recording, such as `catch { undo() }`. */
+/**
+ * Finds calls that could lead to the function `ran` through other functions, but may not have run in the recording. For
+ * example, `ran` is `refund`, `undo` calls `refund`, and another route has `catch { undo() }`. The result has that call
+ * of `undo`, because a change of `refund` affects that route too.
+ */
 export function untakenCallsAbove(ran: Piece, evidence: Evidence): readonly Piece[] {
   const { runs } = evidence;
   const own = runs.requestsOf(ran);
@@ -36,8 +40,8 @@ export function untakenCallsAbove(ran: Piece, evidence: Evidence): readonly Piec
 }
 
 /**
- * Whether this call happens only for certain routes, as in a hand-written router. Other routes that run the calling
- * function then cannot reach the called one.
+ * Whether a call happens only for certain routes, as in a hand-written router with `if (path === "/pay") pay()`.
+ * All routes run the router, but a change of `pay` affects only one of them.
  */
 export function isDispatch(
   call: Piece,
@@ -53,7 +57,8 @@ export function isDispatch(
     .flatMap((one) => runs.requestsOf(one));
   const seen = own.filter((one) => ofCaller.includes(one) && !ofOthers.includes(one));
   const isAlways = seen.some(({ route }) => requests.every((one) => one.route !== route || own.includes(one)));
-  // A function that only the first request ran may initialise a cache or a pool, which later requests also use.
+  // If only the first request ran the function, it may set up a cache or a pool that all routes use.
+  // That is no routing.
   const isLazy = own.length === 1 && own[0] === ofCaller[0] && !runs.ranIn(caller, "start");
   return (
     isAlways &&

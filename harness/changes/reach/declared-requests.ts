@@ -10,7 +10,7 @@ export function declaredRequests(
   { runs, requests }: Evidence,
 ): readonly CoveredRequest[] {
   const own = functionsIn(piece).flatMap((one) => runs.requestsOf(one));
-  // For a decorated handler, trust coverage. Matching by path could confuse it with another router's route.
+  // For a handler with a route decorator, use the requests that ran it. Its path may also match another router's route.
   if (piece.decorators.length > 0 && !isRemoved(piece)) return own;
   const matching = matchingRequests(declared, requests);
   if (declared.paths.length > 1) return [...own, ...matching];

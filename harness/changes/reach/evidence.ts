@@ -16,7 +16,7 @@ export interface Concern {
   /** The location of the change, such as `src/orders.js:12 (ship)`. */
   readonly change: string;
   readonly requests: readonly CoveredRequest[];
-  /** The reason why the change may affect every route. If it is set, `requests` is ignored. */
+  /** The reason why the change may affect every route. If this reason is set, `requests` is ignored. */
   readonly doubt?: string | undefined;
 }
 

@@ -31,7 +31,7 @@ export function tablesOfJob(job: Piece, evidence: Evidence): readonly string[] |
       return undefined;
     for (const one of own) tables.add(one);
   }
-  // If the job has no SQL, return no tables, because the names in ORM calls alone may miss some.
+  // If the job has no SQL text, report no tables. A list guessed from ORM calls alone could be incomplete.
   return tables.size === 0 ? [] : [...tables, ...[...pieces].flatMap((one) => tablesInCallsOf(one, evidence.tables))];
 }
 

@@ -1,5 +1,6 @@
 /**
- * Finds the requests that give work to a background job. A timer starts the job, so it may run during another request.
+ * Finds the requests that give work to a background job.
+ * Coverage alone cannot show that, because a timer may start the job during an unrelated request.
  */
 import type { CoveredRequest } from "../../model/target/selection.ts";
 import { type Piece, scopeOf } from "../syntax/piece.ts";
@@ -19,7 +20,7 @@ export function requestsWithJobs(ran: Piece, evidence: Evidence): readonly Cover
     return feeding.length > 0 ? [...feeding, ...own.filter(({ hasJob }) => hasJob)] : undefined;
   }
   if (!runs.ranIn(ran, "job")) return own;
-  // Also select the previous writing request, because its job may be slow and end during this request.
+  // Also select the previous writing request. The job seen during this request may be that earlier request's slow job.
   const earlier = own
     .filter(({ hasJob }) => hasJob)
     .flatMap((one) => requests.slice(0, requests.indexOf(one)).findLast(({ writes }) => writes.length > 0) ?? []);

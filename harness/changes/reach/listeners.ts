@@ -22,7 +22,8 @@ export function followListener(piece: Piece, search: Search): void {
   if (PLAIN_EVENT.test(event ?? "")) return;
   const callOf = (verbs: RegExp) =>
     piece.passes.find(({ callee, given }) => verbs.test(callee.at(-1) ?? "") && (given.length > 0 || piece.defines));
-  // A decorated task is started through its function, unless it has a name such as `orders.undo`.
+  // Code starts a decorated task by calling its function, so skip it here.
+  // The exception is a task that has a name, such as `orders.undo`, by which other code can start it.
   const call = callOf(LISTENS) ?? (piece.defines && !/[.:]/.test(event ?? "") ? undefined : callOf(TAKES_JOBS));
   const firing = [...readersAfterCalls([piece], evidence)];
   const given = call ? piece.passes.flatMap((one) => one.given.flat()) : [];

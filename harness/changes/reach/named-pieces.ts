@@ -20,7 +20,7 @@ export function followImport(piece: Piece, { step }: Trail, search: Search): voi
   if (step === "further") return;
   const [name] = piece.names;
   const trees = code.importsOf(piece).files.map(code.treeOf);
-  // Skip the import of a new file, because each piece of that file is checked as a separate edit.
+  // Skip the import of a new file, because all code in that file is checked as separate edits.
   if (trees.length > 0 && trees.every(({ children }) => children.every((one) => code.isNew(one)))) return;
   const wasUsed = piecesIn(code.oldTreeOf(piece.file)).some(({ uses }) => uses.some(([root]) => root === name));
   const hasEffects = trees.some(({ children }) =>

@@ -1,6 +1,6 @@
 /**
- * Recognises the lines that register a new route in existing code. They affect no other route, and coverage shows which
- * requests run the new code.
+ * Recognises the lines that only register a new route in existing code.
+ * Such lines affect no other route, and coverage shows which requests run the new code.
  */
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
 import { isClass, type Piece, piecesIn, piecesRunWith } from "../syntax/piece.ts";

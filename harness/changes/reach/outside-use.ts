@@ -10,7 +10,10 @@ const STARTS_WORK = /^(setInterval|setTimeout|use|on|listen|schedule|add_job|Cro
 /** Matches calls that change the configuration of a library. */
 const SETS_UP = /^(set|patch|register|install|config(ure)?|enable|disable)([A-Z_]|$)/;
 
-/** `isEdited` is true if the definition itself has changed, and false if it only uses something that has changed. */
+/**
+ * Whether a definition may be used by code that we cannot see, such as a framework.
+ * `isEdited` is true if the definition itself has changed, and false if it only uses something that has changed.
+ */
 export function isUsedElsewhere(piece: Piece, users: readonly Piece[], isEdited: boolean, evidence: Evidence): boolean {
   const { code, references, runs } = evidence;
   const hasRun = functionsIn(piece).some((one) => runs.requestsOf(one).length > 0);

@@ -23,7 +23,7 @@ import { followStored } from "./stored-functions.ts";
 export class Reach implements Search {
   readonly evidence: Evidence;
   readonly requests = new Set<CoveredRequest>();
-  /** Why the edit may concern any route. */
+  /** Why the edit may affect every route. */
   doubt: string | undefined;
   readonly #followed = new Map<Piece, Set<string>>();
 
@@ -63,7 +63,8 @@ export class Reach implements Search {
   }
 
   /**
-   * Whether a function may be startup code. A slow replica or worker may still be starting during the first requests.
+   * Whether a function may be startup code: it never ran inside a request's handler.
+   * Running during the first requests proves nothing, because a slow replica or worker may still be starting then.
    */
   #mayBeSetup(scope: Piece): boolean {
     return !this.evidence.runs.ranIn(scope, "request");
@@ -99,8 +100,8 @@ export class Reach implements Search {
   }
 
   /**
-   * Selects the routes of a registered function. An error handler selects all routes, although the test may run it only
-   * once.
+   * Selects the routes that may run a function which is registered with a framework.
+   * An error handler selects all routes, even if the test ran it for only one.
    */
   #addRegistered(piece: Piece): void {
     // In `settle().catch(…)`, `catch` only handles the errors of that job. It registers no error handler for routes.

@@ -37,7 +37,10 @@ export class References {
     return [...users].filter((user) => !piecesAround(user).includes(definition));
   }
 
-  /** Lists the code that reads a member of this name. `near` searches only files that mention its class or its file. */
+  /**
+   * Lists the code that reads a member with this name, such as `.total`.
+   * If other members have the same name, `near` keeps only the files that mention this member's class or file.
+   */
   usersOfMember(member: Piece, where: "near" | "anywhere"): readonly Piece[] {
     return this.#memberUsers(member)[where];
   }
@@ -70,7 +73,7 @@ export class References {
     return this.#importers.of(file).filter((one) => this.#importers.mayRun(one.file));
   }
 
-  /** Resolves a name as `user` sees it, to a definition or a whole file. A library's name resolves to nothing. */
+  /** Finds the definition or the file that a name means in the code `user`. A name from a library gives no result. */
   meaningsOf(name: string, user: Piece): readonly Piece[] {
     const scopes = piecesAround(user).filter((one) => one === scopeOf(one));
     const found = scopes.map((scope) => definitionsIn(scope, name)).find((all) => all.length > 0) ?? [];

@@ -10,7 +10,8 @@ import { SharedValues } from "./shared-values.ts";
 const CALLS_MAX = 2;
 
 /**
- * Follows the in-memory writes of edited code to their readers. `isReached` is false if no request can run that code.
+ * Continues the search at the code that reads what the edited code writes to memory.
+ * `isReached` is false if no request can run the edited code.
  */
 export function followEditedWrites(edited: Piece, isReached: boolean, search: Search): void {
   const { runs, references } = search.evidence;
@@ -34,7 +35,7 @@ export function followWrites(writer: Piece, step: Trail["step"], search: Search)
   for (const write of writer.writes) {
     const { readers, isGlobal } = new SharedValues(write, writer, [], search.evidence);
     if (isGlobal && step !== "further") search.addAll(writer, "changes a global value");
-    // A newly added reader is checked as a separate edit, so here it only adds further routes.
+    // If the reading code is new, it is checked as its own edit. So do not let it select all routes from here.
     for (const one of readers)
       if (one !== writer) search.follow(one, { step: search.evidence.code.isNew(one) ? "further" : step });
   }
@@ -54,12 +55,13 @@ export function readersAfterCalls(calls: readonly Piece[], evidence: Evidence): 
             .flatMap((write) => [...new SharedValues(write, one, calls, evidence).readers]),
           ...readersAfterCalls([...calls, one], evidence),
         ])
-        // Skip reads inside the writing function. It manages a cache or a pool, which one more call does not affect.
+        // Skip reads inside the function that writes the value.
+        // Such a function manages a cache or a pool, and one more call of it changes nothing for other routes.
         .filter((reader) => reader !== call && !piecesAround(reader).includes(called)),
     );
 }
 
-/** Whether the write only adds or removes ordinary data in a collection, as several routes do through this function. */
+/** Whether a write only adds or removes an entry of a collection, in a function that several routes already use. */
 function isRoutine({ path }: Write, called: Piece, { runs }: Evidence): boolean {
   const isGiven = called.names.some((name) => name === path[0] && !SELF.test(name));
   return path.at(-1) === ANY && !isGiven && new Set(runs.requestsOf(called).map(({ route }) => route)).size > 1;

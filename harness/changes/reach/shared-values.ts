@@ -36,7 +36,8 @@ export class SharedValues {
   readonly #traced = new Map<Piece, Set<string>>();
 
   /**
-   * `calls` are the calls that lead to `writer`. If there are any, only their arguments are traced to its parameters.
+   * `calls` are the calls that lead to the code `writer`.
+   * If there are any, a parameter is traced only to the arguments of these calls, and not to those of other callers.
    */
   constructor({ path, needsCollection = false }: Write, writer: Piece, calls: readonly Piece[], evidence: Evidence) {
     this.#evidence = evidence;

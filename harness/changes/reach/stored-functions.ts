@@ -22,7 +22,8 @@ export function followStored(entry: Piece, ran: Piece, isCalledByName: boolean, 
     member === undefined || uses.some((chain) => chain.includes(member) || holder.names.includes(chain.at(-1) ?? ""));
   for (const user of references.usersOf(holder, member).filter(mayRead)) {
     const ofUser = runs.requestsOf(scopeOf(user));
-    // A router may pick its handler from this object. Other code then reaches the handler only through its key.
+    // Detect a router that picks its handler from this object, as in `HANDLERS[name]`.
+    // All routes run that router, so follow only the code that mentions this handler's key.
     const picks =
       holder !== entry && !isCalledByName && !isOnErrorPath(user) && own.every((one) => ofUser.includes(one));
     const keyed = picks && member ? piecesNaming(member, entry, search.evidence) : [];
