@@ -49,6 +49,22 @@ export async function unseenWritesIn(
   });
 }
 
+/**
+ * Keeps the unseen writes that occur in two plays. If the first two plays disagree, a third decides: a scheduled task
+ * of the database may hit one play by chance, and a fast worker may write before the first snapshot of one.
+ */
+export async function confirmedWrites(
+  first: readonly UnseenWrite[],
+  second: readonly UnseenWrite[],
+  thirdPlay: () => Promise<readonly UnseenWrite[]>,
+): Promise<readonly UnseenWrite[]> {
+  const isIn = (writes: readonly UnseenWrite[], { place }: UnseenWrite) => writes.some((one) => one.place === place);
+  const inBoth = first.filter((one) => isIn(second, one));
+  const inOne = [...first, ...second].filter((one) => !isIn(inBoth, one));
+  if (inOne.length === 0) return inBoth;
+  return [...inBoth, ...(await thirdPlay()).filter((one) => isIn(inOne, one))];
+}
+
 export function unseenInWords({ store, place }: UnseenWrite): string {
   return (
     `${place} changed, but Idemproof saw no statement that writes it, and so cannot hold or fail that write. ` +

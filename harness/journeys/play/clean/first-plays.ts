@@ -9,7 +9,7 @@ import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { beforeJob, lastLateStepOf, usualPauseMs } from "../background/pauses.ts";
 import { isSamePoint } from "../gate/point-names.ts";
 import { POLL_MS_MAX, QUIET_MS } from "../service/restorable-target.ts";
-import { type Reading, sharesOneProxy, unseenWritesIn } from "./blind-spots.ts";
+import { confirmedWrites, type Reading, sharesOneProxy, unseenWritesIn } from "./blind-spots.ts";
 import type { CleanPlays } from "./clean-plays.ts";
 import { learnDoubledCalls } from "./doubled-calls.ts";
 import { isSlight } from "./noise.ts";
@@ -102,8 +102,8 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs, steps }: Reco
   // Use one replica if the request fails on the second, as when the login session is in the memory of the first.
   if (plays.replicas > 1 && !(await plays.control({}, 1))) plays.replicas = 1;
   plays.hasUnknownWorker = first.isPolled && plays.replicas > 1 && sharesOneProxy(plays.tools.stage.running);
-  // Keep only the unseen writes of both plays, because a scheduled task inside the database may hit one by chance.
-  plays.unseenWrites = first.unseen.filter(({ place }) => second.unseen.some((one) => one.place === place));
+  const thirdPlay = async () => (await playUntil(plays, [main.name], changes, lateMs)).unseen;
+  plays.unseenWrites = await confirmedWrites(first.unseen, second.unseen, thirdPlay);
   return { result: "equal", isWhole };
 }
 
@@ -121,6 +121,8 @@ async function playUntil(
   const readings: Reading[] = [{ at: beganAt, checkpoint: play.base }];
   play.onLook = (at, checkpoint) => readings.push({ at, checkpoint });
   for (const member of sequence) await play.send([member], 0);
+  // Read the stores at once, so that a worker's later write to the same table is not attributed to the request.
+  readings.push({ at: performance.now(), checkpoint: await target.checkpoint() });
   await plays.lookBeforeJobs(play);
   const [atOnce, earlySteps] = [play.end.changes, gate.timeline.length];
   let [seen, observedCount, unobservedMs] = [atOnce, gate.observed.length, 0];
