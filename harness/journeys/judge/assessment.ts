@@ -11,7 +11,7 @@ import { misledClientIn } from "./client/views.ts";
 import { afterFinalFailure } from "./final-failures.ts";
 import { answeredOnce, areCallsOfRepeats, SECOND_CALL } from "./open-answer.ts";
 import { type Level, type Weight, weightOf } from "./policy.ts";
-import { damageOf } from "./roles/rank.ts";
+import { byHarm, damageOf } from "./roles/rank.ts";
 import { type Comparison, candidatesFor } from "./violation.ts";
 import { rated, type WrongResponse, wrongResponseIn } from "./wrong-responses.ts";
 
@@ -57,7 +57,7 @@ function underEachAnswer(group: RouteGroup, trial: RouteTrial): Assessment | und
   const ifOnce = answered && againstBaselines(answered, trial);
   if (ifOnce === undefined) return ifAllowed;
   if (levelOf(ifOnce) !== "failure") return ifOnce;
-  const wrong = ifOnce.differences.flatMap(({ level, difference }) => (level === "failure" ? difference : []));
+  const wrong = failingIn(ifOnce);
   if (ifOnce.response?.level !== "failure" && ifOnce.clean.sent.length > 0 && areCallsOfRepeats(group, trial, wrong)) {
     const differences = ifOnce.differences.map((one) => (one.level === "failure" ? { ...one, ...SECOND_CALL } : one));
     return { ...ifOnce, differences };
@@ -65,13 +65,19 @@ function underEachAnswer(group: RouteGroup, trial: RouteTrial): Assessment | und
   // A client that got one success has asked once. A second payment then matters more than what its failed try has left.
   const successes = trial.end.responses.filter(({ reading }) => reading === "success");
   const isRetry = trial.fault !== undefined && successes.length === 1 && ifAllowed.clean.sent.length > 1;
-  return isRetry && damageRankOf(group, ifOnce) < damageRankOf(group, ifAllowed) ? { ...ifOnce, ifAllowed } : ifAllowed;
+  // That client expects the work once, so a write that is missing from two requests is not the harm.
+  const [worst] = byHarm(group, failingIn(ifAllowed));
+  const isClearer = worst?.side === "missing" || damageRankOf(group, ifOnce) < damageRankOf(group, ifAllowed);
+  return isRetry && isClearer ? { ...ifOnce, ifAllowed } : ifAllowed;
+}
+
+function failingIn({ differences }: Assessment): readonly StateDifference[] {
+  return differences.flatMap(({ level, difference }) => (level === "failure" ? difference : []));
 }
 
 /** The rank of the worst failing difference. Zero is the most harmful. */
-function damageRankOf(group: RouteGroup, { differences }: Assessment): number {
-  const failing = differences.filter(({ level }) => level === "failure");
-  return Math.min(...failing.map(({ difference }) => DAMAGES.indexOf(damageOf(group, difference))));
+function damageRankOf(group: RouteGroup, assessment: Assessment): number {
+  return Math.min(...failingIn(assessment).map((difference) => DAMAGES.indexOf(damageOf(group, difference))));
 }
 
 function againstBaselines(group: RouteGroup, trial: RouteTrial): Assessment | undefined {

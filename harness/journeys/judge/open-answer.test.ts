@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { FAULT, group, played, row, set } from "../../dev/testing/trial-sketch.ts";
+import { FAULT, group, KEYED, played, row, set } from "../../dev/testing/trial-sketch.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { assess } from "./assessment.ts";
@@ -61,4 +61,25 @@ test("a second call after a fault fails only after an answer, unless it is a pay
   expect(trialResults(group(clean, {}, [second]))[0]?.[1].state).toBe("limit");
   expect(reviewTrial(open, retried([...clean.A200, call(), call()])).level).toBe("failure");
   expect(reviewTrial(OPEN, retried([...refund(), ...refund().slice(1)])).level).toBe("failure");
+});
+
+test("a retry that doubles a row is not described by the call that its failed try never made", () => {
+  const sms = (): StateChange => ({ place: "POST /messages at sms", kind: "call", cells: {} });
+  const rows = () => [row("orders"), row("parcels")];
+  const route = group({ A200: [...rows(), sms()], "A200 A200": [...rows(), sms(), ...rows(), sms()] });
+  const trial = played("A500 A200", [...rows(), ...rows(), sms()], FAULT);
+  expect(failureOf(route, trial)).toEqual({
+    got: "the number of new rows in orders is 2",
+    wrong: ["POST /messages at sms: missing"],
+  });
+});
+
+test("the reason of a cell names mails, and not the SMTP command", () => {
+  const mail = (): StateChange => ({ place: "DATA at smtp", kind: "call", cells: {} });
+  const clean = { A200: [row("invitations"), mail()], "A200 A200": [row("invitations"), mail()] };
+  const lost = played("A500 A200", [row("invitations")], FAULT, { isSecondPlay: true });
+  const route = group(clean, { ...KEYED, faultMay: { "DATA at smtp": "repeat" } }, [lost]);
+  expect(trialResults(route)[0]?.[1]).toMatchObject({
+    reason: "a question about mails via smtp is open",
+  });
 });

@@ -3,6 +3,7 @@
  * A run that looked wrong is never dropped without an explanation.
  */
 
+import { placeInWords } from "../../model/run/plain-places.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { CellState } from "../../model/run/scorecard.ts";
 import { differenceInWords, siteOfDifference } from "../../model/run/state-changes.ts";
@@ -104,7 +105,7 @@ function ofLevel({ facts }: RouteGroup, assessment: Assessment): TrialResult {
   if (levelOf(assessment) === "failure") return { state: "fail" };
   const sites = assessment.differences.flatMap(({ level, rule, difference }) => {
     if (level !== "question") return [];
-    return OF_WHOLE_ROUTE.includes(rule) ? "the route" : siteOfDifference(difference);
+    return OF_WHOLE_ROUTE.includes(rule) ? "the route" : placeInWords(siteOfDifference(difference));
   });
   const reason = `a question about ${[...new Set(sites)].join(", ") || "the response"} is open`;
   return { state: facts.acceptsQuestions ? "limit" : "undecided", reason, isAsked: true };

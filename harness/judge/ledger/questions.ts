@@ -5,6 +5,7 @@ import { grouped } from "../../core/grouped.ts";
 import { type Question, WATCH_LOST } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { PROCESSOR, routeAt } from "../../model/run/outbound.ts";
+import { isMail, placeInWords } from "../../model/run/plain-places.ts";
 import { GROUP_SCENARIOS, keylessKindOf } from "../../model/run/related.ts";
 import { routeGroupsIn } from "../../model/run/route-group.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
@@ -125,9 +126,14 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
   const names = warnings.flatMap(({ name, isAboutProvider }) => (isAboutProvider || routes.includes(name) ? [] : name));
   const isRoute = (name: string): boolean => groups.some(({ facts }) => facts.route === name);
   const [ofFailures, places] = [names.filter(isRoute).join(", "), names.filter((one) => !isRoute(one))];
-  const steps = places.every((place) => routeAt(place).dependency !== "") ? "calls" : "writes";
+  const others = places.filter((place) => !isMail(place));
+  const steps = others.every((place) => routeAt(place).dependency !== "") ? "calls" : "writes";
+  const subjects = [
+    ...(others.length > 0 ? [`${steps} to ${others.join(", ")}`] : []),
+    ...places.filter(isMail).map(placeInWords),
+  ];
   const ofTables = [
-    places.length > 0 && `Idemproof cannot tell whether ${steps} to ${places.join(", ")} are effects`,
+    places.length > 0 && `Idemproof cannot tell whether ${subjects.join(" and ")} are effects`,
     ofFailures && `Idemproof cannot tell whether what it found on ${ofFailures} is a defect`,
   ].flatMap((text) => (text ? `${text}: answer each question with one of its lines` : []));
   if (run?.undecided === undefined) {

@@ -12,6 +12,11 @@ export function isMail(place: string): boolean {
   return routeAt(place).route === "DATA";
 }
 
+/** Names a place in a sentence, such as `orders` or `mails via smtp`. */
+export function placeInWords(place: string): string {
+  return isMail(place) ? `mails via ${routeAt(place).dependency}` : place;
+}
+
 export function plainPlaces(message: string): string {
   return message
     .replace(/\bcall(s?) to DATA at /g, "mail$1 via ")
