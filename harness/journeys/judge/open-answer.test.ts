@@ -3,6 +3,7 @@ import { FAULT, group, KEYED, played, row, set } from "../../dev/testing/trial-s
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { assess } from "./assessment.ts";
+import { notedDefects, writesBySite } from "./route-defects.ts";
 import { reviewTrial } from "./route-judge.ts";
 import { factsOfFailure } from "./route-violation.ts";
 import { trialResults } from "./trial-results.ts";
@@ -82,4 +83,20 @@ test("the reason of a cell names mails, and not the SMTP command", () => {
   expect(trialResults(route)[0]?.[1]).toMatchObject({
     reason: "a question about mails via smtp is open",
   });
+});
+
+test("the self-check adds no question about a missing row that the answer `once` would allow", () => {
+  const item = () => row("items", { amount: "30" });
+  const clean = { A200: [item()], "A200 A200": [item(), item()] };
+  const excusesIn = (route: RouteGroup) =>
+    writesBySite(route).map((write) => notedDefects(route, played("A200 A200", clean["A200 A200"]), write));
+  expect(excusesIn(group(clean))).toEqual([{ missing: "it depends on the answer `once` or `allowed`" }]);
+  expect(excusesIn(group(clean, { answer: "allowed" }))).toEqual([{}]);
+});
+
+test("lost rows come before the other text that a call has sent", () => {
+  const sms = (text: string): StateChange => ({ place: "POST /messages at sms", kind: "call", cells: { text } });
+  const [thanks, again] = [sms("[hash 1]"), sms("[hash 2]")];
+  const route = group({ A200: [row("orders"), thanks], "A200 A200": [row("orders"), thanks, again] });
+  expect(failureOf(route, played("A200 A200", [again, { ...again }]))?.got).toBe("the number of new rows in orders is 0");
 });

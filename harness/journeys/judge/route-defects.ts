@@ -7,6 +7,7 @@ import { type Defect, FACTORS, type Place } from "../../judge/proof/place.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type StateChange, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { assess, isWrong, levelOf } from "./assessment.ts";
+import { answeredOnce } from "./open-answer.ts";
 import { writesOfRequest } from "./right-ends.ts";
 import { isOtherNumber, quantitiesIn } from "./roles/quantities.ts";
 import { promisesOnce } from "./roles/roles.ts";
@@ -32,12 +33,16 @@ export function reactionTo(group: RouteGroup, victim: RouteTrial, write: StateDi
 
 /**
  * Lists the planted defects at this write that pass only because the snapshot is from an earlier release,
- * each with its reason.
+ * or because the question about the route's repeat is open. Each comes with its reason.
  */
 export function notedDefects(group: RouteGroup, victim: RouteTrial, write: StateDifference): Place["excuses"] {
   const entries = PLANTED_DEFECTS.flatMap((defect) => {
     const trial = planted(group, victim, write, defect);
-    const noted = trial && assess(group, trial)?.differences.find(({ rule }) => rule === "older-snapshot");
+    const assessment = trial && assess(group, trial);
+    // Two successes with only one write are right under the answer `once`. The run asks for that answer anyway.
+    if (defect === "missing" && assessment && !isWrong(assessment) && answeredOnce(group, victim))
+      return [[defect, "it depends on the answer `once` or `allowed`"]];
+    const noted = assessment?.differences.find(({ rule }) => rule === "older-snapshot");
     const isThere = noted?.difference.change.place === write.change.place;
     return isThere ? [[defect, `${noted.because}, so a difference is a note`]] : [];
   });

@@ -48,13 +48,16 @@ export function amountIn(group: RouteGroup, difference: StateDifference): string
 }
 
 function damageOfCell(group: RouteGroup, difference: StateDifference & { side: "other" }): Damage {
-  const { change, column, actual, expected, laterBy } = difference;
+  const { change, column, laterBy } = difference;
   if (isState(column)) return "undone-state";
   if (laterBy !== undefined) return "wrong-amount";
   if (isOtherNumber(group, difference)) return isId(column) ? "undone-state" : "wrong-amount";
-  // Long texts are stored as a hash in brackets. A status is short, so a hashed value cannot be one.
-  const isText = [actual, expected].some((value) => value?.startsWith("["));
-  return change.kind === "update" && !isText && !isBookkeeping(column) ? "undone-state" : "other";
+  return change.kind === "update" && !hasLongText(difference) && !isBookkeeping(column) ? "undone-state" : "other";
+}
+
+/** Long texts are stored as a hash in brackets. A status is short, so a hashed value cannot be one. */
+function hasLongText(difference: StateDifference): boolean {
+  return difference.side === "other" && [difference.actual, difference.expected].some((one) => one?.startsWith("["));
 }
 
 function ranksOf(group: RouteGroup, difference: StateDifference, contested: readonly string[]): readonly number[] {
@@ -63,7 +66,10 @@ function ranksOf(group: RouteGroup, difference: StateDifference, contested: read
   const damage = damageOf(group, difference);
   const mayOnlyReport = change.kind === "call" && damage === "wrong-amount" && !MOVES_MONEY.test(change.place);
   const size = difference.side === "other" ? Math.abs(Number(difference.actual) - Number(difference.expected)) : 0;
+  const isTextOfCall = damage === "wrong-call" && hasLongText(difference);
   return [
+    // The text of a call, such as a mail, usually differs because the rows behind it are wrong.
+    Number(isTextOfCall),
     // A call that is not known to move money may only report an amount, so money in a table comes before it.
     mayOnlyReport ? DAMAGES.indexOf("row-with-amount") + 0.5 : DAMAGES.indexOf(damage),
     Number(isCopyOfWork(change.place)) + Number(/audit/i.test(change.place)),
