@@ -98,5 +98,7 @@ test("lost rows come before the other text that a call has sent", () => {
   const sms = (text: string): StateChange => ({ place: "POST /messages at sms", kind: "call", cells: { text } });
   const [thanks, again] = [sms("[hash 1]"), sms("[hash 2]")];
   const route = group({ A200: [row("orders"), thanks], "A200 A200": [row("orders"), thanks, again] });
-  expect(failureOf(route, played("A200 A200", [again, { ...again }]))?.got).toBe("the number of new rows in orders is 0");
+  expect(failureOf(route, played("A200 A200", [again, { ...again }]))?.got).toBe(
+    "the number of new rows in orders is 0",
+  );
 });
