@@ -114,6 +114,8 @@ test("writes that commit apart get the advice of one transaction only within one
   const route = { ...TWICE, statuses: [500, 201], trial, statements } as const;
   expect(failureOf(route)?.advice?.id).toBe("commit-writes-together");
   expect(failureOf({ ...route, trial: { ...trial, hasOneDatabase: false } })).not.toHaveProperty("advice");
+  const withLog = statements.toSpliced(1, 0, [0, "insert into events values ($1)"]);
+  expect(failureOf({ ...route, statements: withLog })?.advice?.facts.join()).toContain(INSERT);
 });
 
 test("a repeat that has found its key is not told to recognise retries", () => {

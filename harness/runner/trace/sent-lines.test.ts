@@ -4,7 +4,15 @@ import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { SentLines } from "./sent-lines.ts";
 
 const PLAIN = "work()\n".repeat(9);
-const FILES = { base: PLAIN, pay: PLAIN, ship: PLAIN, db: PLAIN, app: "transaction(() => {\n\n  work()\n})" };
+const PASSING = [
+  "response = self.get_response(request)",
+  "return view(request, *args, **kwargs)",
+  "const result = handler(...args);",
+  "super().save(*args, **kwargs)",
+  "return super().create(request, *args, **kwargs)",
+].join("\n");
+const APP = "transaction(() => {\n\n  work()\n})";
+const FILES = { base: PLAIN, pay: PLAIN, ship: PLAIN, db: PLAIN, app: APP, pass: PASSING };
 
 /** Sends the same call from each of these stacks, and returns the source lines that are shown for the first one. */
 async function shown(...stacks: string[]): Promise<string> {
@@ -27,4 +35,15 @@ test("a wrapper that runs an inline callback, or that other routes call too, is 
 test("shared helpers make room for the frame that other routes do not share", async () => {
   const stackOf = (handler: string) => `base:1 base:2 base:3 base:4 ${handler}:2 base:8`;
   expect(await shown(stackOf("pay"), stackOf("ship"))).toBe("base:1, called from pay:2 ← base:8");
+});
+
+test.each([
+  ["pay:1 pass:2 base:3 pass:3 pass:1", "pay:1, called from base:3"],
+  ["pass:2 pay:1", "pay:1"],
+  ["pass:4 pay:1 pass:1", "pay:1"],
+  ["pass:4 pass:1", "pass:4"],
+  ["pass:5 base:1", "pass:5, called from base:1"],
+  ["pass:2 pass:1 base:1", ""],
+])("middleware, decorators, and the save method of a model give way to other lines: %s", async (stack, lines) => {
+  expect(await shown(stack)).toBe(lines);
 });

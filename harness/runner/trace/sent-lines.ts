@@ -6,17 +6,13 @@ import { CALLERS_MAX, lineText, type Source, type SourceLine } from "../../core/
 import type { LineNote } from "../../environment/lines/line-notes.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { type NotedSent, notedTexts, type Sent } from "./noted-texts.ts";
+import { withoutPassingLines } from "./passing-lines.ts";
 import type { Text } from "./searched-lines.ts";
 import { subclassesIn, withShownSubclass, withSubclass } from "./subclass-lines.ts";
 
 /** How far from its call a statement's text may be in the source. */
 const NEAR_LINES = { before: 1, after: 3 };
 const OPENING_CHARACTERS = { least: 4, most: 40 };
-/**
- * Matches a middleware line that passes the request on. If that is the project's innermost frame, the handler is in a
- * library.
- */
-const HANDS_ON = /(?<![\w.])next(\.handle)?\(\)|\b(get_response|call_next)\(|\bapp\((scope|environ)\b/;
 
 export class SentLines {
   readonly #root: string;
@@ -43,10 +39,9 @@ export class SentLines {
       ...one,
       source: withSubclass(one.note.frames, (name) => this.#subclassNamed(name)),
     }));
-    const called = (one: Sent): Sent => ({ ...one, source: one.source.filter(({ subclass }) => !subclass) });
     const nameOf = ({ text, source }: Sent): string => JSON.stringify([text, source]);
-    for (const one of all) this.#note(nameOf(one), called(one));
-    const shownOf = (one: Sent): Source => withShownSubclass(this.#sourceOf(called(one)), one.source);
+    for (const one of all) this.#note(nameOf(one), one);
+    const shownOf = (one: Sent): Source => withShownSubclass(this.#sourceOf(this.#called(one)), one.source);
     const sources = new Map([...grouped(all, nameOf)].map(([name, [one]]) => [name, shownOf(one)]));
     // Packages get lines only if the project sends nothing itself. Otherwise its own nearest line says more.
     const hasOwn = [...sources.values()].some(([line]) => line && !isInstalled(line));
@@ -59,8 +54,18 @@ export class SentLines {
     return this.#subclasses.get(name);
   }
 
-  #note(name: string, sent: Sent): void {
+  /** Keeps the frames that may have decided to send the statement. */
+  #called({ source, ...sent }: Sent): Sent {
+    const frames = source.filter(({ subclass }) => !subclass);
+    // A line that contains the statement stays, whatever else it does.
+    const textOf = (one: SourceLine): string =>
+      one === frames[0] && this.#quotes(one, sent.text) ? "" : (this.#linesOf(one.file)[one.line - 1] ?? "");
+    return { ...sent, source: withoutPassingLines(frames, textOf) };
+  }
+
+  #note(name: string, whole: Sent): void {
     if (this.#seen.has(name)) return;
+    const sent = this.#called(whole);
     this.#seen.set(name, sent);
     const frames = sent.source.map(lineText);
     for (const [at, frame] of frames.entries()) {
@@ -71,9 +76,6 @@ export class SentLines {
   }
 
   #sourceOf(sent: Sent): Source {
-    const [inner] = sent.source;
-    if (inner && HANDS_ON.test(this.#linesOf(inner.file)[inner.line - 1] ?? "") && !this.#quotes(inner, sent.text))
-      return [];
     const lines = this.#withOwnFrame(this.#withoutDetours(this.#withoutWrappers(sent)));
     const source = [...grouped(lines, lineText).values()].map(([first]) => first);
     // Stop at a line that cannot be read. Its file may be build output that exists only in the project's copy.

@@ -105,14 +105,18 @@ export function repeatedByErrorPath({ first, route, violation }: Seen): Repair |
   );
 }
 
-export function severalTransactions({ first, last, fitsTransaction, trial: { plan, end } }: Seen): Repair | undefined {
+export function severalTransactions(seen: Seen): Repair | undefined {
+  const { first, last, fitsTransaction, route } = seen;
+  const { plan, end } = seen.trial;
   const [step] = plan?.steps ?? [];
   if (!fitsTransaction || end.isInJob || step?.do !== "fail") return undefined;
   const { id, at, isAfter } = step.fault;
   const stopsWrite =
     (at.kind === "write" || at.kind === "commit") && (id === "write-refused" || (id === "kill" && !isAfter));
   const errorAt = first.find((one) => one.step.hasFailed)?.step.at ?? Infinity;
-  const kept = first.findLast((one) => isLasting(one) && (one.end?.at ?? Infinity) < errorAt);
+  const committed = first.filter((one) => isLasting(one) && (one.end?.at ?? Infinity) < errorAt);
+  // Prefer a write whose table ends wrong. The last write before the fault may only add to a log.
+  const kept = committed.findLast((one) => isAt(one, route.places.slice(0, 1))) ?? committed.at(-1);
   // A failed read also prevents the writes after it. Find those among the statements that only the retry ran.
   const isSkipped = (one: Statement): boolean =>
     isLasting(one) && first.every(({ step }) => step.text !== one.step.text);

@@ -1,0 +1,21 @@
+/** Recognises source lines that only pass a request or a call on. A repair never changes such a line. */
+import type { Source, SourceLine } from "../../core/source-line.ts";
+
+/** Matches the line with which a middleware calls the next one. */
+const MIDDLEWARE = /(?<![\w.])next(\.handle)?\(\)|\b(get_response|call_next)\(|\bapp\((scope|environ)\b/;
+/** Matches the line with which a decorator calls the function that it wraps, in Python or JavaScript. */
+const DECORATOR = /(?<![\w.])\w+\((\w+, )?\*args, \*\*kwargs\)|\(\.\.\.args\)(?! *(=>|\{))|\.apply\(this, arg/;
+/** Matches the line with which a model's own `save` or `delete` calls that of the ORM. */
+const MODEL_METHOD = /\bsuper\(.*\)\.a?(save|delete)\(.*\*\*kwargs\)/;
+
+/**
+ * Removes such lines from a stack. The result is empty if the innermost line is a middleware, because the handler is
+ * then in a library.
+ */
+export function withoutPassingLines(source: Source, textOf: (line: SourceLine) => string): Source {
+  const [inner, ...callers] = source.filter((one) => !DECORATOR.test(textOf(one)));
+  if (inner === undefined || MIDDLEWARE.test(textOf(inner))) return [];
+  const lines = [inner, ...callers.filter((one) => !MIDDLEWARE.test(textOf(one)))];
+  const first = lines.findIndex((one) => !MODEL_METHOD.test(textOf(one)));
+  return lines.slice(Math.max(0, first));
+}
