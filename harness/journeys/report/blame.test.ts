@@ -242,3 +242,17 @@ describe("after a success despite an error", () => {
     expect(codeOf(2, [0, READ, at(11, FAILED)], [0, READ, at(11, { transaction: 2 })], ...writes)).toContain("22");
   });
 });
+
+test("a failed flow is blamed on the read of its limit, and not on the lookup of its key in that table", () => {
+  const count = "select count(*) from orders where event = ?";
+  const bound = { kind: "staleRead", effects: [{ place: "orders" }], most: 1, words: "both flows booked" } as const;
+  const statements: StatementSketch[] = [
+    [0, "select * from orders where key = ?", { hasKey: true }],
+    [0, count],
+    [1, INSERT],
+    [0, INSERT],
+  ];
+  const [finding] = findingsIn({ route: RACE.route, rows: 2, end: { bound }, statements });
+  expect(finding?.repair?.id).toBe("decide-in-writing-request");
+  expect(finding?.statements.map(({ text }) => text)).toEqual([count]);
+});
