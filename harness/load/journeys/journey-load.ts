@@ -3,7 +3,6 @@
  * sums, such as row counts and balances.
  */
 
-import { counted } from "../../core/counted.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
 import { CallCuts } from "../../environment/dependencies/call-cuts.ts";
@@ -34,6 +33,7 @@ import { type Journey, routesOf } from "./journey.ts";
 import { journeyAims } from "./journey-aims.ts";
 import type { RateReading } from "./onset.ts";
 import { type ReadyJourneys, ranOutText, readyJourneys } from "./ready-journeys.ts";
+import { stoppedNotes } from "./stopped-notes.ts";
 import { Users } from "./users.ts";
 import { type Counts, type Ended, surplusSoFar, type Verdict, verdictOf, wrongSoFar } from "./verdict.ts";
 
@@ -202,22 +202,9 @@ function sharesOf(journeys: readonly Journey[], weights: Weights): Record<string
 }
 
 function notesOf(load: JourneyLoad): readonly string[] {
-  const {
-    clients: { books, refused, signedOut },
-    plan,
-    faults,
-    stage,
-  } = load;
-  const stopped = books.stopped;
+  const { clients, plan, faults, stage } = load;
   const notes = [
-    ...[...refused.values()].map(
-      ({ step, why, count }) => `${counted(count, "user")} stopped at ${step.route}, which ${why}`,
-    ),
-    stopped > 0 &&
-      `${counted(stopped, "user")} stopped halfway. Each may hide a duplicate of its last request, or of a job`,
-    signedOut > 0 &&
-      Boolean(stage.running.restarts?.length) &&
-      `${counted(signedOut, "user")} may have lost their session in a restart. A load does not sign in again, so it did not test their retries: \`idemproof run\` does`,
+    ...stoppedNotes(clients, Boolean(stage.running.restarts?.length)),
     plan.mix.mismatches > 0 && "a journey sends no other payload under a used key: `idemproof run` does",
     "a load does not test races between flows: `idemproof run` does",
     Object.values(stage.target.file.journeys ?? {}).some((one) => contractOfJourney(stage.target, one)) &&

@@ -7,8 +7,6 @@ import { rateText } from "../report/load-words.ts";
 export interface RateReading {
   readonly rate: number;
   readonly wrong: readonly string[];
-  /** The wrong sums whose error is large enough to fail a load for lost updates. */
-  readonly overwritten?: readonly string[];
 }
 
 interface Onset {
@@ -32,13 +30,4 @@ export function onsetOf(names: readonly string[], readings: readonly RateReading
     };
   const before = clean.length > 0 ? `and did not show before at up to ${highest}` : "the first rate that was checked";
   return { rate: first.rate, text: `It began at ${rateText(first.rate)} journeys/s, ${before}` };
-}
-
-/**
- * Lists the sums that had lost only some updates when they first went wrong. A timer would take most of a sum at once.
- */
-export function overwrittenEarly(readings: readonly RateReading[] = []): readonly string[] {
-  return readings.flatMap(({ overwritten = [] }, at) =>
-    overwritten.filter((name) => readings.findIndex(({ wrong }) => wrong.includes(name)) === at),
-  );
 }

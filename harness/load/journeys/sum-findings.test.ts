@@ -95,13 +95,18 @@ test("a sum that is wrong beside right row counts has lost updates, also if requ
   expect(lostUpdates(oneWay, { stock: -204 })).toEqual([]);
   expect(lostUpdates(bothWays, { stock: -204, orders: 102 })).toEqual([]);
   expect(lostUpdates({ ...bothWays, hasFaults: true }, { stock: -204 })).toEqual([]);
-  // A timer could explain so many lost updates, unless a lower rate has already lost a few.
-  expect(sumFindings(bothWays, grown({ stock: 0 }))[0]?.excuse?.text).toContain("Races may have lost most updates");
-  const early = { overwrittenEarly: ["stock"] };
-  const cases = [bothWays, { ...bothWays, ...early }, { ...oneWay, ...early }];
-  expect(cases.map((one) => sumFindings(one, grown({ stock: 0 }))[0]?.excuse?.level)).toEqual([
-    "gap",
-    undefined,
-    "gap",
-  ]);
+  // So many could be the work of a timer, or of users who stopped, unless short bursts lose updates too.
+  const later = countedWith({ unsent: 40 });
+  const stopped = { ...later, journeys: later.journeys.map((one) => ({ ...one, steps: [...one.steps, refund] })) };
+  for (const [counted, stock] of [
+    [bothWays, 0],
+    [oneWay, -20],
+    [stopped, -160],
+  ] as const) {
+    const levelWith = (raced: readonly string[]) =>
+      sumFindings({ ...counted, raced }, grown({ stock }))
+        .filter(({ site }) => site.name === "stock")
+        .map(({ excuse }) => excuse?.level ?? "fails");
+    expect([levelWith([]), levelWith(["stock"])]).toEqual([["gap"], ["fails"]]);
+  }
 });

@@ -18,8 +18,8 @@ export interface Counted {
   readonly sites: readonly Site[];
   readonly late: ReadonlySet<string>;
   readonly hasFaults: boolean;
-  /** The sums that had lost some updates at a lower rate. */
-  readonly overwrittenEarly?: readonly string[];
+  /** The sums that have also lost updates in short bursts after the load. */
+  readonly raced?: readonly string[];
 }
 
 export interface SumFinding {
@@ -134,12 +134,11 @@ function excuseOf(
   const users = journeys.reduce((sum, one) => sum + books.finished(one), 0);
   const isUnexplained = (one: SumFinding): boolean => one.count > books.sum("repeats", own) + failed;
   const isPurged = all.some((one) => one.site.name === site.place && one.harm === "lost" && isUnexplained(one));
-  // Under overload, two routes that raise and lower one sum can overwrite most of each other's updates.
-  const isRace = harm === undefined && counted.overwrittenEarly?.includes(site.name);
+  if (counted.raced?.includes(site.name)) return undefined;
   const cause = hasLostUpdates(finding, all, counted)
-    ? "Races may have lost most updates, which a lower rate would show. Or a timer changes the sum"
+    ? "Races may have lost most updates, but short bursts did not show that. Or a timer changes the sum"
     : "No repeat explains so many, so a timer may change it";
-  if ((count > users / 2 && isUnexplained(finding) && !isRace) || (isPurged && site.kind !== "calls"))
+  if ((count > users / 2 && isUnexplained(finding)) || (isPurged && site.kind !== "calls"))
     return gap(`${cause}. ${ignore}`);
   if (harm !== "twice" && books.stopped >= count && (harm === undefined || site.kind === "state"))
     return gap("The service may have undone the work of users who stopped halfway: use a lower rate");

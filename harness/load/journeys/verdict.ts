@@ -13,9 +13,10 @@ import type { LoadViolation } from "../report/load-report.ts";
 import type { Books } from "./books.ts";
 import { QUIET_MS } from "./clean-plays.ts";
 import { isRead, type JourneyStep, routesOf } from "./journey.ts";
-import { onsetOf, overwrittenEarly, type RateReading } from "./onset.ts";
+import { lostInBursts, playBurst } from "./lost-in-bursts.ts";
+import { onsetOf, type RateReading } from "./onset.ts";
 import type { ReadyJourneys } from "./ready-journeys.ts";
-import { type Counted, findingText, mayStillHide, type SumFinding, sumFindings } from "./sum-findings.ts";
+import { findingText, mayStillHide, type SumFinding, sumFindings } from "./sum-findings.ts";
 import { growth, type Site, type Sums } from "./sums.ts";
 
 /** The default wait for late work after faults. A job that a fault hit may wait for its lease to expire. */
@@ -24,7 +25,7 @@ const AFTER_FAULT_MS = 65_000;
 const BETWEEN_STEPS_MS = 10_000;
 const SHOWN_MAX = 4;
 
-export interface Counts extends Pick<Counted, "overwrittenEarly"> {
+export interface Counts {
   readonly books: Books;
   readonly before: Sums;
   readonly hasFaults: boolean;
@@ -67,10 +68,7 @@ export async function wrongSoFar(
   let end = await settledSums(ready, counts, sites, 0, 0);
   if (end.found.some(({ site }) => !known.includes(site.name)))
     end = await settledSums(ready, counts, sites, quietMs, BETWEEN_STEPS_MS);
-  const overwritten = end.found.flatMap(({ site, isOverwritten, excuse }) =>
-    isOverwritten && !excuse ? site.name : [],
-  );
-  return end.isQuiet ? { wrong: end.found.map(({ site }) => site.name), overwritten } : undefined;
+  return end.isQuiet ? { wrong: end.found.map(({ site }) => site.name) } : undefined;
 }
 
 async function settledSums(
@@ -84,7 +82,21 @@ async function settledSums(
   const end = await reader.settled(quietMs, withinMs, (name) => sites.some((site) => site.name === name));
   const counted = { ...counts, file: stage.target.file, journeys, roles: ready.roles, sites, late: plays.late };
   const grown = growth(counts.before, end.sums);
-  return { ...end, found: sumFindings(counted, grown), hides: (one: SumFinding) => mayStillHide(one, counted, grown) };
+  return {
+    ...end,
+    found: sumFindings(counted, grown),
+    foundWith: (raced: readonly string[]) => sumFindings({ ...counted, raced }, grown),
+    hides: (one: SumFinding) => mayStillHide(one, counted, grown),
+  };
+}
+
+/** Of the sums that may have lost updates or may have another cause, those that races change. */
+function racedSums(ready: ReadyJourneys, found: readonly SumFinding[], leftMs: () => number) {
+  const { reader, plays, journeys, transport } = ready;
+  const names = found.flatMap((one) => (one.isOverwritten && one.excuse?.level === "gap" ? one.site.name : []));
+  const rows = judgedSites(ready).flatMap(({ kind, name }) => (kind === "rows" && !plays.late.has(name) ? name : []));
+  const burst = () => playBurst(journeys, transport);
+  return lostInBursts(names, rows, { burst, read: () => reader.read(), leftMs, quietMs: plays.quietMs });
 }
 
 export async function verdictOf(ready: ReadyJourneys, ended: Ended): Promise<Verdict> {
@@ -92,8 +104,7 @@ export async function verdictOf(ready: ReadyJourneys, ended: Ended): Promise<Ver
   const { books, hasFaults, leftMs, earlier } = ended;
   const { file } = stage.target;
   const sites = judgedSites(ready);
-  const counts = { ...ended, overwrittenEarly: overwrittenEarly(ended.readings) };
-  const look = (quietMs: number) => settledSums(ready, counts, sites, quietMs, leftMs());
+  const look = (quietMs: number) => settledSums(ready, ended, sites, quietMs, leftMs());
   let end = await look(plays.quietMs);
   const isCut = (file.work?.comesBackMs ?? 0) > leftMs();
   const patienceEnd =
@@ -102,6 +113,7 @@ export async function verdictOf(ready: ReadyJourneys, ended: Ended): Promise<Ver
   while (mayCome() && performance.now() < patienceEnd) end = await look(plays.quietMs);
   const isEarly = mayCome() && isCut;
   if (end.found.length > 0) end = await look(QUIET_MS.long);
+  if (end.isQuiet) end = { ...end, found: end.foundWith(await racedSums(ready, end.found, leftMs)) };
   // Runs a control. A correct service may treat later users differently, for example by putting them on a waiting list.
   const changed = new Set<string>();
   for (const journey of end.isQuiet && end.found.some(({ excuse }) => !excuse) ? journeys : [])
