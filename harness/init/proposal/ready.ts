@@ -73,11 +73,13 @@ export async function readyRequest(traffic: Traffic, path: string, hints: readon
     // do not need.
     const other = others.find(({ ready }) => ready === "GET /") ?? others[0];
     if (other !== undefined && (!isWarming || round >= PATIENT_ROUNDS)) return other;
-    if (!isWarming) break;
+    // A service may also respond with 500 at first, if it listens before it has loaded its plug-ins.
+    if (!isWarming && round >= PATIENT_ROUNDS) break;
   }
   throw new Failure(
     "not-ready",
     "found only server errors at /health and other usual paths, expected a request that shows when the service is ready: write `ready: GET /path` below `start`, or give --ready",
+    { refusal: { status: 500, shown: "" } },
   );
 }
 
