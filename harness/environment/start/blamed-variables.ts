@@ -11,14 +11,19 @@ export const COMPLAINT =
  * "variable" or "KeyError".
  */
 const NAME =
-  /\b[A-Z][A-Z\d]*(?:_[A-Z\d]+)+\b|(?<=^\s*)[a-z]\w+(?=\n\s*(?:Field required|.*input_value=None))|(?<=resolve placeholder ')[\w.-]+|(?<=(?:KeyError|variable):? ["']?)[A-Z]{3,}\b/gm;
+  /\b[A-Z][A-Z\d]*(?:_[A-Z\d]+)+\b|(?<=^\s*)[A-Za-z]\w+(?=\n\s*(?:Field required|.*input_value=None))|(?<=resolve placeholder ')[\w.-]+|(?<=(?:KeyError|variable):? ["']?)[A-Z]{3,}\b/gm;
 const ERROR_CODE = /^(ERR|EAI)_|(^|_)(NOT|ERROR|INVALID|FAILED)(_|$)/;
 /** How many lines of an error to read. A settings validator lists the bad variables below its first line. */
 const FINDING_LINES = 12;
 const END_OF_ERROR = /^\s*(at |File ")|\b(WARN(ING)?|INFO|DEBUG)\b/;
 
+/** Removes what pydantic prints beside a missing field: the names and values of all the other settings. */
+export function withoutOtherSettings(text: string): string {
+  return text.replaceAll(/input_value=\{.*\}/g, "");
+}
+
 export function variableNamesIn(text: string): readonly string[] {
-  const names = (text.match(NAME) ?? []).map((one) => one.toUpperCase().replaceAll(/\W/g, "_"));
+  const names = (withoutOtherSettings(text).match(NAME) ?? []).map((one) => one.toUpperCase().replaceAll(/\W/g, "_"));
   return [...new Set(names)].filter((one) => !ERROR_CODE.test(one));
 }
 

@@ -137,3 +137,12 @@ test.each([
   for (const sample of ["", "FILE_STORAGE=<storage>"])
     expect((await starts(ended(log), "", sample))[1]).toEqual({ FILE_STORAGE: "local" });
 });
+
+test("a field that pydantic misses gets a value of its type, and the settings that it prints are not blamed", async () => {
+  const log = `pydantic_core._pydantic_core.ValidationError: 1 validation error for Settings
+PRODUCTION
+  Field required [type=missing, input_value={'JWT_SECRET': 'b801d...0b116a'}, input_type=dict]`;
+  const secret = { JWT_SECRET: TEST_SECRET };
+  const tried = await starts(ended(log), "sign(process.env.JWT_SECRET)\n    PRODUCTION: bool");
+  expect(tried).toEqual([secret, { ...secret, PRODUCTION: "false" }]);
+});

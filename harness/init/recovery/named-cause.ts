@@ -2,6 +2,7 @@
 
 import type { Failure } from "../../core/fail.ts";
 import { isErrorLine } from "../../environment/process/log-errors.ts";
+import { withoutOtherSettings } from "../../environment/start/blamed-variables.ts";
 import { SuiteFailure } from "../../journeys/record/suite/suite-failure.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { upperName } from "../project/settings/env-values.ts";
@@ -17,7 +18,7 @@ const NOTICE =
 /** The service's response and log, without warnings and notices. */
 export function errorsOf({ refusal, log = "" }: Failure): string {
   const lines = log.split("\n").filter((line) => isErrorLine(line) || !NOTICE.test(line));
-  return [refusal?.shown, ...lines].filter(Boolean).join("\n");
+  return withoutOtherSettings([refusal?.shown, ...lines].filter(Boolean).join("\n"));
 }
 
 /** Also matches the name in lower case or camel case, as settings often spell it. */

@@ -97,10 +97,12 @@ async function withChanges<Result>(
   let tried: Lead | undefined;
   let titles: readonly string[] = [];
   const subjects = new Set<string>();
+  const earlier: Given[] = [];
   for (let tries = 1; ; tries += 1) {
     const failure = await attempt(given).then((result) => ({ result }), asFailure);
     if (!(failure instanceof Failure)) return failure.result;
     firstFailure ??= failure;
+    earlier.push(given);
     const leads = [
       ...rateLimitLeads(failure, given, service.project.files),
       ...callLeads(failure, given, service.project.files),
@@ -124,7 +126,8 @@ async function withChanges<Result>(
       const draft = await readFile(output.path, "utf8").catch(() => "");
       const left = leads
         .flatMap((lead) => lead.changes.map((change) => ({ ...change, lead })))
-        .filter((one) => keepsGivenValues(one.given) && mayCureSuite(failure, given, one.given));
+        .filter((one) => keepsGivenValues(one.given) && mayCureSuite(failure, given, one.given))
+        .filter((one) => !returnsToEarlierTry(one.given, earlier));
       if (open !== undefined && isRepaired(tried, open.failure, failure)) [firstFailure, titles] = [failure, []];
       open = {
         failure,
@@ -158,6 +161,12 @@ async function withChanges<Result>(
     const triedVariables = [mapIn(given.place, ["start", "env"]), ...(given.triedVariables ?? [])];
     given = { ...next.given, triedVariables, isInstalled: new Set(installs).size === 1 };
   }
+}
+
+/** Whether the change leads back to settings that have failed before, as when one lead adds what another removes. */
+function returnsToEarlierTry(next: Given, earlier: readonly Given[]): boolean {
+  const isSame = (one: Given | undefined) => isDeepStrictEqual([one?.place, one?.headers], [next.place, next.headers]);
+  return !isSame(earlier.at(-1)) && earlier.some(isSame);
 }
 
 /**

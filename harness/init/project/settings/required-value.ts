@@ -26,5 +26,12 @@ export function requiredValue(name: string, files: ProjectFiles, drivers: Driver
   const own = assigned[0]?.value ?? "";
   const kind = /DIALECT$|^(DB|DATABASE)_(CLIENT|TYPE|DRIVER)$/.test(name) ? sqlKindOf(drivers.libraries) : null;
   const [, typical] = TYPICAL.find(([ending]) => ending.test(name)) ?? [];
-  return usual?.value ?? (isHarmless(name, own) ? own : (kind ?? typical ?? ofType ?? madeUpValue(name, own)));
+  const guessed = typical ?? ofType ?? valueOfField(name, files);
+  return usual?.value ?? (isHarmless(name, own) ? own : (kind ?? guessed ?? madeUpValue(name, own)));
+}
+
+/** A value for a field of a Python settings class that is a switch or a number, such as `production: bool`. */
+function valueOfField(name: string, files: ProjectFiles): string | undefined {
+  const type = files.find(new RegExp(`^ +${name.replaceAll(/\W/g, "_")}: (bool|int|float)$`, "i"))?.match[1];
+  return type && (type === "bool" ? "false" : "10");
 }
