@@ -200,6 +200,8 @@ export function withCheckpoints(
   const { gate } = target;
   /** The routes that did no work after their response. The recorder skips the pause for their later requests. */
   const prompt = new Set<string>();
+  /** The GETs since the last other request that may still write, each with the checkpoint at its response. */
+  const unpaused: { readonly route: string; readonly responded: Checkpoint }[] = [];
   return async (request, send) => {
     const message = { headers: request.headers, url: request.path, body: bodyTextOf(request) };
     for await (const body of allTextsOf(request)) {
@@ -209,8 +211,12 @@ export function withCheckpoints(
       for (const ms of times) if (Math.abs(ms - Date.now()) > NOW_MS) target.origin.namedTimes.add(ms);
     }
     await target.untilUp();
+    // A late write of a GET, such as a count of visits, must not become part of the next writing request.
+    const earlierGets = request.method === "GET" ? [] : unpaused.splice(0);
+    if (earlierGets.length > 0) await target.settle(pauseMs);
     const ofRequest = await lineHook?.coverage?.enter("request");
     const before = await target.checkpoint();
+    for (const one of earlierGets) target.promptRoutes.set(one.route, changedRows(one.responded, before).length === 0);
     const pathTokens = tokens.hideIn(request.path, before);
     tokens.learnFrom(message);
     gate.reset();
@@ -237,6 +243,7 @@ export function withCheckpoints(
       await target.settle(quietMs, POLL_MS_MAX);
       gate.job.noteEnd();
     }
+    if (pauseMs > 0 && !mayWork && !target.promptRoutes.get(route)) unpaused.push({ route, responded });
     const settled = mayWork ? await target.checkpoint() : responded;
     const isPrompt = changedRows(responded, settled).length === 0;
     if (isPrompt) prompt.add(route);
