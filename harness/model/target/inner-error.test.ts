@@ -13,6 +13,7 @@ function response(document: unknown, status = 200): Responded {
 
 const failed = (error: object) => ({ data: null, errors: [{ message: "no", ...error }] });
 const coded = (code: string) => failed({ extensions: { code } });
+const nested = (result: object) => ({ data: { users: { __typename: "Users", create: { result, user: null } } } });
 const rpc = (code: number) => ({ jsonrpc: "2.0", id: 1, error: { code, message: "no" } });
 
 test.each([
@@ -25,6 +26,9 @@ test.each([
   ["an unknown code", coded("OUT_OF_STOCK"), 400],
   ["errors in a payload", { data: { pay: { order: null, errors: [{ code: "INVALID" }] } } }, 400],
   ["an error in place of a payload", { data: { pay: { errorCode: "ORDER_STATE_ERROR", message: "no" } } }, 400],
+  ["a nested error object", nested({ succeeded: false, errorCode: 1, message: "no" }), 400],
+  ["a nested success with a code", nested({ succeeded: true, errorCode: 200, message: "done" }), 200],
+  ["a nested report with errors", nested({ rows: 5, errors: ["row 3"] }), 200],
   ["an internal error of JSON-RPC", rpc(-32603), 500],
   ["a business error of JSON-RPC", rpc(-32000), 400],
   ["a result of JSON-RPC", { jsonrpc: "2.0", id: 1, result: { error: "none" } }, 200],

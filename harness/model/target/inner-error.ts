@@ -68,7 +68,7 @@ const PLACES = [
 ].map((place) => place.split("."));
 
 /** A quick test that avoids parsing the body of a success. */
-const MAY_HAVE_ERROR = /rrors"\s*:\s*\[\s*[^\s\]]|"error(Code)?"\s*:\s*["{]/;
+const MAY_HAVE_ERROR = /rrors"\s*:\s*\[\s*[^\s\]]|"error(Code)?"\s*:\s*["{1-9]/;
 
 export function meantStatus(response: Response): number {
   return innerErrorOf(response)?.status ?? response.status;
@@ -103,17 +103,24 @@ function graphqlErrors({ errors, data = null, extensions: _, ...others }: Json, 
 
 /**
  * Finds errors in a mutation's payload. Saleor and Shopify list them in a field, and Vendure returns an error object as
- * the payload.
+ * the payload. Wiki.js nests both its mutations and that object, as in `users { create { responseResult { … } } }`.
  */
-function payloadErrors(payload: unknown): readonly unknown[] {
+function payloadErrors(payload: unknown, isNested = false): readonly unknown[] {
   if (!isMap(payload)) return [];
   const isErrors = (name: string): boolean => /(^e|E)rrors$/.test(name);
-  const fields = Object.entries(payload).filter(([, value]) => value !== null);
+  const fields = Object.entries(payload).filter(([name, value]) => value !== null && name !== "__typename");
+  const [only, ...others] = fields.map(([, value]) => value);
+  if (isMap(only) && others.length === 0) return payloadErrors(only, true);
+  // A success may have a numeric code, or a nested object with errors. Those count only if all flags are false.
+  const saysNo = fields.some(([, value]) => value === false) && fields.every(([, value]) => value !== true);
+  if (isNested && !saysNo) return [];
   // Ignores the errors if the payload also has a result, because part of the mutation may have taken effect.
   const isResult = ([name, value]: readonly [string, unknown]): boolean =>
     /(^id|Id)$/.test(name) || (!isErrors(name) && typeof value === "object" && Object.keys(value ?? {}).length > 0);
   if (fields.some(isResult)) return [];
-  if (typeof payload["errorCode"] === "string" && typeof payload["message"] === "string") return [payload];
+  const { errorCode, message } = payload;
+  const hasCode = typeof errorCode === "string" || (saysNo && typeof errorCode === "number" && errorCode > 0);
+  if (hasCode && typeof message === "string") return [payload];
   return fields.flatMap(([name, value]) => (isErrors(name) && Array.isArray(value) ? value : []));
 }
 
