@@ -7,7 +7,7 @@ type Write = readonly [place: string, id: string, after: Row, before?: Row];
 
 function bookingOf(writes: readonly Write[], stored: Row = {}, given = ""): Booking {
   const rows = writes.map(([place, id, after, before]) => ({ place, id, after, before, table: tableOf([], ["id"]) }));
-  return { rows, sent: [], wasGiven: (value) => value === given, rowAt: () => stored };
+  return { rows, sent: [], wasGiven: (value) => value === given, couldChoose: () => false, rowAt: () => stored };
 }
 
 const order = (id: string, cells: Row = {}): Write => ["orders", id, { id, status: "paid", total: "900", ...cells }];
@@ -75,4 +75,15 @@ test.each([
   expect(doubledColumns([one, same], [one, other])).toEqual(isWrong ? [`orders.${column}`] : []);
   expect(doubledColumns([one, other], [one, other])).toEqual([]);
   expect(doubledColumns([one, same], [one, other], { ignoresNames: true })).toHaveLength(Number(value !== next));
+});
+
+test("two flows may store one value if the list still offers it in turn, at another position", () => {
+  const [one, same, other] = ["2", "2", "1"].map((user_id, at) => bookingOf([order(String(at), { user_id })])) as [
+    Booking,
+    Booking,
+    Booking,
+  ];
+  const doubledWith = (list: readonly string[]) =>
+    doubledColumns([one, same], [one, { ...other, couldChoose: (value) => list.includes(value) }]);
+  expect([doubledWith(["1", "2"]), doubledWith(["1"])]).toEqual([[], ["orders.user_id"]]);
 });

@@ -23,6 +23,8 @@ export interface Booking {
   readonly sent: readonly Slot[];
   /** Whether the flow's client took this value from a response. */
   wasGiven(value: string): boolean;
+  /** Whether this value was in a list from which the flow's client chose. */
+  couldChoose(value: string): boolean;
   /** Returns any stored row, as it was after the flow's last step. */
   rowAt(at: Pick<ChangedRow, "place" | "id">): Row | undefined;
 }
@@ -123,7 +125,8 @@ export function doubledColumns(
       const isTwice = holders(first).some((one) => one.id !== row.id && second.rowAt(one) !== undefined);
       const hasOther = secondInTurn.rows.some(({ place, after = {} }) => place === row.place && cellsOf(after)[column]);
       const differsInTurn = holders(firstInTurn).length > 0 && holders(secondInTurn).length === 0 && hasOther;
-      return isTwice && differsInTurn ? `${row.place}.${column}` : [];
+      // If the list still offers the value, only its order has changed, and the service lets both choose that value.
+      return isTwice && differsInTurn && !secondInTurn.couldChoose(value) ? `${row.place}.${column}` : [];
     }),
   );
   return [...new Set(sites)];

@@ -12,7 +12,7 @@ import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { clientCopyOf, takeValues } from "../rivals/client-copies.ts";
 import type { Recording } from "../rivals/recording.ts";
 import type { Flow } from "./flows.ts";
-import { givenValue, unlinkedOffer } from "./given-values.ts";
+import { choicesFor, givenValue, unlinkedOffer } from "./given-values.ts";
 
 const PERSON = /^(full_|first_|last_)?name$|user|customer|guest|member|buyer|client|patient|student|mail|phone|session/;
 
@@ -77,6 +77,13 @@ export class FlowClient {
   /** Whether this value came from a response in the flow, and was not chosen by the client. */
   wasGiven(step: JourneyRequest, value: string): boolean {
     return this.#recording.actionOf(step).uses.some((use) => this.#given(step, use) === value);
+  }
+
+  /** Whether the value was in a list from which the client chose a value for this step. */
+  couldChoose(step: JourneyRequest, value: string): boolean {
+    const { uses } = this.#recording.actionOf(step);
+    const earlier = this.#heard.filter(([giver]) => this.#recording.before(step).includes(giver));
+    return earlier.some(([giver, response]) => uses.some((use) => choicesFor(giver, use, response).includes(value)));
   }
 
   /**

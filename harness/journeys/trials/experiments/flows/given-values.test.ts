@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { exactRequest } from "../../../../actions/request/exact-request.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
-import { givenValue, signOfNoRoom, unlinkedOffer } from "./given-values.ts";
+import { choicesFor, givenValue, signOfNoRoom, unlinkedOffer } from "./given-values.ts";
 
 function responseOf(body: unknown): Responded {
   const text = typeof body === "string" ? body : JSON.stringify(body);
@@ -49,4 +49,13 @@ test.each<[unknown, unknown, string | undefined]>([
   const use = { slot: { kind: "field", name: "nummer", value: "1" }, recorded: "1" } as const;
   const giver = { route: "GET /form", request, response: responseOf(recorded) };
   expect(unlinkedOffer(giver, use, responseOf(now))).toBe(expected);
+});
+
+test("a client can choose among the values of a list, and not among other fields", () => {
+  const request = exactRequest("GET", "/users", [], Buffer.from(""));
+  const use = { slot: { kind: "field", name: "id", value: "4711" }, recorded: "4711" } as const;
+  const choices = (recorded: unknown, now: unknown) =>
+    choicesFor({ route: "GET /users", request, response: responseOf(recorded) }, use, responseOf(now));
+  expect(choices({ list: [{ id: 4711 }] }, { list: [{ id: 2 }, { id: 1 }], id: 9 })).toEqual(["2", "1"]);
+  expect(choices({ id: 4711 }, { id: 2 })).toEqual([]);
 });

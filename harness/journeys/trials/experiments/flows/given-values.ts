@@ -48,10 +48,21 @@ export function givenValue(giver: Giver, use: Sent, now: Responded): string | nu
   const offer = offerFor(giver, use);
   if (offer === undefined) return undefined;
   // If the client chose from a list, keep its recorded choice as long as the list still contains it.
-  const listOf = ({ source }: Offer) => source.header ?? source.value?.replace(LIST_INDEX, "");
-  const list = offersOf(now).filter((one) => listOf(one) === listOf(offer));
+  const list = listWith(offer, now);
   if (list.some(({ value }) => value === offer.value)) return offer.value;
   return valueIn(replyOf(now), offer.source) ?? list[0]?.value ?? null;
+}
+
+/** The values among which the client could choose in the response `now`. Empty unless the recorded one is from a list. */
+export function choicesFor(giver: Giver, use: Sent, now: Responded): readonly string[] {
+  const offer = offerFor(giver, use);
+  return offer?.source.value?.match(LIST_INDEX) ? listWith(offer, now).map(({ value }) => value) : [];
+}
+
+/** The offers of a response that differ from `offer` only in their position in a list. */
+function listWith(offer: Offer, response: Responded): readonly Offer[] {
+  const listOf = ({ source }: Offer) => source.header ?? source.value?.replace(LIST_INDEX, "");
+  return offersOf(response).filter((one) => listOf(one) === listOf(offer));
 }
 
 /**

@@ -77,6 +77,7 @@ export class RunningFlow {
       rows: this.#effectsOf(last),
       sent: this.exchanges.flatMap(({ request }) => slotsIn(request)),
       wasGiven: (value) => this.#client.wasGiven(this.#route.request, value),
+      couldChoose: (value) => this.#client.couldChoose(this.#route.request, value),
       rowAt: ({ place, id }) => tablesIn(last.settled).get(place)?.rows.get(id),
     };
   }
