@@ -93,7 +93,7 @@ function refused(notes: readonly string[], reason: string): Survey {
 }
 
 function notesOf(group: RouteGroup): readonly string[] {
-  const { route, repeat, onceBy, answer, notTested } = group.facts;
+  const { route, repeat, onceBy, answer, notTested = "it got no repeat" } = group.facts;
   if (repeat === undefined) return answer === "untested" ? [] : [`${route} was not saved: ${notTested}`];
   if (repeat.effect === "runs-again" && group.name in onceBy)
     return [`a repeat of ${route} runs again, although it must count once. A run reports that`];

@@ -256,3 +256,11 @@ test("a failed flow is blamed on the read of its limit, and not on the lookup of
   expect(finding?.repair?.id).toBe("decide-in-writing-request");
   expect(finding?.statements.map(({ text }) => text)).toEqual([count]);
 });
+
+test("if both requests add a row that a relation lacks, the read of that relation is blamed, and not that of its owner", () => {
+  const relation = { text: "select * from orders where orders.wallet_id in (?)", result: "SELECT 1" };
+  const once = [set("name", "a", "b"), row("orders", { amount: "5" })];
+  const route = { ...RACE, changes: { once, actual: [...once, row("orders", { amount: "5" })] } };
+  const writes = [INSERT, "update wallets set name = ? where id = ?"];
+  expect(blamed(route, [{ text: READ, result: "SELECT 1" }, relation], writes)).toBe(relation.text);
+});

@@ -26,9 +26,15 @@ export function staleReads(deeds: readonly Deed[], contested: readonly string[])
     ({ read, missed }) =>
       rowsOf(read.step) !== 1 ||
       OF_MANY_ROWS.test(read.step.text) ||
+      loadsRelation(read) ||
       !/^insert\b(?!.*\bupdate\b)/.test(missed.step.text),
   );
   return likely.some(({ missed }) => !isIncrement(missed)) ? likely : all;
+}
+
+/** Whether the query reads the children of a list of parents. An ORM loads a relation in that way. */
+export function loadsRelation({ step }: Deed<TracedStatement>): boolean {
+  return /\bwhere \(*[\w.]+ in \([^()]*\)+$/.test(step.text);
 }
 
 export function isIncrement({ step }: Deed<TracedStatement>): boolean {

@@ -1,4 +1,5 @@
 /** Suggests fixes for races between two requests or jobs. */
+import { loadsRelation } from "../../../report/trace/stale-reads.ts";
 import { isChange, isLasting, isSameActor, isSql, note, rowsOf } from "../../../report/trace/timeline.ts";
 import { lateLock } from "./late-lock.ts";
 import { committedAt, quoted, type Repair, type Seen, type Statement } from "./seen.ts";
@@ -182,7 +183,7 @@ function inSql({ history, wrong: [worst], route, violation }: Seen, { kind, read
  * An index can replace only a test for equal values in one table. It cannot prevent overlapping ranges. And a query for
  * the children of a list of parents is how an ORM loads a relation, which may have several rows.
  */
-function fitsUniqueIndex({ step: { text, reads } }: Statement): boolean {
-  const loadsRelation = /\bwhere \(*[\w.]+ in \([^()]*\)+$/.test(text);
-  return reads.length <= 1 && !loadsRelation && !/ (<=?|>=?|&&|between|overlaps) /.test(text);
+function fitsUniqueIndex(read: Statement): boolean {
+  const { text, reads } = read.step;
+  return reads.length <= 1 && !loadsRelation(read) && !/ (<=?|>=?|&&|between|overlaps) /.test(text);
 }

@@ -3,7 +3,7 @@ import { byRanks } from "../../../core/by-ranks.ts";
 import { lineText } from "../../../core/source-line.ts";
 import { isRaceForLimit } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
-import { isIncrement, type StaleRead, staleReads } from "../../../report/trace/stale-reads.ts";
+import { isIncrement, loadsRelation, type StaleRead, staleReads } from "../../../report/trace/stale-reads.ts";
 import { isAt, isLasting, isSameActor, rowsOf } from "../../../report/trace/timeline.ts";
 import { isSurplus } from "../../judge/differences.ts";
 import { writesOnce } from "../../judge/right-ends.ts";
@@ -120,7 +120,9 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
   // In a race for a limit, a plain select may be a count too, because the service can count the rows in its own code.
   const isCount = AGGREGATE.test(read.step.text) || (isLimit && Boolean(rowsOf(read.step)));
   if (isInserted && isWrong("extra") && isCount) return { ...check, kind: "sum" };
-  if (isInserted && isWrong("extra") && rowsOf(read.step) === 0) return { ...check, kind: "absence" };
+  // A request may also load a relation, and add the rows that it lacks. No other table gets wrong rows then.
+  const lacksRow = rowsOf(read.step) === 0 || (loadsRelation(read) && wrong.every(({ change }) => isAt(missed, [change.place])));
+  if (isInserted && isWrong("extra") && lacksRow) return { ...check, kind: "absence" };
   if (isSet && (isOfEffect || isWrong("other"))) return { ...check, kind: "state" };
   return { ...check, kind: "other" };
 }
@@ -151,6 +153,6 @@ function costsOf({ kind, read: { step }, write }: StaleCheck): readonly number[]
   }
   if (kind !== "absence" && kind !== "sum") return [isElsewhere];
   // Rank sorted and joined queries lower, because an existence or limit check seldom needs either.
-  const isList = kind === "sum" && !AGGREGATE.test(step.text);
+  const isList = kind === "sum" ? !AGGREGATE.test(step.text) : Boolean(rowsOf(step));
   return [Number(isList), isElsewhere, Number(/\border by\b/.test(step.text)), Number(step.reads.length > 1)];
 }
