@@ -121,7 +121,8 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
   const isCount = AGGREGATE.test(read.step.text) || (isLimit && Boolean(rowsOf(read.step)));
   if (isInserted && isWrong("extra") && isCount) return { ...check, kind: "sum" };
   // A request may also load a relation, and add the rows that it lacks. No other table gets wrong rows then.
-  const lacksRow = rowsOf(read.step) === 0 || (loadsRelation(read) && wrong.every(({ change }) => isAt(missed, [change.place])));
+  const lacksRow =
+    rowsOf(read.step) === 0 || (loadsRelation(read) && wrong.every(({ change }) => isAt(missed, [change.place])));
   if (isInserted && isWrong("extra") && lacksRow) return { ...check, kind: "absence" };
   if (isSet && (isOfEffect || isWrong("other"))) return { ...check, kind: "state" };
   return { ...check, kind: "other" };
