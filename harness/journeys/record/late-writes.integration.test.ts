@@ -24,6 +24,6 @@ test("a write after the response to a GET is not taken for the work of the next 
   const directory = await temporaryFiles({ "server.mjs": SERVER, "smoke.mjs": SMOKE, "target.yaml": target });
   const words = ["run", "target.yaml", "--quick", "--only", "retry-after-answer", "--route", "POST /orders", "--json"];
   const { stdout, stderr } = await idemproof(words, { directory });
-  const { routes } = JSON.parse(stdout);
-  expect(routes, stderr).toContainEqual(expect.objectContaining({ route: "POST /orders", repeat: expect.any(String) }));
+  const { verdict, routes } = JSON.parse(stdout);
+  expect(verdict, stderr + JSON.stringify(routes)).toBe("pass");
 });
