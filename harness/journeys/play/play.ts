@@ -104,6 +104,8 @@ export class Play {
   readonly stalls: Stall[] = [];
   /** The minimum time that a paused request waits for a competing request that makes no progress. */
   rivalPatienceMs = 0;
+  /** Whether a breakpoint in a job waits beyond the next poll, because the job may become due only later. */
+  awaitsDelayedJob = false;
   /** Whether so much time was simulated after a success that the idempotency key may have expired. */
   hasAgedSuccess = false;
   /** Whether the most recent request timed out. */

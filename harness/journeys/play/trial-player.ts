@@ -65,6 +65,8 @@ export class TrialPlayer {
    */
   #refusesWith429 = false;
   #lastPlay: Play | undefined;
+  /** The words of the trials that have missed their breakpoint before. */
+  readonly #missed = new Set<string>();
 
   constructor(route: PlayedRoute) {
     this.route = route;
@@ -121,6 +123,7 @@ export class TrialPlayer {
     const play = await plays.begin(plan, options);
     this.#lastPlay = play;
     play.rivalPatienceMs = options.rivalPatienceMs ?? 0;
+    play.awaitsDelayedJob = this.#missed.has(plan.words);
     if (points.some(({ claimed }) => claimed)) play.claims = new JobClaims(points);
     const earlier = earlierResponsesOf(play, plays);
     if (earlier.length > 0) play.end.earlier = earlier;
@@ -133,6 +136,7 @@ export class TrialPlayer {
     using _ = isSecond ? PlayLines.of(plays.tools.stage)?.during(play.trial.marker) : undefined;
     const isReached = await takeAllSteps(play, points);
     this.missedPlay = isReached ? undefined : play;
+    if (!isReached) this.#missed.add(plan.words);
     // A rate limit may refuse the request before its breakpoint. A restart resets one that counts in memory.
     if (!isReached && play.hasMetRateLimit && !options.restarts)
       return this.#play(plan, isSecond, { ...options, restarts: true });

@@ -31,9 +31,11 @@ export class ArmedBreakpoint {
   /** Waits, after the response, until the breakpoint is hit. Returns false if the service becomes idle first. */
   async untilHit(): Promise<boolean> {
     const { target, quietMs } = this.#play.setting;
+    const dueAt = performance.now() + (this.#at.isLate && this.#play.awaitsDelayedJob ? POLL_MS_MAX : 0);
     // Always allow extra time: on a busy machine,
     // the baseline may have mistaken background work for a part of the request.
-    const isOver = () => target.isSettled(quietMs + LATE_MS, this.#at.isLate ? POLL_MS_MAX : 0);
+    const isOver = () =>
+      target.isSettled(quietMs + LATE_MS, this.#at.isLate ? POLL_MS_MAX : 0) && performance.now() >= dueAt;
     await until(() => this.#hit !== undefined || isOver(), 3 * (quietMs + POLL_MS_MAX));
     this.disarm();
     return (await this.#hit) !== undefined;
