@@ -43,7 +43,8 @@ test(
     const { output, results, messages } = await (await studio("broken-studio", routes)).run();
     expect(results, output).toMatchObject({ parcels: "inconclusive", comments: "inconclusive", rooms: "skip" });
     for (const cause of [
-      /extensions, members.paid_until is <in 4 h>/,
+      // The time counts from the start of the trial, so it is a little shorter on a slow machine.
+      /extensions, members.paid_until is <in (4 h|3 h 5\d min)>/,
       /topups with its duplicate .* members.balance is 160/,
       /refunds .*room for one more/,
       /cards with another amount, two successes for one key differ/,

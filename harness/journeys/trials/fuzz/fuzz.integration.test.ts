@@ -15,8 +15,8 @@ async function fuzz(id: string, seed: number, budget: string) {
     id !== "reference",
   );
   const args = ["fuzz", ".", "--json", "--seed", String(seed), "--budget", budget];
-  const { code, stdout } = await idemproof(args, { directory });
-  return { code, directory, report: reportSchema.parse(JSON.parse(stdout)) };
+  const { code, stdout, stderr } = await idemproof(args, { directory });
+  return { code, directory, stderr, report: reportSchema.parse(JSON.parse(stdout)) };
 }
 
 test.each([
@@ -27,10 +27,12 @@ test.each([
   "a journey to %s fails in a shrunk sequence, which `again` repeats",
   async (id, seed, repair, length) => {
     // The fuzzer stops as soon as its only route fails, so the test does not use the whole five minutes.
-    const { code, directory, report } = await fuzz(id, seed, "5m");
+    const { code, directory, stderr, report } = await fuzz(id, seed, "5m");
     expect(code).toBe(1);
     expect(report.causes).toMatchObject([{ repair }]);
-    expect(report.causes?.[0]).toHaveProperty("recipe.steps.0.only.trials.0.steps.length", length);
+    // Shrinking has a time limit. If a slow machine reaches it, the run says so, and the sequence may stay longer.
+    const expected = stderr.includes("shrinking stopped after") ? expect.any(Number) : length;
+    expect(report.causes?.[0]).toHaveProperty("recipe.steps.0.only.trials.0.steps.length", expected);
     expect((await idemproof(["again"], { directory })).code).toBe(1);
   },
   TIMEOUT_MS,

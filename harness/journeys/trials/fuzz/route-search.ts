@@ -1,6 +1,7 @@
 /** Fuzzes one route: generates random sequences, runs them as trials, and shrinks the first one that fails. */
 import fc from "fast-check";
 import type { Random } from "../../../core/random.ts";
+import { warn } from "../../../core/warning.ts";
 import type { GeneratedPlan } from "../../../model/run/generated-plan.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { type Played, TrialPlayer } from "../../play/trial-player.ts";
@@ -76,6 +77,8 @@ async function smallerFailures(
     moves = (await fc.check(property, { examples: [[moves]], numRuns: 1 })).counterexample?.[0] ?? moves;
   }
   if (errors.length > 0) throw errors[0];
+  if (performance.now() >= endsAt)
+    warn(`shrinking stopped after ${SHRINK_MS / 1000} s, so a shorter sequence may also fail on ${run.name}`);
   return smaller;
 }
 
