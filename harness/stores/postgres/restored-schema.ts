@@ -25,7 +25,7 @@ export interface RestoredTable {
 export interface Sequence extends Readonly<Record<"name" | "stored" | "start" | "step" | "min" | "max", string>> {
   readonly isCached: boolean;
   /**
-   * The table whose primary keys this sequence issues. Null if there is none, or if large ids may not fit its column.
+   * The table whose primary keys this sequence issues. Null without such a table, or if large ids may not fit it.
    */
   readonly table: string | null;
 }

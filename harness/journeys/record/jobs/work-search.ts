@@ -120,7 +120,7 @@ export class WorkSearch {
   }
 
   /**
-   * Ages the rows and runs the job. Returns the run if it made a new kind of write. Deleting old keys or logs is none.
+   * Ages the rows, and runs the job. Returns the run if it made a new kind of write, other than deleting keys or logs.
    */
   async #workAfter(
     { state, steps }: ObjectState,

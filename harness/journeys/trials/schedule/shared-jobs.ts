@@ -53,7 +53,7 @@ async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> 
   const play = await plays.begin(sequenceTrial("clean", [name]));
   let [queued, callCount] = [play.base, calls.length];
   const beforeJob = async (): Promise<void> => {
-    // If the job has locked a whole table, its input cannot be read, so assume that there is none.
+    // If the job has locked a whole table, its input cannot be read, so assume that it has no input.
     queued = await target.checkpoint().catch(() => play.base);
     callCount = calls.length - Number([...target.gate.open.held].some((one) => "key" in one));
   };
