@@ -10,7 +10,7 @@ from typing import Any, Iterable
 from .frames import Frames, carried, flushed, origin
 from .notes import is_on
 
-# By the state of an object of SQLAlchemy: the lines that first changed it since its last flush.
+# By the state of an object of SQLAlchemy: the lines that created it, or first changed it since its last flush.
 changes: weakref.WeakKeyDictionary[object, Frames] = weakref.WeakKeyDictionary()
 
 
@@ -33,16 +33,23 @@ def carry_through(owner: type, method: str) -> None:
 
 
 def patch_sqlalchemy_state(module: Any) -> None:
-    """Remember the lines that first change an object."""
-    modified = module.InstanceState._modified_event
+    """Remember the lines that create or first change an object. The lines of its constructor serve every caller."""
+    for method in ("_initialize_instance", "_modified_event"):
+        remember_change(module.InstanceState, method)
 
-    def _modified_event(self: Any, *args: Any, **kwargs: Any) -> Any:
+
+def remember_change(owner: type, method: str) -> None:
+    """Remember the callers of this method of an object's state, unless the object has changed since its last flush."""
+    original = getattr(owner, method)
+
+    # A constructor may have a keyword argument of any name, so the state has no name here.
+    def remembering(*args: Any, **kwargs: Any) -> Any:
         with contextlib.suppress(Exception):
-            if is_on() and self not in changes:
-                changes[self] = origin()
-        return modified(self, *args, **kwargs)
+            if is_on() and args[0] not in changes:
+                changes[args[0]] = origin()
+        return original(*args, **kwargs)
 
-    module.InstanceState._modified_event = _modified_event
+    setattr(owner, method, remembering)
 
 
 def patch_sqlalchemy_flush(module: Any) -> None:
