@@ -13,6 +13,7 @@ const chosen = process.argv.slice(2);
 for (const name of chosen.length > 0 ? chosen : pageNames()) {
   const outputs = await runPage(readPage(name));
   process.stdout.write(`== ${name}\n${outputs.join("\n")}`);
+  // Read the page again: the run may take minutes, and an edit made meanwhile must not be overwritten.
   const page = readPage(name);
   // Replace the blocks from last to first, so that the offsets of the remaining blocks stay valid.
   const markdown = shownIn(page).reduceRight(
