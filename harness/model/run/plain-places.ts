@@ -14,7 +14,7 @@ export function isMail(place: string): boolean {
 
 /** Names a place in a sentence, such as `orders` or `mails via smtp`. */
 export function placeInWords(place: string): string {
-  return isMail(place) ? `mails via ${routeAt(place).dependency}` : place;
+  return isMail(place) ? plainPlaces(`calls to DATA at ${routeAt(place).dependency}`) : place;
 }
 
 export function plainPlaces(message: string): string {
