@@ -18,7 +18,7 @@ async function tried(drafts: readonly string[], { isQuick = false, untilMs = Inf
     const lists = drafts.map((one) => one.split(" "));
     return tryInRounds(lists, async (draft) => {
       const flaw = await limits.flawOf(() => attempt(draft), new AbortController().signal);
-      results.push(`${draft} ${/failed$|no time|--quick/.exec(flaw ?? "")?.[0] ?? flaw ?? "works"}`);
+      results.push(`${draft} ${/failed$|no time|--quick/.exec(flaw?.text ?? "")?.[0] ?? flaw?.text ?? "works"}`);
       return flaw;
     });
   };

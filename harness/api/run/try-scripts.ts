@@ -18,7 +18,7 @@ import type { Stages } from "../../runner/running-order.ts";
 import type { Stage } from "../../runner/stage.ts";
 import { storeAt } from "../../stores/list.ts";
 import { draftsOf } from "../reports/with-scripts.ts";
-import { ScriptLimits, tryInRounds } from "./script-limits.ts";
+import { type Flaw, ScriptLimits, tryInRounds } from "./script-limits.ts";
 import { flawOf } from "./script-try.ts";
 
 interface Setting {
@@ -51,7 +51,7 @@ export async function withTriedScripts(judgement: Judgement, setting: Setting): 
     progress.phase?.("scripts");
     progress.step(`trying a script for failure ${at + 1}`);
     const whyNot = await trier.flawOf(draft);
-    const tried = { id: idOf(draft), ...(whyNot && { whyNot: redacted(whyNot, stage.secrets) }) };
+    const tried = { id: idOf(draft), ...(whyNot && { whyNot: redacted(whyNot.text, stage.secrets) }) };
     stage.journal.record({ type: "script", at: stage.now(), tried });
     scripts.push(tried);
     return whyNot;
@@ -71,7 +71,7 @@ class Trier implements AsyncDisposable {
     this.#limits = limits;
   }
 
-  flawOf(draft: ScriptDraft): Promise<string | undefined> {
+  flawOf(draft: ScriptDraft): Promise<Flaw | undefined> {
     return this.#limits.flawOf((signal) => this.#try(draft, signal), this.#stage.signal);
   }
 
