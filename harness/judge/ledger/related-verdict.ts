@@ -3,7 +3,7 @@
 import type { History } from "../../model/run/history.ts";
 import { type Verdict, type Violation, verdictOf, violation } from "../../model/run/invariant.ts";
 import { winnersOf } from "../../model/run/related.ts";
-import { isRouteGroup, type RouteTrial } from "../../model/run/route-group.ts";
+import { isRouteGroup, type RouteTrial, routeGroupsIn } from "../../model/run/route-group.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import type { GroupKind } from "../../model/target/related.ts";
 import { journeyJudgeOf } from "../journey-judge.ts";
@@ -28,7 +28,19 @@ export function relatedVerdict(history: History, kind: GroupKind, hasEqualTimes 
   const violations = entries.flatMap((entry) => accuse(history, entry) ?? []);
   const reason = history.footprints?.obstacles?.join("; ");
   if (violations.length === 0 && reason) return { result: "inconclusive", reason };
-  return verdictOf(entries.length, violations, "no trial was run");
+  const lasting = kind === "journey" && entries.length === 0 ? onlyAllowedRepeats(history) : undefined;
+  return lasting ?? verdictOf(entries.length, violations, "no trial was run");
+}
+
+/** Explains a journey without trials, if each route may run again on a repeat. Another try would plan no trial either. */
+function onlyAllowedRepeats(history: History): Verdict | undefined {
+  const routes = routeGroupsIn([history]).filter(({ facts }) => facts.answer !== "untested");
+  const mayRunAgain = routes.every(({ name, facts }) => facts.repeat?.effect === "runs-again" && !facts.onceBy[name]);
+  if (routes[0] === undefined || !mayRunAgain) return undefined;
+  const { route } = routes[0].facts;
+  const subject = routes.every(({ facts }) => facts.route === route) ? route : "each route";
+  const reason = `no trial was run, because a repeat of ${subject} may run again, so a retry has nothing to check. Choose other trials with --only, or another route with --route`;
+  return { result: "skip", excused: false, isLasting: true, reason };
 }
 
 function accuse(history: History, entry: RelatedEntry): Violation | null {
