@@ -47,8 +47,13 @@ const GAME = [
   sent("POST /game/ClaimDailyLoginReward", "update players gold"),
   sent("POST /game/BuyVIPPass", "update players vip"),
 ];
+const PAGES = [
+  sent('POST /graphql {"query":"mutation{pages{create(path:1){id}}}"}', "insert pages"),
+  sent('POST /graphql {"query":"mutation($id:Int){pages{gone:delete(id:$id){id}}}"}', "delete pages"),
+];
 
 test.each([
+  ["POST /graphql pages create, POST /graphql pages delete", PAGES],
   ["POST /json save, POST /json void, GET /json next", FUNCTIONS],
   ["POST /game/ClaimDailyLoginReward, POST /game/BuyVIPPass", GAME],
   [
@@ -111,9 +116,12 @@ test("a route keeps the name that a snapshot, an answer, or a known failure has"
   expect(routesOf(FUNCTIONS, { saved: { "post /json": [] } })).toBe("POST /json, GET /json");
   expect(routesOf(FUNCTIONS, { failingRoutes: ["POST /json"] })).toBe("POST /json, GET /json");
   expect(routesOf(GAME, { routes: { "POST /game/{name}": "once" } })).toBe("POST /game/:id");
+  expect(routesOf(PAGES, { routes: { "POST /graphql pages": "once" } })).toBe("POST /graphql pages");
   expect(routesOf([SAVE], { saved: { "post /json save": [] } })).toBe("POST /json save");
 });
 
 test("a suite keeps requests of each handler, although they write the same table", () => {
-  expect(new Set([...FUNCTIONS, ...GAME].map(({ request }) => useOf(routeNamerFor([])(request)))).size).toBe(5);
+  expect(new Set([...FUNCTIONS, ...GAME, ...PAGES].map(({ request }) => useOf(routeNamerFor([])(request)))).size).toBe(
+    7,
+  );
 });

@@ -8,7 +8,7 @@ import { plainRoute } from "../../model/target/journeys.ts";
 import { changedRows, holds } from "../play/state/checkpoint.ts";
 import { EVENT_ROUTE, onceEvidenceOf } from "./once-evidence.ts";
 import type { Exchanged } from "./record-test.ts";
-import { isName, type Selector, selectorsIn } from "./selectors.ts";
+import { isName, namespacedMutationIn, type Selector, selectorsIn } from "./selectors.ts";
 
 /** If at least this many handlers all write a table, it counts as their shared log. */
 const SHARING_MIN = 3;
@@ -50,7 +50,7 @@ export function handlerRoutesOf(all: readonly RoutedRequest[], kept: readonly st
 function possibleSelectorsOf(exchange: RoutedRequest): readonly Selector[] {
   const { request, route, pathTokens } = exchange;
   const [, path = "", operation] = route.split(" ");
-  if (operation !== undefined) return [];
+  if (operation !== undefined) return namespacedMutationIn(request);
   // Do not split a webhook by event type, because its events share their ids and their order.
   const isEvent = EVENT_ROUTE.test(route) || onceEvidenceOf(exchange, route).onceBy === "event";
   const query = new URLSearchParams(request.path.split("?")[1]);

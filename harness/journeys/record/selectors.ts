@@ -12,6 +12,8 @@ const HEADERS = ["soapaction", "x-amz-target"];
 const NAME = /^(?=.{2,80}$)\p{L}(?:[\p{L}_./:-]|(?<=[vV]\d?)\d)*$/u;
 /** Matches names such as `ClaimReward`, `claimVIPRewardV2`, or `shop.v1.Orders`, but seldom random letters. */
 const CAMEL_CASE = /^(?=.+[A-Z])[A-Za-z][a-z]+(?:\.?[A-Z]{1,5}[a-z]+|\.[a-z]{2,}|\.?[vV]\d+)+[A-Z]{0,4}$/;
+/** Matches `create` in `mutation { pages { create(…) } }`. The outer field has no arguments, so it is a namespace. */
+const NAMESPACED_MUTATION = /^\s*mutation[^{]*\{\s*(?:\w+\s*:\s*)?\w+\s*\{\s*(?:\w+\s*:\s*)?(\w+)\s*\(/;
 
 export interface Selector {
   /** A JSON pointer, the name of a header, or the index of a segment of the path. */
@@ -42,13 +44,19 @@ export function selectorsIn(request: HttpRequest): readonly Selector[] {
   return [...inPath, ...inHeaders, ...inFields];
 }
 
+/** Returns the GraphQL mutation that a request calls inside a namespace, if it has one. */
+export function namespacedMutationIn(request: HttpRequest): readonly Selector[] {
+  const word = NAMESPACED_MUTATION.exec(fieldsOf(request).get("/query") ?? "")?.[1];
+  return word === undefined ? [] : [{ slot: "/query", word, hint: "slot" }];
+}
+
 export function isName(word: string): boolean {
   return NAME.test(word);
 }
 
 /** Returns the words of a request that look like a handler's name, judging by the request alone. */
 export function likelyHandlerOf(request: HttpRequest): string {
-  return selectorsIn(request)
+  return [...selectorsIn(request), ...namespacedMutationIn(request)]
     .flatMap(({ word, hint }) => (hint && isName(word) ? word : []))
     .join(" ");
 }
