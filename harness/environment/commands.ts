@@ -71,12 +71,12 @@ export class Commands {
     return exchangeOf(settlement, limit, { atBarrier: Promise.resolve(), wake: () => undefined, sendRest: start });
   }
 
-  /** Returns the time limit for a command: the startup time of a replica plus the time of a request. */
+  /** Returns a command's timeout: a replica's startup timeout plus `requestMs`, but at least `LIMIT_MS`. */
   limitMs(requestMs: number): number {
     return Math.max(LIMIT_MS, this.#options.start.readyMs + requestMs);
   }
 
-  /** Starts one more process of the service, on ports of its own. It is killed at `stop`. */
+  /** Starts one more process of the service, on separate ports. The process is killed when the signal `stop` aborts. */
   async startExtra(command: string, replica: number, stop: AbortSignal) {
     const { start } = this.#options;
     const given = { ...this.#names[replica], ...(await sparePorts(start)), replica: String(replica) };

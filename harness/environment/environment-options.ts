@@ -12,13 +12,13 @@ export interface EnvironmentOptions extends ServerOptions {
    * If true, replicas and workers preload the hook that maps statements to source lines. The hook starts switched off.
    */
   readonly hasLineHook?: boolean;
-  /** Whether the line hook also reports which functions run, for `--since`. */
+  /** Whether the hook that is preloaded into the service also reports which functions run. `--since` needs that. */
   readonly hasCoverage?: boolean;
-  /** The calls that the changes have added. The line hook reports when each one first runs. */
+  /** The function calls that were added to the service's code. The preloaded hook reports when each first runs. */
   readonly newCalls?: NewCalls | undefined;
   /** The `start.env` of earlier tries of `init`, whose migration may serve again. */
   readonly triedVariables?: readonly object[] | undefined;
-  /** True if the service is started only to inspect it, so that no verdict depends on this environment. */
+  /** True if the service is started only to inspect it, and not to run trials that decide a pass or a failure. */
   readonly isFirstLook?: boolean;
   /**
    * Called twice: before `start.prepare` with empty `urls`, and before `start.seed` with the replica URLs. An error

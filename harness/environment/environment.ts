@@ -204,7 +204,8 @@ async function startTarget(
   };
   const prepare = (route: Names = {}) =>
     options.preparation.apply(reaper, { ...migrating, names: { ...names, ...route } }, beforeData);
-  // Give the installer the proxy's address, because it may store that address for the service, whose SQL we must see.
+  // Give `start.prepare` the address of the database proxy. An installer may save that address in the service's
+  // configuration, and the service's SQL must pass through the proxy so that we can see it.
   const proxy = file.journeys && stack === null ? storeProxies[0] : undefined;
   await (proxy ? proxy.withoutReading(() => prepare(routes[0])) : prepare());
   await options.beforeReplicas?.();

@@ -1,5 +1,6 @@
 /**
- * The file from which `--resume` continues: lines of JSON. A resumed run only appends, so a kill loses no earlier line.
+ * Reads and writes the progress file, from which `--resume` continues an interrupted run. It has one JSON value on each
+ * line. A resumed run only appends, so killing that run loses no earlier line.
  */
 
 import { appendFileSync, existsSync, statSync, truncateSync } from "node:fs";

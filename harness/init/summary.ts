@@ -32,7 +32,7 @@ export interface Summary {
   readonly variables?: readonly string[];
   /** True if the file is a draft with only `start`, so the user must still name a request. */
   readonly needsRequest?: true;
-  /** True if the service is too slow for `init`, so the first run has to fill the snapshots. */
+  /** True if `init` did not fill the snapshot files because the service is too slow. The first run then fills them. */
   readonly lacksSnapshots?: true;
 }
 

@@ -1,4 +1,7 @@
-/** Races two simulated handlers at the pauses that the real planner chooses. Only the plays are simulated. */
+/**
+ * Tests the choice of race trials without a service. The real planner chooses where to pause a request, and two
+ * simulated request handlers then race at those points.
+ */
 
 import { candidateIdOf, type PlannedTrial } from "../../journeys/plans/planned-trial.ts";
 import type { ObservedStep } from "../../journeys/plans/route-plans.ts";

@@ -1,12 +1,13 @@
 /**
- * Simulates two handlers on a store with one row in each table. Transactions read committed rows, and keep their locks
- * until they commit. A write adds an entry that depends on each earlier `check`, so a stale check shows in the data.
+ * Simulates two request handlers on a database with one row in each table. Transactions read committed rows, and keep
+ * their locks until they commit. A `check` is a read that later writes depend on: each write stores what the handler's
+ * earlier checks saw. So a write after an outdated check leaves different data.
  */
 
 export interface Statement {
   readonly verb: "read" | "check" | "lock" | "write" | "commit";
   readonly table: string;
-  /** The statement names a view in place of its table. */
+  /** True if the statement reaches its table through a view, so that the SQL does not name the table. */
   readonly isHidden?: boolean;
 }
 
@@ -48,7 +49,7 @@ export function finish(pair: Pair, state: State, who: Who): State {
   return next === state ? state : finish(pair, next, who);
 }
 
-/** Whether both handlers have ended with rows that neither sequential order produces. */
+/** Whether both handlers have ended, and the rows differ from the result of running them in turn, in either order. */
 export function isWrong(pair: Pair, { handlers, rows }: State): boolean {
   const textOf = (some: Rows): string => JSON.stringify(Object.entries(some).sort());
   const hasEnded = handlers.every(({ at }, who) => at === pair[who]?.length);

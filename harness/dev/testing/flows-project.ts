@@ -1,7 +1,7 @@
 /**
- * A service that handles one request at a time, so only whole flows of requests can race. Unless FIXED is set, four
- * flows rely on an outdated check of an earlier request, and each needs another kind of repair. The flow that edits a
- * page is always correct.
+ * A test service that handles one request at a time. Single requests cannot race here, but flows can: sequences of
+ * requests, such as "add a coupon, then check out". Unless FIXED is set, four flows trust a check that an earlier
+ * request made and that may be outdated. Each needs a different repair. The flow that edits a page is always correct.
  */
 
 const SERVER = `import { createServer } from "node:http";

@@ -13,8 +13,8 @@ const KINDS: Readonly<Record<string, HandlerPoint["kind"]>> = {
 };
 
 /**
- * The text has verbs with their tables, such as `select a, update a, commit a, job, call mail`. `job` begins the
- * background work.
+ * Parses a list of steps, such as `select a, update a, commit a, job, call mail`. Each step is a verb with its table or
+ * dependency. The steps after the word `job` belong to a background job.
  */
 export function sketchedHandler(text: string, member = "A"): Handler {
   const points: ObservedStep[] = [];
@@ -39,7 +39,7 @@ export function sketchedHandler(text: string, member = "A"): Handler {
   return { member, points };
 }
 
-/** Gives each candidate one line: its fault or its pause, and the rule that settles it. */
+/** Formats each planned trial as one line: its fault or pause, and any rule that makes the trial unnecessary. */
 export function linesOf(plans: readonly PlannedTrial[]): readonly string[] {
   return plans.map(({ words, settledBy }) =>
     [words.replace(/^A with (B |its duplicate |the next run of its job )?/, ""), settledBy?.id ?? []].flat().join(": "),

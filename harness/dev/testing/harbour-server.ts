@@ -1,4 +1,4 @@
-/** A service with defects that only a complete list of trials finds. `BROKEN=1` switches them on. */
+/** A test service with defects that a run misses if it skips unlikely trials. `BROKEN=1` switches the defects on. */
 import { type Call, query, type Routes, refusal, serve, transaction } from "./studio-kit.ts";
 
 const isBroken = process.env["BROKEN"] === "1";
@@ -37,14 +37,14 @@ const routes: Routes = {
       if (!boat || (await sql("select boat from departures where boat = $1", id))) throw refusal(409);
       await sql("insert into scrap values ($1, 900)", id);
     }),
-  // Only one berth exists. The write itself contains the check that it is free.
+  // The harbour has only one berth. The insert statement itself checks that the berth is free, with no read before it.
   "POST /berths": async ({ key }) => {
     const insert = "insert into berths select $1, 300 where not exists (select from berths) on conflict do nothing";
     if (isBroken) await query(insert, key);
     else await transaction((sql) => sql("select pg_advisory_xact_lock(2)").then(() => sql(insert, key)));
     if (!(await query("select cents from berths where owner = $1", key))) throw refusal(409);
   },
-  // The handler ignores the error of one of its many reads, so its commit rolls back.
+  // If broken, the handler ignores an error in its last read. The commit then rolls back, and the update is lost.
   "PUT /boats/:id/fuel": ({ id, body }) =>
     transaction(async (sql) => {
       await sql("update boats set fuel = $2 where id = $1", id, body["amount"]);
@@ -57,7 +57,7 @@ const routes: Routes = {
     id: (await query("insert into crates (kilos) values ($1) returning id", body["kilos"]))?.[0],
   }),
   "POST /crates/:id/seal": ({ id }) => query("update crates set state = 'sealed' where id = $1 and state = 'open'", id),
-  // Two sealed crates that each fit may together overload the ship.
+  // The ship carries 9,000 kilos. Without the lock, two concurrent requests can each pass the check, and overload it.
   "POST /crates/:id/load": ({ id }) =>
     transaction(async (sql) => {
       if (!isBroken) await sql("select pg_advisory_xact_lock(3)");

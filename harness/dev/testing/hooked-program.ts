@@ -1,4 +1,7 @@
-/** Starts a program like a replica or a worker, for tests of the line hook. */
+/**
+ * Starts a program in the same way as a replica or a worker of a service. It serves the tests of the line hook, the
+ * code that Idemproof preloads into such processes.
+ */
 import { join } from "node:path";
 import type { Reaper } from "../../environment/process/reaper.ts";
 

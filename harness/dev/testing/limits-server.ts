@@ -1,7 +1,9 @@
 /**
- * A service whose routes each check another kind of large limit without a lock. With `FIXED`, each takes the lock.
- * `/tickets`, `/units`, and `/stages` are always correct, but would look broken if an experiment edited only one of
- * their related numbers.
+ * A test service in which each route enforces a different kind of limit, such as a quota or a budget. The limits are
+ * too large for a few requests to reach. The checks lack a lock that they need, unless `FIXED` is set.
+ *
+ * `/tickets`, `/units`, and `/stages` are always correct. Each keeps related numbers, such as `sold` and `free`, and
+ * would look broken if Idemproof edited only one of these numbers to get near the limit.
  */
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";

@@ -1,7 +1,9 @@
 /**
- * Runs the route selection of `--since` on files in memory. Comments in those files supply the coverage: `@pay,start`
- * in a function says that it ran for `POST /pay`, and at startup. In Python, the comment ends the function's first
- * line. The comments `sent reads` and `sent writes orders` say which statements a line has sent.
+ * Runs the route selection of `--since` on files in memory. Marker comments in those files replace real coverage data.
+ *
+ * The marker `@pay,start` in a function says that the function ran for `POST /pay`, and at startup. In Python, this
+ * marker stands at the end of the function's first line. The markers `sent reads` and `sent writes orders` say which
+ * SQL statements their line has sent.
  */
 import { routeSelector } from "../../changes/select-routes.ts";
 import type {
@@ -17,13 +19,14 @@ import type {
 
 type Files = Readonly<Record<string, string>>;
 /**
- * The change of each file: a pair `[old, new]` replaces a text in it, a string replaces it whole, and null deletes it.
+ * Maps each file to its edit. A pair `[old, new]` replaces a text in the file, a string replaces the whole content, and
+ * null deletes the file.
  */
 export type Edits = Readonly<Record<string, string | readonly [string, string] | null>>;
 
 export interface MarkedProject {
   readonly files: Files;
-  /** For each route of the test, the table that it writes and then those that it reads. */
+  /** Maps each route to its tables. The route writes the first table, and reads the others. */
   readonly routes: Readonly<Record<string, readonly string[]>>;
   /** Matches the files that the service does not load. It loads all others. */
   readonly unloaded: RegExp;
@@ -31,7 +34,8 @@ export interface MarkedProject {
 }
 
 /**
- * Returns the routes that the edits select, such as `pay ship` or `all`. `no start` means that no service must start.
+ * Returns the names of the routes that `--since` selects after these edits, such as `pay ship`, or `all`. Returns
+ * `no start` if the selection does not need to start the service.
  */
 export function selectedAfter(project: MarkedProject, edits: Edits): string {
   const selection = selectionAfter(project, edits);
@@ -46,7 +50,10 @@ export function selectionAfter(project: MarkedProject, edits: Edits): Selection 
   return since.selectRoutes?.(recording).selection;
 }
 
-/** Lists the added blocks that may write but never ran. A comment `ran` on a line marks its new calls as having run. */
+/**
+ * Lists the code blocks that the edits add, that may write data, and that never ran. To say that the new function calls
+ * on a line did run, put the comment `ran` on that line.
+ */
 export function unrunAfter(
   project: MarkedProject,
   edits: Edits,

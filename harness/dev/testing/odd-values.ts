@@ -1,4 +1,7 @@
-/** Generates variants of recorded data, with odd values in the places that a service or its owner controls. */
+/**
+ * Generates variants of recorded data for tests. It puts unusual values, such as `__proto__` or very long texts, into
+ * the fields whose content comes from the tested service or from the user.
+ */
 import fc from "fast-check";
 
 // biome-ignore format: a list
@@ -16,7 +19,7 @@ export interface OddPlaces {
   readonly values: RegExp;
   /** Matches the paths of values that may also become null, which is how JSON stores NaN and Infinity. */
   readonly nulls?: RegExp;
-  /** Matches the paths at which names occur, such as those of tables. A renamed name changes at all of them. */
+  /** Matches the paths that hold names, such as table names. A name is always replaced at all of these paths. */
   readonly names?: RegExp;
 }
 

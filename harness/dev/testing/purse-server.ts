@@ -1,10 +1,10 @@
 /**
- * A test service whose installer stores the address of the database. Its argument may be `install` or `test`. `BUG`
- * chooses a defect:
+ * A test service whose installer saves the database address in a file, from which the service later reads it. The
+ * command-line argument may be `install` or `test`. `BUG` chooses a defect:
  *
- * - `impatient`: a second claim sleeps instead of waiting for the lock, and then continues.
- * - `keyless`: a gift stores no key for the job that it shares with a wage.
- * - `direct`: claims and the worker bypass the database address that the service was given.
+ * - `impatient`: if the lock is taken, `POST /claims` sleeps for a fixed time, and then continues without the lock.
+ * - `keyless`: gifts and wages queue the same kind of bank transfer, but a gift stores no idempotency key for it.
+ * - `direct`: `POST /claims` and the worker connect to the database directly, and not through Idemproof's proxy.
  */
 import { randomUUID } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";

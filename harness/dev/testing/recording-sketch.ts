@@ -1,4 +1,4 @@
-/** Builds a recording from plain data, for tests of the functions that derive candidates from a recording. */
+/** Builds a fake recording of requests from plain data, for tests of the code that plans trials from a recording. */
 import { exactRequest } from "../../actions/request/exact-request.ts";
 import type { JourneyRequest } from "../../journeys/record/journey-requests.ts";
 import { tableOf } from "../../model/run/table-state.ts";

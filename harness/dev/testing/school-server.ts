@@ -1,6 +1,6 @@
 /**
- * A test service for a school. With `VERSION=broken`, it has defects that are easy to mistake for noise. With
- * `VERSION=twin`, it has correct behaviour that looks similar.
+ * A test service for a school. With `VERSION=broken`, it has defects that are easy to mistake for random variation.
+ * With `VERSION=twin`, it is correct, but behaves in ways that resemble those defects.
  */
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
@@ -54,7 +54,7 @@ const HANDLERS: Record<string, Handler> = {
   async fees(_, { amount }, key) {
     if (await one("select from fees where key = $1", key)) return [201];
     await call("/charges", { amount }, key);
-    // Every third fee calls the provider twice, to simulate an occasional timeout.
+    // Every third request for a fee calls the payment provider twice, as if it retried after a timeout.
     if (++fees % 3 === 0) await call("/charges", { amount }, isBroken ? undefined : key);
     await one("insert into fees values ($1, $2) on conflict do nothing", key, amount);
     return [201];

@@ -1,6 +1,9 @@
 /**
- * A test service whose requests need a filled cart. Each route checks its object before it looks at the key. With
- * `BROKEN`, orders share their keys among users, and the other routes do not compare the id of their object.
+ * A test service for a shop, whose requests need a filled cart. Each route checks that its cart, order, or payment
+ * exists before it looks at the idempotency key.
+ *
+ * With `BROKEN`, `POST /orders` does not separate the keys of different users. The other routes then replay the stored
+ * response for a reused key, even if the request names a different cart, order, or payment.
  */
 import { type Call, type Query, refusal, serve, transaction } from "./studio-kit.ts";
 

@@ -1,6 +1,7 @@
 /**
- * A service with a stock, a wallet, a ledger, seats, and two optimistic locks.
- * `SEEDED` says for how many requests each supply lasts. `DEFECTS` lists the guards to weaken.
+ * A test service with resources that requests use up: a stock, a wallet, a ledger, and seats. It also has two
+ * optimistic locks. `SEEDED` is the number of requests after which each resource runs out. `DEFECTS` is a
+ * comma-separated list of the checks to break, such as `funds,chair`.
  */
 import { createHash } from "node:crypto";
 import { createServer, type IncomingMessage } from "node:http";

@@ -1,6 +1,6 @@
 /**
- * A test service with timed jobs, for which its smoke test creates no due work. Unless FIXED is set, each job has one
- * defect.
+ * A test service with scheduled jobs. The rows that its smoke test creates are not due yet, so the jobs find no work
+ * until time passes. Unless FIXED is set, each job has one defect.
  */
 
 const JOBS = `import pg from ${JSON.stringify(import.meta.resolve("pg"))};
@@ -124,9 +124,9 @@ for (const [path, step] of process.argv.slice(2).map((one) => one.split(":"))) {
 
 interface Choice {
   readonly isFixed: boolean;
-  /** The paths to which the test posts. `/holds:confirm` then confirms the new hold. */
+  /** The paths to which the test posts. `/holds:confirm` posts to `/holds`, and then to `/holds/<new id>/confirm`. */
   readonly paths: string;
-  /** The source code that schedules some of the functions in `jobs`. */
+  /** JavaScript code for `main.mjs` that schedules jobs. It can use the exports of `jobs.mjs` under the name `jobs`. */
   readonly schedule: string;
   readonly commands?: readonly string[];
 }

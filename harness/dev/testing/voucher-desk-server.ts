@@ -1,5 +1,7 @@
 /**
- * A test service in which a repeat runs again, and a used key gets a 200. With `BROKEN`, that 200 is a plain replay.
+ * A test service in which most routes have their effect again when a request is repeated. `POST /notes` refuses a
+ * reused idempotency key with another payload, but with the status 200: only the body shows the refusal. With `BROKEN`,
+ * that response looks like a normal replay.
  */
 import { query, refusal, serve, transaction } from "./studio-kit.ts";
 

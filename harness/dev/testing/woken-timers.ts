@@ -1,4 +1,4 @@
-/** Starts a program with the line hook, and wakes its timers. */
+/** Starts a program with Idemproof's preloaded hook, and uses the hook to fire the program's timers early. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,7 +7,10 @@ import { LineHook } from "../../environment/lines/line-hook.ts";
 import { Reaper } from "../../environment/process/reaper.ts";
 import { startHooked } from "./hooked-program.ts";
 
-/** Wakes each timed job three times, and returns the jobs' names. Each job must print one letter on a separate line. */
+/**
+ * Fires each timed job three times, checks the output, and returns the names of the jobs. `letters` has one letter for
+ * each job, in alphabetical order. Each run of a job must print its letter on a separate line.
+ */
 export async function expectWokenThrice(directory: string, command: string, letters: string): Promise<string[]> {
   const log = join(directory, "log");
   await using reaper = new Reaper();
@@ -16,7 +19,7 @@ export async function expectWokenThrice(directory: string, command: string, lett
   await expect.poll(() => hook.timers.list(), { timeout: 20_000 }).toHaveLength(letters.length);
   const timers = await hook.timers.list();
   const names = timers.map(({ name }) => name);
-  // Hold the timers, so that no job runs by itself during the test.
+  // Suspend the timers, so that a job runs only when this test fires it.
   hook.timers.hold(names);
   for (const timer of [...timers, ...timers, ...timers]) await hook.timers.wake(timer, AbortSignal.timeout(20_000));
   const printed = () => readFileSync(log, "utf8").match(/\b[a-z]$/gm) ?? [];

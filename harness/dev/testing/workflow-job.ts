@@ -20,7 +20,10 @@ export interface Runners {
 
 const execute = promisify(execFile);
 
-/** Resolves to the output of the steps. Throws if one fails. The base branch is `main`, and a matrix has one shard. */
+/**
+ * Runs one job of the generated GitHub workflow locally, and resolves to the output of its steps. Throws if a step
+ * fails. It assumes that the base branch is `main`, and that a job matrix has only one shard.
+ */
 export async function runWorkflowJob(repository: string, job: string, runners: Runners): Promise<string> {
   const machine = await mkdtemp(join(runners.folder, "job-"));
   const [workspace, home, cache] = [join(machine, "work"), join(machine, "home"), join(runners.folder, "cache.tar")];

@@ -1,6 +1,6 @@
 /**
- * A correct service in which a seeded part, four benches, and the first ticket all have the id 1. The names of its
- * fields do not reveal to which table an id belongs.
+ * A correct test service with ambiguous ids: rows in `parts`, in `tickets`, and in four bench tables all have the id 1.
+ * Its JSON fields have names such as `a` and `b`, which do not reveal the table to which an id belongs.
  */
 import { query, refusal, serve } from "./studio-kit.ts";
 

@@ -1,9 +1,10 @@
 /**
- * Collects which new calls have run, in all environments of a run.
+ * For `--since`: tracks which newly added function calls in the service's code have run, in any environment.
  *
- * Each hook gets a folder. `calls.json` lists the calls. The file `states` has two arrays, with one byte for each call.
- * The first marks the calls that need no more watching, and the second those that a process has loaded. A process
- * writes its byte immediately, so a kill loses nothing.
+ * Each environment gets a folder that it shares with the hook in the service's processes. There, `calls.json` lists the
+ * calls. The file `states` holds two arrays, each with one byte for each call. The first array marks the calls that
+ * need no more watching. The second marks the calls whose code a process has loaded. A process writes each byte
+ * immediately, so nothing is lost if it is killed.
  */
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
@@ -46,12 +47,12 @@ export class CallWatch {
     return { ran: new Set(this.#ran), watched: new Set(this.#watched) };
   }
 
-  /** Marks the calls that already ran before the run was resumed. */
+  /** Marks these calls as having run. With `--resume`, they come from the interrupted earlier run. */
   addRan(ids: readonly number[]): void {
     for (const id of ids) this.#ran.add(id);
   }
 
-  /** Tells the hooks to watch only these calls, because watching slows Python down. */
+  /** Tells the service's processes to watch only the calls with these ids, because watching slows Python down. */
   keepOnly(ids: readonly number[]): void {
     this.#collect();
     this.#wanted = new Set(ids);

@@ -1,11 +1,14 @@
-/** Converts the coverage logs of the hooks into positions in the project's source files. */
+/** Converts the coverage logs that the service's processes write into positions in the project's source files. */
 import type { Coverage, CoverageWindow, RanFunction } from "../../model/target/selection.ts";
 import { type MappedScript, mappedScript } from "./mapped-script.ts";
 
 interface Ran {
   readonly sender: string;
   readonly path: string;
-  /** The first and the last coverage window of this entry. A negative number means the end of the recording. */
+  /**
+   * The recording is divided into numbered time windows. These are the first and the last window in which the code may
+   * have run. A negative number means the end of the recording.
+   */
   readonly windows: readonly [number, number];
 }
 

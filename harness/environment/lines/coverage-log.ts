@@ -1,9 +1,10 @@
 /**
- * Divides a recording into time windows, so that the hooks can report which functions ran in each window.
+ * Divides a recording into numbered time windows, such as the startup or one request. The hook in each process of the
+ * service reports which functions ran in each window.
  *
  * The file `window` contains the number of the current window, or -1 after the recording. Each process appends to its
- * own log. Python writes when a function is called. Node.js writes at the end of a window, and then confirms the next
- * window in a `*.seen` file.
+ * own log. A Python process writes when a function is called. A Node.js process writes at the end of a window, and then
+ * confirms the change by writing the number of the next window to its `*.seen` file.
  */
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +15,8 @@ import { type CoverageEntry, coverageOf } from "./coverage-entries.ts";
 import type { LineNote } from "./line-notes.ts";
 
 /**
- * How long to wait for a process to confirm a new window. If it is later, its functions count for all missed windows.
+ * How long to wait for a process to confirm that a new time window has begun. If the process confirms later, the
+ * functions that it reports count as having run in every window that it has missed.
  */
 const CONFIRMS_WITHIN_MS = 3_000;
 const LOOK_EVERY_MS = 2;
@@ -28,7 +30,7 @@ interface Notes {
 
 export class CoverageLog {
   readonly folder: string;
-  /** The statements and calls of all recordings so far, with their lines. */
+  /** The database statements and outgoing calls of all recordings so far, with the source lines that sent them. */
   readonly sent: LineNote[] = [];
   readonly #notes: Notes | undefined;
   #isNoting = false;
@@ -37,7 +39,7 @@ export class CoverageLog {
   readonly #windows: CoverageWindow[] = [{ kind: "start" }];
   #current = 0;
 
-  /** `senders` gets the name of each replica and worker that starts. */
+  /** `senders` holds the names of the replicas and workers that have started. The caller keeps adding to this set. */
   constructor(folder: string, roots: readonly string[], senders: ReadonlySet<string>, notes?: Notes) {
     this.folder = folder;
     this.#notes = notes;
@@ -48,7 +50,8 @@ export class CoverageLog {
   }
 
   /**
-   * Begins a coverage window. After `end`, only a `start` window begins, and only newly started processes report to it.
+   * Begins a new time window for coverage. After `end()`, it ignores every kind except `start`, and only processes that
+   * start later report their coverage.
    */
   async enter(kind: CoverageWindow["kind"]): Promise<CoverageWindow> {
     const window = { kind };
@@ -60,7 +63,7 @@ export class CoverageLog {
     return window;
   }
 
-  /** Switches the hooks off, because they slow the service down. */
+  /** Stops collecting coverage in the service's processes, because collecting slows the service down. */
   async end(): Promise<void> {
     if (this.#isNoting) {
       this.#isNoting = false;
@@ -82,7 +85,7 @@ export class CoverageLog {
     const awaited = this.#files(".seen").filter((name) => this.#current !== OVER && this.#textOf(name) === previous);
     const bytes = Buffer.alloc(4);
     bytes.writeInt32LE(number);
-    // Python maps this file into its memory, so the file must never be empty.
+    // Overwrite the file without truncating it. Python maps it into memory, so it must never be empty.
     writeFileSync(join(this.folder, "window"), bytes, { flag: "r+" });
     this.#current = number;
     const isDone = (name: string): boolean =>

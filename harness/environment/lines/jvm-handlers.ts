@@ -1,6 +1,7 @@
 /**
  * Finds the method that handles a route in Java or Kotlin, by the annotations of Spring, JAX-RS, and Micronaut.
- * A JVM loads no hook, and the SQL of an ORM is not in the source. The handler is then the only known line.
+ * Idemproof cannot trace a statement to its source line in a JVM, and the SQL of an ORM does not appear in the source.
+ * So the handler is the only source line that a report can show.
  */
 import type { SourceLine } from "../../core/source-line.ts";
 
@@ -69,7 +70,7 @@ function handlersIn({ path: file, text }: Text): readonly Handler[] {
   });
 }
 
-/** Extracts the paths from an annotation's arguments. Returns an empty list if the path is a constant. */
+/** Extracts the paths from an annotation's arguments. Returns none if they name a constant, such as `ORDERS_PATH`. */
 function pathsIn(given: string): readonly string[] {
   const [, list = ""] = PATHS.exec(given) ?? [];
   if (/[\w+]/.test(list.replace(new RegExp(STRING, "g"), ""))) return [];
@@ -86,7 +87,8 @@ function endOfBlock(code: string, from: number): number {
 }
 
 /**
- * Scores how well a handler fits a path, which may have an extra prefix. Longer matches win, then more literal ones.
+ * Scores how well a handler matches the path `sent`, which may have an extra prefix such as `/api`. Zero means no
+ * match. A handler with more path segments scores higher. In a tie, the one with fewer `{parameters}` does.
  */
 function fitOf({ methods, segments }: Handler, method: string, sent: readonly string[]): number {
   const skipped = sent.length - segments.length;

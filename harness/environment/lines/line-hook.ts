@@ -89,14 +89,14 @@ export class LineHook implements Disposable {
     }
   }
 
-  /** Makes the processes that start from now on report when they first run each of these calls. */
+  /** Makes each process that starts from now on report when it first runs one of these newly added function calls. */
   watchCalls(calls: NewCalls): void {
     if (calls.all.length > 0) this.#watchedCalls = CallWatch.of(calls).addFolder(this.#callsFolder);
   }
 
   /** Makes the processes that start from now on report which functions they run. Call `watchCalls` first. */
   addCoverage(): void {
-    // Collect the source lines of statements only if new calls are watched, because only that feature needs them.
+    // Record which source line sent each statement only after `watchCalls`. Only the check of added calls needs that.
     const notes = this.#watchedCalls && this;
     this.coverage = new CoverageLog(join(this.#directory, "coverage"), this.#roots, this.#started, notes);
   }

@@ -16,7 +16,7 @@ const frame = z.object({
   file: z.string(),
   line: z.int(),
   subclass: z.string().optional(),
-  /** The name of the class of `this`. */
+  /** The class name of the object on which the frame's method was called (its `this`). */
   receiver: z.string().optional(),
 });
 const sent = { ...origin, frames: z.array(frame) };

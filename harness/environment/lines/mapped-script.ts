@@ -17,13 +17,15 @@ interface Position {
 export interface MappedScript {
   readonly files: readonly string[];
   /**
-   * Returns the source position of the function at these offsets. Undefined for the whole script and generated code.
+   * Returns where a function begins in its source file. `from` and `to` are the function's offsets in the script.
+   * Returns undefined if they span the whole script, or generated code that has no source.
    */
   readonly startOf: (from: number, to: number) => Position | undefined;
 }
 
 /**
- * How far to search for a mapped position. A source map may have none before a function's first parameter or statement.
+ * How many characters to search from the start of a function for a position that the source map knows. The map's first
+ * entry for a function may be as late as its first parameter or statement.
  */
 const UNMAPPED_CHARACTERS_MAX = 200;
 

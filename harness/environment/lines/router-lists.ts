@@ -1,6 +1,6 @@
 /**
- * Reads the routes that the hooks have found in the service's routers. A process writes one JSON file for each
- * application that gets a request, with paths in the syntax of its framework.
+ * Reads the routes that the hook in the service's processes has found in their routers. A process writes one JSON file
+ * for each application that gets a request. The paths in that file use the syntax of the application's framework.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -61,6 +61,6 @@ function writingRoutesOf({ methods, parts, code }: Declared): readonly ServiceRo
   const place = code && { code: { file: String(code.file), line: Math.trunc(code.line) || 1 } };
   if (!methods.includes("ALL") && !methods.includes("TRACE"))
     return WRITING_METHODS.filter((one) => methods.includes(one)).map((one) => ({ route: `${one} ${path}`, ...place }));
-  // Skip a handler for all methods with a wildcard path. It is a guard, a proxy, or the 404 page.
+  // Skip a handler that accepts all methods on a wildcard path. It is an access check, a proxy, or the 404 page.
   return path.endsWith("*") ? [] : [{ route: `POST ${path}`, isAnyMethod: true, ...place }];
 }

@@ -1,7 +1,9 @@
 /**
- * Lists and wakes the long timers in the service's processes. A process with such a timer listens on a socket in one
- * folder, named `<sender>.<number>`. It gets one JSON message for each connection, and sends one back.
- * The timers whose names are in the file `held` do not fire by themselves.
+ * Lists the long timers in the service's processes, and fires them early.
+ *
+ * Each process with such a timer listens on a Unix socket in a shared folder. The socket's name is
+ * `<replica or worker>.<random number>`. On each connection, the process gets one JSON message and sends one back. The
+ * file `held` in that folder names the timers that must not fire by themselves.
  */
 
 import { readdirSync, rmSync, writeFileSync } from "node:fs";
@@ -14,13 +16,13 @@ import { senderOf } from "./line-notes.ts";
 export interface LongTimer {
   /** The job's name, such as `expireOrders in server.mjs`. It has no line number, so that it survives edits. */
   readonly name: string;
-  /** The name of the one-shot timer that has set this timer, as when a job starts after a delay. */
+  /** The name of the one-shot timer whose callback set this timer, as when `setTimeout` delays a `setInterval`. */
   readonly startedBy?: string;
   /** Whether the interval is so short that a slow run may overlap the next one. */
   readonly mayOverlap?: boolean;
   /** When the timer was first set, as a `Date.now()` value. */
   readonly sinceMs: number;
-  /** The number of a replica, or the name of a worker. */
+  /** The process that has the timer: the index of a replica, or the name of a worker. */
   readonly process: number | string;
   readonly socket: string;
 }

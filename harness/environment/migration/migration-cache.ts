@@ -39,7 +39,10 @@ import {
  */
 const SLOW_MS = 2_000;
 
-/** Matches settings that affect requests, but rarely the schema: a secret, a rate limit, a mock, or a port. */
+/**
+ * Matches `NAME=value` for variables that affect requests, but rarely the database schema: a secret, a rate limit, the
+ * address of a mock, or a port.
+ */
 const OF_REQUESTS = /^\w*(SECRET|KEY|TOKEN|RATE_?LIMIT\w*)=|=.*\$\{(dependency|port|sharedPort)\b/;
 
 /** The name of a mock does not count, because the migration sees only an address that differs in each run. */

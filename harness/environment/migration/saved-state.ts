@@ -19,7 +19,10 @@ export interface MigrationOptions extends StepOptions {
   readonly databases: readonly StartedDatabase[];
   /** The `start.env` of earlier tries of `init`. Their migration is reused if its code names no variable that differs. */
   readonly triedVariables?: readonly object[] | undefined;
-  /** True if no verdict depends on this start. An added secret or mock then does not invalidate the saved migration. */
+  /**
+   * True if the service is started only to inspect it. The cached result of a migration then stays valid even if a
+   * variable for a secret or a mock was added since.
+   */
   readonly isFirstLook?: boolean | undefined;
 }
 

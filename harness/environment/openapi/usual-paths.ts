@@ -1,6 +1,6 @@
 /**
- * The usual document paths of FastAPI, NestJS, Fastify, springdoc, drf-spectacular, Django Ninja, swag,
- * swagger-ui-express, Swashbuckle, ASP.NET, Quarkus, and utoipa.
+ * The URL paths at which these frameworks usually serve their OpenAPI document: FastAPI, NestJS, Fastify, springdoc,
+ * drf-spectacular, Django Ninja, swag, swagger-ui-express, Swashbuckle, ASP.NET, Quarkus, and utoipa.
  */
 export const USUAL_PATHS = [
   ...["/openapi.json", "/api-json", "/docs-json", "/api/docs-json", "/api-docs-json", "/swagger-json"],

@@ -1,4 +1,7 @@
-/** Proposes commands that may be scheduled jobs. They are written as comments, because running them may be unsafe. */
+/**
+ * Finds commands in the project that may be scheduled jobs. `init` writes them into the target file only as comments,
+ * because running them may be unsafe.
+ */
 
 import { parseAllDocuments } from "yaml";
 import { parseJson } from "../../core/json.ts";
@@ -19,7 +22,7 @@ const VENV = /[\w./-]*venv\/bin\//;
 const MANAGE = /^([\w-]+\/)*manage\.py$/;
 const CRON_LINE = /^[ \t]*(?:@(?!reboot)\w+|[\d*]\S*(?:[ \t]+\S+){4})[ \t]+(.+)$/gm;
 
-/** The comment lines for the end of a new target file. Empty if there is no such command. */
+/** Returns YAML comments that suggest job commands, for the end of a new target file. Empty if it finds no command. */
 export function jobProposals(files: ProjectFiles, { journeys = {}, place }: Pick<Given, "journeys" | "place">): string {
   const start = JSON.stringify(valueIn(place, ["start"]) ?? "");
   const python = /[\w./-]*python[\d.]*(?= \S*manage\.py)/.exec(start)?.[0] ?? `${VENV.exec(start)?.[0] ?? ""}python3`;
@@ -43,7 +46,10 @@ function ofDjango({ paths }: ProjectFiles, python: string): readonly Found[] {
   });
 }
 
-/** Proposes a command for each Celery schedule. It calls the task directly, so it needs neither beat nor a worker. */
+/**
+ * Proposes a command for each scheduled Celery task. The command calls the task's function directly, so it needs
+ * neither Celery's scheduler (beat) nor a worker.
+ */
 function ofCelery(files: ProjectFiles, python: string): readonly Found[] {
   const sources = files.paths.filter((path) => path.endsWith(".py"));
   const manage = sources.find((path) => MANAGE.test(path));

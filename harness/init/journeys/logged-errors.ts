@@ -1,4 +1,4 @@
-/** Reads the errors that the service and its workers log during a test. A response often hides its cause. */
+/** Reads the errors that the service and its workers log during a test. An error response often omits its cause. */
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { errorsBefore } from "../../environment/process/log-errors.ts";

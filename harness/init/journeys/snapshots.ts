@@ -23,7 +23,8 @@ import type { Summary } from "../summary.ts";
 type Survey = Pick<Summary, "notes" | "refusal" | "advice" | "lacksSnapshots">;
 
 /**
- * `init` skips the snapshots if the test takes longer than this, because they take several times as long as the test.
+ * If the user's test takes longer than this, `init` does not fill the snapshot files, which record how each route
+ * treats a repeated request. Filling them takes several times as long as the test.
  */
 const TEST_MS_MAX = 20_000;
 const SURVEY_MS_MAX = 60_000;
@@ -41,8 +42,9 @@ export function withSnapshotNames(given: Given): Given {
 }
 
 /**
- * `text` is the target file, and `testMs` the time that the start and the test have taken. The result has a `refusal`
- * if no route can be tested.
+ * Fills the snapshot files, which record how each route treats a repeated request. `text` is the content of the target
+ * file. `testMs` is how long it took to start the service and to run the user's test. The result has a `refusal` if no
+ * route can be tested.
  */
 export async function initSnapshots(text: string, given: Given, options: InitOptions, testMs: number): Promise<Survey> {
   if (testMs > TEST_MS_MAX) return leftToRun(given, `the start and the test took ${Math.round(testMs / 1000)} s`);

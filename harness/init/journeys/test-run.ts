@@ -24,7 +24,7 @@ import { openRecorder } from "./test-proxy.ts";
 const SILENCE_MS = 60_000;
 /** The total timeout, for a test that never stops sending requests. */
 const WHOLE_MS = 10 * 60_000;
-/** How long to wait for a response after the service has logged that a variable is missing. */
+/** A shorter timeout for a pending response, used if the service logs that an environment variable is missing. */
 const BLAMED_MS = 10_000;
 const LOOK_MS = 50;
 const OUTPUT_CHARACTERS = 3_000;

@@ -26,7 +26,10 @@ const PATHS = [
   "/docs",
 ];
 const HINTS_MAX = 4;
-/** After this many probes that all get 401 or 403, assume that all paths need a sign-in. More may hit a rate limit. */
+/**
+ * If this many probed paths all respond with 401 or 403, assume that every path needs a sign-in. Further probes could
+ * hit the service's rate limit.
+ */
 const GUARDED_MAX = 5;
 /**
  * The delay before each round of probes. Several rounds are needed, because a service may respond with 503 while it
@@ -73,7 +76,7 @@ export async function readyRequest(traffic: Traffic, path: string, hints: readon
     // do not need.
     const other = others.find(({ ready }) => ready === "GET /") ?? others[0];
     if (other !== undefined && (!isWarming || round >= PATIENT_ROUNDS)) return other;
-    // A service may also respond with 500 at first, if it listens before it has loaded its plug-ins.
+    // Retry for a few rounds after a 500 too, because a service may listen before it has loaded its plug-ins.
     if (!isWarming && round >= PATIENT_ROUNDS) break;
   }
   throw new Failure(
@@ -83,7 +86,7 @@ export async function readyRequest(traffic: Traffic, path: string, hints: readon
   );
 }
 
-/** Whether further probes would use up much of a rate limit that the test needs. */
+/** Whether the response shows a rate limit with few requests left. Further probes would leave too few for the test. */
 function showsLimit(outcome: Outcome): boolean {
   if (outcome.kind !== "responded") return false;
   const remaining = outcome.headers["ratelimit-remaining"] ?? outcome.headers["x-ratelimit-remaining"];

@@ -24,7 +24,7 @@ export function isSameError(one: Failure, other: Failure): boolean {
   return first === second;
 }
 
-/** Whether two tries ended alike, apart from times, ports, and ids. */
+/** Whether two attempts of `init` failed with the same errors, ignoring times, ports, and ids in the messages. */
 export function isSameFailure(one: Failure, other: Failure): boolean {
   const [first, second] = [one, other].map((failure) =>
     [...new Set([failure.headline, ...errorsOf(failure).split("\n")].map(shapeOf))].join("\n"),

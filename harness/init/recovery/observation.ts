@@ -114,8 +114,8 @@ async function withChanges<Result>(
       ...variableLeads(failure, given, service),
       ...lastLeads(failure, given, service),
     ];
-    // Give up only if the same failure suggests nothing new. It may need two changes, such as a secret and then a
-    // longer one.
+    // A repeated failure counts as stuck only if it suggests no new fix (`leads`). One failure may need two fixes in
+    // turn, such as adding a secret and then making it longer.
     const isStuck = open && isSameFailure(failure, open.failure) && leads.every(({ subject }) => subjects.has(subject));
     for (const { subject } of leads) subjects.add(subject);
     const isSolved =
@@ -163,7 +163,7 @@ async function withChanges<Result>(
   }
 }
 
-/** Whether the change leads back to settings that have failed before, as when one lead adds what another removes. */
+/** Whether `next` goes back to settings that have already failed, as when one fix adds what another fix removed. */
 function returnsToEarlierTry(next: Given, earlier: readonly Given[]): boolean {
   const isSame = (one: Given | undefined) => isDeepStrictEqual([one?.place, one?.headers], [next.place, next.headers]);
   return !isSame(earlier.at(-1)) && earlier.some(isSame);

@@ -13,7 +13,8 @@ import type { Ready } from "../proposal/ready.ts";
 import { causesOf, changed, type Lead } from "./lead.ts";
 
 /**
- * The test got 429. `ready` is set if `init` had probed for a readiness path, which may have used up the rate limit.
+ * The failure of a test that got a 429 response. `ready` is set if `init` had first searched for a health check,
+ * because the requests of that search may have used up the rate limit.
  */
 export class LimitedTest extends Failure {
   readonly ready: Ready | undefined;
@@ -27,7 +28,10 @@ export class LimitedTest extends Failure {
   }
 }
 
-/** Proposes retries after a 429: without the probes of `init`, and with the variables that raise the rate limit. */
+/**
+ * Proposes how to try again after the test got a 429: skip the search for a health check, and set the variables that
+ * raise the service's rate limit.
+ */
 export function rateLimitLeads(failure: Failure, given: Given, files: ProjectFiles): readonly Lead[] {
   const limited = causesOf(failure).find((one) => one instanceof LimitedTest);
   if (limited === undefined) return [];

@@ -61,8 +61,9 @@ export function variableLeads(failure: Failure, given: Given, service: Service):
   const isMissing = COMPLAINT.test(error);
   const [words, trace] = [wordsOf(error), wordsOf(errorsOf(failure))];
   /**
-   * If the error names only a kind of variable, accept the single candidate, or those whose provider is in the stack
-   * trace.
+   * Picks the variables that the error is about. An error may name only a kind of variable, such as a missing URL
+   * (`namesKind`). Then take the only variable of that kind, or else each whose provider is in the stack trace, such as
+   * `openai` for `OPENAI_URL`.
    */
   const meant = (all: readonly Variable[], namesKind: boolean) =>
     all.filter(({ name }) =>

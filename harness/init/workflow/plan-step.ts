@@ -1,6 +1,7 @@
 /**
- * Builds the workflow step that decides how many shards the nightly run needs. It counts the snapshots' routes when it
- * runs, because `init --run` fills the snapshots after writing the workflow, and because services grow.
+ * Builds the workflow step that decides into how many parallel jobs (shards) the nightly run is split. The step counts
+ * the routes in the snapshot files each time it runs. A fixed number would be wrong, because `init --run` fills those
+ * files after it has written the workflow, and because a service gains routes over time.
  */
 import { dirname, join } from "node:path";
 import { shellWord } from "../../core/shell-word.ts";
@@ -9,7 +10,7 @@ import { valueIn } from "../../target-file/file-value.ts";
 import type { CiProject } from "./ci-project.ts";
 import { type Step, verbatim } from "./step.ts";
 
-/** How many routes one shard gets. In a large product, a quick run of ten routes takes up to an hour. */
+/** How many routes one parallel CI job (a shard) tests. In a large service, ten take up to an hour with `--quick`. */
 const ROUTES_PER_SHARD = 10;
 
 /** Builds the step whose output `shards` is a list such as `[1,2,3]`. Without snapshots, there is one shard. */

@@ -1,6 +1,6 @@
 /**
- * The steps that prepare a runner. They do not install pipx, Yarn, Docker, or database clients, because GitHub's
- * runners already have them.
+ * Builds the workflow steps that prepare a GitHub Actions runner. They do not install pipx, Yarn, Docker, or database
+ * clients, because GitHub's runners already have them.
  */
 
 import { shellWord } from "../../core/shell-word.ts";
@@ -16,7 +16,7 @@ const SERVERS = { redis: "redis-server", mysql: "mariadb-server", amqp: "rabbitm
 const TESTCONTAINERS = "testcontainers@11.14";
 const OWN_FOLDER = "$RUNNER_TEMP/idemproof";
 
-/** Installs Idemproof, and all that the service and its test need. */
+/** Returns the steps that install Idemproof, and everything that the service and its test need. */
 export function runSetup(project: CiProject, source: PackageSource): readonly Step[] {
   // Skip the Go and Java setup for a compose file, because its images include their runtimes and packages.
   const ofLanguages = project.isCompose ? [] : [goSteps, javaSteps];
@@ -26,13 +26,13 @@ export function runSetup(project: CiProject, source: PackageSource): readonly St
   );
 }
 
-/** Installs only what `merge` needs. */
+/** Returns the steps that install only what the command `idemproof merge` needs. */
 export function mergeSetup(project: CiProject, source: PackageSource): readonly Step[] {
   const ofPackage = source.kind === "dependency" ? [managerSteps, nodePackageSteps] : [installSteps];
   return [nodeSteps, ...ofPackage].flatMap((stepsOf) => stepsOf(project, source));
 }
 
-/** The command that starts Idemproof after either setup. */
+/** Returns the command that starts Idemproof after the steps of `runSetup` or `mergeSetup` have installed it. */
 export function installedCommand(project: CiProject, { kind }: PackageSource): string {
   return kind === "dependency" ? `${packageRunner(project)} idemproof` : `"${OWN_FOLDER}/node_modules/.bin/idemproof"`;
 }

@@ -16,7 +16,7 @@ export const WORKFLOW = ".github/workflows/idemproof.yml";
 
 const CACHE = "~/.cache/idemproof";
 const CHECKOUT = "actions/checkout@v5";
-/** The nightly schedule. It avoids the full hour, when GitHub may delay or drop scheduled runs. */
+/** The cron schedule of the nightly run. It avoids minute 0, when GitHub may delay or drop scheduled runs. */
 const NIGHTLY = "17 2 * * *";
 /** The time budgets of the runs. They stay below six hours, after which GitHub ends any job. */
 const BUDGET_MINUTES = { pullRequest: 60, shard: 300 };
@@ -40,7 +40,7 @@ export function workflowText(project: CiProject, source: PackageSource): string 
 
 function pullRequestJob(project: CiProject, source: PackageSource) {
   const minutes = BUDGET_MINUTES.pullRequest;
-  // Use `--since` only if the target has journeys, because it cannot select operations.
+  // `--since` can select only the routes of `journeys`, and not `operations`. So use it only if there are journeys.
   const selects = project.journeys.length > 0;
   // The name of a branch may contain shell code, so it goes through a variable.
   const base = { IDEMPROOF_BASE: "origin/${{ github.base_ref || github.event.repository.default_branch }}" };
@@ -80,8 +80,8 @@ function shardJob(project: CiProject, source: PackageSource) {
       { uses: CHECKOUT },
       ...runSetup(project, source),
       ...withCache(project, run, "matrix.shard == 1"),
-      // Name the artifact after the attempt, so that the merge still sees the earlier result after "Re-run failed
-      // jobs".
+      // Put the attempt number into the artifact's name. After "Re-run failed jobs", the merge job then gets the
+      // results of both attempts.
       uploadStep(project, "idemproof-shard-${{ matrix.shard }}-${{ github.run_attempt }}", "reports/latest"),
     ],
   };
@@ -137,16 +137,16 @@ function withCache(project: CiProject, step: Step, savesIf?: string): readonly S
 }
 
 /**
- * Whether `start` gets secrets. A cached migration may contain them, and the workflow of any pull request can read the
- * cache.
+ * Whether the target file's `start` section uses `${env:…}` variables, which may be secrets. Migrations must then not
+ * be cached: their results may contain the secrets, and the workflow of any pull request can read the cache.
  */
 export function startsWithSecrets({ target }: CiProject): boolean {
   return unsetVariables(JSON.stringify(valueIn(target, ["start"]) ?? ""), {}).length > 0;
 }
 
 /**
- * GitHub's cache entries are immutable, so each run saves a new one. Idemproof decides whether a cached result is still
- * valid.
+ * Returns the paths and the key of the cache. GitHub cannot update a cache entry, so each run saves under a new key.
+ * The key needs no file hash, because Idemproof itself checks whether a cached result is still valid.
  */
 function cacheOf(project: CiProject) {
   const folders = ["toxiproxy-*", "postgres", ...(startsWithSecrets(project) ? [] : ["migrations"])];

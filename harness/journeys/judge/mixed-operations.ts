@@ -28,7 +28,10 @@ export function mixedOperationsIn(comparison: Comparison): Finding | null {
   );
 }
 
-/** Whether a request with a reused key had no effect, and the target file does not say what its response means. */
+/**
+ * Whether a different request with a reused idempotency key had no effect, and got a success status with a body that
+ * may be a refusal. It is false once `differentRequest` in the target file says what that response means.
+ */
 export function hasUnclearRefusal(group: RouteGroup, trial: RouteTrial): boolean {
   if (group.facts.differentRequest !== "open" || !mayRefuseInside(group, trial)) return false;
   return candidatesFor(group, trial).some(replayOfOtherRequest);

@@ -28,8 +28,8 @@ export const SECOND_CALL = {
 } as const;
 
 /**
- * Whether the differences are only the calls that each repeat makes anyway. That never excuses a payment that the
- * service has not stored, or a call that `tables.count` names.
+ * Whether all differences in `wrong` are extra outgoing calls that a plain repeat of the request makes too, such as a
+ * second mail. Returns false for an extra payment, and for a call that `tables.count` in the target file names.
  */
 export function areCallsOfRepeats(group: RouteGroup, { sent }: RouteTrial, wrong: readonly StateDifference[]): boolean {
   const repeats = sent.filter((member) => member === group.name).length - 1;

@@ -44,7 +44,10 @@ export function repeatedEffect(group: RouteGroup, again: StateDifference): strin
   return `${differenceInWords(again)}${amount}${uniqueRow ? `, and ${uniqueRow.because}` : ""}`;
 }
 
-/** Whether the snapshot accepts this route's repeat. That does not apply to a request that used to be safe. */
+/**
+ * Whether the snapshot file accepts that a repeat of this route has its effect again. It does not count as accepted if
+ * the snapshot lists the request as safe to repeat, because that is a regression.
+ */
 function isAccepted({ facts }: RouteGroup): boolean {
   return facts.isAccepted === true && facts.wasSafe === undefined;
 }

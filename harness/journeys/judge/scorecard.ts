@@ -29,13 +29,13 @@ import { routeJudge } from "./route-judge.ts";
 import { assessmentsOf, routeLineOf } from "./route-tallies.ts";
 import { findingInWords, type TrialResult, trialResults } from "./trial-results.ts";
 
-/** The id of a placeholder candidate that represents all trials of a cell. */
+/** The id of a placeholder that stands for all trials of one scorecard cell (one route in one situation). */
 const ANY_TRIAL = "any trial";
 const NOT_PROVED = "it writes nothing that counts as an effect";
 /** This message names no route, so the report prints it once for all unfinished routes. */
 const UNFINISHED = "the run ended before its last trial. The scorecard says which trials each route has had";
 
-/** What the history says about one candidate. */
+/** What the run's history says about one candidate: a trial that the scorecard needs, whether it was played or not. */
 interface Evidence extends Omit<TrialResult, "state"> {
   readonly id: string;
   readonly state: keyof typeof AS_CANDIDATE;
@@ -66,7 +66,7 @@ export function cellsOf(group: RouteGroup): ScoreCell[] {
   });
 }
 
-/** Lists the races of this route with the route `other`. */
+/** Lists the trials, played or only planned, in which this route races with the route `other`. */
 export function racesWith(group: RouteGroup, other: string) {
   const shared = evidenceOf(group).filter(({ partner, situation }) => partner === other && situation === "races");
   return { trials: shared.flatMap(({ trial }) => trial ?? []), candidates: shared.map(candidateOf) };
@@ -74,7 +74,8 @@ export function racesWith(group: RouteGroup, other: string) {
 
 function candidateOf({ id, state, rule, reason, rank }: Evidence): Candidate {
   return {
-    // Strip the numbers from rivals' names, because they depend on the order in which the rivals were built.
+    // Remove suffixes such as ` (2)` from the names of competing requests. Those numbers depend on the order in which
+    // the requests were built, so they would make the id unstable.
     id: plainRequests(id).replace(/ \(\d+\)/g, ""),
     ...AS_CANDIDATE[state],
     ...(rule && { rule }),
@@ -136,7 +137,10 @@ function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evi
   };
 }
 
-/** Drops each announced (`listed`) candidate that has since got a trial or another entry. */
+/**
+ * A gap of the kind `listed` says only that a trial was planned. Drops each such gap if the trial has since been
+ * played, or if another gap explains why it was not.
+ */
 function withoutFinished(gaps: readonly CellGap[], { trials }: RouteGroup): readonly CellGap[] {
   const others = gaps.filter(({ kind }) => kind !== "listed");
   const finished = new Set(

@@ -38,7 +38,8 @@ export function leaseTrials(handler: Handler, facts: LeaseFacts): readonly Plann
     !point.isLocking &&
     point.tables.every((table) => unchanged.includes(table) && !written.includes(table)) &&
     held.some((next) => next === points[points.indexOf(point) + 1]);
-  // Plan the less likely steps last, so that a defect keeps the trial name that known-failures files use.
+  // Put the steps that are less likely to show a defect last. A defect is named after the first trial that finds it,
+  // and users' files of known failures depend on that name.
   const others = held.filter((point) => !likely.includes(point));
   return [
     ...likely.map((point) => leaseTrial(member, point, pauseMs)),

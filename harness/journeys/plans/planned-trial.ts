@@ -1,10 +1,12 @@
-/** A candidate trial with its plan. Planners return all candidates, including those that a rule makes unnecessary. */
+/** A trial as a planner returns it. Planners return every possible trial, and mark those that need not be played. */
 
 import type { CandidateRule } from "../../model/run/candidates.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 
 export interface PlannedTrial extends TrialPlan {
-  /** The rule that makes this trial unnecessary. `RouteRun.try` then records the candidate without playing it. */
+  /**
+   * The rule that makes this trial unnecessary. If set, `RouteRun.try` records the rule and does not play the trial.
+   */
   readonly settledBy?: CandidateRule;
 }
 
@@ -16,7 +18,10 @@ export function toPlay(plans: readonly PlannedTrial[]): readonly TrialPlan[] {
   return plans.filter(({ settledBy }) => settledBy === undefined);
 }
 
-/** Returns the id of a plan's candidate. All rounds of one burst share an id. */
+/**
+ * Returns the id under which the scorecard counts this trial. Repeated rounds of the same concurrent duplicates share
+ * one id, and so count once.
+ */
 export function candidateIdOf({ words, story }: TrialPlan): string {
   const isSaid = story === undefined || words.includes(story.replace(/^after (the setup of )?/, ""));
   return isSaid ? words : `${words} (${story})`;

@@ -5,9 +5,12 @@ import type { HandlerFault, HandlerPoint, TrialPlan } from "../../model/run/tria
 import { inTurn, trialOf } from "../../plan/trials/trial-steps.ts";
 import { type PlannedTrial, settled } from "./planned-trial.ts";
 
-/** A statement that occurs more often than this is treated as the body of a loop. */
+/** If one request sends the same statement more often than this, the statement is treated as part of a loop. */
 const LOOP_TURNS = 5;
-/** A higher threshold for loops, used where different lines of code are likely to send equal statements. */
+/**
+ * Replaces `LOOP_TURNS` where skipping the middle of a loop is risky. For example, equal Redis commands often come from
+ * different lines of code, and not from a loop.
+ */
 export const LONG_LOOP_TURNS = 25;
 /**
  * The rounds of concurrent duplicates.
@@ -84,14 +87,16 @@ export function heldTrials(
     !trustsNames &&
     !one.at.isLate &&
     (one.at.kind === "commit" || (one.at.kind === "write" && !followsOpenWrite(one, all)));
-  // Also pause before the implicit commit of a single write, because a check inside that write holds only until then.
+  // A write outside a transaction commits implicitly. Also pause before that commit, because the other request cannot
+  // see the write yet, and may invalidate a check inside it, such as `where not exists (…)`.
   const endsSeenWrite = (one: ObservedStep, write = all[all.indexOf(one) - 1]): boolean =>
     one.at.isImplicit === true &&
     write !== undefined &&
     (hasQuery(write) || (!one.at.isLate && conflicts(write, other)));
   const replies = isQuick ? sent.filter(({ at }) => !at.isLate).slice(-1) : sent;
   const holdAt = (one: ObservedStep) => settled(holdTrial(members, one), loopRuleOf(one, all));
-  // Put the pauses after a conflict first, because a failure there shows which check is wrong.
+  // First come the pauses right after a step that the other request can affect or see. A failure at such a pause shows
+  // which check is wrong.
   return [
     ...seen.map(holdAt),
     ...all
@@ -110,7 +115,7 @@ export function heldTrials(
 export function twoJobTrials(held: Handler, other: Handler): readonly PlannedTrial[] {
   const jobOf = ({ points }: Handler) => points.filter(({ at }) => at.isLate && at.statement);
   const [ours, theirs] = [jobOf(held), { ...other, points: jobOf(other) }];
-  // Find the reads that conflict with the other job. The commands of a Redis job queue do not count.
+  // Whether a step reads data that conflicts with the other job. The commands of a Redis job queue do not count.
   const isCheck = (one: ObservedStep): boolean =>
     (one.at.kind === "read" || hasQuery(one)) &&
     (one.unnamed !== undefined || !one.tables.includes("*")) &&
@@ -150,7 +155,7 @@ export function followsOpenWrite(step: ObservedStep, all: readonly ObservedStep[
   return last?.at.kind === "write";
 }
 
-/** Whether this step conflicts with the other request, which can change its result or must wait for its lock. */
+/** Whether `other` writes a table that this step uses, or both take locks in the same table. */
 export function conflicts(step: ObservedStep, other: Handler): boolean {
   return other.points.some((one) => (one.at.kind === "write" || (step.isLocking && one.isLocking)) && meet(step, one));
 }

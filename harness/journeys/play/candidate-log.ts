@@ -1,9 +1,15 @@
-/** Records why candidates of one route get no trial. Candidates with a trial are recorded by that trial. */
+/**
+ * A candidate is a trial that a route's scorecard needs. This log records each candidate that is not played, with the
+ * reason. A played candidate needs no entry, because its trial is in the history.
+ */
 
 import type { CandidateRule } from "../../model/run/candidates.ts";
 import type { CellGap, SituationId } from "../../model/run/scorecard.ts";
 
-/** A candidate that has no plan yet. Its id must not contain ids of rows, times, or counts of plays. */
+/**
+ * Names a needed trial that has no plan yet. `id` must be the same in each run, so it must not contain row ids, times,
+ * or counts of plays.
+ */
 export type CandidateName = Pick<CellGap, "situation" | "partner"> & { readonly id: string };
 
 interface Bound<Item> {
@@ -19,8 +25,8 @@ export interface Cut<Item> extends Bound<Item> {
 }
 
 /**
- * Splits a list at its limit without recording anything. Call `leaveRest` later if the dropped items turn out to
- * matter.
+ * Splits a list into the first `bound.most` items and the rest. Unlike `CandidateLog.cut`, it does not record the rest
+ * as untested. Call `leaveRest` later if the rest turns out to need trials.
  */
 export function cutOf<Item>(items: readonly Item[], bound: Bound<Item>): Cut<Item> {
   return { ...bound, kept: items.slice(0, bound.most), rest: items.slice(bound.most) };
@@ -29,7 +35,9 @@ export function cutOf<Item>(items: readonly Item[], bound: Bound<Item>): Cut<Ite
 export class CandidateLog {
   readonly #gaps: CellGap[];
   readonly #redacted: (text: string) => string;
-  /** An index of the entries in `gaps`. It can get stale, because other code adds and removes entries too. */
+  /**
+   * The keys of the entries in `#gaps`, for fast lookup. Other code changes that array too, so `#has` updates this set.
+   */
   readonly #keys = new Set<string>();
   #indexed: { readonly length: number; readonly last?: CellGap | undefined } = { length: 0 };
 
@@ -38,14 +46,14 @@ export class CandidateLog {
     this.#redacted = redacted;
   }
 
-  /** Announces a candidate. It stays open until it gets a trial or another entry. */
+  /** Records that a trial is planned. It counts as untested until it is played, or a later entry says why it is not. */
   list(name: CandidateName, reason = "it was planned, but not played"): void {
     this.#add(name, "listed", reason);
   }
 
   /**
-   * Records a candidate as untested, so that its cell gets no tick. `reason` tells the user what to do, without the
-   * route.
+   * Records a needed trial as untested, so that the scorecard does not show its cell as passed. `reason` tells the user
+   * what to do, and must not name the route.
    */
   leaveOpen(name: CandidateName, reason: string, { blocksPass = false } = {}): void {
     this.#add(name, blocksPass ? "undecided" : "limit", reason);
@@ -55,7 +63,10 @@ export class CandidateLog {
     this.#add(name, state, because, id);
   }
 
-  /** Returns the first candidates of a list, and records the rest as untested. Always shorten such lists with this. */
+  /**
+   * Returns the first `bound.most` items, and records the rest as untested. Always use this to shorten a list of
+   * trials, so that the scorecard shows what was left out.
+   */
   cut<Item>(items: readonly Item[], bound: Bound<Item> & Pick<CellGap, "situation">): readonly Item[] {
     const cut = cutOf(items, bound);
     this.leaveRest(cut, bound.situation);
@@ -77,7 +88,7 @@ export class CandidateLog {
 
   #add({ situation, id, partner }: CandidateName, kind: CellGap["kind"], reason: string, rule?: string): void {
     const candidate = this.#redacted(id);
-    // Skip a duplicate entry, because an interrupted phase derives its candidates again.
+    // Skip an entry that exists already. After an interruption, the same trials are planned and recorded again.
     if (this.#has(keyOf({ situation, kind, candidate }))) return;
     this.#gaps.push({
       situation,

@@ -49,7 +49,8 @@ export interface FixedRequest extends MemberFacts, Caller {
   /** Set if this is one run of a timed job, and not an HTTP request. */
   readonly job?: TimedJob;
   /**
-   * Other jobs that use this job's tables, and have work only if it fails. They run whenever a trial lets time pass.
+   * Other timed jobs that use this job's tables, but find no work after it has succeeded. They may repair what it
+   * leaves after a failure, so they run whenever a trial simulates elapsed time.
    */
   readonly rescuers?: readonly TimedJob[];
   /** Extra fields to store in the history with each attempt. Used only by the checks of an idempotency contract. */
@@ -79,7 +80,10 @@ export interface PlaySetting {
   readonly results: ResultFields;
   /** The timestamp columns that must not be backdated, because the service derives keys or signatures from them. */
   readonly keptTimes: ReadonlySet<string>;
-  /** True if edited rows caused a 429 that survived a restart. A 429 on such rows is then a quota, not a rate limit. */
+  /**
+   * True if the service responded with 429 after Idemproof had edited rows, even after a restart. A 429 on edited rows
+   * then means a used-up quota in the database, and not a rate limit in memory.
+   */
   readonly hasQuota?: boolean;
   requestOf(member: string): FixedRequest;
   /** How long the request takes without a fault, at the present load of the machine. */
@@ -97,14 +101,16 @@ export class Play {
   readonly end: { -readonly [Key in keyof TrialEnd]: TrialEnd[Key] };
   /** Whether the second request had to wait for a lock of the paused one. */
   wasBlocked = false;
-  /** The tables that the second request has committed while the first one was paused. */
+  /** The tables to which the second request committed changes while the first request was paused. */
   rivalCommits: readonly string[] = [];
   /** Whether the second request got its response while the first one was paused. */
   hasRivalEnded = false;
   readonly stalls: Stall[] = [];
-  /** The minimum time that a paused request waits for a competing request that makes no progress. */
+  /** The minimum time for which the first request stays paused if the competing request seems to make no progress. */
   rivalPatienceMs = 0;
-  /** Whether a breakpoint in a job waits beyond the next poll, because the job may become due only later. */
+  /**
+   * Whether to wait longer than the next poll for a job to reach its breakpoint. The job may be queued with a delay.
+   */
   awaitsDelayedJob = false;
   /** Whether so much time was simulated after a success that the idempotency key may have expired. */
   hasAgedSuccess = false;
@@ -132,7 +138,7 @@ export class Play {
   rows: readonly ChangedRow[] = [];
   /** Called with each snapshot of the stores that `look` takes, and the time at which it began. */
   onLook: ((at: number, checkpoint: Checkpoint) => void) | undefined;
-  /** True if a timed job could not be woken. Its missing work is then no evidence of a defect. */
+  /** True if the trial could not start a timed job. If the job's effects are then missing, that is not a defect. */
   #hasMissedJob = false;
   readonly #members = new Map<string, Member>();
   readonly #successes = new Map<string, Responded>();

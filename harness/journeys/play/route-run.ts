@@ -41,7 +41,7 @@ import { type Facts, groupOf, trialsApart } from "./recorded-group.ts";
 import { type Played, TrialPlayer } from "./trial-player.ts";
 import { Turn } from "./turn.ts";
 
-/** The scorecard columns that get no tick if a provider call is excluded from the comparison. */
+/** The scorecard columns that cannot pass if the trials have to ignore a call to a provider in their comparisons. */
 const COMPARING = ["retry", "at-once", "races", "errors", "crash"] as const;
 
 interface Controlling {
@@ -178,7 +178,10 @@ export class RouteRun {
     if (this.needsControl && (target.hasMemory || !mayWait?.())) await this.control();
   }
 
-  /** Plays a trial for each clean sequence that doubled a call, or seemed to break one of the target file's `rules`. */
+  /**
+   * Some baseline runs look wrong without any fault: they made an outgoing call twice, or seemed to break one of the
+   * target file's `rules`. Plays each such run as a trial, to confirm it.
+   */
   async tryCleanBreaches(): Promise<void> {
     const { plays } = this;
     await this.#judgeDoubledCalls();
@@ -214,7 +217,10 @@ export class RouteRun {
     return this.#postpones(plan, first) ? first : this.#conclude(plan, first);
   }
 
-  /** Postpones the confirmation of a minor loss, and returns whether it did. Its candidate stays open until then. */
+  /**
+   * If the trial lost only a minor effect, such as a notification, postpones the run that confirms the failure. Returns
+   * whether it did. The trial counts as undecided until then.
+   */
   #postpones(plan: TrialPlan, first: Played): boolean {
     const { postponed } = this.turn;
     if (postponed === undefined || !isWrong(first.review)) return false;
@@ -315,7 +321,10 @@ export class RouteRun {
     }
   }
 
-  /** Checks once whether a call to one of these providers' routes also varies without a fault. */
+  /**
+   * Checks whether the service sometimes repeats an outgoing call even without a fault. `places` are the routes of
+   * providers that were called. The check runs at most once for this route.
+   */
   async probeCalls(places: readonly string[]): Promise<void> {
     const { changes } = (await this.plays.of([this.name])).trial.end;
     const isAboutCall = changes.some(({ kind, place }) => kind === "call" && places.includes(place));

@@ -1,4 +1,4 @@
-/** Simulates a service, and the code that plays one trial on it. `RouteRun` and the scheduler are real. */
+/** Fakes a service and the code that plays one trial on it, to test the real `RouteRun` and the real scheduler. */
 
 import type { Random } from "../../../core/random.ts";
 import { LATE_WRITE_MS, StrayWrites } from "../../../journeys/play/background/stray-writes.ts";
@@ -21,7 +21,10 @@ export interface Stage {
   readonly trials: ReadonlyMap<string, WorldTrial>;
   readonly time: VirtualTime;
   readonly random: Random;
-  /** One entry for each play, in the order in which they begin. An entry without a trial is a wait for late writes. */
+  /**
+   * One entry for each play, in the order in which the plays begin. An entry without a `trial` means that the
+   * environment waited for delayed writes of the service.
+   */
   readonly log: { readonly environment: number; readonly trial?: WorldTrial; readonly isSecondPlay?: boolean }[];
 }
 
@@ -48,7 +51,10 @@ interface Recorded {
   readonly name: string;
   readonly isMinor: boolean;
   readonly findings: Findings;
-  /** Whether the service still accepts the recorded request. If not, each trial is refused, and looks right. */
+  /**
+   * Whether the service still accepts the recorded request. If not, as after its token has expired, the service refuses
+   * the request of each trial. Nothing is then written, so the trial seems to pass.
+   */
   works(): boolean;
 }
 

@@ -1,10 +1,14 @@
-/** Runs work on a clock that jumps from one sleep to the next. Fake timers do not reach `node:timers/promises`. */
+/**
+ * Runs code on a simulated clock that jumps to the end of each sleep. The fake timers of the test runner cannot do
+ * this, because they do not replace `node:timers/promises`.
+ */
 
 import { syncBuiltinESMExports } from "node:module";
 import timers from "node:timers/promises";
 
 /**
- * The scheduler sleeps only to poll. Its sleeps are stretched by this factor, so that a simulation needs fewer steps.
+ * Each `setTimeout` of the scheduler lasts this many times longer in a simulation. The scheduler sleeps only between
+ * two checks of a condition, so longer sleeps save simulation steps.
  */
 const POLL_TIMES = 40;
 

@@ -6,8 +6,8 @@ import type { ListedPhase } from "../../../journeys/trials/columns/listed-phase.
 import type { ScenarioChoice } from "../../../model/run/route-choice.ts";
 
 /**
- * The result of a simulated trial. `unreached` never hits its breakpoint, and `unlucky` misses it once. `minor` loses a
- * notification.
+ * The result of a simulated trial. `right` passes, and `wrong` fails. `minor` fails only by losing a notification.
+ * `unreached` never hits its breakpoint. `unlucky` misses its breakpoint in the first play only.
  */
 type Outcome = "right" | "wrong" | "minor" | "unreached" | "unlucky";
 
@@ -22,7 +22,7 @@ export interface WorldTrial {
 export interface World {
   /** A route with `isMinor` writes only logs. `trials` maps the title of each phase to the outcomes of its trials. */
   readonly routes: readonly { readonly isMinor: boolean; readonly trials: Readonly<Record<string, Outcome[]>> }[];
-  /** How long the token of the first recording works in each environment. The first entry is the first environment. */
+  /** For each environment, in order: how long the login token from the first recording stays valid there. */
   readonly tokensMs: readonly number[];
   readonly restartEndsSessions: boolean;
   readonly restartMs: number;
@@ -33,7 +33,10 @@ export interface World {
   readonly seed: number;
 }
 
-/** For each phase with an opening (its likeliest trials, which run early): how many trials the opening has. */
+/**
+ * Maps the title of a phase (one kind of trial) to the number of its trials that run in an early first round. These are
+ * the trials that are most likely to find a defect.
+ */
 const OPENINGS: Readonly<Record<string, number>> = { "held duplicates": 5, errors: 2, "races with other requests": 2 };
 
 const seldom = <Usual, Rare>(usual: Usual, rare: fc.Arbitrary<Rare>, weight = 3) =>
@@ -46,7 +49,10 @@ const scenarios = fc.subarray([...new Set(PHASES.flatMap((one) => one.scenarios 
 
 export const momentMs = fc.noBias(fc.nat(120_000));
 
-/** Generates worlds in which no token, session, or budget ends. `more` overrides the generators of single fields. */
+/**
+ * Generates random inputs for simulated runs. By default, tokens never expire, sessions survive restarts, and there is
+ * no time budget. `more` overrides the generators of single fields.
+ */
 export function worlds(more: { readonly [Key in keyof World]?: fc.Arbitrary<World[Key]> } = {}): fc.Arbitrary<World> {
   const trials = fc.record(Object.fromEntries(PHASES.map((one) => [one.title, outcomesOf(one)])));
   return fc.record<World>({

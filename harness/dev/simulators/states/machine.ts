@@ -1,4 +1,7 @@
-/** A state machine that replaces `Walker`, so that tests can search states and replay saved ones without a service. */
+/**
+ * A fake `Walker`, the part that sends requests such as `pay` to one object. It answers from a state machine, so that
+ * tests can explore an object's states, and replay saved states, without a service.
+ */
 
 import type { ObjectAction, ObjectKind } from "../../../journeys/trials/experiments/states/object-kinds.ts";
 import { searchOf } from "../../../journeys/trials/experiments/states/search.ts";
@@ -12,7 +15,7 @@ export type Machine = Readonly<Record<string, Readonly<Record<string, string>>>>
 export interface Options {
   readonly actions?: readonly string[];
   readonly saved?: readonly SavedState[];
-  /** Lets a test override the result of a step. */
+  /** Lets a test override fields of the result of one request (`step`) that is sent in the state `from`. */
   readonly facts?: (step: Step, from: Visit) => Partial<Passage> | false;
 }
 

@@ -1,4 +1,7 @@
-/** The routes of one order, with a state machine in place of the service. Their trials are only listed, not played. */
+/**
+ * A test fixture with the routes `pay`, `ship`, and `cancel` of a shop order. A state machine replaces the service. The
+ * fixture lists the trials that are planned for these routes, and does not play them.
+ */
 
 import type { PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
 import { objectKindsOf } from "../../../journeys/trials/experiments/states/object-kinds.ts";
@@ -12,17 +15,17 @@ import { type Machine, type Options, walkerOn } from "./machine.ts";
 export interface OrderSetting extends Setting, Pick<Options, "saved"> {
   readonly machine: Machine;
   readonly steps?: Options["facts"];
-  /** Overrides members of the runs of the routes `cancel` and `ship`. */
+  /** Overrides properties of the `RouteRun` objects of the routes `cancel` and `ship`. */
   readonly otherRuns?: object;
   readonly hasFailedRace?: boolean;
   readonly shipsOther?: boolean;
-  /** Overrides members of the result (`end`) of each clean play. */
+  /** Overrides properties of `end`, the final result of each baseline run. */
   readonly end?: object;
 }
 
 export type OrderCase = readonly [sentence: string, setting: OrderSetting, lines: readonly unknown[]];
 
-/** The test pays and ships one order, and then cancels another one. */
+/** Builds the recording of a test that pays and ships one order, and then cancels a second order. */
 function recording({ shipsOther }: OrderSetting) {
   const [one, other] = [idOf("orders", 1), idOf("orders", 2)];
   const create = (id: string) => ({ path: "/orders", reply: { id }, writes: { orders: { id, status: "new" } } });
@@ -41,7 +44,8 @@ function recording({ shipsOther }: OrderSetting) {
 }
 
 /**
- * Runs a phase on the route `pay`. Lists each distinct trial with its state and steps, and then the other candidates.
+ * Runs one kind of trial (`phase`) on the route `pay`. Returns one line for each distinct trial, with its requests and
+ * the requests that lead to its starting state. Then come lines for the candidates that got no trial.
  */
 export async function candidatesInStates(phase: Phase, setting: OrderSetting): Promise<readonly string[]> {
   const [all, lines, { run }] = [recording(setting), new Set<string>(), shopRoute(setting).route];

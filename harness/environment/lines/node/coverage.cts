@@ -1,5 +1,6 @@
 /**
- * Reports which functions ran in each window of a recording, from V8's coverage. `../coverage-log.ts` has the protocol.
+ * Uses V8's coverage to report which functions ran in each time window of a recording, such as during one request.
+ * `../coverage-log.ts` describes the protocol.
  */
 const fs: typeof import("node:fs") = require("node:fs");
 const { threadId }: typeof import("node:worker_threads") = require("node:worker_threads");
@@ -68,7 +69,7 @@ function entriesOf(scripts: readonly Script[], windows: readonly number[], ask: 
   return entries;
 }
 
-/** Asks V8 for a script's code, because the file on disk lacks what a loader has compiled. */
+/** Asks V8 for the code that it runs. The file on disk differs if a loader has compiled it, as with TypeScript. */
 function sourceOf(scriptId: string, ask: Ask): string | undefined {
   ask("Debugger.enable");
   return ask<{ scriptSource: string }>("Debugger.getScriptSource", { scriptId })?.scriptSource;

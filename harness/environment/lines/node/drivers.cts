@@ -80,12 +80,13 @@ function carryThrough(pool: Fields, method: string): void {
 }
 
 /**
- * Keeps the caller's stack across `setImmediate`, with which Waterline defers each statement of a transaction. It does
- * so only for Waterline, because other callers may batch the statements of several lines.
+ * Preserves the caller's stack trace across `setImmediate`, which the ORM Waterline uses to defer each statement of a
+ * transaction. This applies only to Waterline. Other libraries may send the statements of several source lines in one
+ * callback, and one stack trace would then be wrong for some of them.
  */
 function carryThroughImmediates(): void {
   const isOfAdapter = () => callSites(CALLER_DEPTH).some((site) => DEFERS.test(site.getFileName() ?? ""));
-  // A proxy keeps the properties that `util.promisify` needs.
+  // Use a `Proxy`, because it keeps the properties of `setImmediate` that `util.promisify` needs.
   globalThis.setImmediate = new Proxy(setImmediate, {
     apply(original, self, [callback, ...rest]) {
       const isCarried = isFollowing() && typeof callback === "function" && safely(isOfAdapter);

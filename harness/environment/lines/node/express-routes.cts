@@ -49,7 +49,7 @@ function patchApplication(application: Fields): void {
     "handle",
     (original) =>
       function (...given) {
-        // List the routes only for the outermost router, which is the one that finds `originalUrl` still unset.
+        // List the routes only for the top-level application. A mounted one finds `originalUrl` already set.
         safely(() => (given[0] as Fields)["originalUrl"] ?? listOnce(this, () => routesOf(this, [])));
         return original.apply(this, given);
       },
@@ -81,7 +81,7 @@ function routesOf(owner: Fields, above: readonly Fields[]): readonly Declared[] 
   const own = ((router["stack"] ?? []) as readonly Layer[]).flatMap(({ route }) => {
     if (route === undefined) return [];
     const { _all, ...named } = route.methods;
-    // If a route has named methods too, its `all` handler is only a middleware.
+    // If a route has handlers for specific methods, as in `.all(auth).post(pay)`, treat `all` as a middleware.
     const methods = Object.keys(named).length === 0 && _all ? ["ALL"] : Object.keys(named);
     return partsOf(route.path).map((part) => ({ methods, parts: [part], ...declarations.get(route) }));
   });

@@ -1,4 +1,7 @@
-/** The timed jobs of this process, and the socket that wakes them. `../timer-sockets.ts` has the protocol. */
+/**
+ * Keeps the list of this process's timed jobs, and listens on a socket for commands to run a job early.
+ * `../timer-sockets.ts` describes the protocol.
+ */
 const fs: typeof import("node:fs") = require("node:fs");
 const net: typeof import("node:net") = require("node:net");
 const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
@@ -10,12 +13,13 @@ export interface Job {
   readonly startedBy: string | undefined;
   mayOverlap?: boolean;
   isSet(): boolean;
-  /** Resolves to true if the job has certainly ended. */
+  /** Runs the job now. Resolves to true if that run has certainly ended, and to false if it may still be going on. */
   wake(): Promise<boolean>;
 }
 
 /**
- * Limits the list, because requests may set any number of timers. Jobs from startup are added first, so they are kept.
+ * The maximum number of tracked jobs, because requests may set any number of timers. Later jobs are ignored, so the
+ * jobs that were scheduled at startup always stay in the list.
  */
 const JOBS_MAX = 500;
 const FRAMES = 30;
@@ -52,7 +56,10 @@ function addJob(title: string, sites: readonly NodeJS.CallSite[], starter?: Job)
   return job;
 }
 
-/** Names a job after the last named function among these values, because wrappers come before the job itself. */
+/**
+ * Returns the name of the last named function in `values`, as a title for a job. Earlier functions may be wrappers
+ * around the job.
+ */
 function titleAmong(values: readonly unknown[]): string | undefined {
   return values.flatMap((one) => (typeof one === "function" && /^(?:bound )?(\w+)$/.exec(one.name)?.[1]) || []).pop();
 }

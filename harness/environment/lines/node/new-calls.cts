@@ -1,4 +1,7 @@
-/** Reports each new call when it first runs, with a breakpoint. `../call-watch.ts` has the protocol. */
+/**
+ * Uses debugger breakpoints to report when each newly added function call in the service's code first runs.
+ * `../call-watch.ts` describes the protocol.
+ */
 const fs: typeof import("node:fs") = require("node:fs");
 const { openInspector }: import("./inspector.cts").Exports = require("./inspector.cjs");
 const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
@@ -38,7 +41,7 @@ function watchNewCalls(folder: string): void {
   session.on("Debugger.scriptParsed", ({ params }) =>
     safely(() => addBreakpoints(params.scriptId, params.url, Boolean(params.sourceMapURL))),
   );
-  // A session in the same thread never blocks the service, not even at a `debugger` statement.
+  // The debugger session runs in the service's own thread, so a pause never blocks, even at a `debugger` statement.
   session.on("Debugger.paused", ({ params }) => {
     for (const breakpointId of params.hitBreakpoints ?? []) {
       for (const { id } of breakpoints.get(breakpointId) ?? []) safely(() => set(id));
@@ -49,7 +52,10 @@ function watchNewCalls(folder: string): void {
   ask("Debugger.enable");
 }
 
-/** Groups the calls by their position in the script, because calls of one chain begin at the same place. */
+/**
+ * Groups the calls by their position in a script without a source map. Chained calls, such as `a.b().c()`, begin at the
+ * same position.
+ */
 function plainCalls(
   calls: readonly Call[],
   lines: readonly string[],

@@ -10,7 +10,7 @@ export interface Frame {
   readonly line: number;
   /** Identifies the enclosing function. */
   readonly within: string;
-  /** The name of the class of `this`. */
+  /** The class name of the object on which the frame's method was called (its `this`). */
   readonly receiver?: string | undefined;
   /** It is in an installed package. */
   readonly isInstalled?: true;

@@ -1,4 +1,6 @@
-/** Writes the routes of each application that gets a request to a file. `../router-lists.ts` describes the format. */
+/**
+ * Writes an application's routes to a file when it gets its first request. `../router-lists.ts` describes the format.
+ */
 const fs: typeof import("node:fs") = require("node:fs");
 const { callSites }: import("./job-list.cts").Exports = require("./job-list.cjs");
 const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
@@ -17,7 +19,10 @@ const ROUTER = /\/node_modules\/(express|router|fastify|koa-router|@koa\/router|
 
 let listed = new WeakSet<object>();
 
-/** Call this when a router changes, because a service may add routes after its first request. */
+/**
+ * Makes the next request list the routes again. Call this when a router changes, because a service may add routes after
+ * its first request.
+ */
 function forgetLists(): void {
   listed = new WeakSet();
 }

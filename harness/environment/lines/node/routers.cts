@@ -41,7 +41,8 @@ const DRIVERS: readonly import("./patch.cts").Driver[] = [
 ];
 
 function start(): void {
-  // Patch right after compilation, because an ES module does not see an export that is replaced after `load`.
+  // Patch these modules right after they are compiled. After `load` is too late: an ES module that imports them would
+  // keep the unpatched export.
   after(modules.prototype, "_compile", ([, file], _, loaded) => {
     if (/\/koa-(compose|mount)\/index\.js$/.test(String(file))) after(loaded, "exports", noteWrapper);
   });
@@ -83,7 +84,10 @@ function watchHono(): void {
   watchingAssign = Object.assign;
 }
 
-/** Lists Hono's routes without its middleware, which appears as a route for all methods whose handler takes `next`. */
+/**
+ * Lists Hono's routes without its middleware. Hono stores a middleware as a route with the method `ALL`, and with a
+ * handler that has a second parameter, `next`.
+ */
 function routesOfHono({ routes }: Hono): readonly Declared[] {
   const isMiddleware = (handler: object): boolean =>
     ((Reflect.get(handler, "__COMPOSED_HANDLER") ?? handler) as () => unknown).length > 1;

@@ -1,6 +1,7 @@
 /**
- * Finds the jobs of cron libraries. These check the clock when their timer fires, so firing it early would run nothing.
- * Instead, a trial calls the method that the library itself calls when a job is due.
+ * Finds the jobs of cron libraries, so that a trial can run them early. Firing a library's timer early would run
+ * nothing, because the library then checks the clock. Instead, a trial calls the method that the library itself calls
+ * when a job is due.
  */
 const { pathToFileURL }: typeof import("node:url") = require("node:url");
 const { addJob, callSites, isHeld, titleAmong }: import("./job-list.cts").Exports = require("./job-list.cjs");
@@ -103,8 +104,8 @@ function adopt(owner: Fields, method: string, { title, pattern, isSet }: Task, s
   owner[method] = (...given: unknown[]) => (isHeld(job) ? undefined : run.apply(owner, given));
   job.isSet = () => Boolean(isSet());
   job.wake = async () => {
-    // Pass the current full hour as the scheduled time. A job may use it as a lock, so it must be equal in all
-    // replicas.
+    // Pass the start of the current hour as the scheduled time. A job may use that time as the key of a lock, so all
+    // replicas must get the same value.
     await run.call(owner, new Date(new Date().setMinutes(0, 0, 0)));
     return false;
   };

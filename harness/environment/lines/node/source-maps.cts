@@ -1,4 +1,4 @@
-/** Reads the source map of a script. The hook and Idemproof both use this file. */
+/** Reads the source map of a script. Both Idemproof and its hook inside the service's processes load this file. */
 const fs: typeof import("node:fs") = require("node:fs");
 const modules: typeof import("node:module") = require("node:module");
 const { fileURLToPath, pathToFileURL }: typeof import("node:url") = require("node:url");
@@ -20,8 +20,8 @@ function readMap(path: string, code: string): SourceMap | undefined {
 }
 
 /**
- * Converts a source of a map to a path. A `file:` URL gives an absolute path. A bundler's URL, such as
- * `webpack://shop/./src/app.ts`, gives only the end of the path.
+ * Converts an entry of a source map's `sources` to a file path. A `file:` URL gives an absolute path. A bundler's URL,
+ * such as `webpack://shop/./src/app.ts`, gives only the last part of the path: `src/app.ts`.
  */
 function fileOf(url: string): string {
   if (url.startsWith("file:")) return fileURLToPath(url);

@@ -1,4 +1,6 @@
-/** Tracks the project's long timers, so that a trial can fire them early. */
+/**
+ * Tracks the timers of more than three seconds that the service's own code sets, so that a trial can fire them early.
+ */
 const timers: typeof import("node:timers") = require("node:timers");
 const promised: typeof import("node:timers/promises") = require("node:timers/promises");
 const { addJob, callSites, isHeld, titleAmong }: import("./job-list.cts").Exports = require("./job-list.cjs");
@@ -28,7 +30,9 @@ const OVERLAPS_MS_MAX = 60_000;
 const DEADLINE = /^(?!.*\b(await|catch|then)\b)(?=.{0,200}$).*\b(exit|kill|abort|reject)\(/s;
 
 const loops: Loop[] = [];
-/** The job whose one-shot timer is firing now. */
+/**
+ * The job whose `setTimeout` callback is running now. A new timer that this callback sets is marked as started by it.
+ */
 let starter: Loop["job"] | undefined;
 
 function keepTimers(): void {
@@ -48,7 +52,8 @@ function keepTimers(): void {
     const own = (original as Callback)(ms, value, options);
     if (!(Number(ms) >= LONG_MS)) return own;
     let timer: NodeJS.Timeout | undefined;
-    // Keep the original promise in use: it rejects on an abort, and decides whether the process stays alive.
+    // Keep the real timer (`own`) beside our copy, which a trial can fire early. The real one rejects when the caller's
+    // signal aborts, and it decides whether the process stays alive.
     return new Promise((resolve, reject) => {
       timer = setTimeout(resolve, Number(ms), value).unref();
       (own as Promise<unknown>).then(() => timer?.ref(), reject);
@@ -79,7 +84,8 @@ function arm(loop: Loop, set: (run: unknown) => NodeJS.Timeout, isOnce: boolean,
       await result;
       return result instanceof Promise;
     } catch (error) {
-      // If the error has ended the loop, let it reach the process as usual. A restart then sets the timer again.
+      // If the job threw before it set its next timer, it will never run again. Raise the error as an unhandled
+      // rejection, as without this hook. If the process then crashes, its restart sets the timer again.
       if (!job.isSet()) void Promise.reject(error);
       throw error;
     }
@@ -87,7 +93,10 @@ function arm(loop: Loop, set: (run: unknown) => NodeJS.Timeout, isOnce: boolean,
   return timer;
 }
 
-/** Finds or creates the job for a timer. Returns undefined for a library's timer, and for a deadline. */
+/**
+ * Finds or creates the job for a timer. Returns undefined if a library set the timer, or if the timer is a timeout that
+ * only exits or aborts.
+ */
 function loopFor(callback: Callback, values: readonly unknown[]): Loop | undefined {
   const sites = callSites();
   const [caller] = sites;

@@ -9,7 +9,7 @@ export interface Read {
   readonly fallback: string | undefined;
   /** The code reads it as a boolean. */
   readonly isSwitch?: boolean;
-  /** The name of another variable. The code reads this variable only if that one is unset. */
+  /** Set if this variable is only a fallback. For `env.A ?? env.B`, the entry for `B` has `onlyWithout: "A"`. */
   readonly onlyWithout?: string;
 }
 

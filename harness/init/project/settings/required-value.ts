@@ -30,7 +30,10 @@ export function requiredValue(name: string, files: ProjectFiles, drivers: Driver
   return usual?.value ?? (isHarmless(name, own) ? own : (kind ?? guessed ?? madeUpValue(name, own)));
 }
 
-/** A value for a field of a Python settings class that is a switch or a number, such as `production: bool`. */
+/**
+ * Makes up a value for a variable that a Python settings class declares as a boolean or a number, such as
+ * `production: bool`.
+ */
 function valueOfField(name: string, files: ProjectFiles): string | undefined {
   const type = files.find(new RegExp(`^ +${name.replaceAll(/\W/g, "_")}: (bool|int|float)$`, "i"))?.match[1];
   return type && (type === "bool" ? "false" : "10");

@@ -92,11 +92,11 @@ export function variablesFor(
     if (OF_THE_MACHINE.test(name) || (OF_OTHERS.test(name) && !(isInherited && known.read))) return [];
     if (OF_TESTS.test(name) && !isInherited) return [];
     const upper = { ...known, name: upperName(name) };
-    // Do not set a switch with an empty default, because any value, even "false", may turn it on.
+    // Leave a rate limiter's on/off variable unset if its default is empty. Any value, even "false", may count as on.
     const limit = raisedLimit(upper.name, value) ?? (value === "" ? undefined : limiterOff(upper.name, value));
     if (limit !== undefined && (limit !== value || assigned))
       return { name, value: limit, why: "a run sends many requests" };
-    // Skip a fallback variable, because `init` sets the variable that the code reads first.
+    // In `env.A ?? env.B`, leave `B` unset if `init` gives `A` the address of a store. The code then never reads `B`.
     const preferred = known.read?.onlyWithout;
     const chosen =
       preferred && !OF_TESTS.test(preferred) && storeValue(preferred, byName.get(preferred) ?? "", usual, drivers);

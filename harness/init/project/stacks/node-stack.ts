@@ -208,7 +208,8 @@ function otherMigration(files: ProjectFiles, scripts: Scripts, packages: readonl
   // Skips scripts that start a container or name a server, because they work on the developer's database.
   const [script] = ranked(
     names.filter((name) => !/docker|psql|mysql /.test(scripts[name] ?? "")),
-    // A schema push builds the tables from the models, so it may add constraints that production's migrations lack.
+    // Rank scripts such as `db push` last. They build the tables from the ORM's models, and so may add constraints that
+    // the migrations do not create in production.
     (name) =>
       4 * Number(/\bpush\b/.test(`${name} ${scripts[name]}`)) -
       2 * Number(/migrat/.test(name)) -

@@ -33,7 +33,7 @@ type Server = Pick<Stack, "title" | "command" | "migrate" | "seed" | "env" | "fi
 };
 
 export function pythonStack(files: ProjectFiles): Stack | null {
-  // A development requirements file that includes no other file lists only tools.
+  // Assume that a file such as `requirements-dev.txt` lists only development tools, unless it includes another file.
   const hasOnlyTools = (path: string) => /dev|local/.test(path) && !/^(-r|--requirement)\b/m.test(files.text(path));
   const own = files.paths
     .filter((path) => REQUIREMENTS.test(path))

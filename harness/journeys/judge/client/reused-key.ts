@@ -1,6 +1,7 @@
 /**
- * A service may refuse a used key inside a 200, as with `{"status":"mismatch"}`. Such a response differs from a true
- * replay. Only the owner knows whether clients read it as a refusal, so the run asks.
+ * A service may refuse a reused idempotency key with the status 200 and a body such as `{"status":"mismatch"}`. Such a
+ * response differs from a true replay. Only the service's developers know whether their clients read it as a refusal,
+ * so the report asks them.
  */
 
 import { answerLine } from "../../../model/run/answer-line.ts";
@@ -32,10 +33,12 @@ export function reusedKeyQuestion({ facts }: RouteGroup, { words, end }: RouteTr
 function usualResponses(group: RouteGroup, trial: RouteTrial, last: ReadResponse): readonly ReadResponse[] {
   const { responses, earlier = [], repeat = [], otherRepeats = [] } = trial.end;
   const own = [responses, earlier, repeat, otherRepeats].flat().filter(({ member }) => member !== last.member);
-  // Compare only with this route's own responses, because other baselines may reuse a key and get the same refusal.
+  // Use only baselines that send nothing but the route's request and the trial's other requests. Any other baseline may
+  // reuse a key too, and its refusal would then count as a usual response.
   const owners = [group.name, ...own.map(({ member }) => member)];
   const baselines = group.trials.filter(({ kind }) => kind === "clean");
-  // Also compare with this request's success under an unused key, because a replay may echo the new payload.
+  // Also compare with the response that the last request gets when its key is new. A replay may echo the payload of the
+  // last request, and would then resemble only that response.
   const withUnusedKey = baselines.filter(
     ({ sent, story }) => responses.length > 1 && story === trial.story && sent[0] === last.member,
   );

@@ -1,6 +1,7 @@
 /**
- * Recognises a likely defect in a repeat without a key: the first request marks a row, as with `paid = true`, and the
- * repeat ignores that mark and has its effect again. A "send again" button looks the same, so this alone fails nothing.
+ * Recognises a likely defect when a request without an idempotency key is repeated. The first request marks a row, as
+ * with `paid = true`. The repeat ignores that mark, and has its effect again. An intended "send again" button looks the
+ * same, so this pattern alone does not fail a route.
  */
 
 import type { RouteGroup } from "../../../model/run/route-group.ts";
@@ -13,7 +14,9 @@ import { unansweredRepeat } from "../unanswered-repeat.ts";
 import { isBookkeeping, isNamedAsCode } from "./names.ts";
 import { roleOf } from "./roles.ts";
 
-/** A cell that the first request has changed from `expected` to `actual`, such as a status. */
+/**
+ * A value in a row, such as a status, that the first request changed. `expected` is the old value, `actual` the new.
+ */
 export type Mark = Extract<StateDifference, { side: "other" }>;
 
 const FLAG = /^(true|false|[tf01])$/i;
@@ -32,7 +35,8 @@ export function ignoredMarkOf(group: RouteGroup): Mark | undefined {
 
 /** Whether a change marks a row as done: it sets a status or a flag, or fills an empty cell with a time or an id. */
 function isMark({ change, column, actual, expected }: Mark): boolean {
-  // Ignore retry bookkeeping, except `claimed_at`: when a request sets it, it marks something such as a claimed reward.
+  // Columns that only track retries do not mark a row as done. `claimed_at` is an exception: when a request sets it, it
+  // usually means that a user has claimed something, such as a reward.
   const isOfTries = isBookkeeping(column) && !/claimed/i.test(column);
   if (change.expires || actual === null || isOfTries || OF_LATEST.test(snakeCased(column))) return false;
   if (isState(column) || (FLAG.test(actual) && FLAG.test(expected ?? actual))) return true;

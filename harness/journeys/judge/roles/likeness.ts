@@ -210,7 +210,7 @@ function likeBestEffort(difference: StateDifference, { group, trial, clean }: Co
   }
   const isCaught = trial.fault.id === "write-refused" && trial.end.responses[0]?.reading === "success";
   if (isCaught && !trial.end.isInJob) return "the service goes on without this row";
-  // Check whether an amount has moved. If the request failed, the missing row is then not harmless.
+  // A missing row is not harmless if the request failed but still changed an amount, such as a balance.
   const hasPaid = trial.end.changes.some(({ cells, was = {} }) =>
     Object.keys(was).some((column) => isNamedAsQuantity(column) && isNumeric(cells[column])),
   );

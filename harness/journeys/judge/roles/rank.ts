@@ -55,7 +55,10 @@ function damageOfCell(group: RouteGroup, difference: StateDifference & { side: "
   return change.kind === "update" && !hasLongText(difference) && !isBookkeeping(column) ? "undone-state" : "other";
 }
 
-/** Long texts are stored as a hash in brackets. A status is short, so a hashed value cannot be one. */
+/**
+ * Whether the actual or the expected value is a long text, and so not a status. The history stores a long text as a
+ * hash in square brackets.
+ */
 function hasLongText(difference: StateDifference): boolean {
   return difference.side === "other" && [difference.actual, difference.expected].some((one) => one?.startsWith("["));
 }
@@ -68,7 +71,7 @@ function ranksOf(group: RouteGroup, difference: StateDifference, contested: read
   const size = difference.side === "other" ? Math.abs(Number(difference.actual) - Number(difference.expected)) : 0;
   const isTextOfCall = damage === "wrong-call" && hasLongText(difference);
   return [
-    // The text of a call, such as a mail, usually differs because the rows behind it are wrong.
+    // Rank a wrong text in an outgoing call, such as a mail, last. It usually only follows from wrong database rows.
     Number(isTextOfCall),
     // A call that is not known to move money may only report an amount, so money in a table comes before it.
     mayOnlyReport ? DAMAGES.indexOf("row-with-amount") + 0.5 : DAMAGES.indexOf(damage),

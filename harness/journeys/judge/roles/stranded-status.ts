@@ -20,7 +20,7 @@ export function strandedStatusAt(
   difference: StateDifference,
 ): StrandedStatus | undefined {
   const { change, column } = difference;
-  // Skip a change that the trial has not made itself. For a missing write, `change` comes from the baseline.
+  // Consider only writes that the trial made. If the difference is a missing write, `change` is the baseline's write.
   if (trial.fault === undefined || !trial.end.changes.includes(change)) return undefined;
   return strandedStatusIn(group, change, column === undefined ? undefined : [column]);
 }

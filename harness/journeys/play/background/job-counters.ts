@@ -1,16 +1,21 @@
-/** Separates a job's attempt counter from its lease. A sweep resets only the lease, so the counter must stay. */
+/**
+ * Finds the attempt counter among the columns that change when a worker claims a job. The other columns are its lease,
+ * such as `locked_at`. A cleanup task that frees abandoned jobs resets only the lease, so when Idemproof frees a job,
+ * it must keep the counter too.
+ */
 
 import type { JobClaim } from "./job-claims.ts";
 
 interface Evidence {
   /** The statements with which the service polls the job's table. */
   readonly polls: readonly string[];
-  /** The columns that a job changes again when it finishes. */
+  /** The columns of a job's row that the worker changes again when it finishes the job. */
   readonly finishing: readonly string[];
 }
 
 /**
- * Lists the columns that claiming a job increments or decrements. A numeric state that is set to a value is not one.
+ * Lists the columns that a worker increments or decrements when it claims a job, such as `attempts`. A numeric status
+ * does not count, even if `set status = 1` happens to raise it by one.
  */
 export function countersOf(
   { claimed, waiting = {} }: Pick<JobClaim, "claimed" | "waiting">,

@@ -20,9 +20,9 @@ export interface TimedStep {
 
 interface TimedPlay {
   readonly timeline: readonly TimedStep[];
-  /** Whether polling has picked up a job. */
+  /** Whether a worker that polls for jobs picked one up during this play. */
   readonly isPolled: boolean;
-  /** The longest pause before a write that no proxy sees, such as one to a file. */
+  /** The longest idle time before a write that Idemproof's proxies cannot see, such as a write to a file. */
   readonly unobservedMs: number;
 }
 
@@ -36,8 +36,9 @@ export function kindOf({ namesKeys, text, kind, reads, writes }: Statement): str
 }
 
 /**
- * Finds the pause for which each trial of a route must wait. A pause that a rare poll has caused would slow them all
- * down. So if only one of two plays has a long pause, `playAgain` makes a third play, and that decides.
+ * Measures how long a route's background work stays idle before it continues. Each trial must wait that long. A rare
+ * poll can look like work after a long pause, which would slow down all trials. So if only one of the two plays has a
+ * long pause, a third play (`playAgain`) decides whether the pause is real.
  */
 export async function usualPauseMs(
   first: TimedPlay,
@@ -53,7 +54,7 @@ export async function usualPauseMs(
 
 function pauseMsOf({ timeline, isPolled, unobservedMs }: TimedPlay, other: TimedPlay): number {
   const observedMs = longestPauseMs(timeline, other.timeline);
-  // `JobPace` already waits through short pauses inside a job, so count only the pauses before the job.
+  // Count only the pauses before the job begins. Trials already wait through short pauses inside a job (see `JobPace`).
   return isPolled && observedMs < SHORT_PAUSE_MS
     ? longestPauseMs(beforeJob(timeline), other.timeline)
     : Math.max(observedMs, unobservedMs);

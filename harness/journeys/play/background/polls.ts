@@ -61,7 +61,8 @@ interface Poll extends Pace {
 export class Polls {
   readonly heartbeats = new Heartbeats();
   /**
-   * True while trials wake the slow jobs. A statement that such a job sent at startup is then not treated as a poll.
+   * True while timed jobs run only when a trial starts them. A statement with an interval above `POLL_MS_MAX` then does
+   * not count as polling, unless it reads a queue. It may belong to such a job, which also ran at startup.
    */
   skipsSlowOnes = false;
   readonly #polls = new Map<string, Poll>();
@@ -114,24 +115,29 @@ export class Polls {
     return [...this.#polls.values()].some(({ tables, isChore }) => tables.includes(table) && !isChore);
   }
 
-  /** The tables in which a frequent poll compares values, as in `due_at < now()`. */
+  /**
+   * The tables that the service polls often with a comparison that may depend on the time, such as `due_at < now()`.
+   */
   get timedTables(): readonly string[] {
     return [...this.#polls].flatMap(([name, { tables }]) => (this.isQuick(name) && comparesValues(name) ? tables : []));
   }
 
-  /** The frequent polls that compare values, and that have never found a row. */
+  /** The frequent polling statements that have a comparison such as `due_at < now()`, and have never found a row. */
   get timedAndIdle(): readonly { readonly name: string; readonly tables: readonly string[] }[] {
     return [...this.#polls].flatMap(([name, poll]) =>
       this.isQuick(name) && comparesValues(name) && !this.#fruitful.has(poll) ? { name, tables: poll.tables } : [],
     );
   }
 
-  /** Whether a poll repeats at least every `periodMsMax`. With the default, that means that trials wait for it. */
+  /**
+   * Whether this polling statement repeats at least every `periodMsMax`. The default is the longest polling interval
+   * that trials wait for.
+   */
   isQuick(name: string, periodMsMax = POLL_MS_MAX): boolean {
     return (this.#polls.get(name)?.periodMs ?? Infinity) <= periodMsMax;
   }
 
-  /** The statements of the polls that name this table. */
+  /** The polling statements that use this table. */
   statementsOn(table: string): readonly string[] {
     return [...this.#polls].flatMap(([name, { tables }]) => (tables.includes(table) ? name : []));
   }

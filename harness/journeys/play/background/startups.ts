@@ -1,4 +1,7 @@
-/** Separates a starting process's job from the work before it, such as migrations. Only the job gets breakpoints. */
+/**
+ * Some services run a job each time that a process starts. This file tells the statements of that job from earlier
+ * startup work, such as migrations. Trials pause or fail only the statements of the job.
+ */
 
 import type { Process } from "./job-pace.ts";
 
@@ -6,7 +9,10 @@ export interface Startup {
   readonly process: Process;
   /** The job begins with one of these statements. */
   readonly statements: readonly string[];
-  /** The database sessions that were open before the new process started. It shares a store proxy with a replica. */
+  /**
+   * The database sessions that were open before the new process started. They belong to the replica whose database
+   * proxy the new process shares.
+   */
   readonly olderSessions: ReadonlySet<unknown>;
   hasBegun: boolean;
 }
@@ -15,8 +21,8 @@ export class Startups {
   readonly all = new Set<Startup>();
 
   /**
-   * Whether a starting process sends this statement before its job. Call it for each statement: it detects the job's
-   * start.
+   * Whether this statement comes from a starting process that has not yet begun its job. Call this method for every
+   * statement, because it also detects when the job begins.
    */
   precedesJob(session: unknown, process: Process, text: string): boolean {
     const own = [...this.all].find((one) => one.process === process && !one.olderSessions.has(session));

@@ -47,7 +47,10 @@ export class StrayWrites {
     if (seen.wrong.length > 0 && suspects.length > 0) this.observations.push({ ...seen, suspects });
   }
 
-  /** Runs `work` without letting recent trials expire as suspects for a late write. */
+  /**
+   * Runs `work`, and does not count its duration toward the age of earlier trials. Only a trial that ended recently
+   * (`SUSPECT_MS`) is considered as the cause of a delayed write.
+   */
   async keepingSuspects<Result>(work: () => Promise<Result>): Promise<Result> {
     const fromMs = Date.now();
     const result = await work();

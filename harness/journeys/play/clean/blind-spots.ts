@@ -1,5 +1,6 @@
 /**
- * Finds a route's writes that bypass the store proxies. It uses only clean plays, because the test may write directly.
+ * Finds writes of a route that bypass Idemproof's database proxies. It looks only at baseline runs, and not at the
+ * recording, because the user's test may itself write directly to the database.
  */
 
 import type { RunningTarget } from "../../../environment/running-target.ts";
@@ -28,7 +29,7 @@ export async function unseenWritesIn(
   const [proxy] = tools.stage.running.storeProxies;
   const suspects = readings.flatMap(({ at: since, checkpoint: from }, index) => {
     const to = readings[index + 1]?.checkpoint ?? from;
-    // Skip Redis keys, which expire by themselves, and PostgreSQL's large objects, which no statement names.
+    // Skip Redis keys that have an expiry, and PostgreSQL's large objects. Both change without a statement naming them.
     const rows = changedRows(from, to).filter(
       ({ place, before }) => !(isInRedis({ table: place }) && before?.["expires"]) && place !== "pg_largeobject",
     );
@@ -50,8 +51,9 @@ export async function unseenWritesIn(
 }
 
 /**
- * Keeps the unseen writes that occur in two plays. If the first two plays disagree, a third decides: a scheduled task
- * of the database may hit one play by chance, and a fast worker may write before the first snapshot of one.
+ * Returns the writes that bypassed the proxies in two plays. If the first two plays disagree, a third one decides. One
+ * play can mislead: the database's own scheduled task may write during it by chance, or a fast worker may write before
+ * its first snapshot of the stores.
  */
 export async function confirmedWrites(
   first: readonly UnseenWrite[],
@@ -73,7 +75,10 @@ export function unseenInWords({ store, place }: UnseenWrite): string {
   );
 }
 
-/** Whether the second replica uses the store proxy of the first, as when an installer has stored that address. */
+/**
+ * Whether the second replica connects through the database proxy of the first. This happens when an installer has saved
+ * the address of the first proxy in a configuration that both replicas read.
+ */
 export function sharesOneProxy({ storeProxies: [first, second] }: RunningTarget): boolean {
   return Boolean(first?.logins.size) && second?.logins.size === 0;
 }

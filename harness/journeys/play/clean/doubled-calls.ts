@@ -1,6 +1,6 @@
 /**
- * Finds a provider call that only some clean plays make twice, for example after a timeout. Trials that compare that
- * call would pass or fail by chance, so it is reported as a separate finding.
+ * Finds a call to a provider that the service sometimes makes twice without any injected fault, for example after a
+ * timeout. Trials that compare that call would pass or fail by chance, so it is reported as a separate finding.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -13,8 +13,8 @@ import { POLL_MS_MAX } from "../service/restorable-target.ts";
 import type { DoubledCall } from "./noise.ts";
 
 /**
- * Limits on extra clean plays. `confirming` applies after a clean play has doubled a call, and `probing` after a trial
- * has.
+ * Limits the extra baseline runs that check whether the service sometimes makes a call twice. `confirming` applies if a
+ * baseline run has shown the second call, and `probing` if only a trial has shown it.
  */
 const SERIES = { confirming: { plays: 30, ms: 20_000 }, probing: { plays: 6, ms: 600 } };
 
@@ -26,7 +26,8 @@ interface Plays extends Pick<PlaySetting, "target" | "main" | "tools" | "quietMs
 }
 
 /**
- * Lists the calls that both plays make, but not equally often. A call that only one makes may be sampling or caching.
+ * Lists the outgoing calls that both plays make, but a different number of times. It ignores a call that one play does
+ * not make at all, because sampling or caching may explain that.
  */
 export function doubledCallsIn(
   one: Changes,
@@ -40,7 +41,8 @@ export function doubledCallsIn(
 }
 
 /**
- * Compares two clean plays, and records doubled calls. `mayBeStray`: an earlier trial's timer may have made the call.
+ * Compares the changes of two baseline runs, and records each call that one run made more often than the other. Set
+ * `mayBeStray` if the extra call may come from a timer that an earlier trial left in the service.
  */
 export async function learnDoubledCalls(plays: Plays, one: Changes, other: Changes, mayBeStray = false): Promise<void> {
   const { main, target, varying } = plays;
@@ -49,8 +51,8 @@ export async function learnDoubledCalls(plays: Plays, one: Changes, other: Chang
     const { place } = call;
     const earlier = known.get(place);
     if (target.noise.isIgnored(place) || earlier?.recurs) continue;
-    // A call that was doubled before counts as recurring in the last resort, when the run would otherwise treat it as
-    // noise.
+    // For a call that was doubled before, skip the extra plays. It counts as recurring only with `isLastResort`,
+    // because the run then ignores what differs between baselines, and the doubled call would go unreported.
     const recurs = earlier
       ? target.isLastResort
       : await target.strays.keepingSuspects(() => comesAgain(plays, call, usual));

@@ -13,14 +13,14 @@ import { RivalWaits } from "../steps/rival-waits.ts";
 
 type Growing = Record<string, Varying[string]>;
 
-/** A call that some clean plays of a request make more often than others. */
+/** An outgoing call that the service makes more often in some baseline runs of a request than in others. */
 export interface DoubledCall {
   readonly call: StateChange;
-  /** How often the other clean plays make the call. */
+  /** How often a normal baseline run makes the call: the lower of the two counts. */
   readonly usual: number;
-  /** True if further clean plays have doubled the call again. The route's trials then do not compare it. */
+  /** True if the extra call occurred again in later baseline runs. The route's trials then do not compare this call. */
   readonly recurs: boolean;
-  /** True until the doubled call has been judged. */
+  /** True while the run still has to decide whether the extra call is a defect. */
   isOpen: boolean;
 }
 
@@ -42,7 +42,10 @@ export class Noise {
   readonly rivalWaits = new RivalWaits();
   readonly doubts = new Doubts();
   readonly guesses = new GuessedReplies();
-  /** Maps each route of a dependency to the first request that waited for it longer than a trial waits. */
+  /**
+   * The endpoints of dependencies for which the service's timeout is longer than a trial can wait. Each maps to the
+   * first request that showed this.
+   */
   readonly outwaited = new Map<string, string>();
   /** Each route with the places that it has left wrong in a race. Plain races have shown how likely that is. */
   readonly racedPlainly = new Set<string>();
@@ -80,7 +83,7 @@ export class Noise {
     return own;
   }
 
-  /** Returns the doubled calls of a recorded request, keyed by the dependency's route. */
+  /** Returns the outgoing calls that this request sometimes makes too often, keyed by the dependency's route. */
   doubledCallsOf(request: string): Map<string, DoubledCall> {
     const own = this.#doubledCalls.get(request) ?? new Map();
     this.#doubledCalls.set(request, own);

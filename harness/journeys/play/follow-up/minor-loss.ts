@@ -1,12 +1,16 @@
-/** Recognises minor losses. Confirming a loss needs a restart, so with slow restarts these are confirmed last. */
+/**
+ * Recognises failures that lose only a minor effect, such as a notification. Confirming a lost effect needs a restart
+ * of the service. If restarts are slow, the run confirms these minor failures last.
+ */
 
 import type { EffectPattern } from "../../../model/run/effect-bound.ts";
 import type { TrialReview } from "../../../model/run/route-facts.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 
 /**
- * Whether a trial did its main work, and lacks only calls or new rows without an amount, such as a notification.
- * `clean` has the changes of a clean play, and `bookings` has its calls and amounts.
+ * Whether a failed trial did its main work, and lacks only outgoing calls or new rows that carry no amount, such as a
+ * notification. `clean` lists the changes of a baseline run. `bookings` lists those of its effects that call a provider
+ * or move an amount.
  */
 export function isMinorLoss(
   { level, sites, places }: Pick<TrialReview, "level" | "sites" | "places">,

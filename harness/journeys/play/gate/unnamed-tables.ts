@@ -1,6 +1,6 @@
 /**
- * Finds the tables that a statement uses without naming them, so that other SQL with the same meaning gets the same
- * trials.
+ * Finds the tables that a statement uses without naming them, for example through a view or a trigger. A query on a
+ * view then gets the same trials as an equal query on the table.
  */
 
 import { type Catalogue, linkedTables } from "../../../store-proxy/catalogue.ts";

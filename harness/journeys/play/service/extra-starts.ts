@@ -1,6 +1,6 @@
 /**
- * Runs a startup job by starting one more process, as a rolling deployment does. The replicas keep running, so they
- * keep their sessions, and a request can race with that job.
+ * Triggers a job that the service runs at startup, by starting one more process, as a rolling deployment does. The
+ * existing replicas keep running. So their login sessions survive, and a request to them can race with that job.
  */
 
 import { accepts } from "../../../environment/network/port.ts";
@@ -13,7 +13,8 @@ import type { Startup } from "../background/startups.ts";
 import type { Gate } from "../gate/gate.ts";
 
 /**
- * How long to wait for the startup job to begin. If it has not begun by then, it leaves its work to another process.
+ * How long to wait for the new process to begin its startup job. After that, we assume that it skips the job and leaves
+ * the work to another process.
  */
 const BEGINS_MS_MAX = 2_400;
 /** Keep the extra process until the service has been idle for this long, in case its job continues. */
@@ -37,7 +38,8 @@ export class ExtraStarts {
     const { commands, storeProxies, folder } = this.#running();
     const { startups, open } = this.#gate;
     if (!commands || !folder) return { kind: "refused", reason: "no further process can be started" };
-    // Start at most one extra process for each store proxy, because the statements of two could not be told apart.
+    // Allow only one extra process for each replica. Two would share that replica's database proxy, and we could not
+    // tell their statements apart.
     if ([...startups.all].some(({ process }) => process === replica)) return DONE;
     const proxy = storeProxies[replica];
     const olderSessions = new Set(proxy?.sessions);
@@ -57,7 +59,7 @@ export class ExtraStarts {
       this.#processes.set(stop, ended.then(forget));
       const wait = (isMet: () => boolean | Promise<boolean>, ms = Infinity) =>
         until(() => exit !== undefined || signal.aborted || isMet(), ms, LOOK_EVERY_MS);
-      // Also stop when the process is idle, because after an error in its job it may neither listen nor exit.
+      // If the startup job fails, the process may neither open its port nor exit. So also stop waiting when it is idle.
       const hasGivenUp = () => startup.hasBegun && isOver() && this.#gate.isQuiet(BEGINS_MS_MAX);
       if (job.listens) await wait(() => hasGivenUp() || accepts(port));
       await wait(() => startup.hasBegun, BEGINS_MS_MAX + (job.listens ? 0 : folder.startMs));

@@ -1,4 +1,7 @@
-/** Starts timed jobs when a trial asks for it, and keeps them from starting by themselves on backdated rows. */
+/**
+ * Controls when the service's timed jobs run. A trial moves timestamps in rows into the past, so that a job has work.
+ * The job must then start only when the trial asks for it, and not on its own schedule.
+ */
 
 import { type Exchange, exchangeOf } from "../../../burst/exchange.ts";
 import { Settlement } from "../../../burst/settlement.ts";
@@ -18,11 +21,11 @@ import { ExtraStarts } from "./extra-starts.ts";
 const SILENT_MS = 150;
 /** How long to wait for a job's timer to be set, after a restart or while the job still runs. */
 const UNTIL_SET_MS = 5_000;
-/** How long to wait after a loop's last statement for the loop to set its next timer. */
+/** A job may repeat by setting a new timer after each run. This is how long to wait for that timer after a run. */
 const SET_AGAIN_MS = 1_000;
-/** Polls are held for at most this long, because a crashed process may need one to start again. */
+/** The longest time for which polling statements stay paused. A crashed process may need one to succeed to restart. */
 const POLLS_HELD_MS_MAX = 10_000;
-/** The timeout for a job that is not part of the trial, and so has no baseline from which to derive one. */
+/** The timeout for `runAside`. Such a job has no baseline run from whose duration we could derive a timeout. */
 const ASIDE_MS_MAX = 10_000;
 const LOOK_EVERY_MS = 10;
 
@@ -49,7 +52,10 @@ export class JobClock {
     return this.#held;
   }
 
-  /** Keeps these jobs from starting by themselves. Call it at each restore, while the gate is paused. */
+  /**
+   * Keeps these jobs from starting on their own schedule. Call this each time that a checkpoint is restored, while the
+   * gate is pausing the service's statements.
+   */
   hold(jobs: Checkpoint["waitingJobs"]): void {
     if (jobs === undefined && this.#held === undefined) return;
     this.#held = jobs;
@@ -79,7 +85,9 @@ export class JobClock {
     });
   }
 
-  /** Wraps one run of a job as an exchange, like a request. The job starts when the exchange is released. */
+  /**
+   * Wraps one run of a job as an `Exchange`, so that a trial can treat it like a request. `release()` starts the job.
+   */
   exchange(job: TimedJob, replica: number, timeoutMs: number): Exchange {
     const { commands } = this.#running();
     if (job.kind === "command" && commands) return commands.exchange(job.name, replica, timeoutMs, true);
@@ -105,7 +113,7 @@ export class JobClock {
     if (job.ofStart) return this.starts.run(job.ofStart, replica, signal, this.#silenceOf(replica));
     const timer = await this.#timerOf(job, replica, signal);
     if (timer === undefined) return { kind: "refused", reason: "its timer is not set" };
-    // Skip a job with a long interval that is already running in this process, because it could not overlap itself.
+    // Do not start a job with a long interval twice in one process. In production, a run would end before the next.
     if (!timer.mayOverlap && [...this.#awake].some((one) => isSame(one, timer))) return DONE;
     const { length } = this.#gate.observed;
     this.#lastWoken = { ...timer, name: job.name };
@@ -127,7 +135,8 @@ export class JobClock {
   }
 
   /**
-   * Returns a function that tells whether a job has ended, judged by its process being idle. Call this before the job.
+   * Returns a function that tells whether a job has ended. It assumes so when the service is idle, and no new statement
+   * or call of the job's process is in progress. Call this before the job starts.
    */
   #silenceOf(process: LongTimer["process"]): () => boolean {
     const { flights } = this.#gate.open;
@@ -140,7 +149,7 @@ export class JobClock {
   async #timerOf(job: TimedJob, replica: number, signal: AbortSignal): Promise<LongTimer | undefined> {
     let own: LongTimer | undefined;
     const isFound = async (): Promise<boolean> => {
-      // Include the jobs that are running now, because a loop has no timer while it runs.
+      // Include the jobs that are running now, because a repeating job may set its next timer only when it ends.
       const timers = [...this.#awake, ...(await this.#timers())].filter(
         ({ name }) => name === job.name || name === job.startedBy,
       );

@@ -11,7 +11,7 @@ import type { UserRights } from "./user-rights.ts";
 export interface OpenedStores {
   /** The caller must dispose of each store. */
   readonly stores: readonly RestorableStore[];
-  /** The names of the database servers in the target file, by their positions in `stores`. */
+  /** Maps an index in `stores` to the name that the target file gives to that store's database server. */
   readonly servers: ReadonlyMap<number, { readonly store: string; readonly isFurther: boolean }>;
   /** One message for each store that a restore does not reset. The list can grow while the service runs. */
   readonly unrestored: readonly string[];

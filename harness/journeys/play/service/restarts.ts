@@ -73,7 +73,8 @@ export class Restarts {
   }
 
   async #starting(work: () => Promise<void>): Promise<void> {
-    // Release held polls, because a starting process may need one to become ready.
+    // Resume any paused polling statements, because a starting process may wait for such a statement before it is
+    // ready.
     this.#gate.releasePolls();
     await this.#rights.setStarting(true);
     await this.#gate.asking(work);

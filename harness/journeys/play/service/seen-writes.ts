@@ -1,6 +1,6 @@
 /**
- * Records the writes that pass through the store proxies. If a row changes without such a write, a connection bypasses
- * the proxies, and no trial can pause or fail its statements.
+ * Records the writes that pass through Idemproof's database proxies. If a row changes without such a write, the service
+ * has a connection that bypasses the proxies. Trials cannot pause or fail the statements of that connection.
  */
 
 import { type Catalogue, linkedTables } from "../../../store-proxy/catalogue.ts";
@@ -33,14 +33,16 @@ export class SeenWrites {
   }
 
   /**
-   * Whether a write has named the table, in any store, because one connection may reach several stores of its server.
+   * Whether a write statement has named this table after the time `since`. It searches the writes to all stores,
+   * because a connection to one database may also write to other databases on the same server.
    */
   names({ table, since }: TableChange): boolean {
     return [...this.#times.keys()].some((store) => this.#written(store, since).includes(table));
   }
 
   /**
-   * Whether a statement may have reached the table through a trigger, a cascade, or a name that is not among `tables`.
+   * Whether a write after `since` may have changed the table indirectly: through a trigger, through a cascade, or
+   * through a name that is not among the known `tables`, such as a view.
    */
   mayReach({ store, table, since }: TableChange, catalogue: Catalogue, tables: readonly string[]): boolean {
     const reached = linkedTables(catalogue, "writes", this.#written(store, since));
@@ -55,7 +57,8 @@ export class SeenWrites {
 function tablesWrittenBy(statement: Statement, result: string): readonly string[] {
   const { text, writes, touchesAll, namesKeys } = statement;
   if (touchesAll || namesKeys) return [ANY_TABLE];
-  // Ignore a single update or delete that changed no row. The row count of a batch or a `with` covers only one part.
+  // Ignore a single update or delete that changed no row. Do not trust the row count of a batch or of a `with` query,
+  // because it covers only one of their statements.
   const isIdle = /^(update|delete) [^;]*$/.test(text) && writes.length === 1 && rowsIn(result) === 0;
   return writes.length === 0 || isIdle ? [] : tablesOf(statement);
 }

@@ -2,8 +2,9 @@
  * Signs in again after a restart, for a service that keeps its sessions in memory. It resends the requests that issued
  * credentials, and puts the new values into later requests. All other code sees only the recorded values.
  *
- * This stays off until a restart has broken a request, and a new sign-in has repaired it. The reason: a session in a
- * store looks the same in a recording, and a new cookie would not match its restored rows.
+ * This feature stays off until a request has failed after a restart, and a new sign-in has fixed it. A recording does
+ * not show whether sessions are in memory or in a database. If they are in a database, a new sign-in does harm: its
+ * cookie would not match the session rows that each trial restores.
  */
 
 import { replyOf } from "../../../actions/action.ts";
@@ -18,14 +19,19 @@ import { renamedOutcome, renamedRequest, renaming, textOf } from "./renaming.ts"
 const CREDENTIAL_HEADER = /auth|cookie|token|session|[cx]srf/i;
 /** Shorter values do not count as credentials, because they may occur in a request by chance. */
 const CREDENTIAL_CHARACTERS_MIN = 16;
-/** Limits the sign-ins, because each costs a request after every restart. The report names routes that stay refused. */
+/**
+ * The maximum number of sign-ins to repeat, because each costs a request after every restart. If a route needs a
+ * further sign-in, the service keeps refusing it, and the report names that route.
+ */
 const SIGN_INS_MAX = 8;
 
 interface SignIn extends Exchange {
   readonly credentials: readonly Offer[];
 }
 
-/** Thrown if a play has lost its session. Its retry would be refused, so the play proves nothing. */
+/**
+ * Thrown if a restart during a trial ends the login session. The retry would be refused, so the trial proves nothing.
+ */
 export class SignedOut extends Error {}
 
 export class SignIns {
@@ -42,7 +48,7 @@ export class SignIns {
     this.#send = send;
   }
 
-  /** Finds the sign-ins in a new recording. Their sessions are still valid in the running process. */
+  /** Takes a new recording, in which sign-ins are searched later. Its sessions are valid until the next restart. */
   learn(recorded: readonly Exchange[]): void {
     [this.#recorded, this.#found, this.#lost] = [recorded, undefined, []];
     this.#renewed.clear();
@@ -56,17 +62,23 @@ export class SignIns {
     this.#lost = undefined;
   }
 
-  /** Whether signing in again is still switched off, and would give this request new credentials. */
+  /**
+   * Whether switching this feature on may help the request: it is still off, and the request uses a sign-in's token.
+   */
   mayHelp(request: HttpRequest): boolean {
     return !this.#isOn && this.#all.some((one) => uses(request, one));
   }
 
-  /** Whether signing in again could also help the retry of this request after a crash. */
+  /**
+   * Like `mayHelp`, for a retry after a crash. Each sign-in that the request needs must be safe to repeat in a trial.
+   */
   mayHelpRetry(request: HttpRequest): boolean {
     return this.mayHelp(request) && this.#all.every((one) => !uses(request, one) || fitsIntoPlay(one));
   }
 
-  /** Switches new sign-ins on, and keeps them if `works` then resolves to true. */
+  /**
+   * Switches the repeating of sign-ins on, and calls `works` to test it. Switches it off again if that returns false.
+   */
   async keepIf(works: () => Promise<boolean>): Promise<boolean> {
     this.#isOn = true;
     this.#isOn = await works();
@@ -75,8 +87,8 @@ export class SignIns {
   }
 
   /**
-   * Repeats the lost sign-ins that precede a checkpoint, each on its recorded state. Returns whether it changed the
-   * stores.
+   * Repeats each sign-in that was recorded before this checkpoint, and whose session a restart has ended. Before each,
+   * it restores the stores to their state at that sign-in. Returns whether it has changed the stores in this way.
    */
   async renewUpTo({ atMs }: Checkpoint, restore: (checkpoint: Checkpoint) => Promise<unknown>): Promise<boolean> {
     const due = this.#due.filter(({ before }) => before.atMs < atMs);
@@ -147,7 +159,8 @@ function uses(request: HttpRequest, { credentials }: SignIn): boolean {
 }
 
 /**
- * Whether a sign-in can be repeated in a trial: it writes nothing, and has a body, so it does not create a new guest.
+ * Whether a sign-in is safe to repeat in the middle of a trial. It must change no rows. It must also have a body, such
+ * as a password, because a sign-in without one may create a new guest user each time.
  */
 function fitsIntoPlay({ request, before, settled }: SignIn): boolean {
   return /\w/.test(bodyTextOf(request)) && changedRows(before, settled).length === 0;

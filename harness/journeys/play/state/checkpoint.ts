@@ -5,11 +5,11 @@ import { hasText } from "../../../model/run/row-search.ts";
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
 import type { TimedJob } from "../../../model/run/timed-job.ts";
 
-/** Describes how spread-ids.ts has moved the id counters of the tables. */
+/** Describes how `spread-ids.ts` has raised the auto-increment counters, to give each table its own range of ids. */
 export interface IdSpread {
   /** All new ids are above this number, and no seeded id is. */
   readonly floor: number;
-  /** For each table: the id that its first new row would have had without the move. */
+  /** For each table: the id that its first new row would have had if its counter had not been raised. */
   readonly usualFirsts: ReadonlyMap<string, number>;
 }
 
@@ -17,7 +17,7 @@ export interface Checkpoint {
   readonly spread?: IdSpread;
   /** Idemproof has written a value itself, so that the service may be unable to reach this state. */
   readonly isEdited?: true;
-  /** Set if the rows have been backdated. These timed jobs then start only when a trial wakes them. */
+  /** Set if timestamps were moved into the past to give these timed jobs work. Only a trial may then start the jobs. */
   readonly waitingJobs?: readonly TimedJob[];
   /** When the checkpoint was taken, as a `Date.now()` value. */
   readonly atMs: number;

@@ -5,18 +5,22 @@
  */
 import type { Checkpoint, IdSpread } from "./checkpoint.ts";
 
-/** Moved ids begin above a multiple of this, so that they differ from usual counts, codes, and years. */
+/** The new id ranges begin above a multiple of this number, so that ids differ from usual counts, codes, and years. */
 const FLOOR_STEP = 10_000;
-/** The size of each table's range of ids. It leaves room for the 1,000 ids that some clean plays skip. */
+/** The size of each table's range of ids. Some baseline runs advance each counter by 1,000, and must stay in range. */
 const IDS_PER_TABLE = 2_000;
-/** Added to the first id, so that ids do not equal round amounts. */
+/** Added to the first id of each range, so that an id does not equal a round amount such as 10000. */
 const OFFSET = 713;
 /**
- * Counters above this are left alone. They are distinct already, and moving others above them could overflow a column.
+ * Id counters at or above this value stay unchanged. Their ids are already easy to tell from other numbers, and raising
+ * the other tables' counters above them could overflow a column.
  */
 const COUNTER_MAX = 1_000_000;
 
-/** Returns the checkpoint with moved id counters, or undefined if none can move. The result is deterministic. */
+/**
+ * Returns the checkpoint with a separate id range for each table, or undefined if it has no id counter that can be
+ * raised. The result is deterministic.
+ */
 export function withSpreadIds(start: Checkpoint): Checkpoint | undefined {
   const movable = start.states.flatMap(({ counters, idTables = [] }) =>
     [...idTables]
@@ -34,13 +38,13 @@ export function withSpreadIds(start: Checkpoint): Checkpoint | undefined {
   return { ...start, states, spread };
 }
 
-/** Returns the table whose moved range contains this id. */
+/** Returns the table that has a row with this id. Works only for ids from the ranges that `withSpreadIds` assigned. */
 export function tableOfSpreadId({ spread, states }: Checkpoint, id: string | null | undefined): string | undefined {
   if (!id || spread === undefined || !(Number(id) > spread.floor)) return undefined;
   return [...spread.usualFirsts.keys()].find((table) => states.some(({ tables }) => tables.get(table)?.rows.has(id)));
 }
 
-/** Whether a number is an id from a moved counter, and so not an amount. */
+/** Whether a number is the id of a row in a range that `withSpreadIds` assigned. It is then not an amount. */
 export function isSpreadId(checkpoint: Checkpoint, value: string | null | undefined): boolean {
   return tableOfSpreadId(checkpoint, value) !== undefined;
 }

@@ -1,4 +1,6 @@
-/** Tells a Unix time from a large amount. Both may have ten or thirteen digits, so their column decides. */
+/**
+ * Decides whether a number is a Unix time or a large amount. Both may have 10 or 13 digits, so it checks the column.
+ */
 
 import { DAY_MS } from "../../../core/duration.ts";
 import { epochMsOf, WHOLE_TIME } from "../../../core/timestamps.ts";
@@ -19,7 +21,8 @@ export function isMoney(column: string, value: string): boolean {
 }
 
 /**
- * Whether a number is a Unix time: its column is named like a time, or holds other values near the time of `before`.
+ * Whether a number is a Unix time. Its column must have a name such as `expires_at`, or hold a value that is within one
+ * day of the time at which the checkpoint `before` was taken.
  */
 export function isUnixTime(row: ChangedRow, column: string, value: string, before: Checkpoint): boolean {
   if (!hasTimeForm(value) || isMoney(column, value)) return false;
@@ -31,7 +34,10 @@ export function isUnixTime(row: ChangedRow, column: string, value: string, befor
   return rows.some((one) => isNow(one?.[column] ?? ""));
 }
 
-/** Formats a Unix time as a date. It keeps the seconds, so that a period that was extended twice still differs. */
+/**
+ * Formats a Unix time as an ISO timestamp. It does not round to days, so that a subscription that was extended twice
+ * differs from one that was extended once.
+ */
 export function unixTimeInWords(value: string): string {
   return `<${new Date(epochMsOf(value)).toISOString().replace(".000", "")}>`;
 }

@@ -22,7 +22,7 @@ export class ArmedBreakpoint {
       if (breakpoint.at.isLate) play.end.isInJob = true;
       const action = breakpoint.onHit(process);
       this.#hit = action;
-      // Let the statement continue after an error. `untilHit` rethrows that error.
+      // If `onHit` fails, let the paused statement continue. `untilHit` rethrows the error later.
       return action.catch(() => "go");
     };
     this.disarm = play.setting.target.gate.arm({ ...breakpoint, onHit });
@@ -32,8 +32,8 @@ export class ArmedBreakpoint {
   async untilHit(): Promise<boolean> {
     const { target, quietMs } = this.#play.setting;
     const dueAt = performance.now() + (this.#at.isLate && this.#play.awaitsDelayedJob ? POLL_MS_MAX : 0);
-    // Always allow extra time: on a busy machine,
-    // the baseline may have mistaken background work for a part of the request.
+    // Add `LATE_MS` even if the breakpoint does not seem to be in background work. On a busy machine, the baseline run
+    // may have mistaken background work for a part of the request.
     const isOver = () =>
       target.isSettled(quietMs + LATE_MS, this.#at.isLate ? POLL_MS_MAX : 0) && performance.now() >= dueAt;
     await until(() => this.#hit !== undefined || isOver(), 3 * (quietMs + POLL_MS_MAX));

@@ -18,7 +18,7 @@ import { HOLD_MS } from "./rival-waits.ts";
 import { givesUpOnCall } from "./slow-provider.ts";
 import { actionOf, callsInDoubtOf, faultStepOf, OTHER_REPLICA, type StepOf } from "./step-choices.ts";
 
-/** The delay before a kill, in which a response that is already on its way can reach the client. */
+/** How long to wait before killing a process, so that a response that it has already sent can reach the client. */
 const BEFORE_KILL_MS = 30;
 /** How long to wait after a disconnect, so that the server notices the closed connection. */
 const AFTER_DISCONNECT_MS = 50;
@@ -69,7 +69,7 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
       play.stoppedAfter = effectsBefore;
     if (id === "kill" && !killsCommand) await target.beforeStart();
   };
-  // `asking` keeps the startup statements of a restarted process from being mistaken for polling.
+  // Inside `gate.asking`, the startup statements of a restarted process are not mistaken for background polling.
   await target.gate.asking(() => tools.faults.around(step, names, work, arm));
   if (id === "kill" && !killsCommand) await target.afterStart();
   if (isReached && fault.thenKills) {
@@ -91,7 +91,8 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
 }
 
 function noteCallsInDoubt({ end, setting, trial }: Play, id: HandlerFault["id"], at: HandlerPoint): void {
-  // Do not narrow the uncertain calls in a fuzzed trial, because its other faults may make further calls uncertain.
+  // `callsInDoubt` limits which outgoing calls count as having an unknown outcome. Set no such limit in a fuzzed trial,
+  // because its other faults may leave the outcome of further calls unknown.
   if (isGenerated(trial.plan)) return;
   end.callsInDoubt = [...(end.callsInDoubt ?? []), ...callsInDoubtOf(id, at, setting.target.gate.begunCalls)];
 }

@@ -1,13 +1,16 @@
-/** Lets an experiment register the code that sends a flow's requests, because each depends on earlier responses. */
+/**
+ * Runs trials that interleave two flows, such as two customers' checkouts. A plan cannot list their requests, because
+ * each request depends on earlier responses. So the code that builds the flows registers a function that sends them.
+ */
 
 import { onceFor } from "../../../core/once-for.ts";
 import type { FlowPlan } from "../../../model/run/flows.ts";
 import type { Play, PlaySetting } from "../play.ts";
 
-/** Sends the flows of a trial. Resolves to false if the play cannot be judged. */
+/** Sends the interleaved request sequences (flows) of a trial. Resolves to false if the play cannot be judged. */
 type SendFlows = (play: Play, plan: FlowPlan) => Promise<boolean>;
 
-/** The registered senders of each route, keyed by the `story` of their trials. */
+/** For each route: the functions that send its flows. The key is a trial's `story`, the name of its pair of flows. */
 export const flowSendersOf = onceFor((_: PlaySetting) => new Map<string | undefined, SendFlows>());
 
 export function takeFlowSteps(play: Play, flow: FlowPlan): Promise<boolean> {

@@ -1,4 +1,4 @@
-/** Pauses a request at a breakpoint, and lets its competitors run meanwhile. */
+/** Pauses a request at a breakpoint, and runs the competing requests or jobs during that pause. */
 
 import { deferred } from "../../../environment/deferred.ts";
 import { until } from "../../../environment/until.ts";
@@ -28,7 +28,8 @@ export async function overtake(
       await play.ageTo(pauseMs, false);
       play.end.hasExpired = true;
     }
-    // Wait for the id that the competing request needs, because a job may begin before the client has received it.
+    // If the competing request needs an id from the first request's response, wait for that response. A background job
+    // may hit the breakpoint before the response has arrived.
     if (other && play.setting.requestOf(other).follows) await until(() => play.outcomes.length > 0, HOLD_MS.most);
     const replica = replicaOfRival(process, isAfter);
     await (otherWaitsAt ? rival.runUpTo(otherWaitsAt, first.promise) : rival.run(replica, untilPassed && at));

@@ -1,4 +1,4 @@
-/** Executes the steps of a trial in their order. */
+/** Executes the steps of a trial's plan, one after another. */
 
 import type { Play } from "../play.ts";
 import { POLL_MS_MAX } from "../service/restorable-target.ts";

@@ -1,6 +1,7 @@
 /**
- * Decides how long a paused request waits for its competitor's job if the service never becomes idle. The job counts as
- * stopped once each worker has polled, and the job has been silent for longer than in a clean play.
+ * In a race, one request is paused while the background job of a competing request runs. If the service never becomes
+ * idle, this file decides when the pause ends. The job counts as stopped when each worker has had time to poll, and the
+ * job has sent no new statement for longer than in a baseline run.
  */
 
 import { HOLD_MS } from "./rival-waits.ts";

@@ -38,7 +38,9 @@ export class RivalProgress {
     this.#from = play.setting.target.gate.timeline.length;
   }
 
-  /** A key for how far the competing request has come: its replica, and the statements that it has sent. */
+  /**
+   * A string that identifies how far the competing request has come: its replica, and the kinds of statements it sent.
+   */
   get place(): string {
     const sent = this.#play.setting.target.gate.timeline.slice(this.#from);
     return JSON.stringify([this.#replica, ...new Set(sent.flatMap((one) => (one.isHousekeeping ? [] : one.kind)))]);

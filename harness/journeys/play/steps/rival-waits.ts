@@ -1,23 +1,27 @@
 /**
- * Decides whether a competing request is waiting for the paused one, or is only slow and so has not raced.
+ * In a race, one request is paused while a competing request runs. If the competing request does not finish, it may be
+ * waiting for an in-memory lock. It may also be only slow, and then the race was not tested.
  *
- * The store shows no difference between the two. So the trial is played again, with a pause that is much longer than
- * the competitor took. A slow competitor then finishes during the pause. One that waits for an in-memory lock does not.
+ * The database shows no difference between these cases. So the trial is played again, with a pause that is much longer
+ * than the competing request took. A slow request then finishes during the pause. One that waits for a lock does not.
  */
 
 /**
- * The bounds for pausing a request at a breakpoint. A longer pause could trigger a timeout in the service, so
- * only a competitor that may still be at work gets more.
+ * How long a request stays paused at a breakpoint: normally between `least` and `most`. A longer pause could trigger a
+ * timeout in the service, so `atWork` applies only if the competing request may still be making progress.
  */
 export const HOLD_MS = { least: 250, most: 1_300, atWork: 4_000 };
-/** The longer pause, as a multiple of the competitor's time. We aim for `wanted`, and `enough` proves that it waits. */
+/**
+ * The length of the pause in the second play, as a multiple of the time that the competing request took in the first.
+ * We aim for `wanted`. If that request is still unfinished after `enough`, it is waiting for the paused one.
+ */
 const LONGER = { wanted: 2, enough: 1.5 };
-/** The experiment gets a second try, because a busy machine may distort one measurement. */
+/** How often to try the test with a longer pause. A busy machine may distort one measurement. */
 const TRIES = 2;
 
 /** A pause that ended before the competing request finished, although that request was not seen waiting for a lock. */
 export interface Stall {
-  /** Where the competitor stalled: its route, its replica, and its statements so far. */
+  /** Where the competing request stopped making progress: its route, its replica, and its statements so far. */
   readonly place: string;
   /** The time from sending the competing request until the pause ended. */
   readonly heldMs: number;
@@ -26,16 +30,20 @@ export interface Stall {
 }
 
 interface Race<Played> {
-  /** Plays the trial, and waits at least this long for a competitor that stalls. */
+  /** Plays the trial. If the competing request makes no progress, the pause lasts at least `patienceMs`. */
   play(patienceMs: number): Promise<Played>;
   /**
-   * Lists the stalls of a play. It is empty for a failed play, because a failure needs no proof that the race happened.
+   * Lists the pauses of a play that ended before the competing request finished. Returns none if the play found a
+   * defect, because that already proves that the race happened.
    */
   stallsOf(played: Played): Promise<readonly Stall[]>;
 }
 
 export class RivalWaits {
-  /** For each place at which a competitor is known to wait: the time that it needs after the pause ends. */
+  /**
+   * For each point (`Stall.place`) at which a competing request is known to wait for the paused one: how long that
+   * request needs to finish after the pause ends.
+   */
   readonly #restMs = new Map<string, number>();
 
   async race<Played>(race: Race<Played>, tries = TRIES): Promise<{ played: Played; hasRaced: boolean }> {

@@ -1,4 +1,4 @@
-/** Runs a competitor while a request or a job is paused, and decides when that pause may end. */
+/** Runs a competing request or job while another request or job is paused, and decides when that pause may end. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { until } from "../../../environment/until.ts";
@@ -16,7 +16,7 @@ import { OTHER_REPLICA } from "./step-choices.ts";
 /** The job of a competing request counts as finished after it has been idle for this long. */
 const OTHER_JOB_MS = 80;
 
-/** The competitor that runs while a handler is paused: another request, or else the next background poll. */
+/** What runs while a handler is paused: the request `member`, or, without one, the service's next poll for jobs. */
 export class Rival {
   ended: Promise<unknown> | undefined;
   hasWaited = false;
@@ -24,7 +24,7 @@ export class Rival {
   readonly #member: string | undefined;
   readonly #isFirst: boolean;
 
-  /** `isFirst` is false if an earlier competitor may still run. */
+  /** `member` names the request to send. `isFirst` is false if another competing request may still be running. */
   constructor(play: Play, member: string | undefined, isFirst = true) {
     this.#isFirst = isFirst;
     this.#play = play;
@@ -32,8 +32,8 @@ export class Rival {
   }
 
   /**
-   * Runs the competing request, and pauses it before `at` until `resumes`.
-   * The pause is limited, because it may hold a lock that the first request needs.
+   * Sends the competing request, and pauses it before the step `at` until `resumes` resolves. The pause has a time
+   * limit, because the competing request may hold a lock that the first request needs.
    */
   async runUpTo(at: HandlerPoint, resumes: Promise<void>): Promise<void> {
     const onHit = async (): Promise<"go"> => {

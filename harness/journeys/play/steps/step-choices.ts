@@ -12,7 +12,10 @@ export type StepOf<Kind> = Extract<ObjectStep, { do: Kind }>;
  */
 export const OTHER_REPLICA = 1;
 
-/** A pause after a statement tests in-memory state, so the competing request then goes to the paused process. */
+/**
+ * Chooses the replica for the competing request. A pause after a statement (`isAfter`) looks for races on in-memory
+ * state, so the competing request must then go to the same process as the paused one.
+ */
 export function replicaOfRival(paused: Process, isAfter = false): number {
   return isAfter ? Number(paused) || 0 : OTHER_REPLICA;
 }
@@ -22,7 +25,10 @@ export function replicaOfDelivery(kind: TrialPlan["kind"], stepIndex: number): n
   return kind === "repeat" ? stepIndex : 0;
 }
 
-/** Whether to wait for an earlier request's job first, because a similar statement of that job could take the fault. */
+/**
+ * Whether to wait for the previous request's background job before this step injects its fault. That job may send a
+ * similar statement, and the fault would then hit the job and not the request.
+ */
 export function awaitsEarlierJob(step: ObjectStep, previous: ObjectStep | undefined): boolean {
   return step.do === "fail" && !step.fault.at.isLate && previous?.do === "deliver";
 }
