@@ -159,7 +159,8 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
     if (wantsAllRoutes && journey.routes.size === 0) throw noWriter(name, target);
   };
   for (const one of journeys) if (!only || groups.length === 0) await runOne(one);
-  // Record that no route was selected only after all journeys, because the budget can end the run between two of them.
+  // Store the final selections of `--since` only after all journeys have run. The time budget can end the run between
+  // two journeys, and the history must not then say that no route needed a test.
   for (const one of selections) one.end();
   choice.check(since ? undefined : groups.map(({ facts }) => facts.route));
   // A history without a trial proves nothing, so a shard that got no route tests one of another shard.

@@ -65,7 +65,7 @@ export class TrialPlayer {
    */
   #refusesWith429 = false;
   #lastPlay: Play | undefined;
-  /** The words of the trials that have missed their breakpoint before. */
+  /** The descriptions (`plan.words`) of the trials that have missed their breakpoint in an earlier run. */
   readonly #missed = new Set<string>();
 
   constructor(route: PlayedRoute) {
@@ -100,13 +100,17 @@ export class TrialPlayer {
     return { ...played, review: this.review(played.play) };
   }
 
-  /** Plays the trial again if its competitor may have been too slow for the pause. */
+  /**
+   * Runs a trial. If the competing request may have been too slow to act while the first request was paused, runs the
+   * trial again with a longer pause.
+   */
   async #race(plan: TrialPlan, isSecond: boolean, options: RestoreOptions): Promise<Played | null> {
     const { played, hasRaced } = await this.route.plays.target.noise.rivalWaits.race({
       play: (rivalPatienceMs) => this.#play(plan, isSecond, { ...options, rivalPatienceMs }),
       stallsOf: async (one) => {
         if (!one?.play.stalls.length) return [];
-        // Skip this for a confirmed failure, because further plays would overwrite the state that explains it.
+        // Report no stalls for a confirmed failure.
+        // A stall makes the trial run again, and that run would overwrite the state that explains the failure.
         const hasFailed = isWrong(one.review) && (isSecond || isWrong(await this.reviewInFull(one)));
         return hasFailed ? [] : one.play.stalls;
       },
@@ -141,7 +145,8 @@ export class TrialPlayer {
     if (!isReached && play.hasMetRateLimit && !options.restarts)
       return this.#play(plan, isSecond, { ...options, restarts: true });
     if (!isReached) return null;
-    // A flow needs no retries or waits: its client gives up at a refusal, and each step has waited for its jobs.
+    // A trial of a flow (one customer's sequence of requests) needs no final retries or waits.
+    // Its client stops at the first refusal, and each request has already waited for its background jobs.
     if (play.end.hasLookedUp || plan.flow) return { play, review: this.review(play) };
     const isRepeated = facts.isScheduled && facts.repeat?.effect !== "runs-again";
     const review = await playToTheEnd({

@@ -8,7 +8,7 @@ interface Slice {
   readonly title: string;
   isOver(): boolean;
   onTrial?(): void;
-  /** Collects slow work that the phase will do at the end of the run. If it is absent, nothing may be postponed. */
+  /** The phase adds slow work to this list, to run it at the end of the run. Without the list, it may not postpone. */
   readonly postponed?: (() => Promise<unknown>)[] | undefined;
 }
 

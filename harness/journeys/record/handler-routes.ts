@@ -10,7 +10,7 @@ import { EVENT_ROUTE, onceEvidenceOf } from "./once-evidence.ts";
 import type { Exchanged } from "./record-test.ts";
 import { isName, namespacedMutationIn, type Selector, selectorsIn } from "./selectors.ts";
 
-/** If at least this many handlers all write a table, it counts as their shared log. */
+/** If at least this many handlers all write the same table, that table counts as a log that they share. */
 const SHARING_MIN = 3;
 
 export interface RoutedRequest
@@ -21,9 +21,9 @@ export interface RoutedRequest
 interface Use extends Selector {
   readonly exchange: RoutedRequest;
   readonly merged: string;
-  /** The name that the route gets if this word selects its handler, such as `POST /json save`. */
+  /** The route's new name if `word` turns out to select a handler, such as `POST /json save` for the word `save`. */
   readonly split: string;
-  /** A key that is equal for requests whose words are alternatives for the same position. */
+  /** Groups the requests whose words are compared. `/json?func=save` and `/json?func=load` get the same value. */
   readonly choice: string;
 }
 
@@ -51,7 +51,8 @@ function possibleSelectorsOf(exchange: RoutedRequest): readonly Selector[] {
   const { request, route, pathTokens } = exchange;
   const [, path = "", operation] = route.split(" ");
   if (operation !== undefined) return namespacedMutationIn(request);
-  // Do not split a webhook by event type, because its events share their ids and their order.
+  // Do not split a webhook route by event type.
+  // Events of all types share one set of ids, and are tested for their order of arrival together.
   const isEvent = EVENT_ROUTE.test(route) || onceEvidenceOf(exchange, route).onceBy === "event";
   const query = new URLSearchParams(request.path.split("?")[1]);
   return selectorsIn(request).filter(({ slot, word, hint }) => {
@@ -61,7 +62,10 @@ function possibleSelectorsOf(exchange: RoutedRequest): readonly Selector[] {
   });
 }
 
-/** Ranks the likeliest selector first, so that a field that merely varies with it does not name the route. */
+/**
+ * Ranks the parts of a request by how likely they select the handler: path segments, then fields with a hint, then
+ * other fields. Otherwise a field that only happens to differ between the handlers could name the route.
+ */
 function rankOf({ slot, hint }: Selector): number {
   return typeof slot === "number" ? 0 : hint ? 1 : 2;
 }
@@ -72,8 +76,8 @@ function useOf(selector: Selector, exchange: RoutedRequest, merged: string): Use
     typeof slot === "string"
       ? `${merged} ${text}`
       : merged.replace(/(?<= )\S+/, (path) => path.split("/").with(slot, text).join("/"));
-  // Group all HTTP methods if the field's name suggests a dispatcher. Otherwise the method could explain the
-  // difference.
+  // If the field's name suggests that it selects a handler, as `action` does, compare requests of all HTTP methods.
+  // Otherwise compare only requests with the same method, because the method alone may explain different statements.
   const choice = hint === "slot" ? merged.replace(/\S+/, "") : withWord(":id");
   return { ...selector, exchange, merged, split: withWord(word), choice };
 }
@@ -85,12 +89,14 @@ function usesToSplit(uses: readonly Use[], kept: readonly string[]): readonly Us
   if (open.length === 0 || isMerged) return [];
   const accepted = uses.filter(({ exchange: { outcome } }) => outcome?.kind === "responded" && outcome.status < 400);
   if (selectsHandlers(accepted)) return open.filter(({ word }) => accepted.some((one) => one.word === word));
-  // Ignore a plain path segment, because in an older file it may be a slug, which `formerRoute` matches.
+  // The requests show no separate handlers, so keep only the splits that the user's files name. Leave out a path
+  // segment without a hint: in an older file it may be an object's name, which `formerRoute` already matches.
   return saved.filter(({ slot, hint }) => typeof slot === "string" || hint);
 }
 
 /**
- * Whether these words select different handlers. The less they look like function names, the more the work must differ.
+ * Whether words such as `save` and `load` in `/json?func=…` select different handlers.
+ * The less the words look like function names, the more the statements and calls of their requests must differ.
  */
 function selectsHandlers(uses: readonly Use[]): boolean {
   const isUsualSlot = uses.every(({ hint }) => hint === "slot");
@@ -117,13 +123,14 @@ function selectsHandlers(uses: readonly Use[]): boolean {
   });
 }
 
-/** Whether the service stores the word, as it does with the `action` of a vote. */
+/** Whether the service stores the word as data, such as `up` from a vote with `action=up`. */
 function isData(uses: readonly Use[]): boolean {
   return uses.some(({ word, exchange }) => holds(exchange.settled, `"${word}"`));
 }
 
 /**
- * Summarises what these requests do. It removes `words`, because a tenant's name may appear in a schema, key, or call.
+ * Lists the statements of the requests, and the tables that they use. It removes `words` from all names, because a word
+ * may be a tenant: `acme.orders` and `globex.orders` must not look like the work of two handlers.
  */
 function workOf(uses: readonly Use[], words: readonly string[]): Work {
   const steps = uses.flatMap(({ exchange }) => stepsOf(exchange));

@@ -127,7 +127,7 @@ export class IdleRequests {
     return early.flatMap((response) => (response.kind === "responded" ? { cause: "in-flight", response } : []));
   }
 
-  /** The fields of the payload, the largest amount first. */
+  /** Lists the fields of the request's body. Numbers come first, from the largest to the smallest. */
   #fields() {
     const { request, key, before } = this.#recorded;
     const all = bodyFieldsOf(request).filter(({ value }) => String(value) !== key && typeof value !== "boolean");

@@ -33,7 +33,10 @@ export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence, T
   readonly changes: readonly StateChange[];
   /** A fingerprint that is equal for requests with the same route, status, and kinds of writes. */
   readonly shape: string;
-  /** For a timed job: what gave it work. That is a recorded request, further routes after it, and the elapsed time. */
+  /**
+   * Only for a timed job: how to reach the state in which it has work.
+   * Send the recorded `request`, then the routes in `steps`, and let the time in `words` pass, such as "an hour".
+   */
   readonly dueAfter?: { readonly request: string; readonly steps: readonly string[]; readonly words: string };
   /** The secrets with which `sign` signs. */
   readonly signingSecrets?: readonly string[];
@@ -81,8 +84,8 @@ export function writesIn(changes: readonly StateChange[]): readonly string[] {
 }
 
 /**
- * Returns the recording for one route. It omits timed jobs, but inserts the route's own job after its triggering
- * request.
+ * Lists the recorded requests as the trials of one route see them: without the runs of timed jobs.
+ * If `request` is itself such a run, it is inserted after the request that gave the job its work.
  */
 export function recordingFor(request: JourneyRequest, all: readonly JourneyRequest[]): readonly JourneyRequest[] {
   const sent = withoutJobs(all);

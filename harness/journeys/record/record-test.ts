@@ -66,7 +66,7 @@ export interface Exchanged {
   readonly settled: Checkpoint;
   /** The request's writing statements and calls, joined into a fingerprint of its code path. */
   readonly way: string;
-  /** With `--since`: the coverage windows of the request and of its jobs. */
+  /** With `--since`: the time spans in which code coverage was measured for the request, and for its jobs. */
   readonly windows?: readonly CoverageWindow[];
   /** The tables that the request has read. */
   readonly reads: readonly string[];
@@ -76,7 +76,10 @@ export interface Exchanged {
   readonly dependencies: readonly string[];
   /** The tables and dependency routes that the request's background job wrote to. */
   readonly ofJobs?: readonly string[];
-  /** Maps the name of each slot to the table whose row it refers to, as found by experiment. Null means no row. */
+  /**
+   * For each ambiguous id in the request, by the name of its field or path segment: the table to which it refers, as
+   * found by experiment. Null means that it refers to no row.
+   */
   readonly links?: ReadonlyMap<string, string | null | undefined> | undefined;
   /** Only for a request of a suite. Requests with the same `sequence` ran one after the other on the same stores. */
   readonly inSuite?: {
@@ -200,7 +203,10 @@ export function withCheckpoints(
   const { gate } = target;
   /** The routes that did no work after their response. The recorder skips the pause for their later requests. */
   const prompt = new Set<string>();
-  /** The GETs since the last other request that may still write, each with the checkpoint at its response. */
+  /**
+   * The latest GET requests after which the recorder did not wait, although they may still write in the background.
+   * Each has the checkpoint at its response. Any request with another method empties the list.
+   */
   const unpaused: { readonly route: string; readonly responded: Checkpoint }[] = [];
   return async (request, send) => {
     const message = { headers: request.headers, url: request.path, body: bodyTextOf(request) };
@@ -211,7 +217,8 @@ export function withCheckpoints(
       for (const ms of times) if (Math.abs(ms - Date.now()) > NOW_MS) target.origin.namedTimes.add(ms);
     }
     await target.untilUp();
-    // A late write of a GET, such as a count of visits, must not become part of the next writing request.
+    // A GET may write after its response, for example to count a visit.
+    // Wait for such writes here, so that they are not recorded as effects of this request.
     const earlierGets = request.method === "GET" ? [] : unpaused.splice(0);
     if (earlierGets.length > 0) await target.settle(pauseMs);
     const ofRequest = await lineHook?.coverage?.enter("request");

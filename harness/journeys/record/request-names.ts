@@ -1,4 +1,4 @@
-/** Gives a recorded request the name of its route, and the name under which older files know that route. */
+/** Names the route of a recorded request. It also finds the name that earlier releases gave that route. */
 
 import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
@@ -41,7 +41,10 @@ export function withNames<One extends Exchange & Pick<Exchanged, "outcome" | "st
   });
 }
 
-/** Names a request's route. The variant `withItem` keeps a word that selects a row, as in `PUT /cart/items/mug`. */
+/**
+ * Names a request's route, such as `PUT /cart/items/:id`.
+ * `withItem` is the same name with the word that selects the row left in place, such as `PUT /cart/items/mug`.
+ */
 export function namesOf(one: Exchange, all: readonly Exchange[], file: Settings): RouteNames & { withItem: string } {
   const { request, pathTokens, inSuite } = one;
   if (inSuite) {
@@ -61,7 +64,8 @@ export function namesOf(one: Exchange, all: readonly Exchange[], file: Settings)
     formerRoute: withoutEnvironment(withFormerIds(route === withItem ? routeOf(request, wasId) : withItem)),
     formerName: withFormerIds(routeOf(request, wasId, pathTokens)),
   };
-  // Keep the older name if the user's files use it, because the steps of saved states are named after it too.
+  // Keep the name from earlier releases if the user's files use it.
+  // The snapshot also lists the requests that lead to each state by that name, and they would no longer match.
   const staysOlder = !isNamedIn(file, route) && (isNamedIn(file, older.route) || isNamedIn(file, older.formerRoute));
   if (older.route === route || staysOlder) return older;
   return { route, withItem, formerRoute: withoutEnvironment(older.route), formerName: older.route };

@@ -94,7 +94,8 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     ...((valueFor(name, file?.accepted) ?? valueFor(request.formerRoute, file?.accepted)) && {
       isAccepted: true as const,
     }),
-    // With an answer such as `once per key`, a different request under the same measured key must be ignored.
+    // The key was found by experiment, and the target file has a rule such as `once per key` for this route.
+    // Then the first request wins, so the service must ignore a different request with the same key.
     differentRequest: ofKey && request.scope ? ("ignored" as const) : differentRequest,
     ...(request.scope && { scope: request.scope }),
     ...(isScheduled && { isScheduled }),

@@ -81,7 +81,10 @@ export function routeOf(request: HttpRequest, isIdWord: IsIdWord, tokens: readon
   return [request.method, path.join("/"), ...(operation ? [operation] : [])].join(" ");
 }
 
-/** Returns the route's name up to 0.10.0, which treated a word with an escaped letter or a version as an id. */
+/**
+ * Returns the name that releases up to 0.10.0 gave the route.
+ * They replaced a path segment with `:id` if it had a non-ASCII letter or a version suffix, as in `café` or `ship-v2`.
+ */
 export function withFormerIds(route: string): string {
   const wasId = (part: string): boolean => /\P{ASCII}/u.test(part) || VERSION_SUFFIX.test(part);
   return route.replace(/ \S+/, (path) => path.replace(/[^/ ]+/g, (part) => (wasId(part) ? ":id" : part)));
@@ -91,7 +94,10 @@ export function segmentsOf({ path }: HttpRequest): readonly string[] {
   return path.replace(/\?.*/s, "").split("/").map(withLetters);
 }
 
-/** Decodes percent-encoded letters, such as `%C3%A9`. Other escapes stay, because they suggest an inserted value. */
+/**
+ * Decodes percent-encoded letters, such as `%C3%A9` for `é`. Other escapes, such as `%40`, stay encoded, because they
+ * suggest that the segment is a parameter's value and not a fixed word.
+ */
 function withLetters(segment: string): string {
   return segment.replace(/(%[89a-f][\da-f])+/gi, (escaped) => {
     const text = percentDecoded(escaped);

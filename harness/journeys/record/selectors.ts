@@ -20,8 +20,8 @@ export interface Selector {
   readonly slot: string | number;
   readonly word: string;
   /**
-   * Why this may select a handler. `slot`: services often name handlers in this field. `word`: it looks like a
-   * function.
+   * Why `word` may select a handler. "slot": its field or header has a typical name, such as `action`.
+   * "word": the value itself looks like a function name, such as `ClaimReward`.
    */
   readonly hint: "slot" | "word" | undefined;
 }

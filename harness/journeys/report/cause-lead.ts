@@ -1,4 +1,7 @@
-/** Chooses the failure that represents a group with one cause, and gives it the repair for the whole group. */
+/**
+ * The report groups failures that have the same cause. This file chooses the failure that the report shows for a group,
+ * and attaches the suggested fix for the whole group to it.
+ */
 
 import { grouped } from "../../core/grouped.ts";
 import type { ReportedViolation } from "../../report/report.ts";
@@ -10,8 +13,8 @@ import { isFurtherStep, type Listed } from "./same-cause.ts";
 type Members = readonly [Listed, ...Listed[]];
 
 /**
- * Puts the worst failure first, because it gives the report its headline, harm, trace, and script. On input, `members`
- * begin with the failure that has the widest repair.
+ * Puts a group's worst failure first, because the report takes its headline, harm, trace, and script from the first.
+ * The caller must start `members` with the failure whose suggested fix covers the most.
  */
 export function ledByWorst(members: Members): Members {
   const byRepair = ledByRepair(members);
@@ -26,7 +29,10 @@ export function ledByWorst(members: Members): Members {
   return [{ ...worst, reported }, ...byRepair.filter((one) => one !== worst)];
 }
 
-/** Moves to the front the most severe failure that has the group's fix, preferring one with a known source line. */
+/**
+ * Among the failures with the same suggested fix as `members[0]`, moves the most severe one to the front.
+ * In a tie, it prefers one with a known source line.
+ */
 function ledByRepair(members: Members): Members {
   const costOf = ({ route, reported }: Listed): number =>
     2 * severityOf(route) + Number(reported.route?.source === undefined);
@@ -38,7 +44,10 @@ function ledByRepair(members: Members): Members {
   return [lead, ...members.filter((one) => one !== lead)];
 }
 
-/** Extends a repair of the idempotency-key code with further steps, so that it covers each failure of its cause. */
+/**
+ * If the first failure's fix rewrites the code for idempotency keys, adds the steps that the group's other failures
+ * need. One piece of advice then fixes the whole group.
+ */
 function withFurtherSteps([lead, ...others]: Members, shown: Listed): Listed {
   const { repair } = lead;
   if (!repair?.isWholeClaim) return lead;

@@ -1,4 +1,7 @@
-/** Finds the statement whose error the service has ignored. That is the cause, and later writes only show the harm. */
+/**
+ * Finds the statement whose error the service has ignored.
+ * The report names that statement as the cause of the failure, because the writes after it are only consequences.
+ */
 import type { Seen, Statement } from "./repairs/seen.ts";
 
 export function ignoredErrorIn({ trial, first }: Seen): Statement | undefined {

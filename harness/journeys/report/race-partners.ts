@@ -53,7 +53,8 @@ function resultsOf({ facts: { pairs = [] } }: RouteGroup, all: readonly RouteGro
 }
 
 /**
- * Converts the result of a pair into a candidate. A pair that has raced needs none, because its trials count instead.
+ * Converts the result for a pair of routes into a candidate: an entry of the scorecard that says why they did not race.
+ * A pair that has raced needs no such entry, because the scorecard counts its trials.
  */
 function candidateOf(
   { route, result, reason = "the run did not finish that pair" }: PairResult,

@@ -46,7 +46,10 @@ function hasPassedTrial({ trials }: ScoreCell): boolean {
   return trials.some(({ result }) => result === "right");
 }
 
-/** Adds to a cell the races that are stored under the other route of the pair. Only that other route fails for them. */
+/**
+ * A race between two routes is stored under only one of them. This adds such races to the `races` cell of the other
+ * route. A failed race counts as untested there, so that it fails only the route that stores it.
+ */
 function asPartner(cell: ScoreCell, { facts }: RouteGroup, all: readonly RouteGroup[]): ScoreCell {
   // Up to 0.9.0, no route left a race to its partner.
   if (cell.situation !== "races" || (facts.pairs === undefined && cell.state !== "impossible")) return cell;

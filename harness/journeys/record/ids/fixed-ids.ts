@@ -1,7 +1,7 @@
 /**
- * Detects a test with hard-coded ids. It may create an order, and then pay `/orders/1` without reading the response.
- * With moved id counters, that test still passes, but the payment never runs. A false suspicion costs only a second
- * recording, so one sign is enough.
+ * Detects a test with hard-coded ids, such as one that creates an order and then always pays `/orders/1`. Idemproof
+ * changes the first id of each table before it records. Such a test may then still pass, although the payment never
+ * runs. A false alarm costs only a second recording, so one sign of a hard-coded id is enough.
  */
 import type { Slot } from "../../../actions/slots.ts";
 import { slotsIn } from "../../../actions/templates.ts";
@@ -17,7 +17,7 @@ import { storedFormsOf } from "../stored-ids.ts";
 
 type Sent = Pick<Exchanged, "request" | "outcome" | "before" | "settled" | "steps">;
 
-/** A statement whose only condition is the value of one column. */
+/** Matches a statement whose only condition compares one column with a parameter, as in `where id = $1`. */
 const BY_ONE_COLUMN =
   /\bwhere \(?(?:\w+\.)*(\w+) ?= ?(?:\?|\$\d+)(?:::\w+)?\)?(?: (?:limit|for|order|returning)\b.*)?$/;
 const READS = /^(GET|HEAD|OPTIONS)$/;
@@ -34,7 +34,8 @@ export function signOfFixedIds(all: readonly Sent[]): string | undefined {
     for (const [table, count] of created)
       if (sendsUsualId(one, table, count) || (!withDeletes.has(table) && missesRow(one, table)))
         return `request ${at + 1} may expect a fixed id in ${table}`;
-    // A refusal is a sign too: the id may be inside a token, or the service may grant rights only to user 1.
+    // A writing route that always gets an error also suggests a hard-coded id.
+    // The id may be hidden inside a token, or the service may grant rights only to user 1.
     if (created.size > 0 && neverAccepted.includes(one)) return `request ${at + 1} was refused with other ids`;
     for (const { place, id, before, after } of changedRows(one.before, all[at + 1]?.before ?? one.settled)) {
       if (!after) withDeletes.add(place);
@@ -45,7 +46,10 @@ export function signOfFixedIds(all: readonly Sent[]): string | undefined {
   return undefined;
 }
 
-/** Whether the request sends an id that a new row would have had without the move, and that no seeded row has. */
+/**
+ * Whether the request seems to send a hard-coded id of `table`. That is an id, such as 1, which one of the `count` new
+ * rows would have had if Idemproof had not changed the table's first id. The ids of seeded rows do not count.
+ */
 function sendsUsualId(one: Sent, table: string, count: number): boolean {
   const { request, before, settled, steps } = one;
   const first = before.spread?.usualFirsts.get(table) ?? 1;
@@ -72,7 +76,10 @@ function sendsUsualId(one: Sent, table: string, count: number): boolean {
   return slots.some((slot) => storedFormsOf(slot.value).some((id) => isSuspect(slot, id)));
 }
 
-/** Whether a successful request looked up a primary key and found no row, as with an id from a setting. */
+/**
+ * Whether a successful request looked up a primary key in `table`, and found no row.
+ * The service may have taken a hard-coded id from its configuration.
+ */
 function missesRow(one: Sent, table: string): boolean {
   const empty = one.steps.filter(
     ({ isEmpty, tables }) => isEmpty && String([...new Set(tables)]) === baseNameOf(table),

@@ -1,7 +1,9 @@
 /**
- * Finds out by experiment which row a small id in a request refers to, if several tables have that id. First, the
- * request is sent with an unused id, so that it loses some of its effects. Then each possible row in turn gets that
- * unused id, until the effects return.
+ * Finds out by experiment which row a small id in a request refers to, if several tables have a row with that id.
+ *
+ * Take a request with `"item": 3`, where both `products` and `orders` have a row 3.
+ * The request is first sent with the unused id 97, so that some of its writes no longer happen.
+ * Then row 3 of each table in turn gets the id 97. If the writes happen again, the field refers to that table.
  */
 import { requestFor } from "../../../actions/action.ts";
 import type { Slot } from "../../../actions/slots.ts";
@@ -15,10 +17,13 @@ import { exchangeOf } from "../journey-actions.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import { sequenceOf } from "../record-test.ts";
 
-/** Candidates for the unused id. They fit every integer type, and do little harm if the field is really a count. */
+/** Ids to try in place of the real one. They fit every integer type, and do little harm if the field is a quantity. */
 const SPARE_IDS = ["97", "113", "127"];
 
-/** Adds the links that experiments find to each request. It leaves the stores in an undefined state. */
+/**
+ * Sets `links` on each request: the tables to which its ambiguous ids refer.
+ * The experiments that find those tables leave the stores in an undefined state.
+ */
 export async function withPlayedLinks(
   service: Service,
   all: readonly JourneyRequest[],
@@ -68,7 +73,8 @@ async function tableNamedBy(service: Service, one: JourneyRequest, slot: Slot, p
   };
   const without = await play(one.before);
   if (without.work === prompt.length) {
-    // If the unused id was stored, it may still be a reference: the service may store it without checking its row.
+    // The request made all its writes with the unused id too. If it stored that id, the field may still refer to a row,
+    // because the service may store a reference without checking that the row exists.
     const isStored = changedRows(one.before, without.end).some(({ after }) =>
       Object.values(after ?? {}).includes(spare),
     );
@@ -76,8 +82,8 @@ async function tableNamedBy(service: Service, one: JourneyRequest, slot: Slot, p
   }
   for (const place of places) {
     const moved = withCells(one.before, { place, id: slot.value }, { [String(tables.get(place)?.key)]: spare });
-    // Try the edit before restoring it, because a constraint may reject the id, and a failed restore restarts the
-    // service.
+    // Test with `rewrite` whether the database accepts the row's new id, before `play` restores that state.
+    // A constraint may reject the id, and a failed restore would restart the service.
     if ((await service.target.rewrite(() => moved)) && (await play(moved)).work > without.work) return place;
   }
   return undefined;

@@ -1,6 +1,6 @@
 /**
- * Records a test with a separate range of ids for each table. If the test seems to rely on ids that start at 1, it is
- * recorded again with those.
+ * Records a test with a separate range of ids for each table.
+ * If the test seems to rely on ids that start at 1, it is recorded again with the original ids.
  */
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";

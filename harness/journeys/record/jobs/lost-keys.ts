@@ -9,7 +9,7 @@ export function losesKey({ before, after }: Change, keys: readonly string[]): bo
   return keys.some((key) => holds(before, key) && !holds(after, key));
 }
 
-/** Whether a change only deletes a row, or only clears some of its cells. */
+/** Whether a change stores no new value: it deletes the row, or only sets columns to null. */
 export function isOnlyCleared({ before = {}, after = {} }: Change): boolean {
   return Object.entries(after).every(([column, cell]) => cell === null || cell === before[column]);
 }

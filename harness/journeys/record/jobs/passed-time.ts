@@ -5,11 +5,14 @@ import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import { withShiftedTimes } from "../../play/state/stored-times.ts";
 
 const HOUR_MS = 3_600_000;
-/** Extra time for each jump, so that a job that waits for exactly one hour also finds the row. */
+/** Timestamps move back by this much more, so that a job for rows "older than one hour" finds them after an hour. */
 const MARGIN_MS = 120_000;
 /** A ten-digit number does not count as a Unix time if it is further than this from now. */
 const TIME_MS_MAX = 800 * DAY_MS;
-/** Matches the names of sessions and tokens. They are not aged, because requests that race with a job need them. */
+/**
+ * Matches tables and columns of sessions and tokens.
+ * Their timestamps are not moved back, because a request that races with a job needs a valid session.
+ */
 const OF_SESSION = /session|token/i;
 
 export const AGES = [

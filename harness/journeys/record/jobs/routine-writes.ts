@@ -10,7 +10,7 @@ export class RoutineWrites {
   readonly ignored = new Set<string>();
   #changes: readonly StateChange[] | undefined;
 
-  /** Learns the routine writes from the second of two starts, because the first one may also process seeded rows. */
+  /** Starts the service twice, and keeps the writes of the second start. The first one may also process seeded rows. */
   async learn([first]: readonly JourneyRequest[], start: (from: Checkpoint) => Promise<JourneyRequest>): Promise<void> {
     if (first) this.#changes ??= (await start((await start(first.before)).settled)).changes;
   }
@@ -21,7 +21,8 @@ export class RoutineWrites {
   }
 
   /**
-   * Excludes the routine writes from comparisons, except in tables that requests write. Returns true if it added any.
+   * Makes trials ignore the tables and columns that every start writes, unless a request writes that table too.
+   * Returns true if it ignores any that it did not ignore before.
    */
   ignoreIn(target: RestorableTarget, all: readonly JourneyRequest[]): boolean {
     const { size } = this.ignored;

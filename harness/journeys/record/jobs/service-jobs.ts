@@ -16,7 +16,10 @@ export const LEFT_OUT = "the target file leaves it out";
 /** Matches the statements of queue libraries, which maintain their own tables. */
 export const OF_QUEUE = /\b(pgboss|graphile_worker)\./;
 
-/** Finds the timed jobs. The result's `timers` also includes those without trials, because all must be held back. */
+/**
+ * Finds the service's timed jobs. In the result, `jobs` has those to test, and `gaps` those that stay untested.
+ * `timers` has all timers, tested or not, because no timer may fire by itself during a trial.
+ */
 export async function jobsOf(service: Service, file: JourneyFile, first: JourneyRequest, ofStart: readonly TimedJob[]) {
   const { target } = service;
   const [jobs, gaps]: [TimedJob[], RouteGap[]] = [[], []];
@@ -28,8 +31,8 @@ export async function jobsOf(service: Service, file: JourneyFile, first: Journey
     if (valueFor(route, file.routes) === "untested") gaps.push({ route, reason: LEFT_OUT });
     else if (job.kind !== "timer") jobs.push(job);
     else {
-      // Fire unknown timers in the last replica, because one may end its process, and the first replica may hold
-      // sessions.
+      // Fire an unknown timer in the last replica.
+      // The timer may shut its process down, and the first replica may keep the users' sessions in memory.
       const spare = service.tools.stage.running.urls.length - 1;
       const { steps } = await runJob(service, job, { ...first.before, waitingJobs: [...timers] }, spare);
       const started = (await timersOf(service, Infinity)).filter(
@@ -56,7 +59,10 @@ export async function jobsOf(service: Service, file: JourneyFile, first: Journey
   return { jobs, timers, gaps };
 }
 
-/** Reports the polls of tables that the test never writes as untested. Other polls may get work after a fault. */
+/**
+ * Reports a polling job as untested if the test never writes the tables that it polls.
+ * Other idle polling jobs are not reported, because an injected fault may leave work for them.
+ */
 export function idlePollsOf({ target }: Service, all: readonly JourneyRequest[]): readonly RouteGap[] {
   const own = [...tablesIn(target.first).keys()].map(baseNameOf);
   const isUnwritten = (table: string): boolean =>

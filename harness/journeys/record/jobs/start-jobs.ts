@@ -1,6 +1,6 @@
 /**
- * Finds the jobs that run only at startup, from the statements of the first start. So a service without such a job
- * needs no extra start.
+ * Finds the jobs that run only at startup. It looks at the statements that the service sent when it first started, so a
+ * service without such a job does not have to be restarted for this search.
  */
 
 import type { TimedJob } from "../../../model/run/timed-job.ts";

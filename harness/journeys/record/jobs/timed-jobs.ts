@@ -3,8 +3,9 @@
  *
  * Take a job that cancels unpaid orders after 30 minutes.
  *
- * 1. The hook lists the job's timer. Other jobs are commands in the target file, polls, or code that runs at startup.
- * 2. After each writing request, and in other states of its object, the job runs 1 hour, 1 day, and 40 days later.
+ * 1. A hook inside the service lists the job's timer. A job may also be a command, a polling loop, or startup code.
+ * 2. The job runs on the state after each writing request, with timestamps moved back by 1 hour, 1 day, and 40 days.
+ *    It also runs on states of the order that the test does not reach.
  * 3. An hour after `POST /orders`, the job writes. That run is recorded as the route `JOB expireOrders in server.mjs`.
  */
 
@@ -20,7 +21,7 @@ import { type ObjectState, WorkSearch } from "./work-search.ts";
 export interface FoundJobs {
   /** The recorded runs of jobs, one for each distinct kind of write. */
   readonly runs: readonly JourneyRequest[];
-  /** The jobs that a trial can wake. */
+  /** The jobs that a trial can start on demand. */
   readonly known: readonly {
     readonly job: TimedJob;
     readonly deletesFrom: readonly string[];
@@ -30,7 +31,7 @@ export interface FoundJobs {
   readonly untested: readonly RouteGap[];
   /** The untested jobs that have never run. Any of them may be the cleanup of idempotency keys. */
   readonly unwoken: readonly string[];
-  /** Messages that say what the trials of jobs do not compare. */
+  /** Notes for the report about what the tests of jobs leave out, such as columns that are not compared. */
   readonly omitted: readonly string[];
   /** Reasons that prevent a pass, such as a job's command that fails even without a fault. */
   readonly obstacles: readonly string[];
@@ -45,7 +46,7 @@ interface Setting {
   readonly prefix: string;
   /** The timers that were set before the first request. */
   readonly ofStart: readonly TimedJob[];
-  /** Brings the objects in these tables into states that the test does not reach. */
+  /** Sends more requests to bring the objects in these tables, such as orders, into states that the test omits. */
   otherStates(tables: ReadonlySet<string>): Promise<OtherStates>;
 }
 
@@ -79,7 +80,8 @@ export async function findTimedJobs(
   for (const one of searches)
     for (const [at, run] of one.runs.entries())
       runs.push({ ...(await one.beside(woken, run)), name: `${prefix}${run.route}${at > 0 ? ` #${at + 1}` : ""}` });
-  // Remove the backdated rows, because the jobs can now start by themselves again.
+  // Restore the state at the end of the test. From now on the jobs run on their own schedule again, and they must not
+  // find the rows whose timestamps the search has moved back.
   if (searches.length > 0 || service.target.jobClock.held)
     await service.target.restore((all.at(-1) as JourneyRequest).after);
   return {

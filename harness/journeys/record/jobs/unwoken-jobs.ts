@@ -1,4 +1,4 @@
-/** Searches the source for scheduled jobs that no hook has found, so that a run can list them as not tested. */
+/** Searches the source for scheduled jobs that Idemproof cannot start, so that a run can list them as not tested. */
 
 import type { RouteGap } from "../../../model/run/route-facts.ts";
 import { beatTasksIn } from "../../../model/target/beat-tasks.ts";
@@ -15,7 +15,10 @@ const SCHEDULES: readonly (readonly [file: RegExp, code: RegExp])[] = [
 ];
 const COMMENT = /^\s*(#|\/[/*]|\*)/;
 
-/** `woken` lists the jobs that were found: names of timers, which end with their file, and command lines. */
+/**
+ * Lists the scheduled jobs in `files` that Idemproof cannot start.
+ * `woken` names the jobs that it can start: command lines, and timers such as `expireOrders in server.mjs`.
+ */
 export function unwokenJobs(files: readonly Source[], woken: readonly string[]): readonly RouteGap[] {
   return files.flatMap((file) => {
     const tasks = file.path.endsWith(".py") ? beatTasksIn(file.text) : [];

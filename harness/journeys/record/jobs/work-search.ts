@@ -17,11 +17,14 @@ import { AGES, afterTime } from "./passed-time.ts";
 import { RoutineWrites } from "./routine-writes.ts";
 import { POLLS } from "./service-jobs.ts";
 
-/** How often a job may run to catch up. A weekly billing job needs six runs for 40 days. */
+/** The most runs that a job gets to work off its backlog. A weekly billing job needs six runs for 40 days. */
 const PERIODS_MAX = 6;
 
 export interface ObjectState {
-  /** A recorded request. If `steps` follow it, it has the checkpoints and changes of the last step. */
+  /**
+   * The recorded request that leads to this state. If `steps` names further requests that were sent after it, its
+   * checkpoints and changes are replaced by those of the last one.
+   */
   readonly state: JourneyRequest;
   readonly steps: readonly string[];
 }
@@ -67,7 +70,10 @@ export class WorkSearch {
     await this.inStates(states, all);
   }
 
-  /** Lists the tables whose objects may give the job other work in states that the test does not reach. */
+  /**
+   * Lists the job's tables in which to try more states of a row, such as a cancelled order that the test never has.
+   * The job may do different work in such a state.
+   */
   tablesWithStates(all: readonly JourneyRequest[]): readonly string[] {
     if (this.failure || (this.runs.length === 0 && (this.#cleansUp || this.job.ofStart?.isGuess))) return [];
     // For polls, keep only tables that requests update. Most polls serve an outbox, whose rows have no states to
@@ -80,8 +86,8 @@ export class WorkSearch {
     for (const one of states) {
       const uses = ({ place }: { place: string }): boolean => this.tables.has(baseNameOf(place));
       if (this.tables.size > 0 && !this.tables.has(ANY_TABLE) && !writtenRows(one.state).some(uses)) continue;
-      // Polls and guessed startup jobs are slow to run. So try the longest age first, and skip them if it gives no
-      // work.
+      // Polling jobs and suspected startup jobs are slow to run. So first move the timestamps back by the longest time,
+      // 40 days. If the job finds no work even then, skip the shorter times.
       const isCostly = this.job.kind === "polls" || this.job.ofStart?.isGuess;
       if (isCostly && !(await this.#workAfter(one, AGES[2], all))) continue;
       for (const age of AGES) {
@@ -93,8 +99,8 @@ export class WorkSearch {
   }
 
   /**
-   * Runs the other jobs first, unless that takes away this job's work. They then have no effect if a trial runs them
-   * again, for example at a restart.
+   * Records `run` again after the other timed jobs have done their work, except those that would take this job's work.
+   * A trial may start the other jobs too, for example by a restart, and they then have nothing left to change.
    */
   async beside(all: readonly WorkSearch[], run: JourneyRequest): Promise<JourneyRequest> {
     const rescuers: TimedJob[] = [];
@@ -120,7 +126,8 @@ export class WorkSearch {
   }
 
   /**
-   * Ages the rows, and runs the job. Returns the run if it made a new kind of write, other than deleting keys or logs.
+   * Moves the stored timestamps back by `ms`, and runs the job. Returns that run if it makes a kind of write that no
+   * earlier run has made. A run that only cleans up idempotency keys or logs does not count.
    */
   async #workAfter(
     { state, steps }: ObjectState,
@@ -155,7 +162,10 @@ export class WorkSearch {
     return this.routine.ignoreIn(this.#service.target, all) ? { ...run, ...(await this.#run(run.before)) } : run;
   }
 
-  /** Runs the job until only one period is still due. With two due periods, a second run would rightly bill again. */
+  /**
+   * A job may bill one overdue month of a subscription in each run.
+   * This runs the job until one month is left, because with two, a second run would be right to bill again.
+   */
   async #lastPeriodOf(first: JourneyRequest): Promise<JourneyRequest> {
     let run = first;
     for (let period = 0; period < PERIODS_MAX; period += 1) {

@@ -1,6 +1,7 @@
 /**
- * Lists the writing routes of the service once all journeys are recorded, and writes the unreached ones to the history.
- * It asks the router first, then the OpenAPI document, and then searches the source.
+ * Lists the service's writing routes once all journeys are recorded, and stores those that no test sends in the
+ * history.
+ * It takes the routes from the web framework's router, or else from the OpenAPI document, or else from the source code.
  */
 import { grouped } from "../../../core/grouped.ts";
 import type { RouteList } from "../../../model/run/route-list.ts";
@@ -47,8 +48,8 @@ export class RouteCensus {
   }
 
   /**
-   * Adds a recorded journey. `unreplayed` has the routes that a suite sent in its own process, and that were not
-   * replayed.
+   * Adds a recorded journey. `unreplayed` has the routes that an in-process test suite has called, but that Idemproof
+   * has not sent to the running service.
    */
   async add(journey: string, all: readonly JourneyRequest[], unreplayed: readonly string[] = []): Promise<void> {
     const { journal, target } = this.#stage;
@@ -88,7 +89,7 @@ export class RouteCensus {
     };
   }
 
-  /** Returns the list of the first origin that has routes, or else the routes found in the source. */
+  /** Takes the routes from the router, or else from OpenAPI, if `origins` allows them. The source is the fallback. */
   async #firstOf(origins: readonly RouteOrigin[], sent: readonly Recorded[]): Promise<Listed> {
     const { running, target } = this.#stage;
     const ofRouter = origins.includes("router") ? running.lineHook?.routers.read() : undefined;

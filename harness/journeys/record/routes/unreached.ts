@@ -23,20 +23,27 @@ export interface Knowledge {
   readonly sent: readonly SentRequest[];
   /** The routes with the answer `untested`. */
   readonly marked: readonly string[];
-  /** The routes that the test must send. If one is missing, another check already keeps the run from passing. */
+  /**
+   * The routes that the test is expected to send.
+   * They are never reported as new here, because a separate check already prevents a pass if the test omits one.
+   */
   readonly expected: readonly string[];
   /** The routes that the snapshot lists as unreached. */
   readonly saved: readonly string[];
-  /** With `--since`: the routes that the changes add to `saved`. */
+  /** With `--since`: the routes that the changes since that commit have added to the snapshot's `unreached` list. */
   readonly newlyListed?: readonly string[] | undefined;
 }
 
-/** These statuses may mean that the path is wrong. Such a request reaches a route only if the whole path matches. */
+/**
+ * These statuses may mean that no route has the request's path. So a request with such a status counts as a test of a
+ * route only if their paths match exactly, without an extra prefix.
+ */
 const NO_ROUTE = [404, 405];
 
 /**
- * Lists the routes that no test sends, and marks the new ones. `basis` is today's list from the same origin (router,
- * OpenAPI, or source) as the snapshot's. Only its routes can be new, because origins find different routes.
+ * Lists the routes that no test sends, and marks those that the snapshot does not have as new.
+ * The router, OpenAPI, and the source each find different routes.
+ * So only routes in `basis` can be new: it is the current list from the same one of these three as the snapshot's list.
  */
 export function unreachedIn(listed: Listed, basis: Listed | undefined, known: Knowledge): RouteList["unreached"] {
   const added = basis ? addedTo(basis, known) : [];
@@ -61,7 +68,10 @@ export function unlistedAmong<One extends SentRequest>(sent: readonly One[], { r
   );
 }
 
-/** Lists the routes found in the source. It omits other programs in the project, which match fewer of the requests. */
+/**
+ * Lists the routes found in the source. If the project has several programs, it omits each one whose routes match fewer
+ * of the recorded requests than those of another program.
+ */
 export function listOfSource(all: readonly DeclaredRoute[], sent: readonly SentRequest[]): Listed {
   const programs = [...grouped(all, ({ program }) => program)].map(([folder, routes]) => {
     const find = routeFinder(routes);
@@ -104,7 +114,8 @@ function namedBy(names: readonly string[], { routes }: Listed): ReadonlySet<Serv
 function addedTo(basis: Listed, { sent, marked, expected, saved }: Knowledge): readonly string[] {
   const answered = namedBy([...marked, ...expected], basis);
   const [before, now] = [new Set(saved.map(shapeOf)), new Set(basis.routes.flatMap(namesOf).map(shapeOf))];
-  // A route that has only gained or lost a prefix is not new. Each saved route can excuse one such route.
+  // A route is not new if it has only gained or lost a prefix, as when `/orders` becomes `/api/orders`.
+  // Each saved route that has disappeared can be matched with only one current route.
   const gone = saved.filter((one) => !now.has(shapeOf(one)));
   const hasMoved = (route: string): boolean => {
     const at = gone.findIndex((one) => differInPrefix(one, route));

@@ -7,9 +7,12 @@ export interface NamedRequest extends SentRequest {
   readonly route: string;
   /** The name that earlier releases gave the route. A snapshot may still have it. */
   readonly formerRoute: string;
-  /** The route's name with its literal words kept, such as `ship-v2`, where `route` treats them as ids. */
+  /** The route's name with fixed path segments such as `ship-v2` or `café` kept. In `route`, they become `:id`. */
   readonly wordedRoute?: string;
-  /** The words that may select one of several handlers of the route. The replay shows whether they do. */
+  /**
+   * The words in the request that may select a handler, such as `save` in `/json?func=save`.
+   * Sending the request to the real service later shows whether they do.
+   */
   readonly handler?: string;
   /** When the test sent the request, by `Date.now()`. */
   readonly atMs: number;

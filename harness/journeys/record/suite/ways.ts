@@ -29,7 +29,10 @@ export function chosenWays(all: readonly SuiteRequest[]): Pick<Harvest, "ways" |
   };
 }
 
-/** Returns a key that differs for two requests if their replay may assign them to different routes. */
+/**
+ * Returns a key for grouping requests. Two requests to one route get different keys if that route may later be split
+ * between them, as with `/json?func=save` and `/json?func=load`.
+ */
 export function useOf({
   route,
   wordedRoute = route,

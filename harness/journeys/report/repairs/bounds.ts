@@ -80,7 +80,10 @@ export function boundRepair(seen: Seen, { kind, effects, repeatsStep }: EffectBo
   };
 }
 
-/** Suggests a repair for the first flow's read, whose result the second flow has made stale. */
+/**
+ * Suggests a fix for a stale read across requests. One customer's early request reads a value, a second customer
+ * changes it, and the first customer's later request still relies on the old value.
+ */
 function staleReadRepair({ first, effects }: Seen, places: readonly string[]): Repair {
   const reads = first.filter(({ step }) => step.reads.some((table) => places.map(baseNameOf).includes(table)));
   // Prefer a read without the idempotency key, because the lookup of that key may read the same table.

@@ -115,7 +115,8 @@ export function severalTransactions(seen: Seen): Repair | undefined {
     (at.kind === "write" || at.kind === "commit") && (id === "write-refused" || (id === "kill" && !isAfter));
   const errorAt = first.find((one) => one.step.hasFailed)?.step.at ?? Infinity;
   const committed = first.filter((one) => isLasting(one) && (one.end?.at ?? Infinity) < errorAt);
-  // Prefer a write whose table ends wrong. The last write before the fault may only add to a log.
+  // Name a committed write to the table whose final data is wrong, if there is one.
+  // The last write before the fault is only the fallback, because it may be a mere log entry.
   const kept = committed.findLast((one) => isAt(one, route.places.slice(0, 1))) ?? committed.at(-1);
   // A failed read also prevents the writes after it. Find those among the statements that only the retry ran.
   const isSkipped = (one: Statement): boolean =>

@@ -32,7 +32,8 @@ function isMutex(one: Statement): boolean {
 }
 
 /**
- * Whether a lock covers a shared row: the rival takes the same lock, or updates the table that was checked and locked.
+ * Whether `lock` locks a row that the competing request needs too.
+ * That request either takes the same lock with the same parameters, or updates a table that `lock` reads.
  */
 function locksSharedRow(lock: Statement, { read, missed }: StaleCheck, all: readonly Statement[]): boolean {
   const { text, digest, reads } = lock.step;

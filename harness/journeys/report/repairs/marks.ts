@@ -17,7 +17,8 @@ export function markRepair(
   const updates = writesOf(marked, deeds);
   const first = updates.find(isLasting);
   const unchanged = updates.find((one) => isLate(one) && !isChange(one));
-  // MySQL may also report no row for an update without a condition, if the value stays the same.
+  // An update that changed no row is a check only if its `where` names the column.
+  // MySQL also reports zero rows for an update without such a condition, if the new value equals the old one.
   const guard = unchanged && mentions(unchanged, marked.column, /^.*?( where |$)/) ? unchanged : undefined;
   const effect = writesOf(again, deeds).findLast((one) => isLate(one) && isLasting(one));
   const notes = [

@@ -38,7 +38,8 @@ export function staleCheckIn(seen: Seen): StaleCheck | undefined {
   const all = staleReads(seen.deeds, contested)
     .map((one) => checkOf(seen, one, isLimit))
     .filter((one) => !isHarmless(seen, one) && !isOfLog(seen, one));
-  // If two requests change different rows, they can conflict only over a value that both found unused.
+  // If two requests change different rows, they can conflict only by storing the same value, such as a user name that
+  // both found to be free.
   const [shared, ...others] = all.filter(({ isShared, kind }) => isShared && kind !== "other");
   const isOfOwnRows = all.some(({ isShared }) => !isShared) && others.every(({ kind }) => kind === "absence");
   if (shared && isOfOwnRows && takesFreeValue(shared)) return shared;
@@ -120,7 +121,8 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
   // In a race for a limit, a plain select may be a count too, because the service can count the rows in its own code.
   const isCount = AGGREGATE.test(read.step.text) || (isLimit && Boolean(rowsOf(read.step)));
   if (isInserted && isWrong("extra") && isCount) return { ...check, kind: "sum" };
-  // A request may also load a relation, and add the rows that it lacks. No other table gets wrong rows then.
+  // Two kinds of reads can check that a row is missing: one that finds nothing, and one that loads a list, such as a
+  // post's tags, to add what it lacks. The second kind counts only if all wrong rows are in the table of that insert.
   const lacksRow =
     rowsOf(read.step) === 0 || (loadsRelation(read) && wrong.every(({ change }) => isAt(missed, [change.place])));
   if (isInserted && isWrong("extra") && lacksRow) return { ...check, kind: "absence" };

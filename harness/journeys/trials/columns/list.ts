@@ -1,5 +1,5 @@
 /**
- * The list of each cell of the scorecard: its kinds of trials ("phases"), in their order. A trial repeats one recorded
+ * Lists the kinds of trials ("phases") for each column of the scorecard, in running order. A trial repeats one recorded
  * request, races it, or injects a fault. It has no assertions, because the judge compares its result with baselines.
  *
  * Take the cell `errors` of `POST /orders`, which inserts an order, calls a provider, and commits.
@@ -26,8 +26,9 @@ import { RETRY } from "./retry/phases.ts";
 import { USER } from "./user/phases.ts";
 
 /**
- * The columns with their priority. Repeats and races rank highest, because they have found most failures in real
- * products. Errors go before kills, because they reveal redundant kills, and timestamps that must not be moved.
+ * The scorecard's columns with their priority. Repeats and races rank highest, because they have found most failures in
+ * real products. Error trials run before kills, because their results show which kills would add nothing, and which
+ * timestamps must not be moved back.
  */
 export const CELLS: Readonly<Record<SituationId, CellList>> = {
   retry: { worth: 3, phases: RETRY },
@@ -41,7 +42,7 @@ export const CELLS: Readonly<Record<SituationId, CellList>> = {
   crash: { worth: 2, follows: ["errors"], phases: CRASH },
 };
 
-/** All phases, cell by cell. */
+/** All kinds of trials ("phases") in one list, grouped by their column of the scorecard. */
 export const PHASES: readonly ListedPhase[] = Object.entries(CELLS).flatMap(([situation, { phases }]) =>
   phases.map((one) => forJobsToo({ ...one, situation: situation as SituationId })),
 );

@@ -4,7 +4,7 @@ import type { SituationId } from "../../../model/run/scorecard.ts";
 import type { Handler } from "../../plans/route-plans.ts";
 import type { JourneyRoute, Phase } from "../journey-route.ts";
 
-/** What the clean play of a route shows before any trial. */
+/** What is known about a route before any trial, from one run of its request without races or faults. */
 export interface CleanFacts {
   readonly route: JourneyRoute;
   readonly isQuick: boolean;
@@ -21,19 +21,20 @@ export interface ListedPhase {
   readonly situation: SituationId;
   readonly play: Phase;
   /**
-   * Estimates how many trials the phase has on a route. A fraction such as 0.1 means that few such routes get one.
-   * A phase of size 0 runs before all trials, and only records why it has none.
+   * Estimates how many trials this phase runs on a route. A fraction such as 0.1 means that about one route in ten gets
+   * a trial. If the size is 0, the phase runs before all others, and only records why it has no trials.
    */
   readonly size: (clean: CleanFacts) => number;
   /**
-   * Estimates the cost of one trial in plays, with setups, baselines, and waits. The run later measures the real cost.
+   * The estimated cost of one trial, including its preparation, baselines, and waits.
+   * The unit is one plain run of the request. The scheduler later measures the real cost.
    */
   readonly effort?: number;
-  /** Whether the phase has an opening: its likeliest trials, which run before the other phases of all routes. */
+  /** Whether this phase's likeliest trials run in a first round over all routes, before the remaining trials. */
   readonly hasOpening?: (clean: CleanFacts) => boolean;
-  /** The phase needs the slow search of object states, so it runs last. */
+  /** The phase runs last, because it needs the slow search for the states of objects, such as a paid order. */
   readonly searches?: true;
-  /** The titles of phases in other cells whose results it needs. */
+  /** The titles of the phases in other columns that must run first, because this phase needs their results. */
   readonly after?: readonly string[];
   /** The scenario ids by which `--only` and `--except` select this phase. A phase without ids always runs. */
   readonly scenarios?: readonly string[];
@@ -45,11 +46,11 @@ export interface ListedPhase {
   /** Says for which routes the phase counts as `isBasic`. */
   readonly isBasicFor?: (route: JourneyRoute) => boolean;
   /**
-   * Keeps the phase out of the parallel copies of the service.
-   * Only the first environment has Toxiproxy, and only its facts and trials feed the self-check.
+   * Runs the phase only on the first copy of the service, and not on the parallel copies. Only the first copy has
+   * Toxiproxy, and only its results are used when the run checks that it would notice a planted defect.
    */
   readonly needsFirstEnvironment?: true;
-  /** The phase passes its parts to `extent.share`, so several environments can work on it. */
+  /** The phase hands its trials to `extent.share`, so that parallel copies of the service can each run some. */
   readonly hasParts?: true;
   /**
    * True if the phase does not use its trials' results. A trial that needs a slow restart may then wait until the end.
@@ -60,21 +61,21 @@ export interface ListedPhase {
   /** Before other work follows this phase, the run waits for delayed writes that its trials may have caused. */
   readonly awaitsLateWrites?: true;
   /**
-   * The phase also tests the route's job.
-   * If `--quick` tests that job on another route, this route waits for the result.
+   * The phase also tests the route's background job.
+   * If several routes start the same job, `--quick` tests it on only one of them, and the others wait for that result.
    */
   readonly testsJob?: true;
   /** The phase restarts the service, so it runs late. If a restart may end user sessions, it runs after all others. */
   readonly restarts?: true;
 }
 
-/** The list of one column of the scorecard. */
+/** The kinds of trials ("phases") in one column of the scorecard, and their priority. */
 export interface CellList {
   /** How likely its trials find a defect that is worth fixing, compared with the other columns. */
   readonly worth: number;
   /**
-   * The titles of simpler phases whose failure would also explain a failure in this column.
-   * Only this column's likeliest trials run before each of those phases has ended or failed.
+   * The titles of simpler phases that run before this column, because their failure would also explain a failure here.
+   * Until each of them has ended or failed, only this column's likeliest trials may run.
    */
   readonly follows?: readonly string[];
   readonly phases: readonly Omit<ListedPhase, "situation">[];

@@ -2,7 +2,7 @@
 
 import type { CleanFacts, ListedPhase } from "./listed-phase.ts";
 
-/** The estimated number of trials in a phase that applies to few routes, if the clean play does not show to which. */
+/** The estimated number of trials for a phase that applies to few routes, when we cannot tell in advance to which. */
 export const RARE = 0.1;
 export const rare = (): number => RARE;
 export const always = (): boolean => true;
@@ -12,12 +12,16 @@ export const hasJob = ({ handler }: CleanFacts): boolean => handler.points.some(
 /** Estimates a phase's size: `size` trials with `--quick`, and four times as many in a full run. */
 export const scaled = (size: number) => (clean: CleanFacts) => (clean.isQuick ? size : 4 * size);
 
-/** The options of phases that search states. They stay in one environment, which has the search's checkpoints. */
+/**
+ * The options of the phases that explore the states of objects.
+ * These phases all run on the first copy of the service, because the checkpoints of those states exist only there.
+ */
 export const OF_STATES = { searches: true, needsAllRoutes: true, needsFirstEnvironment: true } as const;
 
 /**
- * Creates a phase for the contract checks, which apply `--only` themselves.
- * They run in one environment, because the history may list each scenario only once.
+ * Creates the phase that checks an idempotency key against its contract.
+ * It lists no `scenarios`, because the checks filter by `--only` themselves.
+ * They run on one copy of the service, because the history may list each scenario only once.
  */
 export function keyChecks(withFaults: boolean): Omit<ListedPhase, "title" | "situation"> {
   return {

@@ -21,7 +21,7 @@ export async function handlerOf({ plays }: RouteRun, member: string, start: Star
   return { member, points: (await plays.of([member], start)).points };
 }
 
-/** Records all candidates, marks those that a rule makes unnecessary, and returns the ones to play. */
+/** Registers all planned trials for the scorecard, marks those that a rule makes unnecessary, and returns the rest. */
 export function listed(run: RouteRun, plans: readonly PlannedTrial[]): readonly TrialPlan[] {
   for (const plan of plans)
     if (plan.settledBy) run.candidates.settle(run.candidateOf(plan), plan.settledBy);

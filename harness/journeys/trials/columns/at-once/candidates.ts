@@ -1,6 +1,6 @@
 /**
- * Plans races between a background job and its own next run, and picks the pause that most likely shows a race.
- * `plans/` builds the other pauses, and the bursts.
+ * Plans races between a background job and its own next run. It also picks the point at which pausing a request most
+ * likely reveals a race. The other trials with pauses, and the bursts of concurrent requests, are built in `plans/`.
  */
 
 import { implied } from "../../../../model/run/candidates.ts";

@@ -8,10 +8,11 @@ import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
 import { handlerOf, tryAll, tryHolds } from "../try-plans.ts";
 import { jobRaces, likeliestHold } from "./candidates.ts";
 
-/** The rounds of concurrent duplicates under `--quick`, for a route that needs a service restart before each round. */
+/** How many bursts of concurrent duplicates `--quick` sends to a route that needs a service restart before each. */
 const BURSTS_WITH_RESTARTS = 2;
 /**
- * A route's first, quick round of races runs in order if it has at most this many. Otherwise the likeliest goes first.
+ * If a route has at most this many race trials in the first round over all routes, they run in their usual order.
+ * With more, the trial that is most likely to fail runs first.
  */
 const IN_ORDER_MAX = 2;
 

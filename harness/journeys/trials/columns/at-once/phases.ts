@@ -26,7 +26,7 @@ export const AT_ONCE: CellList["phases"] = [
     title: "bursts",
     play: ({ run }, extent) => tryBursts(run, extent),
     size: ({ handler }) => burstTrials(handler).length,
-    // Bursts go early if the request has no write that a proxy can pause, as with SQLite.
+    // Run the bursts in the first round over all routes if no proxy can pause the request's writes, as with SQLite.
     hasOpening: ({ handler }) => !handler.points.some(({ at }) => at.statement && at.kind === "write"),
     scenarios: ["duplicates-at-once", "double-click", "scheduled-run"],
     isBasic: true,

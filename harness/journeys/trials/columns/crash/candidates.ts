@@ -12,8 +12,8 @@ const AS_LOST_RESPONSE = implied("kill-as-lost-response", "a kill after the last
 interface KillFacts {
   readonly isOnce: boolean;
   /**
-   * The points at which an injected error has already stopped the request, each as the number of commits and calls
-   * before it. A kill there would leave the same state, so `--quick` skips it.
+   * The points at which an injected error has already stopped the request. Each is given as the number of commits and
+   * calls before that point. A kill there would leave the same state as the error, so `--quick` skips the kill.
    */
   readonly stops: ReadonlySet<number>;
   /**
@@ -21,7 +21,7 @@ interface KillFacts {
    * If a commit writes only these tables, a kill before it and a kill after it leave the same business data.
    */
   readonly records: readonly string[];
-  /** Whether the request writes to a store. No proxy sees the commits of SQLite, so they may come before any call. */
+  /** Whether the request writes to a store. With SQLite, no proxy sees the commits, so any call may follow one. */
   readonly hasRows?: boolean;
 }
 

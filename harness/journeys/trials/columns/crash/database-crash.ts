@@ -1,4 +1,4 @@
-/** Retries after a crash of the database, which may have lost the stored key. */
+/** Retries a request after a crash of the database, which may have lost the stored idempotency key. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { sequenceTrial } from "../../../plans/route-plans.ts";

@@ -30,8 +30,8 @@ export function errorTrials({ member, points }: Handler): readonly PlannedTrial[
     .filter(({ at }) => !at.isImplicit)
     .flatMap((one) => {
       const { at } = one;
-      // The middle iterations of a loop normally get no trials. After an uncommitted write, skip them only in very long
-      // loops: if the service ignores just one error there, the whole transaction may be lost.
+      // In a loop, only the first two iterations and the last one normally get an error. If the loop follows an
+      // uncommitted write, all do, unless it is very long: one ignored error there may roll back that write unnoticed.
       const inLoop = loopRuleOf(one, points, followsOpenWrite(one, points) ? LONG_LOOP_TURNS : undefined);
       const rule = at.isLate && at.statement?.name === "eval" ? OF_QUEUE : inLoop;
       const faults: readonly HandlerFault[] =

@@ -51,8 +51,9 @@ export const tryDeclines: Phase = async (route, extent) => {
   const isMessage = ({ place }: HandlerPoint): boolean => run.facts.evidence?.messages?.includes(place) === true;
   const effects = awaited.filter((call) => changes.some(({ place }) => place === call.place));
   const candidates = effects.filter((call) => hasAmount(call) || !isMessage(call));
-  // Find the payment call, by its name or by its amount. A mishandled decline of that call can fail the route.
-  // The other calls may not be payments, so they raise only a question, unless the target file lists them as required.
+  // Find the call that takes the payment, by its name or by its amount. If the service mishandles a decline of that
+  // call, the route can fail. The other calls may not be payments. So a mishandled decline of those only makes the run
+  // ask the user, unless the target file lists the call as `required`.
   const at =
     awaited.find(({ place }) => changes.some((one) => one.place === place && isPayment(one))) ??
     candidates.filter(hasAmount).find(({ place }) => required.includes(place));

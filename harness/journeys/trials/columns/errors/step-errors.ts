@@ -31,8 +31,8 @@ export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
   const early = withoutTriedJobs(mayBeEarly ? earlySuccessTrials(handler) : [], extent);
   // Lost commit replies come last, because a plain error explains the same defect better.
   const plans = [...plain, ...early, ...withoutTriedJobs(lostCommitTrials(handler), extent)];
-  // Keep the trials with both an error and a duplicate out of the first round.
-  // The races without an error must run before them, because a failure there would be the simpler explanation.
+  // Keep the trials that combine an error with a duplicate (`early`) out of the first round over all routes.
+  // The plain races of duplicates must run first: if one of those fails, it is the simpler explanation.
   const inOrder = toPlay(toPlay(early).length > 0 ? plain : plans);
   const first = toPlay(plain).length > FEW_ERRORS ? errorsAfterCommits(toPlay(plans), handler) : inOrder;
   const unobserved: Part = {
@@ -91,7 +91,10 @@ async function tryUnobservedWrites(run: RouteRun, { member, points }: Handler): 
   }
 }
 
-/** Records a candidate for each write that no statement names, such as a trigger's write or a file. */
+/**
+ * Some writes appear in no statement, such as those of a trigger or to a file, so no error can be injected at them.
+ * This records each one in the scorecard, either as covered by another trial or as untested.
+ */
 async function noteUntriedWrites(run: RouteRun, { member, points }: Handler): Promise<void> {
   const { changes } = (await run.plays.of([member])).trial.end;
   const named = [...run.records, ...run.trials.flatMap(({ fault }) => fault?.place ?? [])];
@@ -107,8 +110,8 @@ async function noteUntriedWrites(run: RouteRun, { member, points }: Handler): Pr
 }
 
 /**
- * Tells how an injected error reaches the writes to a table. Returns `named` if a statement names the table, or a rule
- * if a trigger or a cascade writes it. Returns undefined if no error can reach these writes.
+ * Tells whether an injected error can reach the writes to a table. Returns "named" if a statement names the table. If a
+ * trigger or a cascade writes it, returns the rule that such a write fails with its statement. Otherwise undefined.
  */
 export function fateOfWrite(place: string, points: readonly ObservedStep[]): "named" | CandidateRule | undefined {
   if (isFile(place)) return undefined;

@@ -37,8 +37,9 @@ export const tryTimeouts: Phase = async (route, extent) => {
 };
 
 /**
- * Plans a timeout trial for each call, because each route handles timeouts with its own code. The wait takes real time.
- * So it is shortened if another request has already waited for that endpoint without timing out.
+ * Plans a timeout trial for each call, because each route handles timeouts with its own code. The mock delays its reply
+ * in real time, which is slow. So the delay is shorter if another route has already waited for the same endpoint
+ * without timing out. `outwaited` maps each such endpoint to that route.
  */
 export function timeoutTrials(
   { member, points: calls }: Handler,

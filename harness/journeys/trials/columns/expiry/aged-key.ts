@@ -100,7 +100,10 @@ export function hasCleanupInSource(route: JourneyRoute): boolean {
   return tablesOfKey(route).some((table) => texts.some(({ text }) => deletesOldRows(text, table)));
 }
 
-/** Lists the tables that hold the route's key. If none shows the key itself, any of them may hold its hash. */
+/**
+ * Lists the tables that hold the route's idempotency key. If no table has the key in plain text, it lists all tables
+ * into which the request inserts, because any of them may hold a hash of the key.
+ */
 function tablesOfKey(route: JourneyRoute): readonly string[] {
   const holders = (route.run.facts.evidence?.holdsKey ?? []).filter((place) => placesOfKey(route).includes(place));
   return (holders.length > 0 ? holders : placesOfKey(route)).map(baseNameOf);

@@ -61,13 +61,16 @@ export async function cleanupPlans(route: JourneyRoute): Promise<readonly TrialP
   return [...ofJobs, ...((await deletingSweepsOf(route)).quick ? ofPolls : [])];
 }
 
-/** Lists the pauses at which other processes can see the key of the running request. */
+/** Lists the points right after each commit of the request. If it is paused there, a cleanup job can see its key. */
 async function pausesOf({ run: { plays, name } }: JourneyRoute): Promise<readonly HandlerPoint[]> {
   const steps = (await plays.of([name])).points.filter(({ at }) => !at.isLate);
   return steps.filter(({ at }, index) => steps[index - 1]?.commits && !at.isImplicit).map(({ at }) => at);
 }
 
-/** Tells whether polling loops delete keys. A `quick` loop runs during a request's pause, and a `slow` one may not. */
+/**
+ * Tells whether the service has polling loops that delete idempotency keys.
+ * `quick`: one runs so often that it will run while a request is paused. `slow`: one runs too seldom for that.
+ */
 async function deletingSweepsOf(route: JourneyRoute): Promise<{ readonly quick: boolean; readonly slow: boolean }> {
   const sweeps = (await sweepsOf(route)).filter(({ deletes }) => deletes);
   const areQuick = sweeps.map(({ name }) =>

@@ -17,13 +17,14 @@ export interface CleanupSigns {
   readonly unwokenJob?: string | undefined;
   /** Whether the source code deletes old keys. Experiments miss that if an external scheduler runs the code. */
   readonly isInSource: boolean;
-  /** Whether a repeat with an old key has run again. */
+  /** Whether the service executed a repeated request again after its idempotency key was made old. */
   readonly forgetsKeys: boolean;
   readonly requestDeletes: boolean;
 }
 
 /**
- * Returns the rule that makes a cleanup trial unnecessary, or the reason why it is missing. Undefined if it is covered.
+ * Decides what the scorecard says about the cleanup of old keys. Returns undefined if trials cover it, a rule if the
+ * service has no cleanup, or else a text that says why it is untested.
  */
 export function unplayedCleanup(signs: CleanupSigns): CandidateRule | string | undefined {
   if (signs.isPolled || (signs.forgetsKeys && signs.requestDeletes)) return undefined;

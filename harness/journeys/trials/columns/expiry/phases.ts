@@ -3,7 +3,7 @@
 import type { CellList } from "../listed-phase.ts";
 import { tryRetention } from "./retention-trials.ts";
 
-/** These phases use the first environment, which has had the most time to observe a cleanup job. */
+/** These trials use the first copy of the service, because there was the most time to observe its cleanup job. */
 export const EXPIRY: CellList["phases"] = [
   {
     title: "old keys",

@@ -52,7 +52,10 @@ export function countLeaseTrials(handler: Handler): number {
   return 2 * leasePoints(handler, false).length + leasePoints(handler, true).length;
 }
 
-/** Lists the possible pause lengths, longest first. Only a declared lease may be longer than the lifetime of a key. */
+/**
+ * Lists how long a request may be paused to let its lease expire, longest first. A pause must not exceed `keptMs`, the
+ * time for which the service keeps a key. The exception is the pause for a lease that the contract declares.
+ */
 export function pausesOf(pauseMs: number, leaseMs: number | undefined, keptMs = Infinity): readonly number[] {
   const promised = leaseMs === undefined ? [] : [leaseMs + AFTER_LEASE_MS];
   return [pauseMs, AGES_MS.lease, ...promised]

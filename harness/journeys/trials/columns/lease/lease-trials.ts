@@ -48,7 +48,8 @@ async function tryLateTakeover(run: RouteRun, point: ObservedStep, pauseMs: numb
   const baseline = await handlerOf(run, name);
   await plays.send({ ...leaseTrial(name, point, pauseMs), kind: "clean" }, (play) => takeSteps(play, 0));
   const writes = takeoverWrites(plays.target.gate.observed, baseline);
-  // The breakpoint is a guess, because the observed write may belong to the original request or to a background job.
+  // The trial may never reach this write, so mark it as a guess.
+  // The write may have come from the original request or from a background job, and not from the duplicate.
   for (const takeover of writes) await run.try(lateTakeoverTrial(name, point, pauseMs, takeover), { isGuess: true });
 }
 

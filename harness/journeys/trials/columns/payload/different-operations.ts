@@ -35,7 +35,10 @@ export async function differentOperationPlans(route: JourneyRoute): Promise<read
   return hasOwnKey(route) ? withoutKeyPlans(route, probe) : keylessPlans(route, probe);
 }
 
-/** Plans to send two different requests without their optional key. The same pair with two keys is the comparison. */
+/**
+ * Plans to send two different requests, both without their optional idempotency key. Both should take effect.
+ * A second request that has no effect counts as lost only if it does take effect with a new key.
+ */
 async function withoutKeyPlans(route: JourneyRoute, probe: Probe): Promise<readonly TrialPlan[]> {
   const { request } = route;
   const { key = "", before } = request;
@@ -75,7 +78,8 @@ async function withoutKeyPlans(route: JourneyRoute, probe: Probe): Promise<reado
 async function keylessPlans(route: JourneyRoute, probe: Probe): Promise<readonly TrialPlan[]> {
   const { request } = route;
   const { requests } = await otherFieldsOf(route);
-  // Also change each client-made id. Comparisons mask random ids, so the search above sees no new effect in them.
+  // Also try a new value for each id that the client has generated. `otherFieldsOf` misses such fields: it looks for
+  // values that change the effect, and the comparison of effects ignores random ids.
   const withNewIds = clientIdsOf(request)
     .filter((id) => id.place === "field" && suggestsKey(id))
     .filter((id) => requests.every(({ otherField }) => otherField !== id.name))
@@ -102,7 +106,8 @@ async function getsFirstObject(route: JourneyRoute, other: FixedRequest): Promis
 }
 
 /**
- * Plans a trial for an ignored request if the target file says that it must run. With no answer there, asks the user.
+ * Handles requests that the service has ignored although they differ from `first`. If the target file says that one
+ * must take effect, this plans a trial for it. If the target file does not say either way, it asks the user.
  */
 function asAnswered(route: JourneyRoute, first: FixedRequest, ignored: readonly FixedRequest[]): readonly TrialPlan[] {
   if (ignored.length === 0) return [];

@@ -1,6 +1,7 @@
 /**
- * Sends different requests under a used key that was found by experiment. Such a key may be the id of an event or an
- * object, whose first version rightly wins. So a success without an effect raises only a question.
+ * Sends a different request with an idempotency key that is already used. If only an experiment has identified the key,
+ * it may be the id of an event or an object, and the service may be right to keep the first version. So a success
+ * without an effect does not fail the route then, and the run asks the user instead.
  */
 
 import { answerLine } from "../../../../model/run/answer-line.ts";

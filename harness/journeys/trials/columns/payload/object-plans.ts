@@ -31,7 +31,7 @@ export async function objectPlans(route: JourneyRoute): Promise<readonly TrialPl
   return plans;
 }
 
-/** Lists the ids in a request's path, last one first. It returns none if the path contains the idempotency key. */
+/** Lists the ids in a request's path, from last to first. The list is empty if the path has the idempotency key. */
 export function idsInPath({ route, request, key = "" }: JourneyRequest): readonly IdPlace[] {
   if (request.path.split(/[/?]/).includes(key)) return [];
   const segmentsOf = ({ path }: HttpRequest) => path.replace(/\?.*/s, "").split("/");
@@ -92,7 +92,8 @@ async function plansAt(route: JourneyRoute, place: IdPlace): Promise<readonly Tr
 async function namesOtherObject(route: JourneyRoute, id: string, words: string, guess: HttpRequest): Promise<boolean> {
   const copy = copyOf(route.request, words, guess);
   const effect = await effectAlone(route, copy);
-  // The effects may look equal only because comparisons mask random ids, so check whether the request stores this id.
+  // The requests for the two ids may seem to have the same effect only because the comparison ignores random ids.
+  // If the request stores the id, it is enough that the request for the other id has any effect.
   if (effect !== "same" || !writesValue(route.request, id, route.run.records)) return effect === "other";
   return Boolean((await effectsOf(route, [join(route, copy)]))?.length);
 }

@@ -54,7 +54,8 @@ function planOf(
   start: Partial<TrialPlan> = {},
 ): TrialPlan {
   const sent = [...first, other];
-  // A key in the body may be part of a composite key, so executing both requests is acceptable there.
+  // A key in the body may be unique only together with other fields.
+  // So the service may also execute both requests, unless the key is in a header.
   const expects = request.onceBy === "header" ? [first] : [first, sent];
   return sequenceTrial(contract?.fingerprint === "none" ? "repeat" : "variation", sent, { ...start, expects });
 }

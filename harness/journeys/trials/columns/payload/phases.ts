@@ -6,7 +6,7 @@ import { ifKey } from "../phase-sizes.ts";
 import { mayMergeOperations, tryDifferentOperations } from "./different-operations.ts";
 import { tryOtherPayloads, tryUsedKeys } from "./other-payloads.ts";
 
-/** One environment plays all of these phases, because they share one search for other values. */
+/** These phases all run on one copy of the service, because they share one search for other valid field values. */
 export const PAYLOAD: CellList["phases"] = [
   {
     title: "other payloads",

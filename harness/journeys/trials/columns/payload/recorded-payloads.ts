@@ -1,4 +1,4 @@
-/** Lists the other bodies and keys that the recording offers for a request. */
+/** Finds bodies and idempotency keys in other recorded requests, which a trial can combine with a given request. */
 
 import { changed, fieldsOf, withReplaced } from "../../../../actions/request/exact-request.ts";
 import { type CandidateRule, implied, impossible } from "../../../../model/run/candidates.ts";
@@ -12,7 +12,10 @@ import { copyOf, haveOneUser, withCredentialsOf } from "../../experiments/reques
 import { type JourneyRoute, join, laterThan } from "../../journey-route.ts";
 import { effectsIn } from "../../keys/second-request.ts";
 
-/** This many bodies and keys are played even if a rule would skip them, because saved failures refer to them. */
+/**
+ * How many recorded bodies and keys always get a trial, even if a rule says that other trials cover them.
+ * A saved failure may refer to one of these trials, so they must still exist.
+ */
 const ALWAYS = { bodies: 3, keys: 2 };
 
 const FIELD_BY_FIELD = implied("field-by-field", "each field in which this body differs has a trial of its own");
@@ -72,7 +75,10 @@ export function keyOwners(request: JourneyRequest, all: readonly JourneyRequest[
   });
 }
 
-/** Plans to send `other` later in the test, in place of the request `donor`, because it is not valid before then. */
+/**
+ * Plans to send the request `other` at the point of the test at which `donor` was recorded.
+ * `other` has its body or path from `donor`, and the service may refuse that body or path at any earlier point.
+ */
 export function inPlaceOf(route: JourneyRoute, donor: JourneyRequest, other: FixedRequest): readonly TrialPlan[] {
   const { request, run } = route;
   // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state

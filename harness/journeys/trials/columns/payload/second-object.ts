@@ -26,9 +26,9 @@ export interface IdPlace {
 }
 
 export interface SecondObject extends SecondRequest {
-  /** The request for the second object, with the used key. It still needs a name. */
+  /** The request for the second object, with the idempotency key of the first request. The caller must name it. */
   readonly other: FixedRequest;
-  /** The requests that the trial sends first. The list is empty if the setup has already used the key. */
+  /** The requests that the trial sends first, to use the key. Empty if a request that prepares the trial uses it. */
   readonly first: readonly string[];
 }
 
@@ -43,13 +43,19 @@ export interface ObjectSearch {
 
 const OF_USER = implied("id-of-user", "this id comes with the user's sign-in, and the column user tries another user");
 
-/** Returns the rule that skips an id which belongs to the user, once the service has refused another user's id. */
+/**
+ * Call this after the service has refused a request with a second id. If the original id comes from the user's sign-in,
+ * it returns the rule that skips this id, because the trials with another user cover it.
+ */
 export function ruleOfRefusedId(recording: Recording, request: JourneyRequest, id: string): CandidateRule | undefined {
   const signIn = recording.signInOf(request);
   return sourcesOfValue(recording, request, id).some((one) => signIn.includes(one)) ? OF_USER : undefined;
 }
 
-/** Creates a second object for this id. It finds none if no request of the test has created the first one. */
+/**
+ * Creates a second object, such as another order, whose id can replace the one at `place`.
+ * The result is empty if no request of the test has created the original object.
+ */
 export async function secondObject(route: JourneyRoute, place: IdPlace): Promise<ObjectSearch> {
   const [{ request, run }, recording] = [route, recordingOf(route)];
   const id = String(place.valueIn(request.request));

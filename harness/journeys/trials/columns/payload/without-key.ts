@@ -11,7 +11,10 @@ const FIXED_EVENT = impossible("fixed-event", "an event keeps its payload and it
 const ALWAYS_NEW = impossible("always-new", "each request is a new operation");
 const NO_KEY = impossible("no-client-key", "the client chooses no key");
 
-/** Explains an empty column that needs a key. It says "cannot occur" only with evidence that the request has no key. */
+/**
+ * Explains why a route gets no trials that reuse a key. It says that such trials cannot occur only if there is evidence
+ * for that. If a field may still be a key, it reports them as untested.
+ */
 export function whyNoKey({ request, run }: JourneyRoute): Unplayed {
   const mayBeOfClient = isSealed(request) && request.key === undefined && !EVENT_ROUTE.test(request.route);
   if (request.onceBy === "event" && !mayBeOfClient) return FIXED_EVENT;

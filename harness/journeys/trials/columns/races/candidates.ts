@@ -51,7 +51,10 @@ export function plainRaces(one: Handler, other: Handler, { orders }: PairFacts):
   return burstTrials(one, other.member).filter((_, round) => round === 0 || !(isHeld || orders === "independent"));
 }
 
-/** Plans pauses between a request's commits. Another request that is refused before it may be accepted in between. */
+/**
+ * Plans to pause the request `held` between its commits, and to send `other` during the pause.
+ * The service may accept `other` in that half-done state, even if it refuses `other` before `held`.
+ */
 export function betweenCommitTrials(held: Handler, other: Handler, isQuick: boolean): readonly PlannedTrial[] {
   const ours = withoutJob(held);
   const gaps = afterFirstEffect(ours.points).map(({ at }) => at);
@@ -61,8 +64,8 @@ export function betweenCommitTrials(held: Handler, other: Handler, isQuick: bool
 }
 
 /**
- * Plans where to pause a background job: after the poll that found it, after it reads data that the request `other`
- * writes, and between its commits.
+ * Plans where to pause the background job of `held` while the request `other` runs: after the poll that picks up the
+ * job, after the job reads data that `other` writes, and between the job's commits.
  */
 export function jobInputTrials(held: Handler, other: Handler): readonly PlannedTrial[] {
   const job = held.points.filter(({ at }) => at.isLate && at.statement);

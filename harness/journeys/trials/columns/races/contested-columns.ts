@@ -5,8 +5,9 @@ import type { UsedRow } from "../../experiments/rivals/recording.ts";
 import type { Pair } from "./pairs.ts";
 
 /**
- * Lists the columns that both requests change. If they change different columns of one row, it lists the table.
- * A route's race with itself gets its own entry, because a safe race of two restocks says nothing about two checkouts.
+ * Lists the database columns that both requests change. If they change different columns of one row, it lists the
+ * table. If a route races with itself, the entries also name the route. Two restocks and two checkouts both change the
+ * stock, but a safe race of the restocks says nothing about the checkouts.
  */
 export function contestedColumns(request: JourneyRequest, { other, conflicts }: Pair): readonly string[] {
   const columns = conflicts.flatMap(({ kind, sides: [ours, theirs] }) => {
@@ -19,8 +20,8 @@ export function contestedColumns(request: JourneyRequest, { other, conflicts }: 
 }
 
 /**
- * Plays a race unless other pairs already cover all of its columns. If `race` returns false, the requests did not meet,
- * and the next pair takes over those columns.
+ * Runs the race of a pair of requests, unless other pairs already cover all database columns that both change.
+ * If `race` returns false, the two requests did not really race, so those columns are released for the next pair.
  */
 export async function raceIfFirst(
   pairsByColumn: Map<string, string>,

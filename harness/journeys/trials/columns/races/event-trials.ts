@@ -1,5 +1,6 @@
 /**
- * Delivers webhooks too early or too late. Also races requests that wrote nothing in the test, but may if sent earlier.
+ * Delivers webhooks too early or too late.
+ * It also tests races with requests that wrote nothing in the test, because they may write if they arrive earlier.
  */
 
 import { fieldsOf } from "../../../../actions/request/exact-request.ts";
@@ -44,7 +45,8 @@ export async function tryOtherOrders(route: JourneyRoute, extent: Extent, isTest
 async function tryPossibleEvents(route: JourneyRoute, extent: Extent, isTested: (one: JourneyRequest) => boolean) {
   const { request, run, all } = route;
   const mayBeLate = mayBeEvent(request, all);
-  // Events on two different routes must both have ids. Otherwise they are more likely two requests of one client.
+  // Requests to two different routes count as two events only if both have an event id.
+  // Otherwise they are more likely ordinary requests of one client.
   const isOtherEvent = (one: JourneyRequest): boolean =>
     mayBeEvent(one, all) && (one.route === request.route || Boolean(one.key && request.key));
   // A webhook about an outgoing call may also arrive late, after the user's next request.

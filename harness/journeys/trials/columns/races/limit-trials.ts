@@ -18,8 +18,8 @@ import { tryRace } from "./race.ts";
 export const tryLastAllowed: Phase = (route, extent) => raceForLast(route, extent);
 
 /**
- * Races two requests after a first one has created their shared row, such as a monthly invoice.
- * Only then can an update be lost.
+ * Sends one request that creates a shared row, such as a monthly invoice, and then races two more.
+ * Those two both update the existing row, so one of the updates may be lost.
  */
 export const tryLaterRace: Phase = async (route, extent) => {
   const { run } = route;
@@ -51,7 +51,8 @@ export const tryOtherObjects: Phase = async (route, extent) => {
 };
 
 /**
- * Races two objects that need more setup than their creation, such as orders that must be paid before they are shipped.
+ * Races two requests for two objects that other requests must prepare first.
+ * For example, two orders must be paid before the requests to ship them can race.
  */
 async function raceAfterSetup(route: JourneyRoute, extent: Extent): Promise<void> {
   const side = { request: route.request, row: undefined };
@@ -79,7 +80,10 @@ function leaveOpen({ run }: JourneyRoute, problem: string): void {
   run.candidates.leaveOpen({ situation: "races", id: "a race on two objects" }, `not raced on two objects: ${problem}`);
 }
 
-/** Races two requests at each limit. If `maker` is given, it creates a separate object for each request. */
+/**
+ * For each limit, such as a stock, races two requests in a state in which only one more is allowed.
+ * If `maker` is given, that request is sent beforehand to create a separate object, such as an order, for each of them.
+ */
 async function raceForLast(route: JourneyRoute, extent: Extent, maker?: JourneyRequest): Promise<void> {
   const limits = await seriesLimits(route, {
     ...(maker && { maker }),

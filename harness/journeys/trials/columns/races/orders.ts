@@ -1,4 +1,7 @@
-/** Compares the results of two requests in both orders. The comparison decides how many pauses `--quick` needs. */
+/**
+ * Compares the result of sending request A and then B with that of B and then A.
+ * The comparison decides at how many points `--quick` pauses them in a race.
+ */
 
 import type { StateChange } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
@@ -8,9 +11,9 @@ import { sets } from "../../experiments/rivals/conflicts.ts";
 type Changes = readonly StateChange[];
 
 /**
- * How the two sequential orders of a pair compare:
- * - `independent`: each request does the same after the other as alone, on its own rows.
- * - `equal`: both write one row, and either order leaves the same data, as with two deposits.
+ * How the result of request A and then B compares with that of B and then A:
+ * - `independent`: they write different rows, and each has the same effect as it has alone.
+ * - `equal`: both write one row, and either sequence leaves the same data, as with two deposits.
  * - `different`: one request changes what the other does.
  */
 export type Orders = "independent" | "equal" | "different";

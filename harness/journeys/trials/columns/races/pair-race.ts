@@ -74,8 +74,9 @@ export function outcomeOf(ends: readonly ConflictEnd[]): Outcome {
 }
 
 /**
- * Sorts conflicts so that the two requests share as little as possible in the first race. Older rows go first, because
- * more customers share them. Among seeded rows, the row with the shortest setup goes first.
+ * Sorts the conflicts so that the two requests share as little as possible in the first race.
+ * Older rows go first: two different customers can share a product, but not a cart.
+ * Among seeded rows, the one whose race needs the fewest preparing requests goes first.
  */
 async function mostDistantFirst(route: JourneyRoute, conflicts: readonly Conflict[]): Promise<readonly Conflict[]> {
   const { all } = recordingOf(route);
@@ -101,8 +102,9 @@ export function lackOf(
 }
 
 /**
- * Explains why a route's race with itself is untested, if it is. For a row that the request names or its customer owns,
- * the race with a duplicate may be the only one possible. A shared row, such as a stock, needs a second operation.
+ * Returns why two requests to the same route could not race, or undefined if no race is missing.
+ * If the request names the row, or its customer owns it, a duplicate may be the only possible competitor, so nothing is
+ * missing. A row that customers share, such as a stock, needs a race with a second, separate operation.
  */
 function lackBesideItself(
   route: JourneyRoute,
@@ -159,8 +161,8 @@ class Races {
     return this.#raced.some(({ built: { rival }, candidate: { anchor } }) => {
       const { row } = sides.find(({ request }) => request === anchor.request) ?? {};
       const isWritten = rival && writtenRows(rival).some(({ place, id }) => place === row?.place && id === row.id);
-      // An earlier race never covers a seeded row, because another setup may reach that row without the first row's
-      // lock.
+      // A conflict on a seeded row always gets its own race, even if an earlier race wrote that row too. In the earlier
+      // race, a lock on another shared row may have protected it, and other requests may not take that lock.
       return isWritten && row?.creator !== undefined && row.place !== anchor.row?.place;
     });
   }

@@ -40,15 +40,16 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     one.answer !== "untested" &&
     !routes.some((other) => other.request.shape === one.shape && other.run.facts.notTested);
   if (!isTested(request)) return leaveOpen("any race", "another request of this route differs from its recording");
-  // Record by default that no other request conflicts with this one.
-  // The report still shows `races` as untested if the route may race, but no competing request was found.
+  // Start by recording that no other request conflicts with this one. If a race is possible for this route, but no
+  // competing request is found below, the report still shows `races` as untested.
   run.candidates.settle(
     { situation: "races", id: "a race with any other request" },
     run.facts.mayRace ? NO_CONFLICT : ONLY_INSERTS,
   );
   if (isSealed(request))
     leaveOpen("a race with a second one of its kind", `it did not race a second one of its kind: ${NO_SIGNER}`);
-  // A webhook cannot come before the call that causes it. So the calling route plays that pair, as an early event.
+  // A webhook cannot arrive before the outgoing call that causes it, so such a pair gets no usual race.
+  // Instead, the route that makes the call tests the webhook's arrival before its own request has ended.
   const isEarlyEvent = ({ other }: Pair): boolean =>
     triggersWebhook(request, other) ||
     (triggersWebhook(other, request) && routes.some((one) => one.request.shape === other.shape));
@@ -85,8 +86,8 @@ async function tryContested(route: JourneyRoute, pairs: readonly Pair[], extent:
 }
 
 /**
- * Wraps a pair's trials so that another copy of the service can play them.
- * That copy may also confirm a failure, because the failure affects no other pair.
+ * Wraps the races of one pair of requests, so that a parallel copy of the service can run them.
+ * That copy may also confirm a failure by itself, because one pair's failure does not change the trials of other pairs.
  */
 function partOf(route: JourneyRoute, pair: Pair, extent: Extent): Part {
   const { name } = pair.other;
@@ -117,7 +118,8 @@ function note(route: JourneyRoute, pair: Pair, { result, reason }: Outcome): voi
     result,
     ...(reason && { reason: redacted(reason, plays.tools.stage.secrets) }),
   };
-  // Record the pair, unless it is a further request of this same route. The route's race with itself covers those.
+  // Store the pair's result, unless `other` is another recorded request of the same kind as the route's own.
+  // The route's race with itself already covers such a pair.
   if (pair.other === route.request || pair.other.shape !== route.request.shape)
     facts.pairs = [...(facts.pairs ?? []).filter((one) => one.id !== id), entry];
 }
@@ -165,8 +167,8 @@ function mostOf({ isQuick }: Extent): number {
 }
 
 /**
- * Runs `work`. If a request works once but not after a restore, runs `work` again with new ids and tokens.
- * That helps if the service caches customers in memory.
+ * Runs `work`. A competing request may succeed once, but be refused after the stores are restored, for example because
+ * the service caches customers in memory. In that case, this runs `work` again with new ids and tokens.
  */
 async function withFreshCustomers<Result>({ run }: JourneyRoute, work: () => Promise<Result>) {
   const { plays } = run;

@@ -17,14 +17,20 @@ import { type Recording, recordingOf } from "../../experiments/rivals/recording.
 import type { JourneyRoute } from "../../journey-route.ts";
 
 export interface Pair {
-  /** The competing request. If it is the route's own request, it means a second operation of the same kind. */
+  /**
+   * The competing request.
+   * If it is the route's own request, the race is between two separate operations on that route, such as two checkouts.
+   */
   readonly other: JourneyRequest;
   readonly conflicts: readonly Conflict[];
 }
 
 export const pairsOf = onceFor((route: JourneyRoute) => pairsAmong(route.request, conflictFactsOf(route)));
 
-/** Lists one pair for each kind of request that conflicts with this one, the closest conflict first. */
+/**
+ * Pairs `request` with one request of each kind that conflicts with it.
+ * The most direct conflicts come first: two writes to one column rank above a write and a read.
+ */
 export function pairsAmong(request: JourneyRequest, facts: ConflictFacts): readonly Pair[] {
   const { all } = facts.recording;
   const pairWith = (other: JourneyRequest): Pair => ({ other, conflicts: conflictsBetween(request, other, facts) });
@@ -61,7 +67,10 @@ export function resultBeforePlays(
   return isOneLook && conflicts.every(({ kind }) => kind === "read") ? "one-look" : undefined;
 }
 
-/** Whether `one` only creates, in a single commit, something that `user` needs first. A sign-up is an example. */
+/**
+ * Whether the request `one` does nothing but create, in a single commit, rows that the request `user` depends on.
+ * For example, a sign-up creates the account that a checkout needs.
+ */
 function onlyCreatesFor(one: JourneyRequest, user: JourneyRequest, recording: Recording): boolean {
   const isAtomic = one.steps.filter(({ at, isDurable }) => isDurable && !at.isLate).length === 1;
   const isNew = recording.rowsOf(one).every(({ before }) => !before) && recording.sourcesOf(one).length === 0;
@@ -85,7 +94,10 @@ export function conflictFactsOf(route: JourneyRoute): ConflictFacts {
   return { recording: recordingOf(route), isEffect, isPolled: (table) => polls.reads(table) };
 }
 
-/** Ranks a pair by its closest conflict. Of two equal conflicts, the one on the same row goes first. */
+/**
+ * Ranks a pair by its most direct conflict, in the order of `CONFLICT_KINDS`. A lower rank goes first.
+ * In a tie, a pair whose two requests use the same row wins.
+ */
 function rankOf({ conflicts: [closest] }: Pair): number {
   const [ours, theirs] = closest?.sides.map(({ row }) => row) ?? [];
   return 2 * CONFLICT_KINDS.indexOf(closest?.kind ?? "read") + Number(!ours || !theirs || !isSameRow(ours, theirs));

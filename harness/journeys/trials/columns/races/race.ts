@@ -1,4 +1,4 @@
-/** Plays the races of two requests: each one is paused in turn while the other runs. */
+/** Runs the races of two requests. First one request is paused while the other runs, and then they swap roles. */
 
 import { bodyTextOf } from "../../../../actions/request/exact-request.ts";
 import { implied } from "../../../../model/run/candidates.ts";
@@ -28,7 +28,10 @@ import { conflictFactsOf } from "./pairs.ts";
 
 const HAS_FAILED = implied("pair-has-failed", "a pause has already shown this race to fail");
 
-/** Races two requests that are both ready. Returns false if the first one ends the session that both use. */
+/**
+ * Races two requests that both succeed when sent alone.
+ * Returns false if they cannot race, because one ends the session that both use, as a sign-out does.
+ */
 export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent): Promise<boolean> {
   const { run } = route;
   const { plays } = run;
@@ -61,8 +64,8 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
     },
     (one, other) => plays.differences(one, other, [anchor, rival]).length === 0,
   );
-  // Never treat two plain copies as independent: they may compete for a value that is not compared, such as the next
-  // id.
+  // Never treat two copies of the same recorded request as independent.
+  // They may compete for a value that the comparison of states ignores, such as the next id.
   const isCopy = start.setup === undefined && runsSameCode;
   const facts = { records: start.setup ? run.records.map(baseNameOf) : [], orders: isCopy ? "different" : orders };
   for (const [held, other] of turns) {
@@ -71,7 +74,8 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
     await tryHolds(run, from({ ...start, ...(start.setup && { contested }) }, plans), held, extent);
   }
   for (const [held, other] of turns) await tryHolds(run, from(start, twoJobTrials(held, other)), held, extent);
-  // Skip the bursts after a failure, because they could only add a result that the next run may not reproduce.
+  // If this pair has already failed with a pause, skip sending both requests at once.
+  // That depends on timing, so it could only add a failure that the next run may not reproduce.
   const rule = run.findings.hasFailedWith(rival) && HAS_FAILED;
   await tryAll(
     run,
@@ -84,8 +88,8 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
 }
 
 /**
- * Whether two requests are identical. That can happen after one is changed to use the other's object.
- * Both may then rightly succeed with one effect, which the trials of duplicates check.
+ * Whether two requests are identical, which can happen after one is changed to use the other's object.
+ * The service may then rightly answer both with a success but act only once. The trials of duplicates check that case.
  */
 function isDuplicate(one: FixedRequest, other: FixedRequest): boolean {
   // Compare the headers too, because any header may identify the user.
@@ -96,7 +100,10 @@ function isDuplicate(one: FixedRequest, other: FixedRequest): boolean {
   return other.follows === undefined && textOf(one) === textOf(other);
 }
 
-/** Sends the second request between the commits of the first. It is refused earlier, but may be accepted there. */
+/**
+ * Pauses the request `anchor` between its commits, and sends `rival` during the pause.
+ * The service refuses `rival` before `anchor`, but may accept it in that half-done state.
+ */
 export async function tryBetweenCommits({ run }: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent) {
   const ours = withoutJob(await handlerOf(run, anchor, start));
   if (afterFirstEffect(ours.points).length === 0) return;
@@ -106,7 +113,10 @@ export async function tryBetweenCommits({ run }: JourneyRoute, { anchor, rival, 
   await tryHolds(run, from(start, holds), ours, extent);
 }
 
-/** Sends the second request while the first one's job is paused. It must end as if it came before or after that job. */
+/**
+ * Sends the request `rival` while the background job of `anchor` is paused.
+ * The result must be the same as if `rival` had come before or after that job.
+ */
 export async function tryBesideJob({ run }: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent) {
   const { plays } = run;
   const ours = await withJob(run, anchor, start);
@@ -115,7 +125,10 @@ export async function tryBesideJob({ run }: JourneyRoute, { anchor, rival, start
   await tryHolds(run, from(start, jobInputTrials(ours, { member: rival, points })), ours, extent);
 }
 
-/** Plays the baseline in which the second request comes before the job of the first. Later baselines keep that order too. */
+/**
+ * Runs the baseline in which the second request comes before the first request's background job.
+ * It also delays the service's polling, so that later baselines keep that sequence.
+ */
 export async function playBeforeJob(run: RouteRun, members: readonly string[], start: Start): Promise<void> {
   run.plays.delaysPolls = true;
   const { points } = await withJob(run, members[0] ?? run.name, start);
@@ -124,7 +137,8 @@ export async function playBeforeJob(run: RouteRun, members: readonly string[], s
 }
 
 /**
- * Lists the statements and calls of a request and its job. It waits for a slow polling loop if it sees no job at first.
+ * Lists the statements and calls of a request and its background job. If the first run shows no job, it runs the
+ * request again and waits longer, because a slow polling loop may start the job.
  */
 async function withJob({ plays }: RouteRun, member: string, start: Start): Promise<Handler> {
   const plain = await plays.of([member], start);

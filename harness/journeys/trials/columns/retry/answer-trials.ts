@@ -32,8 +32,9 @@ export function withoutBooking(moves: readonly Move[], words: string): EffectBou
 }
 
 /**
- * Checks a request from the search of states against the target file's rule, such as `once per code`. Returns the limit
- * that the request breaks, if any. A second effect is allowed if another request has undone the first.
+ * Checks a request that the search of states has sent against the target file's rule, such as `once per code`.
+ * If the request had an effect that the rule forbids, returns a bound that allows no such effect.
+ * A second effect is allowed if another request has undone the first.
  */
 export function forbiddenBooking(route: JourneyRoute, walker: Walker, passage: Passage): EffectBound | undefined {
   const { upTo, parts } = route.request.scope ?? {};
@@ -105,7 +106,7 @@ export async function answerPlans(route: JourneyRoute): Promise<readonly BoundPl
   const effects = (moves.length > 0 ? moves.map(({ pattern }) => pattern) : rows).map(
     ({ place, column }: EffectPattern) => ({ place, column }),
   );
-  // Find the later requests of the same kind, with which to test the owner's answer about this route.
+  // Later recorded requests of the same kind are also variants with which to test the target file's rule.
   const later = laterThan(route).filter(({ shape }) => shape === request.shape);
   const variants = [
     ...(request.key === undefined ? [] : [request]),
@@ -128,7 +129,8 @@ export async function answerPlans(route: JourneyRoute): Promise<readonly BoundPl
       words: `a second request with the same ${named} has an effect on ${EFFECT}`,
     };
     const isSame = agree(parts, request, other);
-    // If the rule includes the key, do not require an effect: a request with a new key may rightly find nothing to do.
+    // For a rule such as `once per key`, skip a variant that differs in the rule's fields.
+    // Its trial would require an effect, but a request with a new key may rightly find nothing to do.
     if (!isSame && parts.includes("key")) continue;
     const { play, trial } = await run.plays.of([join(route, other)], {}, { isPatient: true });
     if (play.open.length === 0 && breachOf(runs, trial.end.changes) === undefined)

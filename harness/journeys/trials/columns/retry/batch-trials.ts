@@ -1,6 +1,7 @@
 /**
- * Repeats one item of a batch. `[a, a]` must end like `[a]`. After `[a, b]`, the batch `[b, c]` must end like `[c]`.
- * The service may also refuse such a batch, and do nothing.
+ * Tests requests that carry a list of operations (a batch), by sending one item twice.
+ * The list `[a, a]` must have the effect of `[a]`. After `[a, b]`, the list `[b, c]` must have the effect of `[c]`.
+ * The service may also refuse such a list, and do nothing.
  */
 
 import { bodyTextOf } from "../../../../actions/request/exact-request.ts";
@@ -21,7 +22,7 @@ import { IN_MEMORY } from "../../keys/second-request.ts";
 import { noteUnplayed } from "../../keys/unplayed.ts";
 import { tryAll } from "../try-plans.ts";
 
-/** Limits the lists in a payload that are tried as batches, because each costs at least two plays. */
+/** The most lists in one payload that are tested for repeated items. Each list costs at least two runs. */
 const LISTS_MAX = 24;
 
 type Letters = readonly (keyof Batch["items"])[];
@@ -31,7 +32,10 @@ interface ListPlans {
   readonly plans: readonly TrialPlan[];
 }
 
-/** Caches each route's search. A second search would create other random ids under the same names. */
+/**
+ * Caches the lists that were found in each route's payload.
+ * A second search would build requests with the same names but with new random ids.
+ */
 const searches = onceFor((_: RouteRun) => ({}) as { lists?: readonly ListPlans[] });
 
 export const tryBatches: Phase = async (route) => {
@@ -42,7 +46,7 @@ export const tryBatches: Phase = async (route) => {
   }
 };
 
-/** Registers the requests of a saved trial. */
+/** Builds and registers the requests that a saved trial with repeated list items needs, so that it can run again. */
 export async function prepareBatch(route: JourneyRoute, { words }: TrialPlan): Promise<void> {
   const lists = await batchLists(route);
   route.run.plays.itemWork = (lists.find(({ plans }) => plans.some((one) => one.words === words)) ?? lists[0])?.work;
@@ -75,7 +79,10 @@ async function searchedLists(route: JourneyRoute): Promise<readonly ListPlans[]>
   return found;
 }
 
-/** Tests whether a list is a batch. Returns undefined if it is not, and a reason if the experiment cannot decide. */
+/**
+ * Tests whether the items of a list are separate operations, and plans their trials if so.
+ * Returns undefined if they are not, and a text with the reason if the experiment cannot decide.
+ */
 async function searchedList(route: JourneyRoute, list: ItemList, hasJob: boolean) {
   let doubt: string | undefined;
   for (const envelope of envelopesOf(route.request, list)) {

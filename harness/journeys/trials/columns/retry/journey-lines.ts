@@ -38,7 +38,10 @@ export async function noteRepeatLines(run: RouteRun): Promise<void> {
   await target.jobs.untilDone();
 }
 
-/** Plays a repeat again to get its trace. The play is stored as a baseline, so it counts in no cell. */
+/**
+ * Sends the request twice once more, to get a trace for the report.
+ * This run is stored as a baseline and not as a trial, so it does not count in the scorecard.
+ */
 async function traceRepeat(run: RouteRun): Promise<void> {
   const twice = [run.name, run.name];
   const plan = sequenceTrial("repeat", twice, { expects: [twice] });

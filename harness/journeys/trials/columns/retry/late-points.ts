@@ -54,7 +54,8 @@ export function tablesOfRepeat(request: JourneyRequest, steps: readonly Observed
 }
 
 /**
- * Returns a key that is equal for similar changes. Two updates are similar if they set the same words, such as a state.
+ * Returns a key that is equal for similar changes. Two updates are similar if they set the same columns to the same
+ * values, such as `status=paid`. Values with digits, such as amounts and times, are not compared.
  */
 function kindOf({ kind, place, cells, was = {} }: StateChange): string {
   const words = Object.keys(was).map((column) => `${column}=${/\d/.test(cells[column] ?? "") ? "" : cells[column]}`);

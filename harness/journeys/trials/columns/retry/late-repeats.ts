@@ -7,7 +7,7 @@ import { noteUnplayed, unsettled } from "../../keys/unplayed.ts";
 import { tryAll } from "../try-plans.ts";
 import { type LatePoint, latePoints, tablesOfRepeat } from "./late-points.ts";
 
-/** Limits the later requests after which a retry is sent, because a large test suite has hundreds. */
+/** A retry is sent after each later request of the test. This limits those retries, because a suite has hundreds. */
 const LATE_REPEATS_MAX = { quick: 40, whole: 200 };
 
 /** Retries the request after its background jobs, after later requests, and at the end of the recorded test. */
@@ -20,7 +20,7 @@ export const tryLateRepeats: Phase = async (route, { isQuick }) => {
   const wordsOf = ({ after }: LatePoint): string =>
     `${name} again, ${after === request ? "when its work had ended" : `later than ${after.name}`}`;
   const all = latePoints(request, laterThan(route), { tables, records });
-  // Put the retry at the end of the test first, so that the limit never drops it.
+  // Move the last retry, which follows the whole test, to the front of the list, so that the limit never drops it.
   const kept = unsettled(route, [...all.slice(-1), ...all.slice(0, -1)], {
     situation: "retry",
     most: LATE_REPEATS_MAX[isQuick ? "quick" : "whole"],
@@ -37,7 +37,10 @@ export const tryLateRepeats: Phase = async (route, { isQuick }) => {
       noteUnplayed(route, "retry", wordsOf(point), `no late repeat was sent: ${IN_MEMORY}`);
 };
 
-/** Plays a repeat to observe its steps. It is not stored as a baseline, because the repeat may be wrong. */
+/**
+ * Repeats the request to observe its statements and calls.
+ * This run is not stored as a baseline, because the service may handle the repeat wrongly.
+ */
 async function stepsOfRepeat(route: JourneyRoute) {
   const { name, plays } = route.run;
   const plan = sequenceTrial("clean", [name], startAfterRequest(route, route.request));

@@ -1,4 +1,7 @@
-/** Checks that a repeat in another form takes effect once: with its key's header twice, or as a redelivered event. */
+/**
+ * Checks that a repeat takes effect only once even if it looks different: it has the idempotency key's header twice, or
+ * it is a new delivery of an event, with a new time and signature.
+ */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { changed, headersOf } from "../../../../actions/request/exact-request.ts";

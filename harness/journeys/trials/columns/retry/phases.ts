@@ -16,7 +16,7 @@ import { trySecondOperation } from "./second-operation.ts";
 import { tryRetriesInStates } from "./state-retries.ts";
 import { tryStates } from "./state-trials.ts";
 
-/** The title of the plain repeat, which goes first because its failure explains most others. */
+/** The title of the phase that sends a request twice. It runs first, because a failure there explains most others. */
 export const REPEATS = "repeats";
 
 export const RETRY: CellList["phases"] = [
@@ -61,7 +61,7 @@ export const RETRY: CellList["phases"] = [
   { title: "related operations in turn", play: tryBounds, size: rare, effort: 5, scenarios: ["same-fact"] },
   { title: "batches", play: tryBatches, size: rare, scenarios: ["equal-spellings"], isBasic: true },
   { title: "finished jobs", play: tryFinishedJob, size: rare, scenarios: ["work-paused"] },
-  // The key checks wait for the other trials, because a check is not judged if a trial of its kind has failed.
+  // These checks run after the phases in `after`, because a check is ignored if a similar trial has already failed.
   { title: "checks of the key", ...keyChecks(false), after: ["bursts", "other users", "different operations"] },
   {
     title: "the states of objects",

@@ -27,15 +27,16 @@ export async function learnRepeat(run: RouteRun): Promise<void> {
   const again = plays.differences(twice.trial.end.changes, once.trial.end.changes);
   const isReplayed = callCountOf(twice) > callCountOf(once) && !again.some(({ change }) => change.kind === "call");
   const hasAmount = again.some(({ change }) => Object.values(change.cells).some(isNumeric));
-  // If the provider deduplicated the repeat's call, money moved only once.
-  // Storing the amount twice is then always wrong, so require this route to be idempotent.
+  // The repeat called the provider again, and the provider recognised the duplicate, so money moved only once.
+  // If the service still stores the amount twice, that is always wrong. So require this route to be idempotent.
   const booksReplayAgain = effect === "runs-again" && isReplayed && hasAmount;
   if (booksReplayAgain && !plays.main.onceBy && !run.facts.answer)
     plays.requests.set(name, { ...plays.main, onceBy: "provider" });
 }
 
 /**
- * Waits for a job that sets its last state late. A baseline that ended too early would look like a different result.
+ * Runs the baseline with two requests again, with a longer wait, if it differs from the one with a single request only
+ * in words such as a status. A background job may not yet have set the final status.
  */
 async function withLateStates({ plays, name }: RouteRun, once: CleanPlay, twice: CleanPlay): Promise<CleanPlay> {
   const differences = plays.differences(twice.trial.end.changes, once.trial.end.changes);

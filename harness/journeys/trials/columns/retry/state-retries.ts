@@ -11,7 +11,7 @@ import type { Phase } from "../../journey-route.ts";
 import { laterThan } from "../../journey-route.ts";
 import { sharesRow } from "../races/event-trials.ts";
 
-/** Retries a request after each other action that has followed it. */
+/** Retries a request after each other action on the same object, such as a payment after the order was cancelled. */
 export const tryRetriesInStates: Phase = async (route, _, routes) => {
   const { request, run } = route;
   if (request.onceBy === undefined || run.hasFailed("repeat")) return;

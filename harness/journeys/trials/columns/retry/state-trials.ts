@@ -1,5 +1,5 @@
 /**
- * Learns the states of each object, and checks that its guards still hold.
+ * Learns the states of each object, and checks that the service still refuses the requests that a state forbids.
  *
  * Take a test that charges an order, ships it, and refunds a part.
  *
@@ -108,7 +108,8 @@ function noteMemory(route: JourneyRoute): void {
 }
 
 function lostGuards({ run }: JourneyRoute, { walker, check, own }: Explored): readonly Suspect[] {
-  // If the snapshot says that this route's repeat was safe and it no longer is, that failure is enough.
+  // Report nothing here if the snapshot lists a plain repeat of this route as safe, but it now takes effect again.
+  // The route already fails for that.
   if (run.facts.wasSafe) return [];
   const lost = own.flatMap((passage) => check.lost.filter((one) => one.passage === passage));
   const where = `${linesInWords(lost.map(({ line }) => line))} of ${run.facts.snapshot?.name}`;
@@ -142,7 +143,8 @@ function lostGuards({ run }: JourneyRoute, { walker, check, own }: Explored): re
 
 function secondUses(route: JourneyRoute, { walker, search, check, own }: Explored): readonly Suspect[] {
   const { request, run } = route;
-  // If even a plain repeat runs again, the route already has a failure, a question, or an answer about that.
+  // Skip a route that executes even an identical repeat again.
+  // The run already fails it or asks the user about that, unless the target file allows it.
   if (run.facts.repeat?.effect === "runs-again" || answerOf(route, "secondUse") === "allowed") return [];
   return own.flatMap((passage): Suspect | [] => {
     // Skip a state that was reached through a request which should have been refused. Its numbers are unreliable.
@@ -153,7 +155,8 @@ function secondUses(route: JourneyRoute, { walker, search, check, own }: Explore
     const found = secondBookingOf(walker, search, passage);
     if (found === undefined) return [];
     const { earlier, moves, words, answer } = found;
-    // Also accept the setting of the earlier request's route, because releases up to 0.9.0 applied it to this one too.
+    // If this route has no `secondUse` setting, use that of the earlier request's route.
+    // Releases up to 0.9.0 applied one setting to both routes, and existing target files may rely on that.
     const setting = answerOf(route, "secondUse") ?? answerOf(route, "secondUse", earlier?.sent.route);
     const isForbidden =
       setting === "once" ? !answer.startsWith("once up to") : isSameScope(request.scope, scopeOf(answer));

@@ -17,7 +17,7 @@ import { haveOneUser } from "../../experiments/requests/variants.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { join, laterThan } from "../../journey-route.ts";
 
-/** Limits the attempts for each route that reads the row. */
+/** For each route that reads the duplicated row, at most this many recorded requests are sent to see if it breaks. */
 const READERS_MAX = 2;
 const NAME_WORDS_MAX = 2;
 const DATE = /^\d{4}-\d\d-\d\d/;
@@ -39,7 +39,8 @@ export async function noteUniqueRow(route: JourneyRoute): Promise<void> {
       side === "extra" && change.kind === "insert" && !change.expires ? change.place : [],
     );
   for (const place of new Set(doubled)) {
-    // Check a log-like table too if the request writes nothing else. A yoga studio's `sessions` may be its bookings.
+    // Check a table that looks like a log too, if the request writes no other table.
+    // Its name may mislead: in a yoga studio's service, `sessions` may hold the bookings.
     const because = records.includes(place)
       ? run.writesOnlyRecords && !facts.ofEachRequest?.includes(place)
         ? sentSlotIn(request)
@@ -71,7 +72,8 @@ function signOfUniqueRow(request: JourneyRequest, place: string): string | undef
   if (id) return `both rows have the same ${id.name}`;
   const fields = partsOf(request.request, request.route).filter((one) => one.place === "field");
   const stored = cellsNamedBy(request).map((one) => ({ name: one.column, value: one.cell }));
-  // Ignore stored future dates if the request has free text. It is then probably a comment on an event, not a booking.
+  // A future date in two equal rows suggests a double booking. But if the request has free text, it is probably a
+  // comment on an event. Then only the dates that the request itself sends count, and not the stored ones.
   const hasText = fields.some(({ value }) => String(value).split(" ").length > NAME_WORDS_MAX);
   const slot = [...fields, ...(hasText ? [] : stored)].find(isFuture);
   if (slot) return `both rows book the same ${slot.name}`;

@@ -1,4 +1,4 @@
-/** Makes a second user from the actions of the test, with the cart, order, or funds that the request needs. */
+/** Creates a second user by repeating requests of the test, with the cart, order, or funds that a request needs. */
 
 import { fieldsOf } from "../../../../actions/request/exact-request.ts";
 import { type CandidateRule, impossible } from "../../../../model/run/candidates.ts";
@@ -43,7 +43,8 @@ export async function secondUser(route: JourneyRoute): Promise<{ second?: Second
 }
 
 /**
- * Returns a rule if every second user was forbidden. A 404 counts as forbidden only if the whole setup has succeeded.
+ * Returns the rule "only one user may send this request" if the service has forbidden it for every second user.
+ * A 404 counts as forbidden only if all requests that prepare that user's data have succeeded.
  */
 export function ruleOfRefusals(
   failed: readonly Pick<BuiltRival, "setup" | "sent" | "rival">[],
@@ -63,7 +64,7 @@ export async function afterFirst(route: JourneyRoute, other: string, from: Start
   return plays.isEqual(once, both) ? "nothing" : "runs";
 }
 
-/** Whether a credential belongs to another user. A repeated sign-in may give the same user a second one. */
+/** Whether the second user really is another user. A repeated sign-in may only give the first user a new token. */
 async function isOtherUser(route: JourneyRoute, built: BuiltRival, { sent, rival, start }: SecondUser) {
   const [{ request, run, all }, recording] = [route, recordingOf(route)];
   if (haveOneUser(request, sent)) return false;
@@ -76,7 +77,10 @@ async function isOtherUser(route: JourneyRoute, built: BuiltRival, { sent, rival
   return first === undefined || !run.plays.isEqual(first, second);
 }
 
-/** Whether the setup has signed in with the recorded user's fields. A sign-in without fields creates a new guest. */
+/**
+ * Whether the requests in `sent` have signed in as the recorded user again, with the same body.
+ * A sign-in without any fields does not count, because it creates a new guest.
+ */
 export function repeatsSignIn(signIn: readonly JourneyRequest[], sent: readonly JourneyRequest[]): boolean {
   const named = signIn.filter(({ request }) => fieldsOf(request).size > 0);
   return named.length > 0 && named.every(({ request }) => sent.some((one) => one.request.body === request.body));

@@ -59,7 +59,8 @@ export async function otherUserPlans(route: JourneyRoute): Promise<readonly Tria
     break;
   }
   if (wouldRun) return plans;
-  // Set up a full second user, because a service may refuse an empty cart before it looks at the key.
+  // Create a second user with their own data, such as a filled cart.
+  // With an empty cart, the service may refuse the request before it looks at the idempotency key.
   const { second, unplayed } = await secondUser(route);
   if (second) return [...plans, ...(await secondUserPlans(route, second, plans.length > 0))];
   const lackOfUser = later.length > 0 ? SIGNED_OUT : others.length > 0 ? UNCLEAR : ONE_USER;

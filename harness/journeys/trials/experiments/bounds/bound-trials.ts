@@ -78,7 +78,10 @@ function noteServerError({ run }: JourneyRoute, plan: Omit<BoundPlan, "byDefault
   if (error) run.candidates.leaveOpen(run.candidateOf(plan), `${BOUND_NAMES[plan.bound.kind]} gets ${error.status}`);
 }
 
-/** Plays a trial that cannot fail the route. If it breaks its bound twice, the run asks a question or adds a note. */
+/**
+ * Runs a trial that cannot fail the route. If two runs both violate the trial's limit on effects, such as "at most one
+ * charge", this asks the user a question or adds a note to the report.
+ */
 async function notesBreach(
   { run }: JourneyRoute,
   plan: Omit<BoundPlan, "byDefault">,

@@ -137,7 +137,10 @@ function changedSums(pattern: EffectPattern, sent: JourneyRequest): readonly Mov
   });
 }
 
-/** Whether a value counts as a state. A reference to a row, such as the driver of a ride, counts too. */
+/**
+ * Whether a value looks like a state, such as `paid` or a small code, and not like an amount.
+ * The id of another row counts as a state too, such as the driver who is assigned to a ride.
+ */
 function isStateValue({ before, settled }: JourneyRequest, value: string): boolean {
   return STATE_VALUE.test(value) || isSpreadId(before, value) || isSpreadId(settled, value);
 }

@@ -15,7 +15,8 @@ import { advanced, movablePartsOf } from "./redelivery.ts";
 import { probeFor } from "./route-identity.ts";
 
 /**
- * How many fields to try. The `first` ones get a request each, and one further request tries all the others together.
+ * At most `most` fields are tried. The first `first` fields are changed in one request each.
+ * The rest are changed together in one request, and one by one only if the service reacts to that request.
  */
 const FIELDS = { first: 12, most: 200 };
 

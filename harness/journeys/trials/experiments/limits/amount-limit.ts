@@ -40,7 +40,10 @@ const SCALES = [1, 100];
 const UNITS_MAX = 200;
 /** The largest amount to try. Sums of larger amounts could overflow a 32-bit column. */
 const AMOUNT_MAX = 500_000_000;
-/** How many earlier requests give their amounts as possible limits. No column may hold the balance that they sum to. */
+/**
+ * The amounts of this many earlier requests are also tried as limits.
+ * For example, a deposit limits a withdrawal, but the service may compute the balance and store it in no column.
+ */
 const EARLIER_MAX = 20;
 /** The fraction of a limit that the search normally sends: for an order of 100, it asks for a refund of 25. */
 export const SHARE = 1 / 4;

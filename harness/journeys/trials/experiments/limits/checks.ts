@@ -59,8 +59,8 @@ function mayShow(query: ObservedStep, { kind, column }: Move): boolean {
  * row that the same request has inserted.
  */
 function namesOf({ table, place, after = {} }: ChangedRow, { ours, both }: Changes): readonly string[] {
-  // A foreign key to a new row has another value for each request. So require that the two requests' rows differ in
-  // this column. Otherwise, a quantity of 3 could be mistaken for a reference to a new row with the id 3.
+  // A foreign key to a newly inserted row has a different value in each request. So require that the two requests' rows
+  // differ in this column. Otherwise, a quantity of 3 could be mistaken for a reference to a new row with the id 3.
   const differs = (column: string): boolean =>
     both?.some((one) => one.place === place && one.after?.[column] !== after[column]) ?? true;
   const isNew = (column: string): boolean =>
@@ -90,8 +90,8 @@ export function isTotalled(steps: Steps, { kind, row, column }: Pick<Move, "kind
 }
 
 /**
- * Lists the Redis collections that grow, if the request counts any collection.
- * The search for limits cannot add items to a Redis collection, so these stay untested.
+ * Lists the Redis collections to which the request adds items, if it also counts the items of any collection.
+ * Their size may have a limit. That limit stays untested, because the search for limits cannot add items in Redis.
  */
 export function countedInRedis(steps: Steps, { ours }: Pick<Changes, "ours">): readonly string[] {
   const counts = steps.some((one) => !one.at.isLate && /^([sz]card|[lhx]len|zcount)$/i.test(textOf(one)));

@@ -1,8 +1,8 @@
 /** Finds where a service starts to refuse, by a binary search over one number, such as a balance or an amount. */
 
 /**
- * How many of two sequential requests a state accepts. With `one`, each works alone, but not after the other. `unknown`
- * means that a store rejected the state, or that the service gave no response.
+ * How many of two requests the service accepts in a state, if they are sent one after the other. "one": each succeeds
+ * alone, but not after the other. "unknown": a store rejected the state, or the service gave no response.
  */
 export type Room = "both" | "one" | "none" | "unknown";
 
@@ -14,7 +14,10 @@ export interface Scale {
   readonly reach: number;
   /** Lists of positions at which a limit is likely, likeliest list first. They only speed up the search. */
   readonly marks?: readonly (readonly number[])[];
-  /** Whether these two positions are so close that no position between them accepts exactly one request. */
+  /**
+   * Whether the search can stop: these two positions are so close that the service cannot accept exactly one of the two
+   * requests at any position between them.
+   */
   isNarrow?(accepted: number, refused: number): boolean;
 }
 
@@ -45,6 +48,6 @@ function between(low: number, high: number, marks: NonNullable<Scale["marks"]>):
     const middle = inside[Math.floor((inside.length - 1) / 2)];
     if (middle !== undefined) return middle;
   }
-  // Use the geometric mean first, because small limits are more common than large ones.
+  // Split a wide range at its geometric mean and not in the middle, because small limits are more common.
   return Math.floor(high > 4 * (low + 1) ? Math.sqrt((low + 1) * high) : (low + high) / 2);
 }
