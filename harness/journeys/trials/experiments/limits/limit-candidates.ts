@@ -1,4 +1,7 @@
-/** Reports, for the scorecard's column `races`, which numbers have no limit, and which numbers were not tested. */
+/**
+ * Reports the results of the search for limits to the scorecard's column `races`: which stored numbers, such as a
+ * stock, never caused a refusal, and which ones could not be tested.
+ */
 
 import { impossible } from "../../../../model/run/candidates.ts";
 import type { CandidateLog, CandidateName } from "../../../play/candidate-log.ts";
@@ -15,8 +18,9 @@ const NEVER_CHECKED = impossible(
 );
 
 /**
- * Records the result for each number that the requests change, such as a stock. `gauges` has the ids of the searched
- * numbers, and `unchecked` those of the skipped ones. Numbers that the requests only read are too many to list.
+ * Records the result for each number that the requests change, such as a stock. `gauges` has the ids of the numbers
+ * that the search covered, and `unchecked` has the ids of those that it skipped. Numbers that the requests only read,
+ * such as a quota, get no entry, because there are too many of them.
  */
 export function accountFor(
   log: CandidateLog,

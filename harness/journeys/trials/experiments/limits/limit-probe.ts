@@ -1,11 +1,17 @@
-/** The types of the search for limits: the numbers that the search may change, and how it tries a set of values. */
+/**
+ * Types for the search for limits. That search changes numbers, such as a stock, until the service accepts only one of
+ * two requests. A "position" says how far a number was changed, and 0 is the recorded value.
+ */
 
 import type { StoredEdit } from "../../../../model/run/rivals.ts";
 import type { Room, Scale } from "./edge.ts";
 
 export type Positions = StoredEdit["positions"];
 
-/** The id of an option of the search. If it is 1, the rows that the search adds belong to the first request's owner. */
+/**
+ * The name of a flag in `Positions`. To reach a limit, the search adds rows, such as bookings. If the flag is 1, those
+ * rows belong to the customer who sends the first request.
+ */
 export const OWN_ROWS = "own rows";
 
 export interface Dial extends Scale {
@@ -13,24 +19,31 @@ export interface Dial extends Scale {
 }
 
 /**
- * A value that the requests change, such as a balance or a count of bookings. Position n simulates n earlier requests.
+ * A value that the requests change, such as a balance or a count of bookings.
+ * Setting it to "position" n gives it the value that it would have after n more such requests.
  */
 export interface Gauge extends Dial {
-  /** A negative position that adds enough for both requests, as a deposit does. A count of rows has none. */
+  /**
+   * The position that tops up this value, such as a balance, so that it covers both requests. It is negative, because
+   * positive positions use the value up. Undefined for a count of rows.
+   */
   readonly refill?: number;
-  /** Whether a recorded request moves only this number in the opposite direction, as a deposit does for a balance. */
+  /** Whether the test has a request that only tops up this number, as a deposit does for a balance. */
   readonly isRefilled?: boolean;
-  /** Whether a statement computes this sum or count. */
+  /** Whether one of the service's SQL statements computes this sum or count of rows. */
   readonly isTotalled?: boolean;
-  /** Whether a statement reads these rows, so that the code may count them. */
+  /** For a count of rows: whether the service reads those rows, so that its code may count them. */
   readonly isRead?: boolean;
-  /** Whether the rows that the search adds belong to neither request's customer. `OWN_ROWS` changes that. */
+  /**
+   * Whether the rows that the search adds, such as bookings, get a customer id that neither racing request uses.
+   * With the flag `OWN_ROWS`, they get the id of the first request's customer instead.
+   */
   readonly hasOtherOwner?: boolean;
 }
 
-/** A number that the requests only read, such as a quota. Each position lowers it by 1. */
+/** A number that the requests only read, such as a quota. Setting it to "position" n lowers it by n. */
 export interface Ceiling extends Dial {
-  /** Whether this many simulated requests may have used up this number, such as a quota. */
+  /** Whether about `position` requests would reach this maximum. If so, it explains a refusal after that many. */
   isReachedAt(position: number): boolean;
 }
 
@@ -39,7 +52,7 @@ export interface Setting {
   readonly stored?: Positions;
 }
 
-/** A state in which only one of the two requests is accepted. */
+/** A state in which the service accepts either of two racing requests but not both, as with a stock of 1. */
 export interface Limit extends Setting {
   /** How many real requests are sent first, to reach the limit. */
   readonly repeats?: number;
@@ -49,18 +62,18 @@ export interface LimitProbe {
   readonly gauges: readonly Gauge[];
   readonly ceilings: readonly Ceiling[];
   /**
-   * The sets of rows that the requests make smaller, such as a team's admins.
-   * Each position removes one more row. `hasMore` is true if rows are still left at the last position.
+   * The groups of rows that the requests shrink, such as a team's admins. The search removes rows to find a required
+   * minimum. `hasMore` is true if the group has more rows than the search may remove.
    */
   readonly remainders?: readonly (Gauge & { readonly hasMore: boolean })[] | undefined;
-  /** The amounts that the client sends. Each position adds the recorded amount once more. */
+  /** The amounts in the request that the search may raise. At step 1, a recorded 10 becomes 20, and at step 2, 30. */
   readonly amounts: readonly Dial[];
   /** Whether both requests succeed one after the other in the recorded state. */
   readonly hasRoom: boolean;
-  /** Whether the requests may check a value that the search cannot edit, such as a running balance in each row. */
+  /** Whether a limit may depend on a value that the search cannot edit, such as a ledger's running balance. */
   readonly mayHideGauge: boolean;
   room(setting: Setting): Promise<Room>;
-  /** Sends a short series, and counts the requests before the first refusal. Infinity if none is refused. */
+  /** Sends similar requests one after another, and counts the accepted ones. Infinity if none is refused. */
   repeat?(setting: Setting): Promise<number>;
 }
 
@@ -70,7 +83,7 @@ export interface Found {
   readonly free: readonly string[];
   /** The ids of the numbers that may have a limit which the search could not reach. */
   readonly open: readonly string[];
-  /** For each number with a limit, such as a balance: the position at which the search reached that limit. */
+  /** For each number with a limit, such as a balance: how many steps from its recorded value that limit lies. */
   readonly stops: Positions;
 }
 

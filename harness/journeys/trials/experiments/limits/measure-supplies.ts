@@ -33,12 +33,12 @@ type Result = "same" | "other" | "refused" | "unknown";
 /** The most columns to test as a stock or a balance. Further columns are reported as `possible` without a test. */
 const MEASURED_MAX = 8;
 
-/** Caches the results for each request, because the searches of an order and of a product may send the same request. */
+/** Caches the results for each request. For example, a checkout is examined both for its order and for its product. */
 const resultsOf = onceFor((_: JourneyRequest) => new Map<string, Result>());
 
 /**
- * Finds the numbers that a request uses up, such as a stock or a balance.
- * The columns in `saved` come from the snapshot. They count as proved, even if the service no longer checks them.
+ * Finds the numbers that a request uses up, such as a stock or a balance. `saved` has the columns that the snapshot
+ * file already lists as such numbers. Those columns count as `sure`, even if the service no longer checks them.
  */
 export async function suppliesOf(sender: Sender, kind: ObjectKind, action: Sample, saved: readonly string[]) {
   const from = recordedPosition(kind, action);
@@ -109,8 +109,8 @@ function guessesOf(route: JourneyRoute, request: JourneyRequest): readonly Suppl
 }
 
 /**
- * Whether a number is the object's own amount, such as an order's total. Such a number is part of the operation, so the
- * search must not raise it as it raises a stock: a higher total would only cause a higher payment.
+ * Whether a number is the object's own amount, such as an order's total, and not a stock.
+ * Idemproof refills a stock so that a request can succeed. Raising an order's total would only cause a higher payment.
  */
 function isOwnAmount(route: JourneyRoute, kind: ObjectKind, action: Sample, supply: Supply, { id, value }: Level) {
   const { request, object } = action;
@@ -133,8 +133,8 @@ function isOwnAmount(route: JourneyRoute, kind: ObjectKind, action: Sample, supp
 }
 
 /**
- * Tells whether a request still moves the recorded amounts after a stored number was edited.
- * If the amounts differ, the edited number was probably a price, and not a stock. Running balances are ignored.
+ * Compares the recorded request with a copy (`sent`) that ran after a stored number was edited. If the copy charges or
+ * writes other amounts, the edited number was probably a price, and not a stock. Running balances are not compared.
  */
 function compared(route: JourneyRoute, recorded: JourneyRequest, sent: JourneyRequest | false): Result {
   const [usual, now] = [effectsOf(route, recorded), sent && effectsOf(route, recorded, sent)];

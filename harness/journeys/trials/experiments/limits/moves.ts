@@ -1,4 +1,7 @@
-/** Finds what the first of two requests changes in its clean play: numbers in rows, and sums and counts of rows. */
+/**
+ * Finds the numbers that the first of two racing requests changes when it runs alone: a number in one row, such as a
+ * stock, or the sum or count of a table's rows, such as the number of bookings.
+ */
 
 import { isId } from "../../../../actions/origins.ts";
 import { grouped } from "../../../../core/grouped.ts";
@@ -42,7 +45,8 @@ export function movesOf(changes: Changes): readonly Move[] {
   return [...grouped(changes.ours, ({ place }) => place).values()].flatMap((rows) => {
     const cells = rows.flatMap((row) => cellMovesOf(row, changes));
     const added = rows.filter(({ before }) => !before);
-    // Count updated rows too, because an update may add a row to a total, as the approval of an expense does.
+    // If the request inserts no row, consider its updated rows. An update may also raise a sum or a count: approving an
+    // expense raises the sum of approved expenses.
     const counted = added.length > 0 || cells.some(({ theirStep }) => theirStep !== 0) ? added : rows;
     return [...cells, ...counted.flatMap((row) => rowMovesOf(row, changes))];
   });
@@ -52,7 +56,8 @@ function cellMovesOf(row: ChangedRow, { theirs, both, atMs }: Changes): readonly
   const same = (rows: readonly ChangedRow[]) => rows.find(({ place, id }) => place === row.place && id === row.id);
   return [...numbersOf(row.table, row.before, atMs).keys(), ...grownLists(row).keys()].flatMap((column) => {
     const [step, theirStep] = [stepIn(row, column), stepIn(same(theirs), column)];
-    // Keep a column only if the two requests' changes add up, as for a balance. A status code fails this check.
+    // Keep a column only if the two requests' changes add up, as two debits of a balance do.
+    // This excludes a numeric status, which both requests set to the same value.
     const addsUp = both ? rounded(step + theirStep) === stepIn(same(both), column) : theirStep !== 0;
     const id = `${step > 0 ? "rising" : "falling"} ${row.place}.${column}`;
     return step !== 0 && addsUp ? { kind: "cell", id, row, column, step, theirStep } : [];
@@ -79,23 +84,28 @@ function rowMovesOf(row: ChangedRow, changes: Changes): readonly Move[] {
   return isShared ? sums : [...sums, { kind: "count", id: `rows of ${place}`, row, column: "", step: 1, theirStep }];
 }
 
-/** Whether both requests write this one row. The first one may create it, as for the usage of a day. */
+/** Whether both requests write this same row. The first request may create it, as with a daily usage counter. */
 export function isSharedRow({ place, id, before }: ChangedRow, { ours, theirs, both }: Changes): boolean {
   const updated = (rows: readonly ChangedRow[]) =>
     new Set(rows.flatMap((one) => (one.place === place && one.before ? one.id : [])));
-  // Exclude a pool of rows, such as free seats. Alone, each request takes the same first seat.
-  // In sequence, they take two different seats, so they do not share a row.
+  // Rows from a pool, such as free seats, only look shared. Each request alone takes the first free seat, but one after
+  // the other they take two different seats.
   if (before) return updated(theirs).has(id) && updated(both ?? []).size <= updated([...ours, ...theirs]).size;
   const added = (rows: readonly ChangedRow[]) => rows.filter((one) => one.place === place && !one.before).length;
   return both !== undefined && added(theirs) > 0 && added(both) === added(ours);
 }
 
-/** Whether the request creates a Redis counter. The search can edit that only after a real request has created it. */
+/**
+ * Whether the request creates a counter in Redis. If so, one real request must run before the counter can be edited.
+ */
 export function createsRedisCounter(changes: Changes): boolean {
   return changes.ours.some((row) => !row.before && isInRedis({ table: row.place }) && isSharedRow(row, changes));
 }
 
-/** Whether the second request's row depends on the first request's row in this column, as a running balance does. */
+/**
+ * Whether this column is like a running balance: the second request inserts a different value if the
+ * first request has run before it.
+ */
 export function isCarried({ kind, row, column, theirStep }: Move, { both }: Changes): boolean {
   const isAsAlone = ({ place, after }: ChangedRow) => place === row.place && numberIn(after, column) === theirStep;
   const expected = numberIn(row.after, column) === theirStep ? 2 : 1;

@@ -11,7 +11,10 @@ import type { Play } from "../../../play/play.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { copyOf } from "../requests/variants.ts";
 
-/** The largest factor for an amount, until a play has shown that the request does not insert one row for each unit. */
+/**
+ * Limits the factor by which an amount is raised at first. A request may insert one row for each unit, such as each
+ * ticket, so larger factors are used only after a run has ruled that out.
+ */
 export const FEW_TIMES = 8;
 /** The largest amount to send. Sums of larger amounts could overflow common column types. */
 export const AMOUNT_MAX = 5_000_000;
@@ -25,8 +28,8 @@ export function amountDialsOf({ request, key, changes }: Pick<JourneyRequest, "r
   return [...grouped(numbers, ({ name }) => name.replace(/\b\d+\b/g, "")).values()].map(([{ name, value }]) => ({
     id: name,
     reach: Math.floor(AMOUNT_MAX / Math.abs(Number(value))) - 1,
-    // Stop if the refused amount is at most twice the largest amount that worked for both requests.
-    // The balance covers that much, so the refusal has another cause, such as a maximum per request.
+    // Whether the search for the largest accepted amount may stop. If two requests of 50 succeed, the balance covers
+    // 100. So a refusal of one request of 100 or less has another cause, such as a maximum per request.
     isNarrow: (accepted: number, refused: number) => refused + 1 <= 2 * (accepted + 1),
     isRisky: mayInsertEachUnit(changes, Number(value)),
   }));
@@ -48,8 +51,8 @@ export function withRaised(request: JourneyRequest, raised: RaisedAmount | undef
 }
 
 /**
- * Whether the request wrote about as many rows as in the recording.
- * A quantity that inserts one row for each unit must not be raised.
+ * Whether a request with a raised amount wrote about as many rows as the recorded request.
+ * If it wrote many more, it probably inserts one row for each unit, and its amount must not be raised.
  */
 export async function hasUsualSize(play: Play, recorded: JourneyRequest, requests = 1): Promise<boolean> {
   const { target, quietMs } = play.setting;

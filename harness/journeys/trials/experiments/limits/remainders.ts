@@ -14,7 +14,7 @@ import { DATE } from "./row-copies.ts";
 export interface Remainder {
   readonly id: string;
   readonly row: ChangedRow;
-  /** The rows that neither request changes, the most similar first. */
+  /** The other rows of the group, such as the other admins. Those most similar to `row` come first. */
   readonly others: readonly Row[];
 }
 

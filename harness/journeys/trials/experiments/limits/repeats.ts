@@ -1,11 +1,8 @@
-/**
- * Sends one kind of request until the service refuses it. Races and the search of states use this to reach small
- * limits.
- */
+/** Repeats a request until the service refuses it. This reaches small limits, such as "at most 5 bookings". */
 
 /**
- * The most requests to send in a row. `saved` applies if the snapshot has a limit.
- * It is the highest, because a change of the service may have raised that limit.
+ * The most requests to send one after another: with `--quick`, in a full run, and to reach a limit that the snapshot
+ * file lists (`saved`). `saved` is the highest, because the service may have raised that limit since.
  */
 export const REPEATS_MAX = { quick: 12, whole: 50, saved: 60 };
 

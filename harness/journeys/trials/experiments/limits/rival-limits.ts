@@ -20,7 +20,10 @@ import { limitsOf } from "./route-limits.ts";
 import { editOf } from "./stored-edits.ts";
 import { type Stored, storedOf } from "./stored-probe.ts";
 
-/** Returns one version of the two requests for each limit. There, each works alone, but not after the other. */
+/**
+ * Finds the limits that two requests share, and returns one race for each limit.
+ * In each such race, either request succeeds alone, but the service does not accept both.
+ */
 export async function atLimits(
   route: JourneyRoute,
   { rivals, built }: Pick<NonNullable<Meeting["ready"]>, "rivals" | "built">,
@@ -71,7 +74,10 @@ function amountsOf(route: JourneyRoute, { setup }: BuiltRival, { checked, number
   });
 }
 
-/** Builds the second request with another amount. Undefined if that is refused, or inserts a row for each unit. */
+/**
+ * Prepares the race again, with a changed amount in the second request.
+ * Returns undefined if the service refuses that amount, or inserts one row for each unit of it.
+ */
 async function withAmount(
   route: JourneyRoute,
   usual: BuiltRival,

@@ -19,11 +19,11 @@ interface Wanted extends Pick<LimitProbe, "amounts" | "mayHideGauge" | "room" | 
 }
 
 const memoryOf = onceFor((_: RouteRun) => ({
-  /** The results of finished searches. An interrupted phase reuses them when it starts again. */
+  /** The results of finished searches. If the scheduler interrupts this route, they are reused when it resumes. */
   searches: new Map<string, Found>(),
   /** For each searched number, such as a balance: the values at which it has reached a limit. */
   levels: new Map<string, number[]>(),
-  /** The pairs of a request and a stored number for which no limit was found. Later searches skip these pairs. */
+  /** Each entry names a request and a stored number that never made it fail. Later searches skip that combination. */
   ignored: new Set<string>(),
 }));
 
@@ -40,8 +40,9 @@ export async function limitsOf(
   const { gauges, ceilings, remainders } = dialsOf(route, stored, moves, levels);
   const factsOf = (dial: string): readonly string[] => {
     const own = moves.filter((move) => move.id === dial);
-    // Reuse a result only for a number in one cell, such as a stock. For a sum or a count, the search adds rows that
-    // depend on the second request. That result proves nothing for another pair of requests.
+    // Remember "no limit found" only for a number in one cell that both requests change, such as a stock.
+    // To raise a sum or a count, the search adds rows that are made for these two requests.
+    // So that result says nothing about other pairs of requests.
     if (own.some(({ kind, theirStep }) => kind !== "cell" || theirStep === 0)) return [];
     return members.slice(own.length > 0 ? 0 : 1).map((member) => `${member} ${dial} ${own.map(({ row }) => row.id)}`);
   };

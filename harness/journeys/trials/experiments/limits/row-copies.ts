@@ -6,16 +6,16 @@ import type { Row } from "../../../../model/run/store-state.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 import { type Changes, isSharedRow } from "./moves.ts";
 
-/** Added to the id of a customer or an object, so that a copy belongs to neither request. */
+/** Added to a numeric id, such as `user_id`, so that a copied row refers to an id that no request uses. */
 const UNUSED_IDS = 1_000_000;
 export const DATE = /^\d{4}-\d\d-\d\d/;
 const ITEM_PART = /\d{4}-\d\d-\d\d[\d:.+TZ -]*|(?<!\\)[\w.-]+/g;
 const FRESH_CHARACTERS = 10;
 
 /**
- * Returns a function that makes copies of a row. A copy keeps the values that both requests share, such as the course
- * of two enrolments. If both requests have one route (`isOneRoute`), each copy also gets a new value for each text in
- * which they differ, such as an email address.
+ * Returns a function that makes copies of a row that the first of two racing requests inserts. A copy keeps the values
+ * that both requests write, such as the course of two enrolments. If both requests use the same route (`isOneRoute`),
+ * each copy gets its own value for each text in which they differ, such as an email address.
  */
 export function copierOf(row: ChangedRow, changes: Changes, isOneRoute: boolean): (nth: number) => Row {
   const { place, table, after = {} } = row;
@@ -60,7 +60,10 @@ export function ownersOf({ place, table, after = {} }: ChangedRow, { ours, their
   return others.length === 0 ? {} : Object.fromEntries(Object.entries(after).filter(isOwner));
 }
 
-/** Copies the item that a request has added to a list. It replaces each word and number that is not also in `other`. */
+/**
+ * Copies an item that the first request has added to a stored list. The copy keeps the words and numbers that the
+ * second request's item (`other`) has too, and gets new values for the rest.
+ */
 export function itemCopy(item: string, other: string, nth: number): string {
   const common: readonly string[] = other.match(ITEM_PART) ?? [];
   return item.replace(ITEM_PART, (part, at: number) => {
@@ -71,7 +74,8 @@ export function itemCopy(item: string, other: string, nth: number): string {
 }
 
 /**
- * Derives a new text that keeps the format of a UUID. Equal texts stay equal, so references between copies still work.
+ * Replaces the end of a text with hex digits for the nth copy of a row, so a UUID stays a valid UUID.
+ * The same input gives the same result, so foreign keys between copied rows still match.
  */
 function freshText(text: string, nth: number): string {
   const digits = createHash("sha256").update(`${text} ${nth}`).digest("hex");

@@ -72,13 +72,14 @@ class Search {
   }
 
   /**
-   * Whether this limit belongs to the only number that the search could not edit.
-   * It does if changing all other numbers does not move the limit.
+   * Whether a limit that was just found explains the only number that the search could not edit (`open`).
+   * It does if the limit stays in place when all other numbers are changed.
    */
   async #isOfOpenGauge({ stored }: Limit): Promise<boolean> {
     const { gauges } = this.#probe;
     if (this.open.length !== 1) return false;
-    // A limit that a larger amount has reached cannot be a count of rows, because that amount adds no rows.
+    // Here a larger amount reached the limit. That adds no rows, so the limit cannot be on a count of rows.
+    // Only counts have no `refill`.
     if (!stored) return gauges.some(({ id, refill }) => this.open.includes(id) && refill !== undefined);
     const further = gauges
       .filter(({ id }) => id in this.stops || this.free.includes(id))
@@ -91,8 +92,8 @@ class Search {
     while (left.length > 0) {
       const gauges = left;
       const { position, room } = await edgeOf(this.#scaleOf(gauges), (to) => this.#roomAt(turnedTo(gauges, to)));
-      // Try again with added rows that belong to a real customer.
-      // A query that joins the customers' table does not see rows whose customer does not exist.
+      // No limit was found, but the added rows refer to customers who do not exist, so a query with a join skips them.
+      // Try again with rows of the first request's customer.
       if (room === "both" && !this.#funds[OWN_ROWS] && gauges.some(({ hasOtherOwner }) => hasOtherOwner)) {
         this.#funds = { ...this.#funds, [OWN_ROWS]: 1 };
         continue;
@@ -112,7 +113,8 @@ class Search {
   }
 
   /**
-   * Refills numbers such as a balance until both requests succeed. Returns the other numbers, which are searched next.
+   * Handles a start state in which only one of the two requests succeeds. It tops up numbers such as a balance until
+   * both succeed, and returns the numbers that it left unchanged. Those may have further limits.
    */
   async #fundStart(): Promise<readonly Gauge[]> {
     const { gauges } = this.#probe;
@@ -132,8 +134,8 @@ class Search {
     const lists = Array.from({ length }, (_, at) => gauges.flatMap(({ marks }) => marks?.[at] ?? []));
     const known = this.#isFirst ? [this.#accepted - 1] : [];
     const reaches = gauges.map(({ reach }) => reach);
-    // Also try the positions at which the search stops adding rows.
-    // Beyond them, it raises the amounts in those rows instead, which a database constraint may reject.
+    // Also try the values at which each number reaches the end of its range, such as the most rows that may be added.
+    // Beyond that, the search raises the amounts in the added rows instead, which a database constraint may reject.
     const ends = reaches.flatMap((reach) => [reach, reach + 2]);
     return { reach: Math.max(...reaches), marks: [known, ...lists, ends] };
   }
@@ -152,11 +154,14 @@ class Search {
     this.limits.push({ stored: { ...this.#funds, ...positions } });
   }
 
-  /** Tries to reach the first limit with a larger amount instead of edits, because a script can reproduce that. */
+  /**
+   * Tries to reach the first limit by sending a larger amount, instead of by editing the database.
+   * A reproduction script can send a larger amount, but it cannot edit the database.
+   */
   async #preferAmount(): Promise<void> {
     const [position, next = Infinity] = [...new Set(Object.values(this.stops))].sort((one, other) => one - other);
-    // Give up if two of the larger amounts would also reach the next limit, such as a daily cap.
-    // A lock that protects the daily cap could then hide the race for the balance.
+    // Give up if two requests with the larger amount would exceed not only the balance, but also the next limit, such
+    // as a daily cap. A lock that protects that cap could then refuse one of them, and hide the race for the balance.
     if (position === undefined || next <= 2 * position) return;
     for (const dial of this.#probe.amounts) {
       if (!(await this.#endsAt(dial, position))) continue;
@@ -165,7 +170,10 @@ class Search {
     }
   }
 
-  /** Whether the amount reaches a limit at exactly this position. Otherwise, it may have reached a different limit. */
+  /**
+   * Whether raising the request's amount reaches a limit after exactly `position` steps, as editing the database did.
+   * If it does not, the larger amount may have hit a different limit, such as a maximum per request.
+   */
   async #endsAt({ id, reach }: Dial, position: number): Promise<boolean> {
     const roomAt = (to: number) => this.#probe.room({ amount: { id, position: to } });
     if (position > reach || (await roomAt(position)) !== "one") return false;
@@ -184,14 +192,15 @@ class Search {
     }
   }
 
-  /** Sends larger amounts to reach a limit that edits cannot, such as a running balance that each new row stores. */
+  /** Sends larger amounts to reach a limit that database edits cannot reach, such as a ledger's running balance. */
   async #raiseAmounts(): Promise<void> {
     const { amounts, room: roomOf, repeat, mayHideGauge } = this.#probe;
     for (const dial of mayHideGauge || this.open.length > 0 ? amounts : []) {
       const at = (position: number) => ({ amount: { id: dial.id, position } });
       const { accepted, position, room } = await edgeOf(dial, (to) => roomOf(at(to)));
       if (room === "one") return void this.limits.push(at(position));
-      // A maximum per request may hide the real limit, so repeat the largest accepted amount.
+      // A maximum per request may stop the amount before the balance runs out.
+      // So repeat the largest accepted amount until the service refuses it.
       const count = (accepted > 0 && (await repeat?.(at(accepted)))) || Infinity;
       if (count < Infinity) return void this.limits.push({ ...at(accepted), repeats: count - 1 });
     }

@@ -16,7 +16,8 @@ import { unreadMoves } from "./stored-probe.ts";
 
 interface Wanted {
   /**
-   * The request that creates a new object, such as an order, for each request of the series. Its amounts are raised.
+   * Set if each request of the series needs its own object, as each payment needs an order.
+   * It is the request that creates such an object. The search then raises the amounts in this request instead.
    */
   readonly maker?: JourneyRequest;
   /** The maximum number of real requests in a series. */
@@ -33,14 +34,16 @@ export async function seriesLimits(
     ...(amount && { raised: { field: amount.id, times: amount.position + 1 } }),
   });
   const series = await seriesOf(route, kindOf({}, 2));
-  // Skip a route whose second request needs other requests first, such as a new cart. `pair-trials.ts` races those.
+  // Skip the route if its request cannot be repeated on its own, as each checkout needs a new cart.
+  // `pair-trials.ts` tests the races of such routes.
   if (series === null) return [];
   const recorded = await storedOfSeries(route, series, { ...kindOf({}, 2), repeats: 0 });
   const start = { ...kindOf({}, 2), repeats: !maker && createsRedisCounter(recorded.numbers.changes) ? 1 : 0 };
   const stored = start.repeats > 0 ? await storedOfSeries(route, series, start) : recorded;
   const members = [join(route, series.nth(start.repeats + 1)), join(route, series.nth(start.repeats + 2))] as const;
   const amounts = amountDialsOf(maker ?? route.request);
-  // With `maker`, one request on the recorded object comes first. Only the next two objects have raised amounts.
+  // If each request needs its own order, the series starts with the recorded order, which has the recorded amount.
+  // Only the two new orders have raised amounts, so one request is sent before those two.
   const first = maker ? 1 : 0;
   const rooms = new Map<string, Room>();
   const amountRoom = async (amount: NonNullable<Setting["amount"]>): Promise<Room> => {
@@ -68,8 +71,8 @@ export async function seriesLimits(
 }
 
 /**
- * Counts the requests before the first refusal.
- * If a request seems to break one of the target file's `rules`, this function also plays that request as a trial.
+ * Sends a series of requests, and counts those before the first refusal. If one of them seems to violate one of the
+ * `rules` in the target file, it is sent again on its own to confirm and report the violation.
  */
 async function repeat(route: JourneyRoute, kind: SeriesKind, most: number): Promise<number> {
   const series = await seriesOf(route, kind);
@@ -85,7 +88,8 @@ async function repeat(route: JourneyRoute, kind: SeriesKind, most: number): Prom
 }
 
 /**
- * Tells how many of two requests are accepted. A server error is no refusal, because the amount may just be too large.
+ * Sends two requests with a raised amount, and tells how many of them the service accepts.
+ * A server error does not count as reaching a limit, because the amount may be too large for the service to handle.
  */
 async function roomOf(route: JourneyRoute, kind: SeriesKind, first: number): Promise<Room> {
   const { plays } = route.run;

@@ -34,7 +34,7 @@ export async function prepareSeries(route: JourneyRoute, limit: AfterRepeats): P
 export async function storedOfSeries(route: JourneyRoute, series: Series, start: AfterRepeats): Promise<Stored> {
   const { nth, from } = series;
   const { repeats, objects } = start;
-  // Start with the recorded request, because other trials need the same baseline runs and can reuse them.
+  // Use the recorded request as the first of the two, not a copy. Other trials can then reuse its cached baseline runs.
   if (repeats === 0) return storedOf(route, { members: [route.run.name, join(route, nth(objects ? 2 : 1))], from });
   const { one, other, ...after } = await startAfter(route, series, { repeats, hasRoom: true });
   return storedOf(route, { members: [one, other], from: after });
@@ -63,8 +63,8 @@ export async function raceAfter(
   const { responses, changes } = (await plays.of([one, other], start)).trial.end;
   const { reading } = responses.at(-1) ?? {};
   const takesEffect = reading === "success" && !plays.target.isEqual(changes, alone.trial.end.changes);
-  // If the second request still works, there is no limit to race for. Race anyway if the search has edited rows to
-  // reach the limit, because a background job may refuse the request later.
+  // If the second request takes effect too, there is no limit here, so skip the race. The exception is a limit that was
+  // reached by editing rows, because a background job may still reject the accepted request.
   if (!limit.hasRoom && !limit.edit && takesEffect) return;
   // A server error may mean that the raised amount is too large to handle, which is no limit.
   if (limit.raised && reading !== "refusal") return;
@@ -86,8 +86,8 @@ export async function raceAfter(
     ...burstTrials(ours, other),
   ];
   const fromStart = (plan: TrialPlan): TrialPlan => endingWith({ ...plan, ...start }, `, ${start.story}`);
-  // Race the two background jobs first.
-  // They may also overlap by chance in the later trials, which would then be blamed for a defect of the jobs.
+  // Race the background jobs of the two requests first. The jobs may also overlap by chance in the other trials, and a
+  // defect of the jobs would then be reported for the wrong trial.
   for (const some of [twoJobTrials(handler, { ...handler, member: other }), plans])
     await tryHolds(run, some.map(fromStart), handler, extent);
   // Race the last allowed request with its duplicate. The duplicate may find no idempotency key yet, and then be

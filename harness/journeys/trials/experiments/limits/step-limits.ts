@@ -8,18 +8,19 @@ import { variantOf } from "../states/steps.ts";
 import type { Passage, Visit, Walker } from "../states/walker.ts";
 import { REPEATS_MAX, untilRefused } from "./repeats.ts";
 
-/** One more than the usual maximum, so that a limit of 12, as for monthly instalments, shows as a refusal. */
+/** One more than the usual 12 repeats, so that a limit of exactly 12, as for monthly instalments, causes a refusal. */
 const STEPS_MAX = REPEATS_MAX.quick + 1;
 
 /**
- * Repeats a request up to a limit that more stock or funds do not lift, such as 12 instalments. Returns the state at
- * that limit, or undefined. If only the snapshot still has the limit (`isSaved`), it may return a state in which the
- * request still works, so that the caller notices the lost limit.
+ * Repeats a request up to a limit that is not a stock or a balance, such as 12 instalments. Returns the state at that
+ * limit, or undefined if there is none. If the snapshot file lists a limit (`isSaved`) that the service no longer
+ * enforces, it may return a state in which the request still works, so that the caller can report the missing check.
  */
 export async function atLimitOf(walker: Walker, from: Visit, step: Step, isSaved: boolean): Promise<Visit | undefined> {
   const { visit, end } = await repeated(walker, from, step, isSaved ? REPEATS_MAX.saved : STEPS_MAX);
   const supplies = walker.supplies.get(step.action)?.sure.map(({ site }) => site) ?? [];
-  // If the test has no further customer, treat that as the limit: a bill may have one share for each customer.
+  // No further request could be built. If each request comes from another customer, the test has run out of customers.
+  // Treat that as the limit, because a split bill may have exactly one share for each customer.
   if (end === "unsent") return step.way === "other" ? visit : undefined;
   // Prefer the state in which the object was used up, such as a fully paid loan.
   // A faulty service may accept more payments after that, until some other limit stops them.
@@ -39,8 +40,8 @@ export async function atEndOfRoom(walker: Walker, from: Visit, step: Step): Prom
 }
 
 /**
- * Repeats a request up to a limit that an older snapshot has saved. Such a snapshot does not say whether the stock or
- * another rule was the limit, so this function stops at whichever comes first.
+ * Repeats a request up to a limit that an earlier Idemproof release saved in the snapshot file. That format does not
+ * say whether the limit was an empty stock or a business rule, so this function stops at whichever comes first.
  */
 export async function atOlderLimitOf(walker: Walker, from: Visit, step: Step): Promise<Visit | undefined> {
   const { visit, end } = await repeated(walker, from, step, STEPS_MAX);
@@ -61,7 +62,8 @@ async function repeated(walker: Walker, from: Visit, step: Step, most: number) {
 }
 
 /**
- * Whether a limit may still lie ahead: a number is still falling, or is rising towards another number of the object.
+ * Whether more repeats may still reach a limit. They may if a number, such as a debt, is still falling towards 0, or if
+ * a number, such as the amount paid, is still rising towards a fixed one, such as the total.
  */
 function hasRoom(visit: Visit, from: Visit, { action }: Step, supplies: readonly string[]): boolean {
   const before = ownNumbersAt(from, action);

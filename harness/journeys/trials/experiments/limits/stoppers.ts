@@ -3,8 +3,9 @@
 import { type Gauge, type Positions, turnedTo } from "./limit-probe.ts";
 
 /**
- * How many more earlier requests to simulate when testing which number causes a refusal. For a large sum, the search
- * inserts one row in place of many. That sum may then be wrong by the amounts of a few requests.
+ * To find which number causes a refusal, the search resets one number, and moves the others this many requests past the
+ * limit. The margin is needed because a large sum is simulated with one row in place of many, and so may be off by the
+ * amounts of a few requests.
  */
 const SLACK = 3;
 

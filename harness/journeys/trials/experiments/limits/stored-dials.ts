@@ -19,11 +19,17 @@ export const REACH = { whole: 1_100_000_000, decimal: 90_000_000, rows: 1_024, c
 const ROUND = Array.from({ length: 10 }, (_, digits) => [1, 2, 2.5, 3, 5].map((one) => one * 10 ** digits)).flat();
 /** The maximum values of common column types. */
 const OVERFLOWS = [127, 255, 9_999.99, 32_767, 65_535, 999_999.99, 99_999_999.99, 2 ** 31 - 1];
-/** In a table with more rows, only the rows that the requests' own rows refer to are searched for limits. */
+/**
+ * Up to this size, any row of a table may hold a limit, such as a quota.
+ * In a larger table, the search looks only at the rows that the two requests refer to, directly or by foreign keys.
+ */
 const SMALL_TABLE_ROWS = 50;
-/** The tolerance around a likely limit, because rows of other tables may have used up a small part of it. */
+/** A stored maximum explains a refusal that comes up to 5% early, because other tables may count towards it too. */
 const NEAR = 1.05;
-/** The search does not lower smaller numbers, which may be status codes. It reaches a small limit by adding rows. */
+/**
+ * The search lowers a stored maximum, such as `max_seats`, only if it is at least this large.
+ * A smaller number may be a status code. If it is a real maximum, adding rows reaches it quickly anyway.
+ */
 const CEILING_MIN = 10;
 
 /** Builds the search range for one number, such as a balance. `learned` has the limits that earlier searches found. */
@@ -56,7 +62,8 @@ export function gaugeOf(
   const end = stored.reduce((most, one) => Math.max(most, 1.1 * one), usual);
   const requests = starts.map(({ move: { step }, level }) => {
     const [size, start] = [Math.abs(step), level * Math.sign(step)];
-    // If one request moves this much, the column must be wider than 32 bits. So the usual maximum does not apply.
+    // A 32-bit column would overflow after a few requests of this size, so this column must be wider.
+    // Allow the search to go past its usual maximum.
     const isHuge = size > end / 10;
     return (Math.max(end, 2 * start, isHuge ? REACH.rows * size : 0) - start) / size;
   });
@@ -122,7 +129,8 @@ export function readColumnsOf(tables: Tables, changes: Changes, sent: readonly s
 }
 
 /**
- * Returns the search's step size, as a fraction of the first request's amount. The smaller of the two amounts decides.
+ * Returns the search's step size, as a fraction of the first request's amount. One step is the smaller of the two
+ * requests' amounts. For payments of 100 and 25, the result is 0.25.
  */
 export function grainOf(ours: readonly Move[], theirs: readonly Move[]): number {
   const amountsIn = (moves: readonly Move[]) => moves.filter(({ kind }) => kind !== "count");

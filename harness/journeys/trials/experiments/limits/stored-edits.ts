@@ -18,7 +18,7 @@ import { type Remainder, withFewer } from "./remainders.ts";
 import { copierOf, itemCopy, ownersOf } from "./row-copies.ts";
 import { isLength, listsOf, withItems } from "./stored-lists.ts";
 
-/** A column that the requests only read, with the rows that may apply to them. */
+/** A numeric column that the requests only read, such as `plans.quota`. `values` maps row ids to its values. */
 export interface ReadColumn {
   readonly id: string;
   readonly place: string;
@@ -102,7 +102,10 @@ function rowIn(now: Checkpoint, { place, id }: Pick<ChangedRow, "place" | "id">)
   return tablesIn(now).get(place)?.rows.get(id) ?? {};
 }
 
-/** Adds copied rows to reach a count. If a sum needs another value, one more row makes up the difference. */
+/**
+ * Adds copies of a request's row, to simulate earlier requests. If the count of rows and the sum of a column must stand
+ * for different numbers of requests, one more row gets the amount that corrects the sum.
+ */
 function rowsEdit(
   numbers: StoredNumbers,
   moves: readonly [Move, ...Move[]],
@@ -119,8 +122,8 @@ function rowsEdit(
   const copy = (nth: number): Row => ({ ...renewed(nth), ...owners });
   const others = isShared ? 0 : plain + sums.length - 1;
   const withRest = (cells: Row, move: Move) => withNumber(cells, move.column, timesOf(move, requestsOf(move) - others));
-  // Adjust each sum in a row of its own. A column that looks like an amount may be a type code, and a row with a
-  // changed code would no longer count in the other sums.
+  // Correct each column's sum with a separate row. A column that looks like an amount may really be a type code.
+  // The service would skip a row with an unknown code, and so miss the other corrections in that row.
   const rows = () => [
     ...Array.from({ length: plain }, (_, nth) => copy(nth)),
     ...(isShared ? [sums.reduce(withRest, copy(0))] : sums.map((move, at) => withRest(copy(plain + at), move))),
@@ -132,7 +135,7 @@ function rowsEdit(
   return { words: words.join(" and "), apply: (now) => withAdded(now, row, rows(), numbers.changes) };
 }
 
-/** Returns `times` the request's change of a column, rounded to the number of decimals in that column. */
+/** Multiplies the request's change of a column by `times`, and rounds to that column's number of decimals. */
 function timesOf({ row, column, step }: Move, times: number): number {
   const decimalsIn = (cells: Row = {}): number => cellsOf(cells)[column]?.split(".")[1]?.length ?? 0;
   const unit = 10 ** Math.min(9, Math.max(decimalsIn(row.before), decimalsIn(row.after)));

@@ -13,7 +13,7 @@ export function isLength(column: string): boolean {
   return column.endsWith(LENGTH);
 }
 
-/** Returns the stored items of each list in a row, keyed by the name of the list's length. */
+/** Returns the items of each list that a row stores. The keys of the map look like `tags/(length)`. */
 export function listsOf(row: Row = {}): ReadonlyMap<string, readonly string[]> {
   return new Map(
     Object.entries(row).flatMap(([column, text]) => {
@@ -31,7 +31,10 @@ export function grownLists({ before, after }: ChangedRow): ReadonlyMap<string, r
   return new Map([...listsOf(before && after)].filter(([name, items]) => items.length > (old.get(name)?.length ?? 0)));
 }
 
-/** Sets the items of a list in a row. `grown` is the row after a request, and gives the format of a missing list. */
+/**
+ * Returns the cell in which the list `name` of `row` has these items. `grown` is the same row after a request has added
+ * an item. It shows whether the list is an SQL array or JSON, because in `row` the list may still be null.
+ */
 export function withItems(row: Row, grown: Row, name: string, items: readonly string[]): Row {
   const [column = "", pointer = ""] = name.slice(0, -LENGTH.length).split(/(\/.*)/s);
   if (isSqlArray(grown[column] ?? "")) return { [column]: `{${items}}` };

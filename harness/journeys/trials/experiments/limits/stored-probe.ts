@@ -1,5 +1,6 @@
 /**
- * Connects the search for limits to the stores: finds the numbers that two requests use, and plays both on edited rows.
+ * Connects the search for limits to the database. It finds the stored numbers that two racing requests use, such as a
+ * stock, and writes the edits that bring those numbers to a limit.
  */
 
 import { fieldsOf } from "../../../../actions/request/exact-request.ts";
@@ -29,12 +30,12 @@ export interface Two {
 
 export type Stored = ReturnType<typeof storedIn>;
 
-/** The rows that one run has written, and its statements, any of which may check a limit. */
+/** The rows that one run has written, and the statements that it has executed. */
 type Played = Pick<CleanPlay["play"], "base" | "rows"> & Pick<CleanPlay, "points">;
 
 /**
- * If a request inserts into at most this many tables that it never reads, the search for limits covers them too.
- * A database trigger may read those tables.
+ * A request may insert into a table that it never reads, and a database trigger may still enforce a limit there.
+ * So the search covers such tables too, unless the request has more than this many of them.
  */
 const UNREAD_TABLES = 2;
 
@@ -75,7 +76,7 @@ export function storedIn(
   };
   const mirrored = { ...changes, ours: changes.theirs, theirs: changes.ours };
   const effectsIn = (some: Changes) => movesOf(some).filter(({ row, column }) => isEffect(row.place, column));
-  // Ignore a job's reads of its queue, because they only find work and check no limit.
+  // Ignore the statements by which a background job polls its queue. They look for work, and check no limit.
   const stepsOf = ({ points }: Played) =>
     points.filter(({ at, tables }) => !at.isLate || !tables.some((table) => plays.target.polls.reads(table)));
   const [all, steps, tables] = [effectsIn(changes), stepsOf(theirs), tablesIn(base)];
@@ -98,12 +99,12 @@ export function storedIn(
     grain: grainOf(checked, checkedByUs),
     isOneRoute: requests[0]?.route === requests[1]?.route,
   };
-  // A race needs each request to check what the other one changes.
-  // If only request A checks, every race ends as if A had run first, which is a correct result.
+  // A limit can be exceeded in a race only if each request reads what the other one changes. If only one of them reads,
+  // the result always equals that of sending them one after the other, so there is nothing to test.
   return { numbers, tables, steps, hasRoom, members, from, checked: checkedByUs.length > 0 ? checked : [] };
 }
 
-/** Lists the inserted rows that no statement reads, and that start no job. */
+/** Lists the counts and sums of the tables that the request inserts into but never reads. Job queues are left out. */
 export function unreadMoves({ run }: JourneyRoute, { numbers, checked }: Stored): readonly Move[] {
   const unread = numbers.moves.filter(
     ({ row: { place, before } }) =>
@@ -156,8 +157,8 @@ function isRefilled({ all }: JourneyRoute, { kind, row, column, step }: Move, { 
 }
 
 /**
- * Writes an edit to the stores. To add rows without changing their sum, the edit includes one row with a negative
- * amount. If a constraint rejects that row, this function tries again and lets the sum grow.
+ * Writes an edit to the stores, and returns whether that worked. An edit may have to add rows but keep their sum, which
+ * it does with one row of a negative amount. If a constraint rejects that row, this function tries again without it.
  */
 export async function writeEdit(
   target: RestorableTarget,
@@ -183,7 +184,10 @@ async function isWritten(target: RestorableTarget, apply: (now: Checkpoint) => C
   return added.every(({ place, table }) => (tables.get(place)?.rows.size ?? 0) >= table.rows.size);
 }
 
-/** Edits the stores so that they are at a limit, and returns that state. The positions may come from a saved plan. */
+/**
+ * Edits the stored data to reach a limit, such as a stock of 1, and returns a checkpoint of that state.
+ * Throws if `positions`, which may come from a saved trial, no longer fits the stored data.
+ */
 export async function editedState(
   { run }: JourneyRoute,
   { numbers, from }: Stored,

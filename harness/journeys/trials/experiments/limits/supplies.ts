@@ -36,7 +36,7 @@ export interface Level {
   readonly room: number;
 }
 
-/** One way to count what the requests have taken from a capacity. */
+/** One way to measure how much of a capacity is in use, such as counting an event's bookings. */
 interface Usage {
   readonly need: number;
   usedIn(rows: StoredRows): number;
@@ -79,8 +79,9 @@ function countersOf(row: ChangedRow): readonly Usage[] {
 }
 
 /**
- * Lists ways to measure the use of a capacity: count or sum the rows with the new row's owner, such as an event's
- * bookings. A small owner id may match several columns by chance, so each of them is tried.
+ * Lists ways to measure how much of a capacity is in use. For a new booking of an event, they count that event's
+ * bookings, or sum one of their columns. The foreign key is found by its value. A small id such as 1 may match several
+ * columns by chance, so each match is listed.
  */
 function countsOf(row: ChangedRow, owners: readonly ChangedRow[]): readonly Usage[] {
   const { after = {} } = row;
@@ -95,7 +96,10 @@ function countsOf(row: ChangedRow, owners: readonly ChangedRow[]): readonly Usag
   ]);
 }
 
-/** Treats a new row as a debit in a ledger: its amount is negative, or its type differs from the account's credits. */
+/**
+ * Lists the ways in which a new row could be a debit in a ledger, where the balance is the sum of an account's rows.
+ * A debit has either a negative amount, or a type such as "debit" that the account's credits do not have.
+ */
 function ledgersOf(row: ChangedRow): readonly Supply[] {
   const { place, table, after = {} } = row;
   const isReference = (column: string): number => Number(table.types?.[column] === "id");

@@ -9,12 +9,13 @@ import type { Level, Supply } from "./supplies.ts";
 
 export type Edit = (now: Checkpoint) => Checkpoint;
 
-/**
- * For how many requests a refilled stock or balance lasts. The second number applies if a constraint rejects the first.
- */
+/** A stock or a balance is refilled for 100 requests. If a database constraint rejects that, it is refilled for 1. */
 export const PLENTY = [100, 1] as const;
 
-/** In a table up to this size, all rows are edited together, because another customer or item may use another row. */
+/**
+ * In a table up to this size, the edit changes the stock or balance in every row, and not only in the recorded one.
+ * A later request may use another row, for example for another product.
+ */
 const SMALL_TABLE_ROWS = 200;
 
 export function withRoom(supply: Supply, level: Level, room: number): Edit {

@@ -1,4 +1,7 @@
-/** Lists the fields of a payload as candidates for trials, and has the rules by which a field needs none. */
+/**
+ * Lists the fields of a payload, for trials that reuse an idempotency key with one field changed.
+ * It also has the rules that explain why a field needs no such trial.
+ */
 
 import { type BodyField, bodyFieldsOf, partFieldsOf, queryFieldsOf } from "../../../../actions/request/body-fields.ts";
 import { grouped } from "../../../../core/grouped.ts";
@@ -25,7 +28,10 @@ export function fieldCandidate({ name }: Pick<BodyField, "name">): string {
   return `its key with another ${name}`;
 }
 
-/** Splits the fields into those to try, and `inner`: the middle items of long lists, with `*` for their index. */
+/**
+ * Splits the fields into those that get a trial (`own`) and those that do not (`inner`).
+ * `inner` names the fields of the middle items of long lists, with `*` in place of the list index.
+ */
 export function splitFields<Field extends Pick<BodyField, "name">>(fields: readonly Field[]) {
   const kindOf = ({ name }: Field): string => name.replace(/(?<=^|[/[])\d+(?=$|[/\]])/g, "*");
   const kinds = [...grouped(fields, kindOf).values()];
@@ -35,7 +41,10 @@ export function splitFields<Field extends Pick<BodyField, "name">>(fields: reado
   return { own: ordered.slice(0, count), inner: [...new Set(ordered.slice(count).map(kindOf))] };
 }
 
-/** Returns the rule that skips a field for which no other value changed the request's effect. */
+/**
+ * Returns the reason why a field needs no trial, given that no other value of it changed the request's effect.
+ * Undefined if there is no such reason.
+ */
 export function ruleOfField(
   request: JourneyRequest,
   { name, value }: Pick<BodyField, "name" | "value">,
@@ -56,7 +65,9 @@ export function writesValue(request: JourneyRequest, value: string, records: rea
 }
 
 /**
- * Returns a rule if an invalid value under the used key gets its own refusal, which shows that payloads are compared.
+ * Returns a reason to skip a field's trial, if the statuses show that the service compares this field when an
+ * idempotency key is reused. An invalid value with the used key (`used`) must get a 4xx status that differs both from
+ * that of the invalid value with an unused key (`alone`), and from that of an exact retry (`repeat`).
  */
 export function ruleOfInvalidValue(statuses: Record<"alone" | "used" | "repeat", number>): CandidateRule | undefined {
   const { alone, used, repeat } = statuses;

@@ -29,7 +29,7 @@ const ROWS_MAX = 200;
 
 /** A field for which no other value changed the request's effect. */
 export interface UnvariedField extends BodyField {
-  /** The first request with another value, if the service refused all of them. */
+  /** Set if the service refused every value that we tried for this field. It holds the first such request. */
   readonly invalid?: { readonly request: FixedRequest; readonly status: number };
 }
 

@@ -51,7 +51,10 @@ export async function siblingsOf(route: JourneyRoute): Promise<Siblings | null> 
   return null;
 }
 
-/** Like `siblingsOf`, but the copies also get new values if a new key is not enough, as for an invitation's address. */
+/**
+ * Like `siblingsOf`, but also changes values in the body if a new idempotency key alone does not make a new operation.
+ * For example, a second invitation needs another email address.
+ */
 export async function distinctSiblingsOf(route: JourneyRoute, request: JourneyRequest): Promise<Siblings | null> {
   const { run } = route;
   const waysOf = (one: JourneyRequest): readonly Siblings[] =>
@@ -81,7 +84,7 @@ export function withNewValues(request: JourneyRequest): readonly Siblings[] {
   const choices = free.length > 1 ? [free, ...free.slice(0, FIELDS_MAX).map((one) => [one])] : free.map((one) => [one]);
   return choices.map((fields) => (number) => {
     const digits = String(number).padStart(2, "0");
-    // Use other digits if a recorded value, such as `host01`, already has those of this copy.
+    // A copy ends a value with its own number, so copy 1 of `host01` would not change. Use `00` in that case.
     const renewed = (part: string): string => (part === digits ? "00" : digits);
     const other = fields.reduce(
       (changed, [, value]) => withReplaced(changed, value, value.replace(FREE_PART, renewed)),

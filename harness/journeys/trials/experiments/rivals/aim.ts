@@ -25,8 +25,8 @@ export function aimedValues(recording: Recording, action: JourneyRequest, from: 
         if (cell) values.set(use.variable, prefix + cell);
       }
   }
-  // Also take the values from the response that created the target row, such as the ids of an order's items.
-  // No table may store those in the same format.
+  // Also use the values from the response that created the target row, such as the ids of an order's items.
+  // The loop above can miss them, because the database may store them in another format.
   if (from.creator && from.creator !== to.creator && from.creator.route === to.creator?.route)
     for (const taken of recording.actionOf(from.creator).takes) {
       const value = takenText(replyOf(to.creator.response), taken);
@@ -56,8 +56,8 @@ export function usesNaming(recording: Recording, request: JourneyRequest, row: U
 }
 
 /**
- * Scores how likely a value in a request refers to this row. A small number may also be an amount, or the id of another
- * table. A later experiment shows whether the choice was right.
+ * Scores how likely it is that a value in a request refers to this row. This is a guess, because a small number may
+ * also be an amount, or an id in another table. Sending the request later shows whether the guess was right.
  */
 function fitOfNumber(recording: Recording, request: JourneyRequest, use: Use, row: UsedRow, column: string): number {
   const { kind, name } = use.slot;

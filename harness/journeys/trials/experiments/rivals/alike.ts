@@ -1,4 +1,4 @@
-/** Shortens bulk writes and long recordings. It drops a row or a request only if it keeps a similar one. */
+/** Reduces the work for bulk writes and long recordings. It skips a row or a request only if it keeps a similar one. */
 
 import { grouped } from "../../../../core/grouped.ts";
 import { implied } from "../../../../model/run/candidates.ts";
@@ -19,7 +19,8 @@ export const ALIKE_REQUESTS = implied(
  */
 const FIRST_ROWS = 8;
 /**
- * How many similar requests are always kept: at the start of the test, and before each request that does something new.
+ * How many requests of a long recording are kept even if they are similar: the first `atStart` of the test, and the
+ * `before` requests that precede each new kind of request.
  */
 const FIRST_REQUESTS = { atStart: 300, before: 40 };
 const STATE = /^([a-z_-]+|[A-Z_]+)$/;
@@ -33,7 +34,7 @@ export function distinctRows(rows: readonly ChangedRow[]): readonly (readonly Ch
   return [first, [...ways.values()].flatMap(([row]) => (first.includes(row) ? [] : row))];
 }
 
-/** Drops similar requests from a long recording, because linking them takes quadratic time. */
+/** Drops similar requests from a long recording, because finding the ids that requests share takes quadratic time. */
 export function distinctRequests(all: readonly JourneyRequest[], own?: JourneyRequest): readonly JourneyRequest[] {
   if (all.length <= FIRST_REQUESTS.atStart) return all;
   const [kept, seen] = [new Set(all.slice(0, FIRST_REQUESTS.atStart)), new Set<string>()];

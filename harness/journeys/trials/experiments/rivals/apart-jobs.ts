@@ -1,6 +1,6 @@
 /**
- * Finds the background jobs that the next requests of a setup do not depend on.
- * The setup then waits once for all of these jobs, and not after each request.
+ * Before a race, several requests prepare the data, and some of them start background jobs. This file finds the jobs
+ * that the later requests do not depend on. Idemproof waits for those jobs once at the end, not after each request.
  */
 
 import type { ObservedStep } from "../../../plans/route-plans.ts";

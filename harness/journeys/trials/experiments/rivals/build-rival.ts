@@ -21,7 +21,7 @@ export interface BuiltRival {
   readonly client: RivalClient;
   /** The preparing requests that succeeded, such as a sign-up, with their new responses. */
   readonly sent: readonly JourneyRequest[];
-  /** The competing request, with its response and changes. Undefined if the setup failed before sending it. */
+  /** The second request of the race, with its response and changes. Undefined if its preparation failed. */
   readonly rival?: JourneyRequest;
   /** Says which request failed, and how. */
   readonly problem?: string;
@@ -84,7 +84,7 @@ async function playSetup(route: JourneyRoute, play: Play, setup: Setup): Promise
   return { ...built, ...(exchange && { rival: exchange }), ...(words && { problem: words }) };
 }
 
-/** Writes the setup's stored value, such as a stock, if it has one. Returns a message if that fails. */
+/** Sets the cell that the race needs, such as a stock of 1, if `setup` names one. Returns a message if that fails. */
 async function writeCell(route: JourneyRoute, { anchor, cell }: Setup): Promise<string | undefined> {
   if (cell === undefined) return undefined;
   const row = recordingOf(route).rowAt(recordingOf(route).named(anchor), cell);
@@ -93,7 +93,10 @@ async function writeCell(route: JourneyRoute, { anchor, cell }: Setup): Promise<
   return isWritten ? undefined : `${cell.place}.${cell.column} could not be set to ${cell.value}`;
 }
 
-/** Sends a request with new ids and names. If it is refused, tries new texts too, because one may have to be unique. */
+/**
+ * Sends a preparing request, such as a sign-up, with new ids and names. If the service refuses it, this tries again
+ * with new free texts too, because a title, for example, may have to be unique.
+ */
 async function sendAnew(client: RivalClient, step: JourneyRequest, send: () => Promise<Sent>): Promise<Sent> {
   client.renew(step, ["key", "id", "name"]);
   let sent = await send();

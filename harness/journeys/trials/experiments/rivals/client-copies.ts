@@ -9,13 +9,16 @@ import { copyOf, UNUSED_KEY, withCredentialsOf, withNewKey } from "../requests/v
 import type { Recording } from "./recording.ts";
 
 interface Client {
-  /** The request whose credentials are sent wherever the test sent those of `replaces`. */
+  /**
+   * The name of a recorded request, which stands for its customer.
+   * The copies use that customer's credentials in place of those of the customer who sent `replaces`.
+   */
   readonly customerOf: string | undefined;
   readonly replaces: JourneyRequest;
   /** Whether the copy needs a new idempotency key. */
   readonly isNewOperation: boolean;
   textOf(use: Use): string;
-  /** Whether a value comes from one of this client's responses, although the recording shows no such link. */
+  /** Whether this client got the value from one of its responses, although the recorded client did not. */
   isGiven?(use: Use): boolean;
 }
 
@@ -30,13 +33,13 @@ export function clientCopyOf(recording: Recording, recorded: JourneyRequest, cli
   const ofKey = recording.actionOf(recorded).uses.find((one) => one.recorded === recorded.key);
   const copy = { ...recorded, request, key: ofKey ? textOf(ofKey) : recorded.key };
   const isIssued = ofKey !== undefined && ("source" in ofKey.variable || client.isGiven?.(ofKey));
-  // The code above misses a key that is a small number, or only a part of a header. Replace such a key here.
+  // The code above does not renew an idempotency key that is a small number or part of a header. Renew it here.
   const hasOldKey = copy.key !== undefined && copy.key === recorded.key && !isIssued;
   if (client.isNewOperation && hasOldKey) return { ...recorded, ...withNewKey(copy, UNUSED_KEY) };
   return request === recorded.request ? recorded : { ...recorded, ...copyOf(copy, "again", request) };
 }
 
-/** Adds to `values` what later requests take from this response. */
+/** Adds to `values` the values of this response that later requests send, such as a new id or a token. */
 export function takeValues(recording: Recording, sent: JourneyRequest, response: Responded, values: UserValues): void {
   for (const taken of recording.actionOf(sent).takes) {
     const value = takenText(replyOf(response), taken);

@@ -43,7 +43,7 @@ const VALUE = String.raw`(?:\$\d+|\?)`;
 const INCREMENT = new RegExp(String.raw`^update \S+ set (\w+) ?= ?\1 ?[+-] ?${VALUE} where (?!\1\b)\w+ ?= ?${VALUE}$`);
 const PLAIN_INSERT = /^insert (?!.*\b(select|conflict|duplicate)\b)/;
 
-/** Lists the conflicts of two requests. They may be the same request, which then means two separate operations. */
+/** Lists the conflicts between two requests. The same request given twice stands for two operations of its kind. */
 export function conflictsBetween(
   one: JourneyRequest,
   other: JourneyRequest,
@@ -114,7 +114,8 @@ export function commute(one: JourneyRequest, other: JourneyRequest): boolean {
   const isBlind = ({ steps, reads, changes }: JourneyRequest, rival: JourneyRequest): boolean => {
     const effects = steps.filter(({ at }) => at.kind !== "read" && at.kind !== "commit");
     const [update, ...more] = effects.filter((step) => !PLAIN_INSERT.test(textOf(step)));
-    // Require a statement for each changed table. Otherwise a trigger or a function ran, which may read anything.
+    // Each changed table must appear in a statement. If one does not, a trigger or a stored function has changed it,
+    // and that code may read any table.
     const isPlain = changes.every(({ place }) => effects.some(({ tables }) => tables.includes(baseNameOf(place))));
     const readsRival =
       reads.includes("*") ||

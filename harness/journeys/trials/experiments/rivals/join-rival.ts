@@ -35,7 +35,8 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
     client.take(anchor, response);
     return client.copyOf(action).request;
   };
-  // Keep the recorded response as the example of a success, because the copy of the request may have been refused.
+  // Keep the recorded response, and not that of the copy. It serves as the example of a successful response, and the
+  // service may have refused the copy.
   const request: FixedRequest = {
     ...action,
     name,
@@ -66,9 +67,7 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
 
 const editsOf = onceFor((_: BuiltRival) => new Map<string, BuiltRival>());
 
-/**
- * Registers the competing request again, with a stock or a balance edited so that only one of the two requests fits.
- */
+/** Like `joinRival`, but first edits a stock or a balance so that it is enough for only one of the two requests. */
 export async function joinEdited(route: JourneyRoute, usual: BuiltRival, edit: StoredEdit, savedName?: string) {
   if (usual.rival === undefined) return undefined;
   let built = editsOf(usual).get(edit.words);
@@ -80,7 +79,8 @@ export async function joinEdited(route: JourneyRoute, usual: BuiltRival, edit: S
     editsOf(usual).set(edit.words, built);
   }
   const rivals = joinRival(route, built, built.rival ?? usual.rival, savedName);
-  // Send both requests in turn once, to learn whether the service refuses with 429 at this limit.
+  // Send the two requests one after the other, to learn whether the service answers 429 at this limit.
+  // Such a 429 means a used-up quota, and must not be mistaken for a rate limit.
   await route.run.plays.of([rivals.anchor, rivals.rival], rivals.start);
   return rivals;
 }

@@ -12,17 +12,17 @@ export interface Meeting {
   /** Both requests work from this checkpoint. */
   ready?: { readonly rivals: Rivals; readonly built: BuiltRival; readonly candidate: Candidate };
   /**
-   * Pairs whose second request is refused before the first has run.
-   * The second request may still be accepted between two commits of the first, or while the job of the first runs.
+   * Pairs of requests in which the service refuses the second one if the first has not run yet.
+   * It may still accept the second one halfway through the first: between two commits, or during a background job.
    */
   readonly between: Rivals[];
   /** Whether the two requests can never both work in one state, so that they cannot race. */
   isApart: boolean;
-  /** Says which request failed in the most complete setup. */
+  /** Says which request failed in the last attempt to prepare the race. Later attempts send more requests. */
   problem?: string | undefined;
   /**
-   * Says why a second customer could not use a shared row, such as a product's stock.
-   * This is reported even if one customer could race two requests, because that race may miss a defect.
+   * Says why a second customer could not use a shared row, such as a product's stock. It is reported even if one
+   * customer could send both requests, because a lock on that customer's data may hide a race for the shared row.
    */
   problemOfCustomer?: string | undefined;
 }
@@ -31,7 +31,10 @@ export async function meetingOn(route: JourneyRoute, conflict: Conflict): Promis
   const recording = recordingOf(route);
   const meeting: Meeting = { between: [], isApart: false };
   const settled = new Set<string>();
-  /** Why a new customer's competing request was refused. This is reported only if the recorded customer's works. */
+  /**
+   * Why the service refused the second request from a new customer.
+   * It is reported only if the service accepts that request from the recorded customer.
+   */
   let refusal: string | undefined;
   for (const candidate of candidatesFor(recording, conflict)) {
     const { setup, anchor, owns } = candidate;
@@ -52,8 +55,8 @@ export async function meetingOn(route: JourneyRoute, conflict: Conflict): Promis
     if (found.between) meeting.between.push(found.between);
     if (found.is === "unready" && (!isStranger || isShared)) meeting.problem = found.problem;
     meeting.isApart ||= found.is === "apart";
-    // Stop trying similar setups, with one exception. If the row is shared, and the second request worked only after
-    // the first, a longer setup may still make it work alone.
+    // The two requests cannot both work from this state, so skip the similar ways to prepare them. But keep trying if
+    // customers share the row and the second request worked after the first: more preparation may make it work alone.
     if (found.is === "apart" && (!isShared || !found.between)) settled.add(`${setup.anchor} ${owns}`);
   }
   return meeting;

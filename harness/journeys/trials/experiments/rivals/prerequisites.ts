@@ -36,7 +36,7 @@ export function prerequisitesOf(recording: Recording, { request: action, row }: 
   const isRelated = (one: JourneyRequest, member: JourneyRequest): boolean =>
     (recording.haveOneCustomer(one, member) && (!isAnonymous(one) || isAnonymous(action))) ||
     recording.sourcesOf(one).some((source) => chain.has(source) || source === row?.creator);
-  // Detect requests that write the row of the race. Sending one again could use up that row, such as the last item.
+  // Whether a request writes the row that the race is about. Sending it again could, for example, buy the last item.
   const writesRow = (one: JourneyRequest): boolean =>
     recording.rowsOf(one).some((own) => row && own.before !== own.after && isSameRow(own, row));
   for (let size = 0; size < chain.size; ) {
@@ -54,8 +54,8 @@ export function prerequisitesOf(recording: Recording, { request: action, row }: 
 }
 
 /**
- * Lists the earlier requests that name a further row which the racing request locks, such as a voucher.
- * If both customers used that voucher, its lock could hide their race for the stock.
+ * Lists the earlier requests that bring a second locked row into the race, such as a request that applies a voucher.
+ * If both customers used the same voucher, its lock would serialise their checkouts, and hide the race for the stock.
  */
 export function extrasOf(
   recording: Recording,

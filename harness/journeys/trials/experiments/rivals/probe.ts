@@ -1,4 +1,4 @@
-/** Tests the setup of a race: both requests must work alone, and must write the same row. */
+/** Checks that a race is prepared correctly: both requests must work alone, and must write the same row. */
 import type { StateDifference } from "../../../../model/run/state-changes.ts";
 import { afterFirstEffect } from "../../../plans/route-plans.ts";
 import type { CleanPlay } from "../../../play/clean/clean-plays.ts";
@@ -51,8 +51,8 @@ export class Probe {
   }
 
   /**
-   * Builds the competing request. Returns undefined if it would equal the recorded request, except perhaps for its key.
-   * Other trials send such duplicates.
+   * Builds the second request of the race. Returns undefined if it would equal the first request, apart from its
+   * idempotency key, because other trials already test such duplicates.
    */
   async build(): Promise<BuiltRival | undefined> {
     const [route, action, { setup, owns }] = [this.#route, this.#action, this.#candidate];
@@ -91,8 +91,8 @@ export class Probe {
       return { is: "unready", problem, ...((this.#kind === "column" || this.#kind === "job") && { between: rivals }) };
     }
     if (await this.#anchorWorks(rivals)) return { is: "ready", rivals };
-    // The setup has made the recorded request fail. The two requests exclude each other only if the setup changed their
-    // shared row. Otherwise the cause may be unrelated, such as a second sign-in that ended the first session.
+    // The preparing requests have made the first request of the race fail. If they changed the row that both requests
+    // use, the two cannot race. Otherwise the cause may be unrelated, such as a new sign-in that ended the old session.
     const [{ status } = { status: 0 }] = (await this.#route.run.plays.of([rivals.anchor], rivals.start)).trial.end
       .responses;
     if (status !== 401 && built.sent.some((one) => this.#meets(writtenRows(one)))) return { is: "apart" };
@@ -109,7 +109,10 @@ export class Probe {
       : `${rival.route} did not change the same row of ${this.#candidate.anchor.row?.place}`;
   }
 
-  /** Whether to try a refused competing request again, after the recorded one. Its setup must be only a sign-in. */
+  /**
+   * Whether the second request of a race, which failed alone, is worth trying again after the first request.
+   * That requires that no request other than a sign-in was sent to prepare it.
+   */
   #isOnRow({ setup, rival }: BuiltRival): boolean {
     const signIn = recordingOf(this.#route)
       .signInOf(this.#action)
@@ -126,7 +129,8 @@ export class Probe {
     const isUntouched = this.#candidate.setup.prerequisites.length === 0;
     if (isUntouched && alone.play.open.length > 0)
       throw new UnsteadyRival(this.#candidate.anchor.request.route, rivals);
-    // If the request has a background job, skip the check of the row: that job may write it after this run has ended.
+    // If the request starts a background job, do not require that it has written the row yet. The job
+    // may do that later.
     const hasJob = this.#candidate.anchor.request.steps.some(({ at }) => at.isLate);
     return hasWorked(alone) && (isUntouched || hasJob || this.#meets(alone.play.rows));
   }

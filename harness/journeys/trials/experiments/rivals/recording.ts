@@ -58,7 +58,8 @@ export class Recording {
 
   /** The earlier requests from which these values of the request come. */
   sourcesOf(request: JourneyRequest, uses = this.actionOf(request).uses): readonly JourneyRequest[] {
-    // Count only issued values, ids, and names. Two requests may share a key or a text without needing each other.
+    // A request depends on an earlier one only through an id, a name, or a value from its response.
+    // Two requests may send the same idempotency key or free text without needing each other.
     const needs = ({ variable, slot }: Use): boolean =>
       "source" in variable || (["id", "name"].includes(variable.kind) && slot.kind !== "header");
     return [...new Set(uses.filter(needs).flatMap((use) => this.before(request)[originOf(use) ?? -1] ?? []))];
@@ -82,7 +83,10 @@ export class Recording {
     return this.withSources(this.sourcesOf(request, this.credentialsOf(request)));
   }
 
-  /** Whether two requests come from one customer. One shared token or account is enough, because cookies change. */
+  /**
+   * Whether two requests come from the same customer. It is enough that they share one token or one account name,
+   * because the other credentials, such as cookies, may change between requests.
+   */
   haveOneCustomer(one: JourneyRequest, other: JourneyRequest): boolean {
     const [ours, theirs] = [this.#customerOf(one), this.#customerOf(other)];
     const isFixed = ours.issued.length + theirs.issued.length === 0;

@@ -55,7 +55,7 @@ export class RivalClient {
     return own.length > 0;
   }
 
-  /** Gives the competing request a new key and new ids, if the service has already seen them at the checkpoint. */
+  /** Gives the second request of the race a new idempotency key and new ids, if the recorded ones are already used. */
   renewAction(): void {
     const [action, anchor] = [this.#action, this.#anchor];
     const isUnused = this.#recording.before(action).includes(anchor) && (!action.key || action.key !== anchor.key);
@@ -90,8 +90,8 @@ export class RivalClient {
 }
 
 /**
- * Lists the values of a request that overwrite stored cells.
- * Cells that were 0 are left out, because the request may have added its amount to them.
+ * Lists the values of a request that replace the value of a stored cell, such as a new address.
+ * It skips cells that were 0: there, adding an amount looks the same as replacing the value.
  */
 export function overwritesOf(recording: Recording, request: JourneyRequest): readonly Use[] {
   const written = recording.rowsOf(request).flatMap(({ place, table, before, after = {} }) => {

@@ -1,6 +1,8 @@
-/** Remembers what each setup has sent, so that a script can repeat it. */
+/** Remembers the requests that have prepared each race, so that a reproduction script can send them again. */
 import type { FixedRequest } from "../../../play/play.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 
-/** For each competing request: all requests that prepare its race, with their responses, and then that request. */
+/**
+ * Maps the second request of a race to the requests that prepare it, with their responses. It is itself the last entry.
+ */
 export const requestsUpToRival = new WeakMap<FixedRequest, readonly JourneyRequest[]>();

@@ -18,12 +18,15 @@ import type { Recording } from "./recording.ts";
 
 export type Setup = Omit<RivalSetup, "name">;
 
-/** What the competing request does not share with the recorded one: nothing, its objects, or also its customer. */
+/**
+ * What the second request of a race has for itself, and does not share with the first request: nothing, its own objects
+ * (such as a cart), or its own customer too.
+ */
 const DISTANCES = ["nothing", "objects", "customer"] as const;
 
 export interface Candidate {
   readonly setup: Setup;
-  /** The request that stays as it was recorded, with its row. */
+  /** The first request of the race, which is sent as it was recorded, with the row that the race is about. */
   readonly anchor: Side;
   readonly owns: (typeof DISTANCES)[number];
 }
@@ -32,7 +35,8 @@ export interface Candidate {
 const CUSTOMERS_MAX = 2;
 
 /**
- * Lists the setups for a race. Either request may be the one that stays as recorded, so the test's order is irrelevant.
+ * Lists the ways to prepare a race of two requests. One request is sent as recorded, and the other is adapted to it.
+ * Both choices are listed, so it does not matter which of the two the test sent first.
  */
 export function candidatesFor(recording: Recording, conflict: Conflict): readonly Candidate[] {
   const { kind, sides } = conflict;
@@ -52,7 +56,7 @@ class Setups {
   readonly #kind: Conflict["kind"];
   readonly #anchor: Side;
   readonly #rival: Side;
-  /** The requests that the test had sent before the recorded request of the race. */
+  /** The requests that the test sent before the first request of the race. Their effects are already stored. */
   readonly #present: readonly JourneyRequest[];
 
   constructor(recording: Recording, { kind, sides: [anchor, rival] }: Conflict) {
@@ -66,8 +70,8 @@ class Setups {
   all(): readonly Candidate[] {
     const [recording, anchor, rival] = [this.#recording, this.#anchor, this.#rival];
     if (anchor.row && !anchor.row.before) {
-      // If the first request creates a row with a random id, no client can know that id before the response.
-      // So no race.
+      // The two cannot race if the second request needs a random id that the first one creates.
+      // No client can know that id before the first request has responded.
       const random = recording
         .actionOf(rival.request)
         .uses.filter(({ variable, recorded }) => "source" in variable && isDistinct(recorded));
@@ -75,7 +79,7 @@ class Setups {
       const plain = this.#candidate("nothing", "values", [...this.#present, anchor.request]);
       return [this.#kind === "job" ? { ...plain, setup: { ...plain.setup, followsAnchor: true } } : plain];
     }
-    // Here the competing request creates the row. Sent again, it writes that same row only if it is an upsert.
+    // Here the second request created the row in the recording. A repeat writes that same row only if it is an upsert.
     if (rival.row && !rival.row.before) {
       const taken = recording.actionOf(anchor.request).uses.filter(({ variable }) => "source" in variable);
       const isNewRow = this.#kind === "row" && recording.sourcesOf(anchor.request, taken).includes(rival.request);
@@ -130,15 +134,15 @@ class Setups {
     return [
       this.#candidate(sharesObject ? "nothing" : "objects", "values", present, customer),
       ...depths.map((depth) => this.#candidate("objects", depth, [...kept, this.#anchor.request], customer)),
-      // As a last try, let the setup repeat the recorded request too, as a refund needs its own payment.
-      // If only this setup works, the two requests cannot race.
+      // As a last try, also send a copy of the first request as preparation, as a refund needs an earlier payment.
+      // If the second request works only then, the two requests cannot race.
       ...depths.slice(1).map((depth) => this.#candidate("objects", depth, kept, customer)),
     ];
   }
 
   /**
-   * Lists setups in which two customers send the same request. They may compete for a seat that is only a count of
-   * rows. The second customer uses either the same objects, or new ones.
+   * Lists the ways in which two customers can send the same request. They may race although they write no common row,
+   * as when the service counts bookings to find a free seat. The second customer uses the same objects, or new ones.
    */
   #besideItself(): readonly Candidate[] {
     const [recording, { request }] = [this.#recording, this.#rival];
@@ -150,7 +154,10 @@ class Setups {
     return [...this.#ofOtherCustomers(objects, ["rows"]), ...this.#ofOtherCustomers(foreign, ["rows"]).slice(0, 1)];
   }
 
-  /** Lists setups in which the same customer repeats the requests for a new object. Older objects are reused first. */
+  /**
+   * Lists the ways in which the same customer can create a second object, such as an order, and send the request for
+   * it. The first way reuses the objects that existed before, such as the products. The second creates those again too.
+   */
   #onSecondObject(): readonly Candidate[] {
     const [recording, present] = [this.#recording, this.#present];
     const creators = recording.rowsOf(this.#rival.request).map(({ creator }) => creator);
@@ -166,7 +173,7 @@ class Setups {
     if (request.onceBy === "event" || signIn.some((one) => kept.includes(one))) return [];
     const sent = signIn.flatMap((one) => recording.actionOf(one).uses);
     const isMade = ({ variable }: (typeof sent)[number]): boolean => "kind" in variable && variable.kind !== "constant";
-    // Detect a seeded account. Repeating its sign-in gives a new session, but not a new customer.
+    // Detect an account from the seed data. Repeating its sign-in gives a new session, but not a new customer.
     const isSeeded =
       !sent.some(isMade) && sent.some(({ slot, recorded }) => isSecretField(slot.name) || recorded.includes("@"));
     const canSignUp = signIn.length > 0 ? !isSeeded : recording.credentialsOf(request).some(isMade);
@@ -184,8 +191,8 @@ class Setups {
       return { ...candidate, setup: { ...candidate.setup, isNewCustomer: true } };
     });
     const recorded = depths.flatMap((depth) => others.map((one) => this.#candidate("customer", depth, kept, one)));
-    // If the sign-in sends no new name, repeating it may give a guest or the same customer.
-    // Then prefer another recorded customer who has used this route.
+    // If the sign-in sends no generated value, such as a new email address, repeating it may not give a new customer.
+    // In that case, prefer another customer of the test who has used this route.
     const isSure = !sent.some(isMade) && others[0]?.route === request.route;
     return isSure ? [...recorded, ...fresh] : [...fresh, ...recorded];
   }

@@ -67,7 +67,10 @@ export function labelIn(name: string): string | undefined {
   return / \((.*)\)$/.exec(name)?.[1];
 }
 
-/** Shortens a route, such as `POST /orders/:id/ship` to `ship`. It keeps other methods, and an operation's name. */
+/**
+ * Shortens a route, such as `POST /orders/:id/ship` to `ship`. A method other than POST is kept, as in `DELETE orders`.
+ * If the route has an operation name after its path, as in GraphQL, that name replaces the path.
+ */
 export function shortNameOf(route: string): string {
   const [method, path = "", ...operation] = route.split(" ");
   const word = path.split("/").findLast((one) => /^[\w\p{L}]/u.test(one)) ?? path;

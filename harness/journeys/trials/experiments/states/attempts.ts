@@ -24,7 +24,7 @@ export interface Situation {
    * The amount to send. Undefined keeps the recorded amount. Null means that no suitable amount exists in this state.
    */
   readonly amount: number | undefined | null;
-  /** The amount of the recorded request, if the client chooses one. */
+  /** The amount field of the recorded request, such as a quantity. Undefined if the client sends no amount. */
   readonly field: { readonly recorded: number; readonly unit: number; readonly site: string | undefined } | undefined;
   /** Whether another limit, such as "at most 10 in one order", prevents one request from taking the whole stock. */
   readonly isCapped: boolean;
@@ -58,7 +58,8 @@ export function attemptsIn(situation: Situation): readonly Attempt[] {
   const tooLittle = field?.recorded === supply.need ? supply.need - field.unit : 0;
   const leaving = (room: number) => withFallback(situation, undefined, [withRoom(supply, level, room)]);
   if (step.way === "short") return leaving(tooLittle);
-  // If a request cannot ask for the whole stock, lower the stock to about the recorded amount instead.
+  // The request must ask for the whole stock, or for more. If it cannot send so large an amount, it sends the recorded
+  // amount, and the stock is lowered to match.
   const used = level.value - level.room;
   if (step.way === "above") return isCapped || amount === null ? leaving(Math.max(0, tooLittle - used)) : natural;
   return named.isUnderTest ? natural : [...natural, ...leaving(Math.max(0, supply.need - used))];
@@ -69,8 +70,8 @@ function withFallback({ step, reserves, field }: Situation, amount: number | und
     ({ supply, level, isSure, isUnderTest }) =>
       supply.site !== step.site && !isUnderTest && (isSure || level.room < supply.need),
   );
-  // If the amount is a fraction of a balance that is refilled now, send the recorded amount instead.
-  // The fraction may be too large or too small to work.
+  // The amount may have been computed as a fraction of the balance, before this attempt refills that balance.
+  // Such an amount may now be too large or too small to work, so send the recorded amount instead.
   const isShare = step.site === "" && free.some(({ supply }) => supply.site === field?.site);
   const usual = isShare && step.way !== "huge" && step.way !== "large" ? undefined : amount;
   const size = Math.max(1, usual && field ? usual / field.recorded : 1);

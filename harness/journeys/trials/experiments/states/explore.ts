@@ -1,4 +1,7 @@
-/** Searches the states of the objects that a route acts on. Routes that share an object share one search. */
+/**
+ * Explores the states of the objects that a route acts on, such as an order that is new, paid, or shipped.
+ * Routes that act on the same kind of object share one search.
+ */
 
 import type { ObjectStates } from "../../../../model/run/object-states.ts";
 import { hasEffect } from "../../../../model/run/object-states.ts";
@@ -16,8 +19,9 @@ import type { Passage } from "./walker.ts";
 import { type Walker, walkerOf } from "./walker.ts";
 
 /**
- * Typical figures for estimating the cost of a search: the requests that measure the limits of one action, the states
- * that one action adds, and the requests for one action in each state.
+ * Typical figures for estimating the cost of a search. An action is one kind of request, such as "pay".
+ * They say how many requests it takes to measure an action's limits, how many states an action adds, and
+ * how many requests an action needs in each state.
  */
 const USUAL = { stepsToMeasure: 8, statesPerAction: 2, stepsPerState: 1.5 };
 
@@ -38,7 +42,7 @@ export async function explore(route: JourneyRoute, routes: readonly JourneyRoute
   const books = all.some(({ own }) => own.some(({ outcome }) => outcome === "books"));
   const isSaved = (ownKindOf(route)?.name ?? "") in (settingsOf(route).states ?? {});
   const alone = (books && !isSaved) || request.isScheduled ? undefined : ownKindOf(route);
-  // The test may send one route in two ways that get the same name in the snapshot. Search only the first of them.
+  // Two recorded requests of one route may get the same name in the snapshot file. Search only for the first one.
   const isFirst =
     routes.find((one) => one.request.route === request.route && ownKindOf(one)?.name === alone?.name)?.run.name ===
     run.name;
@@ -49,7 +53,7 @@ export async function explore(route: JourneyRoute, routes: readonly JourneyRoute
   );
 }
 
-/** Estimates how many requests a route adds to the searches of states. Each of its actions is sent in each state. */
+/** Estimates how many requests the search of states sends for this route. It tries the route in every state. */
 export function stepsToSearch(route: JourneyRoute): number {
   if (route.run.plays.losesMemory) return 0;
   const shared = objectKindsOf(route).filter((kind) => actionsOf(kind, route).length > 0);
@@ -67,7 +71,8 @@ export function isRestorable(kind: ObjectKind, routes: readonly JourneyRoute[]):
 export function noteStates({ run }: JourneyRoute, all: readonly Explored[], marks: Marks = new Map()): void {
   const marksOf = ({ passages }: Walker): Marks => new Map([...marks].filter(([one]) => passages.includes(one)));
   const graphs = all.map(({ walker, search, check }) => graphOf(walker, search, check, marksOf(walker)));
-  // Report an object only if the service refuses or ignores some request on it. Otherwise there is no check to save.
+  // Report an object only if the service refuses or ignores a request in one of its states, such as paying a paid
+  // order. Otherwise the snapshot file would have nothing to protect.
   const hasGuard = ({ states, unchecked }: ObjectStates): boolean =>
     unchecked !== undefined ||
     states.some(({ steps }) => steps.some(({ outcome, mark }) => mark || !hasEffect(outcome)));

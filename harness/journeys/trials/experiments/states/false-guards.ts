@@ -1,6 +1,7 @@
 /**
- * Recognises refusals in the snapshot that had no business reason, but came from too little stock or a stale version.
- * If such a request now succeeds, the service has not lost a check. Older snapshots have many of these refusals.
+ * Recognises refusals in the snapshot file that had no business reason, but came from too little stock or a stale
+ * version. If such a request now succeeds, the service has not lost a check. Snapshots from earlier Idemproof releases
+ * have many of these refusals.
  */
 
 import { hasEffect } from "../../../../model/run/object-states.ts";
@@ -35,8 +36,8 @@ export async function wasNoGuard(walker: Walker, line: SavedState, name: string,
   }
   if (!sure.some(({ place }) => place === step.action.object?.place)) return false;
   const closing = await closingSaleOf(walker, line, passage);
-  // "Sold out" and "may be sold only once" both refuse a second sale. Blame the stock only with more evidence: selling
-  // the last item changes a status, or the snapshot covers several sales.
+  // The snapshot has a refused second sale. The cause may have been "sold out", or a rule "may be sold only once".
+  // Assume "sold out" only if selling the last item changes a status, or if the snapshot covers several sales.
   const hasFurtherSale =
     from.path.filter((one) => one.step.name === step.name).length > 1 ||
     line.steps[stepOf(step.action, "other").name] !== undefined ||
@@ -46,20 +47,21 @@ export async function wasNoGuard(walker: Walker, line: SavedState, name: string,
 }
 
 /**
- * Whether a refusal in an older snapshot may have come from an empty stock or balance, and not from a business rule.
+ * Whether a refusal in the snapshot may have come from an empty stock or balance, and not from a business rule.
+ * This applies only to snapshots from earlier Idemproof releases, which do not name the stocks and balances.
  */
 export async function mayHaveRunOut(walker: Walker, line: SavedState, passage: Passage): Promise<boolean> {
   const { action } = passage.step;
   const sites = walker.supplies.get(action)?.sure.map(({ site }) => site) ?? [];
   if (sites.length === 0 || savedSuppliesOf(walker, action).length > 0) return false;
-  // If the request marks its object, for example with a payment time, then that mark stops a repeat, not the stock.
+  // If the request also sets a column such as `paid_at`, then that column should stop a repeat, and not the stock.
   const marksObject = ({ transitions }: Passage): boolean =>
     transitions.some(({ place, column }) => !sites.includes(`${place}.${column}`));
   const closing = await closingSaleOf(walker, line, passage);
   return closing !== undefined && !marksObject(closing) && isRightAfter(walker, line, closing, passage.from);
 }
 
-/** Sends the latest earlier request of this action again, with the stock so low that the request takes all of it. */
+/** Repeats the latest earlier request of this kind, such as a sale, with the stock lowered so that it sells out. */
 async function closingSaleOf(walker: Walker, line: SavedState, { step, from }: Passage): Promise<Passage | undefined> {
   const sales = from.path.filter((one) => one.step.action === step.action);
   const last = sales.at(-1);

@@ -10,8 +10,9 @@ import { isSameSubject } from "./subjects.ts";
 import type { Passage, Walker } from "./walker.ts";
 
 /**
- * Lists the refusals that the search has probably caused itself. The first is a request that worked in the test.
- * If that action works in no state, its other refusals follow.
+ * Lists the refusals that probably come from a request that the search built wrongly. The list starts with a request
+ * that worked in the test, but was refused in the search. If that kind of request works in no state at all, the list
+ * also has all its other refusals.
  */
 export function falseRefusalsOf(walker: Walker): readonly Passage[] {
   const first = contradictedIn(walker);
@@ -20,7 +21,7 @@ export function falseRefusalsOf(walker: Walker): readonly Passage[] {
   return same.some(({ outcome }) => hasEffect(outcome)) ? [first] : [first, ...same];
 }
 
-/** Follows the test's requests on the explored object, and returns the first one that the search found refused. */
+/** Goes through the requests that the test sent to this object, and returns the first that the search saw refused. */
 function contradictedIn({ kind, passages, sender }: Walker): Passage | undefined {
   const { all } = sender.route;
   const own = kind.samples.flatMap(({ object, request }) => (isSameSubject(object, kind.first.object) ? request : []));

@@ -38,7 +38,7 @@ export async function freshVersions(client: Client, at: Position, sample: Sample
   for (const version of stored) {
     const { place, id } = version.row;
     const now = rowAt(at, { place, id: idAt(at, sample, id, place) })?.[version.column];
-    // Tell restores to leave this timestamp alone. They shift other recent times, which would make this version stale.
+    // Restoring a checkpoint shifts recent timestamps. Exempt this one, or the version in the request would not match.
     if (now && WHOLE_TIME.test(now)) client.route.run.plays.target.origin.namedTimes.add(epochMsOf(now));
     if (now) values.set(version.use.variable, spelled(version, now));
   }

@@ -1,5 +1,6 @@
 /**
- * Prepares two special repeats of a request: one by another customer, and one after a new setup, such as a new cart.
+ * Prepares two special ways to repeat a request: as another customer, or after recreating the data that the request has
+ * used up, such as the items of a cart.
  */
 
 import type { Use } from "../../../../actions/recorded-actions.ts";

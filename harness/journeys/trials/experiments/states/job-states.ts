@@ -1,9 +1,10 @@
 /**
- * Brings objects into states that the test leaves out, because a timed job may have work only there. For example, a
- * test pays one order and cancels another, but a job refunds only orders that are cancelled after their payment.
+ * Brings objects into states that the test never reaches, because a scheduled job may have work only in such a state.
+ * For example, a test pays one order and cancels another, but a job refunds only orders that were paid and then
+ * cancelled.
  *
- * This cannot use `search.ts`, which needs baselines, because jobs must be known before the first baseline. So it only
- * sends each recorded request in each state, with its recorded amounts.
+ * This cannot use `search.ts`, because that needs baseline runs, and jobs must be known before the first baseline run.
+ * So it only sends each recorded request in each state, with its recorded amounts.
  */
 
 import { grouped } from "../../../../core/grouped.ts";
@@ -17,7 +18,10 @@ import { forSameRow, namedRows } from "../requests/named-rows.ts";
 import { haveOneUser, UNUSED_KEY, withCredentialsOf, withNewKey } from "../requests/variants.ts";
 
 interface Reached {
-  /** A recorded request that led to this state. Its checkpoints and changes are those of the last request sent. */
+  /**
+   * Describes the state in the form of a recorded request.
+   * Its checkpoints and changes are replaced with those of the last request that this search sent to reach the state.
+   */
   readonly state: JourneyRequest;
   readonly steps: readonly string[];
   readonly place: string;
@@ -73,7 +77,7 @@ function recordedStates(writers: readonly JourneyRequest[], places: ReadonlySet<
   );
 }
 
-/** Sends an action in a state, and returns the new state. Undefined if the request is refused, or changes nothing. */
+/** Sends a request to the object, and returns its new state. Undefined if the request is refused or changes nothing. */
 async function take(service: Service, from: Reached, action: JourneyRequest): Promise<Reached | undefined> {
   const { state, steps, namer } = from;
   const isAimed = namedRows(action).some(({ place, id }) => place === from.place && id === from.id);
@@ -91,7 +95,8 @@ async function take(service: Service, from: Reached, action: JourneyRequest): Pr
 }
 
 /**
- * Summarises the cells of a row that requests change. A word counts by its value, and other cells only as set or empty.
+ * Builds a key for the state of a row, from the columns that requests change.
+ * The key includes a word such as `paid` as it is. For any other value, it says only whether the cell is empty.
  */
 function valuesIn(checkpoint: Checkpoint, place: string, id: string, writers: readonly JourneyRequest[]): string {
   const changes = writers.flatMap((one) => one.changes).filter((one) => one.place === place);

@@ -20,7 +20,7 @@ export interface Wish {
   /** The kinds of values to generate again, such as ids and names. The idempotency key is always new. */
   readonly renews: readonly ClientValue["kind"][];
   readonly amount?: { readonly use: Use; readonly text: string } | undefined;
-  /** The version values for an optimistic lock. If they are absent, the sender reads current ones. */
+  /** The version values to send for an optimistic lock. If they are absent, the object's current versions are sent. */
   readonly versions?: ReadonlyMap<Variable, string> | undefined;
   /** The request whose customer sends the operation. */
   readonly customer?: JourneyRequest | undefined;
@@ -75,7 +75,7 @@ export function newOperation(recording: Recording, position: Position, sample: S
   const last = isEvent(recorded) && trail.findLast((one) => one.role === "action" && isEvent(one.recorded));
   const request = last ? newerThan({ request: own, key }, last.sent.request, wish.label) : own;
   const copy = { ...recorded, request, key };
-  // The code above misses a key that is a small number, or only a part of a header. Replace such a key here.
+  // The code above does not renew an idempotency key that is a small number or part of a header. Renew it here.
   const isGiven =
     keyUse && ("source" in keyUse.variable || naming.includes(keyUse.variable) || wish.versions?.has(keyUse.variable));
   const lacksKey = key !== undefined && key === recorded.key && !isGiven;
@@ -84,8 +84,8 @@ export function newOperation(recording: Recording, position: Position, sample: S
 }
 
 /**
- * Finds the current value for a field of the request, such as an order id. The value comes from the row that the field
- * names, or else from the response that issued it in this sequence. The recorded value is the fallback.
+ * Finds the current value for a field of the request, such as an order id. It prefers the stored row that the field
+ * refers to, and then the earlier response that returned the value. The recorded value is the fallback.
  */
 function valueAt(recording: Recording, position: Position, { request, object, part }: Sample, use: Use): string {
   const { variable, recorded } = use;

@@ -1,8 +1,9 @@
 /**
- * Sorts the writing requests of a recording by the kind of object on which they act.
+ * Groups the writing requests of a recording by the kind of object on which they act. Each kind of request is an
+ * "action" of that object, and each kind of object gets one search of its states.
  *
- * `POST /charges` names an order, and creates a payment. `POST /refunds` names only that payment. A payment has few
- * actions of its own, so it counts as a part of its order, and both requests are actions of `orders`.
+ * For example, `POST /charges` names an order and creates a payment. `POST /refunds` names only that payment. A payment
+ * has few actions of its own, so it counts as a part of its order, and both requests are actions of `orders`.
  */
 
 import { byRanks } from "../../../../core/by-ranks.ts";
@@ -41,20 +42,25 @@ export interface ObjectAction extends Sample {
 
 export interface ObjectKind {
   readonly name: string;
-  /** The first request on the recorded object that the search uses as its example. */
+  /**
+   * The search explores one recorded object of this kind, such as one order. This is the first request on that object.
+   */
   readonly first: Sample;
   readonly samples: readonly Sample[];
   /** The actions, sorted by name, so that the order of requests in the test does not matter. */
   readonly actions: readonly ObjectAction[];
-  /** The actions to search. `cut.rest` has those that were left out for lack of time. */
+  /** The kinds of requests to search, in `cut.kept`. Those beyond `ACTIONS_MAX` are left out, and are in `cut.rest`. */
   readonly cut: Cut<ObjectAction>;
 }
 
-/** A child row, such as a payment, gets a search of its own if more routes than this act on it. */
+/** If more than this many routes act on a child row, such as a payment, its states are also searched separately. */
 const ROUTES_OF_PART_MAX = 2;
-/** Limits the similar requests that are sampled. Further ones add no new action, only more customers and objects. */
+/** The most similar requests to examine. Further ones would only do the same for other customers and objects. */
 const ALIKE_MAX = 12;
-/** The most actions in one search, whose work grows with their square. Each further action is searched alone. */
+/**
+ * The most kinds of requests in one search of an object's states, because the work grows with the square of their
+ * number. Each further kind is searched on its own.
+ */
 const ACTIONS_MAX = 16;
 
 const known = new WeakMap<Recording, readonly ObjectKind[]>();
@@ -66,10 +72,14 @@ export function objectKindsOf(route: JourneyRoute): readonly ObjectKind[] {
   return kinds;
 }
 
-/** Builds a search that sends only this route's request. It is the fallback if no shared search covers the route. */
+/**
+ * Describes a search of states that sends only this route's request.
+ * It is the fallback for a route that is not searched together with the other routes of its object.
+ */
 export const ownKindOf = onceFor((route: JourneyRoute): ObjectKind | undefined => {
   const { request, all } = route;
-  // An older release mistook a Unix time for an amount, and saved such routes in the snapshot. Keep checking them.
+  // An earlier Idemproof release mistook Unix times for amounts, and so saved some routes without an amount in the
+  // snapshot file. Keep checking those routes.
   const isSaved = withoutEnvironment(request.route) in (settingsOf(route).states ?? {}) && setsFarTime(request);
   if (!isAction(route, request) || (effectsOf(route, request).moves.length === 0 && !isSaved)) return undefined;
   // Skip a request without an amount, a key, or a stored object. The ordinary repeat trial already covers it.
@@ -81,7 +91,7 @@ export const ownKindOf = onceFor((route: JourneyRoute): ObjectKind | undefined =
   return kindOf(route, withoutEnvironment(`${request.route} ${labels}`.trim()), [sample]);
 });
 
-/** Lists the actions of an object that are this route's request, or a request of the same shape. */
+/** Selects, from the kinds of requests on an object, those that match this route's request. */
 export function actionsOf(
   { actions }: Pick<ObjectKind, "actions">,
   { request }: JourneyRoute,
@@ -94,7 +104,7 @@ function isAction(route: JourneyRoute, one: JourneyRequest): boolean {
   return isWrite && one.answer !== "untested" && effectsOf(route, one).changes.length > 0;
 }
 
-/** Lists the writing requests from which actions are derived. */
+/** Lists the recorded requests that succeeded and changed data. It keeps only the first few of each kind. */
 export function sampledRequests(route: JourneyRoute): readonly JourneyRequest[] {
   const all = recordingOf(route).all.filter((one) => isAction(route, one));
   const alike = grouped(all, (one) => `${one.shape} ${kindOfWork(route, one)}`);
@@ -143,7 +153,8 @@ function find(route: JourneyRoute): readonly ObjectKind[] {
 }
 
 /**
- * Whether one route creates this object's child rows in different ways, such as a seat or a place on a waiting list.
+ * Whether one route had different effects when it created child rows of this object.
+ * For example, a booking for an event gets either a seat or a place on the waiting list.
  */
 function decidesCreation(route: JourneyRoute, all: readonly Sample[], whole: Subject, { creator }: Subject): boolean {
   const same = all.filter(({ request, object }) => request.route === creator?.route && isSameSubject(object, whole));
@@ -167,8 +178,9 @@ function ranksOf(route: JourneyRoute, kind: ObjectKind): readonly number[] {
 }
 
 /**
- * Whether the search of `larger` makes the search of another object unnecessary. A coupon that only one route names
- * still needs its own search, because only that search uses the coupon for a second order.
+ * Whether the search of the object `larger` already sends all requests of another object, which then
+ * needs no search. One exception is an object such as a coupon, which only one route names: only its own
+ * search tries it on a second order.
  */
 function covers(route: JourneyRoute, larger: ObjectKind, { name, actions, samples, first }: ObjectKind): boolean {
   if (actions.length === 1 && first.object?.naming.length) return false;
@@ -178,7 +190,8 @@ function covers(route: JourneyRoute, larger: ObjectKind, { name, actions, sample
 }
 
 /**
- * Builds a kind of object from its requests. Its example is the recorded object that gets the most different actions.
+ * Builds the description of one kind of object, such as `orders`, from the recorded requests on it.
+ * The search will explore the recorded order that received the most kinds of requests.
  */
 function kindOf(route: JourneyRoute, name: string, all: readonly Sample[]): ObjectKind {
   const nameOf = actionNamesIn(route, all);
@@ -193,8 +206,8 @@ function kindOf(route: JourneyRoute, name: string, all: readonly Sample[]): Obje
     !isSealed(request) && [object, part].some((one) => one?.naming.length);
   const recording = recordingOf(route);
   const ofModel = all.filter(isOfModel);
-  // Take the requests of one customer where possible, because only a customer who has joined can leave.
-  // Prefer the customer who sends the most different actions.
+  // Where possible, take all requests from one customer. For example, "leave" works only for a customer who sent
+  // "join". Prefer the customer who sent the most kinds of requests.
   const reachOf = onceFor(
     ({ request }: Sample) =>
       new Set(ofModel.filter((one) => recording.haveOneCustomer(one.request, request)).map(nameOf)).size,

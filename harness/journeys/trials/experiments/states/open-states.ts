@@ -17,12 +17,12 @@ import { linesInWords, savedStatesOf } from "./saved-lines.ts";
 const IN_MEMORY = "the service keeps its state in memory, or refuses a recorded request";
 
 /**
- * The first route that was checked in each recording. If the snapshot has an object that no request uses any more, only
- * this route reports that, so that the report appears once.
+ * The first route that was checked in each recording. The snapshot file may list an object that no request uses any
+ * more. Only this route reports such an object, so that it is not reported once for every route.
  */
 const firstRoutes = new WeakMap<Recording, JourneyRoute>();
 
-/** Whether the snapshot may have saved states for this route. This check needs no baseline runs. */
+/** Whether the snapshot file may list states for this route. This is cheap, because it sends no request. */
 export function hasSavedStates(route: JourneyRoute): boolean {
   const { request, run } = route;
   const used = [...request.changes.map(({ place }) => place), ...request.steps.flatMap(({ tables }) => tables)];

@@ -8,8 +8,8 @@ import type { Search } from "./search.ts";
 import type { Passage } from "./walker.ts";
 
 /**
- * Lists the pairs of requests in which one may change the outcome of the other.
- * Pairs that do the same work appear once, with the first state that has them. A pair may be the same request twice.
+ * Lists the pairs of requests in which one may change the outcome of the other. A pair may be the same request twice.
+ * If a pair makes the same changes in several states, it is listed only for the first of those states.
  */
 export function orderedPairsIn({ states }: Search): readonly (readonly [Passage, Passage])[] {
   const pairs = states.flatMap(({ passages, targets, like }) => {
@@ -34,7 +34,10 @@ export function orderedPairsIn({ states }: Search): readonly (readonly [Passage,
   return [...grouped(pairs, idOf).values()].map(([first]) => first);
 }
 
-/** Summarises what a request has changed. Two requests of one action with equal summaries likely ran the same code. */
+/**
+ * Summarises what a request has changed. If two requests of one kind have equal summaries, they likely
+ * ran the same code.
+ */
 export function workOf({ changes, transitions }: StepEffects): string {
   const states = transitions.flatMap(({ column, from, to }) => (isNumeric(to) ? column : `${column} ${from} ${to}`));
   return String([...new Set([...changes.map(({ kind, place }) => `${kind} ${place}`), ...states])].sort());

@@ -21,7 +21,7 @@ interface Use {
 }
 
 /**
- * Whether a request on a child row, such as a payment, belongs to the search of its parent `whole`, such as an order.
+ * Whether a request on a child row, such as a payment, should be explored with its parent `whole`, such as an order.
  */
 export function isStepOf(route: JourneyRoute, whole: Subject, use: Use, all: readonly Use[]): boolean {
   const { request, object: row } = use;
@@ -38,7 +38,7 @@ export function isStepOf(route: JourneyRoute, whole: Subject, use: Use, all: rea
   );
 }
 
-/** How many of these routes change a state in the table. */
+/** Counts the routes among these requests that change a state, such as a status column, in the table `place`. */
 export function stateChangesIn(route: JourneyRoute, place: string, all: readonly Pick<Use, "request">[]): number {
   const changing = all.filter(({ request }) =>
     effectsOf(route, request).transitions.some((one) => one.place === place),
@@ -47,7 +47,8 @@ export function stateChangesIn(route: JourneyRoute, place: string, all: readonly
 }
 
 /**
- * Whether the snapshot lists the request under this object. It must then stay there, so that it can be checked again.
+ * Whether the snapshot file lists the request under this object. If so, the request must stay with this object, or its
+ * saved outcomes could not be checked again.
  */
 function isSavedUnder(route: JourneyRoute, { place }: Subject, use: Use): boolean {
   const names = [actionNamesIn(route, [use])(use), use.request.route];
@@ -56,7 +57,10 @@ function isSavedUnder(route: JourneyRoute, { place }: Subject, use: Use): boolea
     .some((step) => names.some((name) => `${step} `.startsWith(`${name} `)));
 }
 
-/** Whether a column may refer to this object. A small seeded id may also equal a count, or another table's id. */
+/**
+ * Whether a column that holds this object's id may really be a foreign key to it.
+ * A small id such as 1 may by chance equal a quantity, or an id in another table.
+ */
 function mayReferTo({ id, place }: Subject, column: string, { before }: JourneyRequest): boolean {
   if (!isNumeric(id) || isSpreadId(before, id) || likenessOf(column, place) > 0) return true;
   const namesOther = [...tablesIn(before)].some(([other, { rows }]) => rows.has(id) && likenessOf(column, other) > 0);

@@ -28,7 +28,8 @@ export interface Trace {
   /** The values that the client generated for this request, such as ids and names. */
   readonly chosen: ReadonlyMap<Variable, string>;
   /**
-   * Why the request was sent. `aside` means that only one other request needed it, as with a second customer's sign-up.
+   * Why the request was sent: to create the object, to act on it, or to prepare data. `aside` means that it served only
+   * one other request, as a second customer's sign-up does, so later requests do not use its values.
    */
   readonly role: "creator" | "action" | "setup" | "aside";
 }

@@ -33,7 +33,7 @@ export interface LostGuard {
 export interface UnplayedLine {
   readonly line: SavedState;
   readonly cause: string;
-  /** The actions that were not checked in this state. The list is empty if the test no longer sends them. */
+  /** The kinds of requests that were not checked in this state. Those that the test no longer sends are not listed. */
   readonly actions: readonly ObjectAction[];
 }
 
@@ -94,8 +94,9 @@ async function reach(walker: Walker, names: readonly string[]): Promise<Visit | 
 }
 
 /**
- * Whether a "too large amount" test in the snapshot really changed an id. An older release mistook some numeric ids for
- * amounts, and sent larger ones. The service refused the unknown id, so that refusal proves no check of an amount.
+ * Whether a "too large amount" request in the snapshot really changed an id. An earlier Idemproof
+ * release mistook some numeric ids for amounts, and sent larger ones. The service refused the unknown
+ * id, which proves no check of an amount.
  */
 function raisedAnId({ way, action: { request } }: Step): boolean {
   if (way !== "huge" && way !== "above") return false;
@@ -127,9 +128,10 @@ async function follow(walker: Walker, from: Visit, name: string): Promise<Visit 
 }
 
 /**
- * Checks whether `opening`, a request that used to have no effect, now lets a paid object be paid again. After
- * `opening`, it repeats the earlier requests that led to the payment, and then the payment. It leaves out earlier
- * requests that insert an amount or send one to a provider, because those could make a second payment legitimate.
+ * Checks whether `opening`, a request that used to have no effect, now lets a paid order be paid again.
+ * After `opening`, this function repeats the requests that led to the payment, and then the payment
+ * itself. It skips any request that inserts an amount or sends one to a provider, such as a refund,
+ * because a second payment could then be legitimate.
  */
 async function reopenedBy(walker: Walker, opening: Passage, line: SavedState): Promise<readonly LostGuard[]> {
   const { path } = opening.from;

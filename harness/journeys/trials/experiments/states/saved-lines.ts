@@ -14,7 +14,8 @@ interface SavedObject {
 }
 
 /**
- * Finds an object's saved states in the snapshot. If its table was renamed, the names of the requests identify them.
+ * Finds an object's states in the snapshot file, by the name of its table.
+ * If the table was renamed, it looks for an entry whose requests all belong to this object.
  */
 export function savedStatesOf(route: JourneyRoute, kind: ObjectKind): readonly SavedState[] {
   const { states = {} } = settingsOf(route);
@@ -37,7 +38,7 @@ export function savedStepsOf({ saved, kind }: SavedObject, action: ObjectAction)
   return [...names].flatMap((name) => stepNamed(kind, name) ?? []).filter((step) => step.action === action);
 }
 
-/** Lists the stocks and balances that the snapshot names for an action. An older snapshot names none. */
+/** Lists the stocks and balances that the snapshot file names for a request. Earlier Idemproof releases saved none. */
 export function savedSuppliesOf(object: SavedObject, action: ObjectAction): readonly string[] {
   return savedStepsOf(object, action).flatMap(({ way, site }) => (way === "short" ? site : []));
 }

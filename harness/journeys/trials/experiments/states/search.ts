@@ -1,11 +1,12 @@
 /**
- * Searches the states of an object breadth first.
+ * Searches the states of an object, such as an order, breadth first. It tries every kind of request in every state.
  *
- * Two sequences reach the same state if they take the same steps and leave the same values. The search also stops at a
- * cycle, such as "pause, resume": a sequence that returns to the values and outcomes of an earlier state. If a step has
- * no effect there, that sequence still gets a line in the snapshot, because other code may guard it.
+ * Two sequences of requests reach the same state if they have the same requests and leave the same values. The search
+ * also stops at a cycle, such as "pause, resume", after which the values and outcomes are those of an earlier state. If
+ * the service refuses or ignores a request after such a cycle, the snapshot file still lists that sequence, because
+ * different code may do the check there.
  *
- * Free text from the client, such as a memo, makes a new state only if it changes the outcome of another step.
+ * Free text from the client, such as a memo, makes a new state only if it changes the outcome of another request.
  */
 
 import { hasEffect } from "../../../../model/run/object-states.ts";
@@ -45,7 +46,7 @@ export async function searchOf(walker: Walker, onStates?: (states: readonly Stat
   let search = searches.get(walker);
   if (search) return search;
   search = await new StateSearch(walker, false).run(onStates);
-  // If an action works in no state, search again, and let free text count as a new state.
+  // If one kind of request worked in no state, search again, and now treat stored free text as a change of state.
   // For example, shipping may work only after an earlier request has stored the name of a carrier.
   const working = walker.passages.filter(({ outcome }) => hasEffect(outcome));
   const isStuck = walker.kind.actions.some((action) => working.every(({ step }) => step.action !== action));
@@ -161,15 +162,18 @@ class StateSearch {
     const other = stepOf(action, "other");
     if (!this.#servesOthers.has(action)) {
       const theirs = await walker.take(first.from, other);
-      // First check that the other customer can send this request at all, with no more refills than the first one
-      // needed. Otherwise, a later refusal would say nothing about the object's state.
+      // First check that the other customer can send this request at all, without a refill of stock or funds that the
+      // first customer did not need. Otherwise, a later refusal would say nothing about the object's state.
       this.#servesOthers.set(action, hasEffect(theirs?.outcome) && (first.isEdited || !theirs?.isEdited));
     }
     const isRepeat = from.path.at(-1)?.step.action === action;
     return [...(this.#servesOthers.get(action) ? [other] : []), ...(isRepeat ? [stepOf(action, "refilled")] : [])];
   }
 
-  /** If a request moves an amount twice in a row, repeats it up to its limit. This is done once for each action. */
+  /**
+   * If a request, such as a payment, moves an amount twice in a row, repeats it until it reaches a limit.
+   * This is done only once for each kind of request.
+   */
   async #repeat(state: State, { step, from, to }: Passage): Promise<void> {
     const [walker, { action }] = [this.#walker, step];
     const booksAgain = to.next.get(step.name)?.outcome === "books";
@@ -188,7 +192,8 @@ class StateSearch {
   async #addLimit(state: State, step: Step, room: string, visit: Visit | undefined): Promise<void> {
     if (visit === undefined) return;
     const name = step.name + room + TO_LIMIT;
-    // Skip other amounts of the same action at the limit. Whether a smaller one still fits depends on the test data.
+    // At the limit, do not try this request with other amounts. Whether a smaller one still fits depends
+    // on the test data.
     const others = (await this.#tryAll(visit)).filter((one) => one.step.action !== step.action);
     const passages = [...others, ...[await this.#walker.take(visit, step)].filter((one) => one !== undefined)];
     const end: State = { after: [...state.after, name], visit, parent: state, passages, targets: new Map() };
@@ -207,7 +212,8 @@ class StateSearch {
     const telling = passages.filter(
       ({ step: { way }, outcome }) => (hasEffect(outcome) && way !== "short") || way === "plain",
     );
-    // Saving the same memo text twice changes nothing. Count that as a normal write, or this state would look new.
+    // Saving the same memo a second time changes nothing, so the request looks ignored. Count it as a normal write.
+    // Otherwise the state after a memo would seem to behave differently from the state before it.
     const isRewrite = ({ step, outcome }: Passage): boolean =>
       outcome === "ignored" && visit.path.some((one) => one.step.name === step.name && this.#isMemo(one));
     const outcomes = telling.map((one) => `${one.step.name} ${isRewrite(one) ? "runs" : one.outcome}`);

@@ -30,13 +30,13 @@ export interface SecondBooking {
   readonly moves: readonly Move[];
   /** Describes the harm. The placeholder `EFFECT` stands for the table or the call that was affected. */
   readonly words: string;
-  /** The answer with which a user can forbid this behaviour, such as `once per :id`. */
+  /** The setting that a user can save for this route to forbid the behaviour, such as `once per :id`. */
   readonly answer: string;
 }
 
 const INSTALMENTS = { least: 13, most: 60 };
 
-/** Column names that suggest an amount owed. A match can only cause a question to the user, and never a pass. */
+/** Column names that suggest an amount owed. A match can make Idemproof ask the user, but never makes a route pass. */
 const OWED = /total|amount/i;
 
 export function secondBookingOf(walker: Walker, search: Search, passage: Passage): SecondBooking | undefined {
@@ -52,8 +52,9 @@ export function secondBookingOf(walker: Walker, search: Search, passage: Passage
     hasEnd || (walker.supplies.get(action)?.sure ?? []).some(({ place }) => place === action.object?.place);
   const repeat = repeatIn(passage);
   const room = repeat ? roomFor(passage, repeat) : 0;
-  // Treat the repeat as an instalment if a number of the object holds 13 to 60 such payments. The search would have
-  // reached a lower limit itself. A number that holds more, as a total holds a small bonus, is probably unrelated.
+  // Treat a repeated payment as an instalment if a number of the object, such as its total, is 13 to 60 times the
+  // payment. With a lower ratio, the search would have reached the limit by repeating the payment. With a higher ratio,
+  // the number is probably unrelated, as an order's total is to a small bonus.
   const isInstalment = hasLimit || room === Infinity || (room >= INSTALMENTS.least && room <= INSTALMENTS.most);
   const isPart = isInstalment || (room >= 2 && walker.limits.get(action) !== undefined);
   const again =
@@ -82,8 +83,9 @@ function repeatIn({ from, step, moves: all }: Passage): Repeat | undefined {
 }
 
 /**
- * Lists the unbroken series of similar payments that ends with this request. The series starts after the last request
- * that moved another amount, or that changed a status from the same value as this request does.
+ * Lists the unbroken series of similar payments that ends with this request. Two things break a series: another kind of
+ * request that moves an amount, and an earlier payment that started from the same status as this one. The latter means
+ * that the status was reset in between, so a new payment may be due.
  */
 export function runOf(passage: Passage, move: Move): readonly Passage[] {
   const isCycle = (one: Passage): boolean =>
@@ -100,8 +102,8 @@ export function excessInWords(total: number, site: string, whole: number): strin
 }
 
 /**
- * Computes how many such payments fit into the object's largest unchanged number, such as its total.
- * Returns Infinity if the payments are for different periods, as for a subscription.
+ * Computes how many payments of this size fit into the object's largest unchanged number, such as its total.
+ * Returns Infinity if each payment is for a different date, as for the months of a subscription.
  */
 function roomFor(passage: Passage, { earlier, moves }: Repeat): number {
   const datesOf = ({ changes }: Passage) =>
@@ -118,7 +120,7 @@ function roomFor(passage: Passage, { earlier, moves }: Repeat): number {
 function afterFinish(walker: Walker, passage: Passage, { earlier, moves }: Repeat): SecondBooking | undefined {
   const { step, to } = passage;
   const since = to.path.slice(earlier.to.path.length).flatMap(({ transitions }) => transitions);
-  // If the two requests are different actions, require that each of them alone sets the same final status.
+  // If the two payments are different kinds of requests, each must set the same final status when it is sent alone.
   const alone = step.action === earlier.step.action ? earlier : earlier.from.next.get(step.name);
   const finished = earlier.transitions.find(
     (one) =>
@@ -133,8 +135,8 @@ function afterFinish(walker: Walker, passage: Passage, { earlier, moves }: Repea
 }
 
 /**
- * Whether a change marks the object as finished, such as `status = paid`. A partial payment finishes nothing.
- * A flag counts only on a row that the request names, because another row's flag may describe the user.
+ * Whether a change marks the object as finished, such as `status = paid`. After a partial payment, it does not.
+ * A boolean or a timestamp counts only in a row that the request refers to. In another row, it may describe the user.
  */
 function finishes(passage: Passage, { place, to }: Transition): boolean {
   const { object, part } = passage.step.action;
@@ -172,7 +174,7 @@ function isTimeOfUse(walker: Walker, passage: Passage, { place, column, to }: Tr
   return isMovedByTest || !isWhole(passage, place) || isSale(walker, passage);
 }
 
-/** Detects that two events with different ids, but about the same payment, were both stored as payments. */
+/** Detects that the service has stored a payment twice, for two events that differ in their id but name one payment. */
 function ofOneFact({ sender }: Walker, passage: Passage, { earlier, moves }: Repeat): SecondBooking | undefined {
   if (!isLikeEvent(passage.step.action.request, sender.route.all) || earlier.step.action !== passage.step.action)
     return undefined;
@@ -215,9 +217,9 @@ export function isRequested({ sent }: Passage, { amount = 0 }: Move, { scale }: 
 }
 
 /**
- * Whether a number of the object is an amount owed, which payments must not exceed. It is if an earlier request moved
- * exactly that amount, or if its column is named like a total. The opening balance of a gift card is not owed, so it
- * does not limit top-ups.
+ * Whether the number `whole` of the object is an amount owed, which payments must not exceed. It counts as owed if an
+ * earlier request moved exactly that amount, or if its column is named like a total. The initial balance of a gift card
+ * is not owed, so it does not limit top-ups.
  */
 function isDebt(
   { sender: { route } }: Walker,
@@ -279,7 +281,7 @@ export function senderOf({ step, sent }: Passage, earlier: Passage): string {
   return sent.onceBy === "event" ? "an event with a new id" : "a request with a new key";
 }
 
-/** Returns the field by which the request names its object, such as `:id`, for the answer `once per :id`. */
+/** Returns the field that identifies the request's object, such as `:id`, for a setting like `once per :id`. */
 export function partsNaming({ step: { action } }: Passage): string {
   const { request, object, part } = action;
   const { use } = [object, part].flatMap((one) => one?.naming ?? [])[0] ?? {};

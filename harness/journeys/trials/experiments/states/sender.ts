@@ -31,7 +31,7 @@ export interface SentOperation {
 const STORY = "in a search of states";
 
 export class Sender {
-  /** The route that is being tested now. It changes, because all routes of an object share one search. */
+  /** The route that is being tested now. It is reassigned, because all routes of an object share one `Sender`. */
   route: JourneyRoute;
   requests = 0;
   ms = 0;

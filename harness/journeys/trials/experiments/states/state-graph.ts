@@ -65,8 +65,8 @@ export function graphOf(walker: Walker, { states, bound }: Search, check: SavedC
 }
 
 /**
- * Marks a request in the graph as failed or asked about. The search may have merged the request's starting state with
- * an equal state that a shorter sequence reaches. The mark then goes to that state.
+ * Marks a request in the graph as failed, or as a question for the user. The search may have merged the request's
+ * starting state with an equal state that a shorter sequence reaches. The mark then goes to that equal state.
  */
 function withMark(
   states: ObjectState[],

@@ -9,12 +9,10 @@ import type { Transition } from "../bounds/step-effects.ts";
 import type { Passage, Visit } from "./walker.ts";
 
 /**
- * Returns a key that is equal for equal states. It uses the cells that differ from the first state. A word counts by
- * its value, and a sum by its sign. A small number may be a status or a version, so it counts by the action that wrote
- * it.
- *
- * A stock or a balance in `supplies` counts only after a request that takes all of it on purpose.
- * Otherwise, the test data would decide in which state it runs out.
+ * Returns a key that is equal for equal states. For each changed cell, the key has a word such as `paid`, the sign of a
+ * sum, or the name of the request that wrote a small number, because that may be a status or a version. The key ignores
+ * the stocks and balances in `supplies`, unless a request took all of one on purpose. Otherwise, the test data would
+ * decide in which state a stock runs out.
  */
 export function fingerprintOf({ path, object }: Visit, supplies: readonly string[], countsText: boolean): string {
   const states = changedStates(path).flatMap(({ site, to, by, isText }) =>
@@ -49,7 +47,10 @@ export function isMemo({ step, outcome, changes, transitions, sent, to }: Passag
   return transitions.every((one) => isFreeText(one, sent));
 }
 
-/** Whether a new value is free text. A word that replaces another word is a state, even if the client chose it. */
+/**
+ * Whether a new value is free text from the client, such as a memo. Only text in an empty cell counts.
+ * A word that replaces another word, as `paid` replaces `new`, is a state even if the client sent it.
+ */
 function isFreeText({ from, to }: Transition, { request }: Passage["sent"]): boolean {
   if (from !== null || to === null || isNumeric(to) || to === "true" || to === "false") return false;
   return [...fieldsOf(request).values()].includes(to);

@@ -9,7 +9,9 @@ import type { Step } from "./steps.ts";
 
 type Numbers = ReadonlyMap<string, number>;
 
-/** Updates the column name in a step from the snapshot, such as "with all of orders.total", after a rename. */
+/**
+ * If a column was renamed, puts its new name into a request from the snapshot, such as "pay with all of orders.total".
+ */
 export function withPresentSite(
   step: Step,
   limit: AmountLimit | undefined,
@@ -50,7 +52,8 @@ export function reservesOf(
   return [...sure, ...possible].flatMap((supply) => {
     const level = levelAt(position, action, supply);
     if (level === undefined) return [];
-    // Another customer shares the object's own stock, but not the first customer's funds.
+    // A second customer uses the same stock of the object, but has separate funds.
+    // So a balance that was lowered for the first customer does not count as lowered here.
     const site = way !== "other" || supply.place === action.object?.place ? supply.site : undefined;
     const last = path.findLast(({ step }) => (step.room ? step.action === action : step.site === site));
     const isUnderTest = last !== undefined && level.room <= (levelAt(last.to, action, supply)?.room ?? 0);

@@ -1,4 +1,7 @@
-/** Decides from a request's response and its changes what it did: `books`, `runs`, `ignored`, or `refused`. */
+/**
+ * Classifies what a request did: it moved an amount or called a provider (`books`), made other changes (`runs`),
+ * succeeded without a change (`ignored`), or was `refused`.
+ */
 
 import { lastingWorkIn } from "../../../../model/run/effect-bound.ts";
 import type { StepOutcome } from "../../../../model/target/saved-state.ts";
@@ -8,8 +11,8 @@ import { effectsOf } from "../bounds/step-effects.ts";
 import type { SentOperation } from "./sender.ts";
 
 /**
- * Classifies a request's outcome.
- * A request with an error response still counts as `books` if it made its usual call, or changed a stored sum as usual.
+ * Classifies a request's outcome. A request with an error response still counts as having an effect (`books`), if it
+ * called a provider or changed a stored sum as the recorded request did.
  */
 export function outcomeOf(
   route: JourneyRoute,

@@ -1,4 +1,7 @@
-/** The variants in which the search sends an action. The snapshot stores these words, so they must never change. */
+/**
+ * The variants of a request that the search of states sends, such as "pay with a huge amount".
+ * Snapshot files store these words, so they must never change.
+ */
 import type { ObjectAction, ObjectKind } from "./object-kinds.ts";
 
 const WAYS = {
@@ -15,7 +18,10 @@ const WAYS = {
 /** The suffix for the name of a request that is repeated until it has no more effect. */
 export const TO_LIMIT = " up to its limit";
 
-/** The suffix before `TO_LIMIT` if the stock or balance was refilled, so that another limit stopped the request. */
+/**
+ * Part of a name such as "buy with more room up to its limit".
+ * It means that the stock or balance was refilled, so that some other limit stopped the request.
+ */
 export const MORE_ROOM = " with more room";
 /**
  * The suffix for a refusal in the snapshot that was tested with the object's current version.

@@ -21,7 +21,8 @@ export function swallowedIn(passage: Passage): SwallowedStep | undefined {
   const [earlier, undo] = from.path.slice(-2);
   if (!earlier || !undo || earlier.step.name !== step.name || outcome === "refused") return undefined;
   const isNew = sent.onceBy === undefined || sent.key !== earlier.sent.key;
-  // Require that the second request undid each change of the first. Numbers are exempt, because a version only rises.
+  // In "pause, resume, pause", require that "resume" undid each change of the first "pause".
+  // Numbers need not return to their old values, because a version counter only rises.
   const isBack = (one: Transition): boolean =>
     undo.transitions.some((back) => isSameCell(one, back) && back.to === one.from);
   const state = earlier.transitions.find(isBack);
@@ -49,6 +50,7 @@ export function swallowedIn(passage: Passage): SwallowedStep | undefined {
     dropped.map(({ site }) => ({ place: site })),
     `its call to ${EFFECT} has the key of the first one, and no effect`,
   );
-  // Only ask the user if the dropped call has an amount, because a service may rightly charge a period only once.
+  // If the lost call has an amount, ask the user instead of failing the route.
+  // A service may rightly charge only once for each billing period.
   return { earlier, bound, byDefault: dropped.some(({ amount }) => amount !== undefined) ? "question" : "failure" };
 }

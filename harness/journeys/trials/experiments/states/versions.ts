@@ -5,7 +5,7 @@ import { isDistinct } from "../../../../actions/value-sources.ts";
 import { epochMsOf, WHOLE_TIME } from "../../../../core/timestamps.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 
-/** A request's value that must equal a stored cell which each write changes, such as `version`. */
+/** A version that a request sends for an optimistic lock, with the stored cell that it must equal. */
 export interface StoredVersion {
   readonly use: Use;
   readonly row: ChangedRow;

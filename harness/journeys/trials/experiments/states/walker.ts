@@ -144,7 +144,7 @@ export class Walker {
     const reserves = reservesOf(ready, from.path, step, supplies);
     const field = limit && { ...limit, unit: unitOf(limit) };
     const amount = amountOf(step, limit, numbers, supplies);
-    // An unmodified repeat keeps the ids of the earlier request, like two events about the same payment.
+    // A repeated request keeps the ids of the earlier one, as two webhook events about the same payment do.
     const isRepeat = from.path.some((one) => one.step.action === action) && (way === "plain" || way === "refilled");
     const results = [];
     let isRefusedByStore = false;
@@ -173,8 +173,8 @@ export class Walker {
   }
 
   /**
-   * Finds the owner of the object being searched.
-   * If the test sent this request as the owner of another object, the search must send it as the owner of this one.
+   * Returns a request whose credentials to use instead of the recorded ones, or undefined to keep those. If the test
+   * sent this request as the owner of another order, the search must send it as the owner of the explored order.
    */
   #ownerFor({ request, object }: Sample): JourneyRequest | undefined {
     const [recording, { first, samples }] = [recordingOf(this.sender.route), this.kind];
