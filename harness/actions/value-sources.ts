@@ -20,11 +20,14 @@ export interface StoredRow {
   readonly createdIn: number | undefined;
   /** Whether the request that names the row also changes it. */
   readonly isChanged: boolean;
-  /** True if the row's id is so distinctive that no other number can equal it by chance. */
+  /** True if only this row's table can have issued the id, so the request cannot contain the id by chance. */
   readonly isCertain?: boolean;
 }
 
-/** Maps the name of a request's slot to the table whose row it refers to, or to null if it refers to no row. */
+/**
+ * The results of experiments on a request. Maps the name of each value in the request, such as a body field, to the
+ * table whose row that value refers to. Null means that the value refers to no row.
+ */
 export type PlayedLinks = ReadonlyMap<string, string | null | undefined>;
 
 interface Answered {

@@ -89,7 +89,9 @@ export interface ExploreOptions extends CheckOptions {
 export interface RunOptions extends ExploreOptions {
   /** A shorter run, as with `--quick`. */
   readonly quick?: boolean | undefined;
-  /** Continues the last run in `reportDir` with its open trials, unless the code has changed. */
+  /**
+   * Continues the last run in `reportDir`, and runs only its unfinished trials. Starts anew if the code has changed.
+   */
   readonly resume?: boolean | undefined;
   /** Ends the run at the first failure. */
   readonly bail?: boolean | undefined;

@@ -7,7 +7,10 @@ import { orElse } from "../core/or-else.ts";
 import { shellWord } from "../core/shell-word.ts";
 import { TOOL_LIMIT } from "../environment/machine/program.ts";
 
-/** Paths are relative to the repository's root. The text of a missing file or a submodule is undefined. */
+/**
+ * The repository's files, and which of them have changed. Paths are relative to the repository's root. `textOf` and
+ * `oldTextOf` return undefined for a missing file or a submodule.
+ */
 export interface Changes {
   readonly files: readonly string[];
   readonly changed: readonly string[];
@@ -34,7 +37,7 @@ const LEFTOVERS = [
 ];
 const DEEPEN = "Run `git fetch --unshallow`. In GitHub Actions, give actions/checkout `fetch-depth: 0`";
 
-/** Throws a `usage` failure if Git cannot find the merge base. */
+/** Finds the files that differ from the merge base of `ref` and `HEAD`. Throws a `usage` failure if there is none. */
 export function changesSince(ref: string, directory: string): GitChanges {
   const root = rootOf(directory);
   const base = mergeBaseOf(ref, root);

@@ -46,7 +46,10 @@ export class ProjectCode {
     return !hasMoved && edits.some((one) => one.kind === "added" && around.includes(one.piece));
   }
 
-  /** Resolves an import of `module` in the file `from`. An alias such as `@/orders` matches by the end of the path. */
+  /**
+   * Finds the files that an import of `module` in the file `from` may load. For a path alias such as `@/orders`, it
+   * returns each file whose path ends with `orders`.
+   */
   filesOfModule(module: string, from: string): readonly string[] {
     const given = isPython(from) ? pythonPathOf(module) : module.replace(ENDING, "").replace(/\/index$/, "");
     const isRelative = given.startsWith(".");
@@ -61,14 +64,15 @@ export class ProjectCode {
         (own === path || (!isRelative && own.endsWith(`/${path}`)))
       );
     });
-    // Prefer the importer's own project, because two Python projects in a repository may each have a package `app`.
+    // Prefer files in the same project as the importing file, because two Python projects in one repository may each
+    // have a package `app`.
     const own = files.filter(
       (file) => isPython(file) && from.startsWith(file.replace(ENDING, "").slice(0, -path.length)),
     );
     return own.length > 0 ? own : files;
   }
 
-  /** The files that a piece imports. In Python, `from a import b` may import the file `a/b.py`. */
+  /** Finds the files that an import loads. In Python, `from a import b` may load the file `a/b.py`. */
   readonly importsOf = onceFor((piece: Piece): { readonly files: readonly string[]; readonly name: string } => {
     const { modules, file, imported = "*" } = piece;
     const inner = isPython(file)
@@ -89,7 +93,7 @@ export class ProjectCode {
   }
 }
 
-/** Returns the last segment of an import of this file, such as `orders` for `src/orders/index.ts`. */
+/** Returns the name with which an import path of this file ends, such as `orders` for `src/orders/index.ts`. */
 export function moduleNameOf(file: string): string {
   return posix.basename(file.replace(ENDING, ""));
 }

@@ -24,14 +24,17 @@ export interface RunFiles extends Pick<RunSetup, "answers" | "outputs" | "accept
   /** The text of the start commands, plus that of the npm scripts and shell scripts that they call. */
   readonly startText: string;
   readonly testText: string;
-  /** For each word of the start commands, the files that it may refer to. */
+  /** For each path or module name in the start commands, the files that it may refer to. */
   readonly startFiles: readonly (readonly string[])[];
   readonly testFiles: readonly string[];
 }
 
 const TEST_FILE =
   /(^|\/)(tests?|__tests__|e2e|spec)\/|[.-](test|spec)\.\w+$|(^|\/)(test_\w+|\w+_test|conftest|tests)\.py$/;
-/** Matches a command that runs package scripts. In `test -d x || npm ci`, the word `test` is not a script's name. */
+/**
+ * Matches one command of a package manager, such as `npm run build`. Script names are searched only inside such a
+ * command, so that the shell's `test` in `test -d x || npm ci` is not taken for the script `test`.
+ */
 const SCRIPT_CALL = /\b(npm|pnpm|yarn|bun|run-[sp]|node --run)\b(\\\n|[^;&|\n])*/g;
 const TEST_SETUP = /(^|\/)(conftest|[\w.-]*setup[\w.-]*)\.\w+$/i;
 /** Matches files that a build tool or a migration tool reads before the service starts. */
@@ -94,7 +97,10 @@ export function runFilesOf(
   };
 }
 
-/** `python -m shop.seed`, `node dist/seed.js`, and `manage.py seed` each name a source file. */
+/**
+ * Finds the source files that commands name, as in `python -m shop.seed`, `node dist/seed.js`, or `manage.py seed`.
+ * Returns a list of possible files for each name.
+ */
 function filesNamedIn(text: string, files: readonly string[]): readonly (readonly string[])[] {
   const withoutEnding = (path: string): string => path.replace(/\.([cm]?[jt]s|py)$/, "");
   const words = text

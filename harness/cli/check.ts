@@ -77,7 +77,10 @@ async function check(given: string, options: Options): Promise<void> {
   process.exitCode = exitCode;
 }
 
-/** Returns a function that reads a history, accepts its repeats, and then judges it again without those questions. */
+/**
+ * Returns a loader of histories for `--accept-repeats`. If the run asked whether a repeated request may take effect
+ * twice, the loader saves the answer yes in the snapshot file, and then judges the history again.
+ */
 function accepting({ acceptAllRepeats }: Options, endProgress: () => void): typeof storedRun {
   return async (path, progress) => {
     const stored = await storedRun(path, progress);

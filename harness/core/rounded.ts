@@ -1,7 +1,10 @@
-/** A double has 15 reliable digits. */
+/** The most digits to keep in total, and after the decimal point. A 64-bit float has 15 reliable digits. */
 const DIGITS = { all: 15, decimals: 8 };
 
-/** Removes floating-point error from a sum. Pass its largest `term`, because the size of the error depends on that. */
+/**
+ * Removes the floating-point error from a sum, so that `0.1 + 0.2` gives `0.3`. `term` is the largest number that was
+ * added. The larger it is, the larger the error can be, and the fewer decimals are kept.
+ */
 export function rounded(sum: number, term = 0): number {
   const whole = Math.ceil(Math.log10(Math.max(Math.abs(sum), Math.abs(term))));
   return Number(sum.toFixed(Math.max(0, Math.min(DIGITS.decimals, DIGITS.all - whole))));

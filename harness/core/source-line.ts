@@ -6,7 +6,7 @@ export interface SourceLine {
   readonly line: number;
   /** True if this is the line of the route's handler, because the line that sent the statement is unknown. */
   readonly isHandler?: true | undefined;
-  /** The name of the subclass that this line declares. The code that ran is in one of its parent classes. */
+  /** Set if this line declares a class that has inherited the code that ran. It holds the name of that class. */
   readonly subclass?: string | undefined;
 }
 
@@ -20,7 +20,10 @@ export function lineText({ file, line }: SourceLine): string {
   return `${file}:${line}`;
 }
 
-/** Picks the most useful line of a stack, for output that has room for only one. */
+/**
+ * Picks one line of a stack trace, for output that shows only one. It prefers the declaration of a subclass, because
+ * the inherited code is shared with other routes. Otherwise it picks the innermost line.
+ */
 export function ownLineOf(source: Source): Source {
   return [source.find(({ subclass }) => subclass) ?? source[0] ?? []].flat();
 }

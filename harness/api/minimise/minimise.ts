@@ -53,7 +53,8 @@ export function minimisesByDefault(): boolean {
 
 export async function minimise(judgement: Judgement, minimising: Minimising): Promise<Judgement> {
   const [first] = minimising.stages;
-  // Do not minimise under `--max-objects`, because the scenarios have already used up that limit.
+  // Minimising creates more objects in the service. Skip it under `--max-objects`, because the scenarios have already
+  // used up that limit.
   if (first.target.remote?.objectsMax !== undefined) return judgement;
   const minimised = await (first.groundTruth.list ? repeatedAlone : withRecipes)(judgement, minimising);
   const spending = recordSpending(first);
@@ -89,8 +90,9 @@ async function withRecipes(judgement: Judgement, minimising: Minimising): Promis
 }
 
 /**
- * Checks only whether each failure still occurs without the other traffic. A full search would be too slow, because
- * each try must read the whole list of effects.
+ * Repeats the requests of each failure without the run's other requests, to see whether the failure still occurs. A
+ * search for the smallest steps would be too slow here, because each try must fetch the service's whole list of effects
+ * (`--effects`).
  */
 async function repeatedAlone(judgement: Judgement, minimising: Minimising): Promise<Judgement> {
   const { stages, progress } = minimising;

@@ -67,11 +67,15 @@ export class Search {
     return this.#rate(this.#failing() ?? []);
   }
 
-  /** Repeats only the requests of a failure, without other traffic. Returns undefined unless every trial passes. */
+  /**
+   * Repeats only the requests that caused the failure, without other traffic. If every trial passes, it returns the
+   * reason why no reproduction was found. If a trial fails, or if no trial ran, it returns undefined.
+   */
   async passesAlone(): Promise<Found | undefined> {
     const [own] = this.#first.slices;
     if (own === undefined) return undefined;
-    // Begin with a single trial, because that shows most failures, and each trial creates objects in the service.
+    // Run a single trial first, and more only if it passes. One trial reproduces most failures, and each further trial
+    // creates more objects in the service.
     for (const tries of [1, TRIES.burst]) {
       await this.#run([own], tries, RARE_MS_MAX);
       if (this.#tried(own).tries === 0 || this.#tried(own).failed > 0) return undefined;

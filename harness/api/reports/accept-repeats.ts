@@ -1,4 +1,7 @@
-/** `check --accept-repeats`: marks the repeats that a run has asked about as `accepted` in the snapshots. */
+/**
+ * `check --accept-repeats`: a run asks the user whether a repeated request may take effect twice. This command answers
+ * yes for those routes, by marking them as `accepted` in the snapshot files.
+ */
 
 import { resolve } from "node:path";
 import { counted } from "../../core/counted.ts";
@@ -23,14 +26,16 @@ import { shownPath } from "./shown-path.ts";
 type Ways = readonly [RouteGroup, ...RouteGroup[]];
 
 interface Accepted {
-  /** The records of the routes that are now marked as `accepted` in their snapshots. */
+  /** The results of the routes that the snapshot files now mark as `accepted`. */
   readonly groups: readonly RouteGroup[];
   /** The messages that tell the user what was accepted. */
   readonly lines: readonly string[];
 }
 
 /**
- * Accepts the repeats that a run has asked about, except on routes that were safe. `plain` also skips likely defects.
+ * Marks each route as `accepted` for which the run asked whether a repeated request may take effect twice. It skips
+ * routes that the snapshot lists as safe to repeat, because those are regressions. With `plain`, it also skips likely
+ * defects, such as a second payment of an order that is already marked as paid.
  */
 export async function acceptRepeats({ report, judgement }: StoredRun, which: "plain" | "all"): Promise<Accepted> {
   const journeys = grouped(judgement ? routeGroupsOf(judgement) : [], ({ facts }) => facts.journey);
@@ -47,7 +52,7 @@ export async function acceptRepeats({ report, judgement }: StoredRun, which: "pl
   return { groups: results.flatMap(({ groups }) => groups), lines: results.flatMap(({ lines }) => lines) };
 }
 
-/** Returns the history that a run would have written if it had used the updated snapshots. */
+/** Marks the accepted routes in a run's history, as if the run had already used the updated snapshot files. */
 export function withAccepted(history: RunHistory, accepted: readonly RouteGroup[]): RunHistory {
   const marked = (group: RouteGroup): RouteGroup =>
     accepted.some(({ name }) => name === group.name)
@@ -65,7 +70,10 @@ function isAsked(groups: readonly RouteGroup[]): boolean {
   return groups.flatMap(routeQuestions).length > 0;
 }
 
-/** Finds the path of a journey's snapshot. The history has it only if the file existed during the run. */
+/**
+ * Finds the path of a journey's snapshot file. It reads the target file first, because the run's history names the
+ * snapshot only if that file existed during the run.
+ */
 async function snapshotPathOf({ path, directory }: FoundTarget, { facts: { journey, snapshot } }: RouteGroup) {
   const keys = keysIn(await textIn(path));
   const settings = isMap(keys["journeys"]) && keys["journeys"][journey];
@@ -83,7 +91,8 @@ async function acceptIn(path: string, groups: Ways, which: "plain" | "all"): Pro
     ...seenRouteOf(line, ways),
     ...(isWanted(ways) && { isAccepted: true, remark: undefined }),
   }));
-  // A new snapshot needs a `logs` line. Without it, later runs would excuse every table that looks like a log.
+  // A new snapshot file must list under `logs` the tables that count as logs. Without that list, later runs would
+  // tolerate duplicate rows in every table that looks like a log.
   const text = updatedSnapshot(old, seen, false, old === undefined ? logsIn(groups) : undefined);
   if (text !== old) await writeSnapshot(path, text);
   const { accepted = {}, answers } = parseSnapshot(text);

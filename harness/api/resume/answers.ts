@@ -1,6 +1,7 @@
 /**
- * Decides which saved trials must run again after the user has answered a question in the target file. Any other change
- * of that file makes all saved trials invalid.
+ * A run can ask the user questions, such as whether a table is only a log. The user answers with settings in the target
+ * file. This file decides which saved trials `--resume` must run again after such an answer. Any other change of the
+ * target file makes all saved trials invalid.
  */
 
 import { PHASES } from "../../journeys/trials/columns/list.ts";
@@ -21,26 +22,31 @@ const ANSWERS = {
   ofTables: ["count", "ignore", "sometimes"],
 };
 
-/** The titles of the phases whose trials depend on other routes. */
+/** The titles of the phases (kinds of trials) that test a route together with other routes, as races do. */
 const WITH_OTHERS = new Set<unknown>(PHASES.flatMap(({ title, needsAllRoutes }) => (needsAllRoutes ? title : [])));
 
-/** Tells whether a changed answer affects the route of a saved record. */
+/** Tells whether a changed setting affects the route whose results are saved in `record`. */
 type Reach = (record: SavedRecord) => boolean;
 
 export function isAnswer(change: SettingChange): boolean {
   return reachOf(change) !== undefined;
 }
 
-/** Removes the saved routes that changed answers affect, and other routes' trials with them. Returns their names. */
+/**
+ * Removes the saved results of each route that the changed settings affect, so that the route is tested again. From the
+ * other routes, it removes the trials that involve an affected route. Returns the names of the removed routes.
+ */
 export function applyAnswers(routes: Map<string, SavedRoute>, changes: readonly SettingChange[]): readonly string[] {
   if (changes.length === 0) return [];
-  // Also rerun each route that had an obstacle, because any changed setting may have removed that obstacle.
+  // Also rerun each route with an obstacle, which is a problem that kept it from passing. Any changed setting may have
+  // solved that problem.
   const reaches = [
     ...changes.flatMap((one) => reachOf(one) ?? []),
     (one: SavedRecord) => one.group.obstacles.length > 0,
   ];
   const answered = [...routes.values()].filter((route) => reaches.some((reach) => recordsOf(route).some(reach)));
-  // Include routes without saved trials, because they may have been the rival in another route's race.
+  // Also collect the routes that the changed settings name, even if they have no saved trials. A saved trial of another
+  // route may have raced against such a route.
   const named = changes.flatMap(({ path: [, , setting = "", route = ""] }) =>
     ANSWERS.ofRoute.includes(setting) ? route : [],
   );
@@ -61,11 +67,13 @@ function reachOf({ path, was, now }: SettingChange): Reach | undefined {
   const [section, owner = "", setting = "", name = ""] = path;
   if (["updatesSnapshots", "untested", "untestedCode"].includes(section ?? "") || setting === "unreached")
     return () => false;
-  // If a table is no longer ignored, rerun everything: the history may lack the writes to that table.
+  // If the user has removed a table from a list such as `ignore`, return undefined, so that all trials run again. The
+  // saved trials may not have recorded the writes to that table.
   if (section === "tables") return ANSWERS.ofTables.includes(owner) && now ? writing(setting) : undefined;
   if (section === "dependencies" && ANSWERS.ofMock.includes(setting))
     return withChange(({ kind, place }) => kind === "call" && routeAt(place).dependency === owner);
-  // If a route is no longer `untested`, rerun everything: no saved trial shows which routes must race with it.
+  // If the user no longer marks a route as `untested`, return undefined, so that all trials run again. The saved trials
+  // do not show which other routes must now be raced against that route.
   if (section !== "journeys" || was === "untested") return undefined;
   if (setting === "logs") return writing(name);
   if (setting === "states" || setting === "notReplayed") return () => false;
@@ -86,8 +94,9 @@ function withChange(isMeant: (change: StateChange) => boolean): Reach {
 }
 
 /**
- * Removes a route's saved results that involve another route whose answer has changed. Returns false if the whole route
- * must run again, because a removed failure may have caused other trials to be skipped.
+ * Removes those saved results of a route that involve another route whose settings have changed, such as a race of the
+ * two. Returns false if the whole route must run again. That is needed if a removed result was a failure, because the
+ * last run may have skipped other trials after that failure.
  */
 function reopenShared(
   records: readonly SavedRecord[],
@@ -114,7 +123,8 @@ function reopenShared(
     record.group = { ...record.group, facts: { ...facts, onceBy: Object.fromEntries(onceBy) } };
     record.milestones = record.milestones.filter((one) => !isStale(one));
   }
-  // Look for a failure that was saved before its candidate ended. Its phase is unknown, so it may be stale.
+  // A failure is saved at once, without its phase (its kind of trial). If the failed trial had a bound on its effects,
+  // it may depend on the changed settings, and we cannot check that. The whole route must then run again.
   const hasOpenFailure =
     sharesObject && all.some(({ isFailure, trials }) => isFailure && trials.some(({ end }) => end.bound));
   return !hasOpenFailure && !all.some((one) => isStale(one) && one.trials.some(({ end }) => end.isSecondPlay));

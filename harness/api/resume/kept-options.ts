@@ -1,4 +1,7 @@
-/** The options that decide which trials a run has. If the user omits one, `--resume` takes it from the last run. */
+/**
+ * The command-line options that decide which trials run, such as `--quick` and `--seed`. If the user omits such an
+ * option, `--resume` takes its value from the last run.
+ */
 
 import { resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
@@ -47,7 +50,7 @@ export function withKeptOptions<Choices extends ResumeChoices>(parts: TargetPart
   return { ...choices, ...kept, ...keptOf(choices) };
 }
 
-/** The target of the last run, as the user typed it. Throws a `usage` failure if there is none. */
+/** Returns the path of the last run's target file, as the user typed it. Throws a `usage` failure if it is unknown. */
 export function lastTargetIn(reportDir: string): string {
   const path = (firstEntryIn(resolve(reportDir)) ?? firstEntryIn(resolve(reportDir, "journeys")))?.target.path;
   if (path !== undefined) return path;

@@ -16,7 +16,7 @@ export interface RunEntry {
   readonly format: 1;
   /** The name of the target, and its path as the user typed it. */
   readonly target: { readonly name: string; readonly path: string | undefined };
-  /** The options that a resumed run keeps. */
+  /** The command-line options that `--resume` takes over from this run, such as `--quick` and `--seed`. */
   readonly kept: object;
   readonly salt: string;
   readonly inputs: RunInputs;

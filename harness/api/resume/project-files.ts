@@ -1,4 +1,7 @@
-/** Fingerprints the files that the service and its test can read. It needs no Git, and counts ignored files too. */
+/**
+ * Hashes the files that the service and its test can read, so that `--resume` can detect a change. It does not use Git,
+ * and it also hashes files that Git ignores.
+ */
 
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
@@ -14,7 +17,10 @@ import { RUN_FILES } from "../../history/report-directory.ts";
 import { snapshotNameOf } from "../../model/target/journeys.ts";
 import type { Target } from "../../model/target/target.ts";
 
-/** Beyond these limits, a file is fingerprinted by its size and modification time, because reading it is too slow. */
+/**
+ * Limits the bytes to read from one file and from all files, because reading more is too slow. Beyond a limit, we hash
+ * a file's size and modification time instead of its content.
+ */
 const READ_BYTES_MAX = { file: 4 * 2 ** 20, all: 256 * 2 ** 20 };
 const OF_TOOLS = /\/(\.DS_Store|\.idea|\.vscode|\.\w+_cache|\.coverage)(\/|$)|(\.sw[op]|~)$/;
 const OF_PACKAGES = /\/(node_modules|site-packages)\//;
@@ -23,7 +29,10 @@ const OF_RUNS: readonly string[] = [...RUN_FILES, ...Object.values(RUN_MARKS), "
 export interface ProjectFiles {
   /** A hash for each file. The paths are relative to the target file. */
   readonly files: Readonly<Record<string, string>>;
-  /** A hash for each installed package. They are separate, because `start.install` may add packages later. */
+  /**
+   * A hash for each installed package. These hashes are kept apart from `files`, because the `start.install` command
+   * may add packages later, and an added package does not count as a change.
+   */
   readonly packages: Readonly<Record<string, string>>;
 }
 
@@ -34,7 +43,7 @@ interface Reading {
   onText(text: string): void;
 }
 
-/** Throws if the project has too many files. */
+/** Hashes the project's files and its installed packages. Throws if the project has too many files. */
 export function projectFilesOf(target: Target, { salt, ownPaths, onText }: Reading): ProjectFiles {
   const base = withoutLinks(resolve(target.directory));
   const found = { files: new Map<string, string>(), packages: new Map<string, string>() };
@@ -46,8 +55,8 @@ export function projectFilesOf(target: Target, { salt, ownPaths, onText }: Readi
     if (isRead) bytesLeft -= facts.size;
     const bytes = isRead ? orElse(() => readFileSync(path), undefined) : undefined;
     if (bytes && !isPackage && !bytes.includes(0)) onText(bytes.toString("latin1"));
-    // Installed packages need not be read: a Python package's folder is named after its version, and npm lists all
-    // versions.
+    // The folder of an installed package gets an empty content. An upgrade is still noticed: a Python package has its
+    // version in its folder's name, and npm lists the versions of all packages in one file.
     const content = bytes ?? (facts.isFile() ? `${facts.size} ${facts.mtimeMs}` : "");
     const digest = createHash("sha256").update(salt).update(content).digest("base64url").slice(0, 12);
     found[isPackage ? "packages" : "files"].set(relative(base, path), digest);
@@ -55,7 +64,10 @@ export function projectFilesOf(target: Target, { salt, ownPaths, onText }: Readi
   return { files: Object.fromEntries(found.files), packages: Object.fromEntries(found.packages) };
 }
 
-/** Maps each path that the sandbox would copy or link to whether it belongs to an installed package. */
+/**
+ * Lists the paths that are copied or linked into the sandbox in which the service runs. The value for each path is true
+ * if the path belongs to an installed package.
+ */
 function pathsOf(target: Target, ownPaths: readonly string[]): ReadonlyMap<string, boolean> {
   const extent = extentOf(target);
   const { entries, exits } = planOf(extent);
@@ -64,7 +76,8 @@ function pathsOf(target: Target, ownPaths: readonly string[]): ReadonlyMap<strin
   const snapshots = journeys.map(([name, one]) => resolve(target.directory, snapshotNameOf(name, one)));
   const reports = inside.flatMap(({ kind, path }) => (kind === "folder" && isRunFolder(path) ? path : []));
   const own = [...ownPaths, ...snapshots, ...reports].map(withoutLinks);
-  // If the reports go into the project's own folder, leave out only the files that a run writes there.
+  // The report folder may be the project's folder itself. Leaving it out would hide the whole project, so in that case
+  // leave out only the files that a run writes.
   const leftOut = own.flatMap((path) =>
     isWithin(extent.directory, [path]) ? OF_RUNS.map((name) => resolve(path, name)) : path,
   );
@@ -79,7 +92,7 @@ function pathsOf(target: Target, ownPaths: readonly string[]): ReadonlyMap<strin
   return new Map(inputs.map((one) => [one.path, ("isPackage" in one && one.isPackage) || OF_PACKAGES.test(one.path)]));
 }
 
-/** The files that a command names. They may lie outside the project. */
+/** Lists the recording files, and the paths in the start and test commands. They may lie outside the project. */
 function namedIn({ file: { start, journeys = {} }, directory: base }: Target, directory: string): readonly string[] {
   const tests = Object.values(journeys);
   const commands = [start?.command, ...tests.map(({ command, suite }) => suite ?? command)].join(" ");

@@ -1,4 +1,7 @@
-/** Decides whether a run continues the last one, tells the user, and lets the run save its own progress. */
+/**
+ * Decides whether `--resume` can continue the last run, and tells the user. It also gives the current run the file in
+ * which to save its progress.
+ */
 
 import { randomUUID } from "node:crypto";
 import { join, resolve } from "node:path";
@@ -18,11 +21,11 @@ import { differencesOf, inputsOf, type RunInputs, settingChangesOf } from "./run
 import { SavedRoutes } from "./saved-routes.ts";
 
 interface Setting {
-  /** The report folder of this part of the target. The run has already locked it. */
+  /** The folder for the reports of the journeys that this run tests. The run has already locked the folder. */
   readonly directory: string;
-  /** The target as the user typed it. */
+  /** The path of the target file, as the user typed it. */
   readonly path: string | undefined;
-  /** Further values that must be equal in the last run and the resumed run, keyed by name. */
+  /** Values besides the options that must not have changed since the last run, such as the Git merge base, by name. */
   readonly compared: Readonly<Record<string, unknown>>;
 }
 

@@ -14,14 +14,17 @@ type Hashes = Readonly<Record<string, string>>;
 
 export interface RunInputs extends ProjectFiles {
   readonly version: string;
-  /** A hash of each command-line option, keyed by its flag. */
+  /** The value of each command-line option, keyed by its flag. */
   readonly options: Hashes;
   /** A hash of each setting in the target file and its snapshots. Each key is the setting's path, as JSON. */
   readonly settings: Hashes;
   readonly variables: Hashes;
 }
 
-/** A setting that differs between two runs. For an entry of a list of names, the path ends with that name. */
+/**
+ * A setting that differs between two runs. Each name in a list of tables counts as a setting of its own, with a path
+ * such as `["tables", "ignore", "audit"]`.
+ */
 export interface SettingChange {
   readonly path: readonly string[];
   readonly was: string | undefined;
@@ -45,7 +48,7 @@ export function inputsOf(target: DescribedTarget, { options, ownPaths, salt }: S
   const written = JSON.stringify(target.written);
   const names = Object.keys(process.env).filter((name) => /^\w+$/.test(name));
   const read = new Set(names.filter((name) => OF_RUNTIMES.test(name) || written.includes(`\${env:${name}}`)));
-  // The service inherits our environment, so compare each variable that a file of the project mentions.
+  // The service inherits our environment variables. So treat a variable as an input if any project file has its name.
   const anyName = new RegExp(`\\b(?:${names.filter((name) => !OF_SESSIONS.test(name)).join("|") || "$^"})\\b`, "g");
   const onText = (text: string): void => {
     for (const name of text.match(anyName) ?? []) read.add(name);
@@ -96,7 +99,8 @@ function changedKeys(was: Hashes, now: Hashes): readonly string[] {
 function settingsIn(value: unknown, path: readonly string[]): readonly (readonly [readonly string[], unknown])[] {
   if (Array.isArray(value) && LISTS_OF_TABLES.test(JSON.stringify(path)))
     return value.map((name) => [[...path, String(name)], true]);
-  // Ignore the line numbers of the saved states, because adding an answer to the snapshot shifts them.
+  // `states` holds entries of the snapshot file, each with its line number. Ignore those numbers, because they change
+  // whenever the user adds a line above the entries.
   if (path[0] === "journeys" && path[2] === "states")
     return [[path, JSON.stringify(value ?? {}, (key, one) => (key === "line" ? undefined : one))]];
   if (isMap(value)) return Object.entries(value).flatMap(([key, one]) => settingsIn(one, [...path, key]));

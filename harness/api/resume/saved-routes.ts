@@ -15,7 +15,7 @@ import { eventsOf, lastAttemptIn } from "./earlier-events.ts";
 
 export interface SavedRecord {
   readonly behaviour: string;
-  /** The route's saved record. Its `trials` contain all saved baselines. */
+  /** The saved data of the route. Here, `trials` has only the baselines, which are runs without a disturbance. */
   group: RouteGroup;
   readonly discarded: readonly number[];
   milestones: readonly Milestone[];
@@ -89,7 +89,10 @@ export class SavedRoutes {
   }
 }
 
-/** Keeps only the finished work of a saved record. The resumed run starts each unfinished phase again. */
+/**
+ * Keeps only the finished work from a route's saved results. The resumed run repeats each phase (one kind of trial)
+ * that was not finished.
+ */
 function earlierRecordOf(record: SavedRecord, all: readonly SavedRecord[]): EarlierRecord {
   const { behaviour, group, discarded, milestones } = record;
   const alike = all.filter((one) => one.behaviour === behaviour);

@@ -1,4 +1,4 @@
-/** Gives a run the service's source code, and the routes that a search finds in it. */
+/** Loads the service's source code for a run, and searches that code for the routes that it declares. */
 import { join, relative, resolve } from "node:path";
 import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { repositoryOf } from "../../environment/lines/line-hook.ts";
@@ -23,7 +23,10 @@ export async function withRoutesInCode(target: Target, isWhole = true): Promise<
   };
 }
 
-/** Prepares a lazy search of the source code for routes. It is not needed if the service's router lists them. */
+/**
+ * Returns a function that searches the source code for routes. The search starts only at the first call, because it is
+ * not needed if the running service can list its routes.
+ */
 export async function routeSearchOf(target: Target, given?: ProjectFiles): Promise<() => RoutesInCode> {
   const { documentPaths, mentionsDocument } = await import("../../detect/source/document-paths.ts");
   const { writingRoutesIn } = await import("../../detect/source/writing-routes.ts");

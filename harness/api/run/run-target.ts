@@ -74,7 +74,7 @@ interface Work {
 interface BegunWork extends Work {
   readonly known: KnownFile[] | undefined;
   readonly shard: ShardStart | undefined;
-  /** The target as the user typed it. */
+  /** The path of the target file, as the user typed it. */
   readonly path: string | undefined;
 }
 

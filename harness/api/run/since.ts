@@ -1,4 +1,4 @@
-/** Prepares the parts of a target for `run --since`. */
+/** Prepares `run --since`: finds the files changed in Git, and gives the target a function that selects routes. */
 import { dirname, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { leavesOf } from "../../core/leaves.ts";
@@ -12,7 +12,10 @@ interface SinceChoices {
   readonly reportDir: string;
 }
 
-/** Throws a `usage` failure before anything starts, if Git cannot tell what has changed. */
+/**
+ * Adds the route selection of `--since` to each part of the target, such as its journeys. If Git cannot tell what has
+ * changed, it throws a `usage` failure before the service starts.
+ */
 export async function partsSince(
   parts: TargetParts,
   { since: ref, known = [], reportDir }: SinceChoices,
@@ -25,7 +28,7 @@ export async function partsSince(
       "usage",
       "--since: the run does not start this service, so its code is unknown. Use a target file with `start`, or leave out --since",
     );
-  // Import lazily, so that other runs load no parser.
+  // Import these modules only now, so that a run without `--since` does not load the source code parsers.
   const { changesSince } = await import("../../changes/git-changes.ts");
   const { routeSelector } = await import("../../changes/select-routes.ts");
   const project = resolve(directory, file.start.directory ?? ".");

@@ -1,4 +1,4 @@
-/** Ends a run with `--since` in which only documents and comments have changed. It starts no server. */
+/** Finishes a `--since` run without starting the service, if only documents and comments have changed in Git. */
 import { join } from "node:path";
 import { Journal } from "../../history/journal.ts";
 import { emptyOf, RUN_FILES } from "../../history/report-directory.ts";

@@ -79,7 +79,7 @@ export async function directTarget(options: DirectOptions): Promise<DescribedTar
   return { ...target, remote: remoteOf(options), warnings: [...(target.warnings ?? []), ...curlWarnings(options)] };
 }
 
-/** The first user's headers, with those of `--other-user` in their place. */
+/** Builds the second user's headers: those of the first user, overridden by the headers from `--other-user`. */
 function otherHeaders(first: Headers, { otherUser = [], effects }: DirectOptions): Headers {
   if (effects !== undefined)
     throw new Failure(

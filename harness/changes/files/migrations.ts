@@ -17,7 +17,8 @@ const SHOWN_LENGTH = 60;
 const FOLDER = /(^|\/)(migrations?|alembic\/versions|db\/migrate)\//;
 const IS_SQL = /^\s*(create|alter|drop|insert|update|delete|truncate|do|set|select|call)\s/i;
 /**
- * Matches statements that affect only the tables they name. Others, such as `create function`, may affect any table.
+ * Matches SQL statements that affect only the tables that they name. Other statements, such as `create function`, may
+ * affect any table.
  */
 const ON_TABLES =
   /^((create|alter|drop)\s+(unlogged\s+)?table|(create|drop)\s+(unique\s+|or\s+replace\s+)?(index|trigger)|insert|update|delete|truncate)\b/i;
@@ -27,7 +28,10 @@ export function isMigration(file: string): boolean {
   return /\.(sql|prisma)$/.test(file) || (FOLDER.test(file) && isNumberedCode(file));
 }
 
-/** Recognises a migration outside the usual folders by the function `up` or `upgrade`, which its tool calls. */
+/**
+ * Recognises a migration outside the usual folders: a numbered file that the service does not import, and that defines
+ * a function `up` or `upgrade`. Migration tools call that function.
+ */
 export function looksLikeMigration(file: string, { code, references }: Evidence): boolean {
   const isStep = ({ names, defines }: Piece): boolean => defines === "function" && /^up(grade)?$/.test(names[0] ?? "");
   return (
@@ -41,7 +45,10 @@ function isNumberedCode(file: string): boolean {
   return isCode(file) && /\d/.test(file.replace(/.*\//, ""));
 }
 
-/** Whether the file is Drizzle's list of migrations, and the change only records migrations that are judged anyway. */
+/**
+ * Whether the file is only metadata that the Drizzle ORM keeps about migrations: a schema snapshot, or a journal that
+ * has only gained new migrations. We can ignore such a file, because we analyse the SQL files of those migrations.
+ */
 export function onlyListsMigrations(file: string, { changes }: ProjectCode): boolean {
   if (/\/meta\/\d+_snapshot\.json$/.test(file)) return true;
   if (!file.endsWith("/meta/_journal.json")) return false;
@@ -92,7 +99,8 @@ function touchedBy(file: string, code: ProjectCode, tables: readonly string[]): 
 }
 
 function touchedBySql(old: string, now: string, tables: readonly string[]): Touched | undefined {
-  // Ignore the parent table of a foreign key. The key matters to it only in a cascading delete, which uses both tables.
+  // Ignore the table that a foreign key references. The key affects that table only in a cascading delete, and a
+  // request with such a delete also uses the table that has the key. So that request is selected anyway.
   const own = (sql: string): string => sql.replace(/\breferences\s+\S+/gi, "");
   return changedStatements(old, now)
     ?.filter((sql) => !HARMLESS.test(sql))

@@ -19,7 +19,10 @@ export function isOfOtherProject(file: string, startText: string, evidence: Evid
   return !isNamed && !isUsed && !mayBeUsed && !isInstalledCopy(file, evidence);
 }
 
-/** Whether the service loads a package with the name of this file's package, as after `pip install .`. */
+/**
+ * Whether the service may run an installed copy of this file, as after `pip install .`. That is assumed if the service
+ * loads an installed package with the same name as the package that contains the file.
+ */
 export function isInstalledCopy(file: string, evidence: Evidence): boolean {
   const names = file.endsWith(".py")
     ? pythonPackagesOf(file, evidence)

@@ -10,7 +10,10 @@ import type { Edit } from "../syntax/edits.ts";
 import { type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
 import { isInstalledCopy } from "./other-projects.ts";
 
-/** The advice for a missing source map. It asks for an inline map, because a loader may keep others only in memory. */
+/**
+ * The advice for a missing source map. It asks for an inline source map, because a loader that compiles at run time may
+ * keep a separate map only in memory, where we cannot read it.
+ */
 const MAP_ADVICE = "Let the compiler inline one, as `inlineSourceMap` in tsconfig.json does";
 
 export function concernsOfCode(file: string, evidence: Evidence): readonly Concern[] {
@@ -40,7 +43,10 @@ function doubtAbout(file: string, evidence: Evidence): string | undefined {
   return mayLoadByName(file, evidence) ? "the service may load it by a computed name" : undefined;
 }
 
-/** Whether the service may load this file dynamically: it loads the file's siblings, or builds a path to its folder. */
+/**
+ * Whether the service may load this file by a computed name. That is assumed if the service loads other files from the
+ * same folder and this file is not new, or if the service's code builds a path into that folder.
+ */
 function mayLoadByName(file: string, { code, runs }: Evidence): boolean {
   const folder = posix.dirname(file);
   const starts = ["/${", '/"', "/'", ".{", '."', ".'"].map((end) => posix.basename(folder) + end);
@@ -54,7 +60,7 @@ function concernOf({ kind, piece, was }: Edit, evidence: Evidence): Concern {
   const reach = new Reach(evidence);
   const trail = { step: "edit" } as const;
   reach.follow(piece, trail);
-  // If a decorator was removed, follow the old version, because the new one shows nothing of it.
+  // If the edit removed a decorator, also analyse the old code. Only the old code shows what the decorator affected.
   if (was?.decorators.some((one) => !piece.decorators.includes(one)))
     reach.follow({ ...was, parent: piece.parent }, trail);
   if (kind === "added") {
@@ -78,7 +84,7 @@ function placeOf(piece: Piece): string {
     around.find((one) => one.defines !== undefined || declaredRoutesOf(one)) ??
     around.findLast(({ kind }) => kind === "definition");
   const routes = inner && declaredRoutesOf(inner);
-  // Name a handler only by its method, because its declared path may lack the router's prefix.
+  // Name an anonymous handler by its HTTP method, as in `POST handler`. Omit its path, which may lack a prefix.
   const name = inner?.names[0] ?? (routes && `${routes.methods.join(", ") || "route"} handler`);
   return `${piece.file}:${piece.line}${name ? ` (${name})` : ""}`;
 }

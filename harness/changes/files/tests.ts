@@ -1,4 +1,7 @@
-/** Selects the routes whose requests a changed test may alter, and later routes that use the data they write. */
+/**
+ * Selects routes after a test file has changed: the routes to which the edited test code sends requests, and the routes
+ * whose later requests read the data that those requests write.
+ */
 
 import type { CoveredRecording, CoveredRequest } from "../../model/target/selection.ts";
 import type { ProjectCode } from "../project-code.ts";
@@ -36,14 +39,18 @@ export function concernsOfTest(
   });
 }
 
-/** Lists the parts of a test whose requests may change when this piece changes. Undefined if they are unknown. */
+/**
+ * Lists the other test code that a change of `piece` may affect, such as the uses of a changed variable. Returns
+ * undefined if that is unknown. `sends` says whether `piece` itself sends a request.
+ */
 function affectedBy(piece: Piece, sends: boolean, references: References): readonly Piece[] | undefined {
   const { kind, parent } = piece;
   if (kind === "definition" || kind === "import") {
     const users = references.usersOf(piece);
     const isHarmless =
       sends || (kind === "import" ? piece.names.length > 0 : piecesIn(piece).every(({ calls }) => calls.length === 0));
-    // An awaited call may also write to the database, so the users of its result are not all that it affects.
+    // A definition such as `const user = await createUser()` may also write to the database. It may then affect more
+    // than the code that uses `user`, so the result is unknown.
     return isHarmless || (!piece.awaits && (users.length > 0 || isRemoved(piece))) ? users : undefined;
   }
   if (kind === "statement" && (onlyChecks(piece) || (sends && !/Assign/.test(piece.code)))) return [];
@@ -58,7 +65,10 @@ function onlyChecks(piece: Piece): boolean {
   );
 }
 
-/** Finds the recorded requests that a piece of the test sends. Undefined if it contains no recorded path. */
+/**
+ * Finds the recorded requests that this test code sends, by the URL paths in its strings. Returns undefined if the code
+ * has no path, or if one of its paths matches no recorded request.
+ */
 function sentBy(piece: Piece, { requests }: CoveredRecording): readonly CoveredRequest[] | undefined {
   const strings = stringsIn(piece);
   const paths = strings

@@ -30,7 +30,8 @@ export function bindingsOf(
     const inFiles = (path: Path) =>
       files.flatMap((file) => bindingsOf(path, evidence.code.treeOf(file), evidence, [...via, piece]));
     if (piece.names.includes("*")) return inFiles([name, ...rest]);
-    // Try both paths, because in CommonJS, the whole module and its default export are the same value.
+    // Look for the name both among the module's exports and in its default export. In CommonJS, an import of the whole
+    // module and an import of its default export give the same value.
     const ways = imported === "*" || imported === "default" ? [rest, ["default", ...rest]] : [[imported, ...rest]];
     const found = ways.flatMap(inFiles);
     return found.length > 0 ? found : { piece, name, rest };
@@ -58,7 +59,8 @@ export function functionsCalled(callee: Path, user: Piece, evidence: Evidence): 
   const own = SELF.test(root) && callee.length === 2 ? methodsOf(selfOf(user), [method]) : [];
   const found = [...defined, ...own].flatMap(({ children }) => children.filter(({ kind }) => kind === "function"));
   if (found.length > 0 || !isName(method)) return found;
-  // The class of an injected object is unknown. So look for a method of this name that ran in the caller's requests.
+  // No definition was found, as for `this.orders.save()` on an injected object, whose class is unknown. So look for a
+  // function named `save` that ran in the same requests as the calling code.
   const { runs } = evidence;
   const requests = runs.requestsOf(scopeOf(user));
   const beside = runs.named(method).filter((one) => runs.requestsOf(one).some((request) => requests.includes(request)));

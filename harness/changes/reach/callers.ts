@@ -1,4 +1,7 @@
-/** Finds calls of a function that the recording missed, for example in another route's error handling or replay. */
+/**
+ * Finds calls of a function that did not happen while the test was recorded. For example, another route may call the
+ * function only after an error, or only for a repeated request.
+ */
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
 import { ownerOf, type Piece, piecesAround, piecesRunWith, scopeOf } from "../syntax/piece.ts";
 import type { Evidence } from "./evidence.ts";
@@ -22,7 +25,8 @@ export function untakenCallsAbove(ran: Piece, evidence: Evidence): readonly Piec
   const own = runs.requestsOf(ran);
   const [stack, untaken] = [new Set([ran]), new Set<Piece>()];
   for (const called of stack) {
-    // Many classes can have a method of the same name, so trust a call only if the method's name is unique.
+    // We match calls of methods by name only, and many classes can have a method of the same name. So a match is
+    // certain only if no other function with that name ran.
     const isCertain =
       called.parent?.kind !== "member" || runs.named(called.parent.names[0] ?? "").every((one) => one === called);
     for (const call of callersOf(called, evidence)) {
@@ -57,8 +61,8 @@ export function isDispatch(
     .flatMap((one) => runs.requestsOf(one));
   const seen = own.filter((one) => ofCaller.includes(one) && !ofOthers.includes(one));
   const isAlways = seen.some(({ route }) => requests.every((one) => one.route !== route || own.includes(one)));
-  // If only the first request ran the function, it may set up a cache or a pool that all routes use.
-  // That is no routing.
+  // If only the caller's first request ran the function, the function may lazily create a cache or a pool that all
+  // routes use. So such a call does not count as routing.
   const isLazy = own.length === 1 && own[0] === ofCaller[0] && !runs.ranIn(caller, "start");
   return (
     isAlways &&
@@ -72,7 +76,7 @@ export function isDispatch(
   );
 }
 
-/** Whether a function may be a router: its code contains a segment of the route that it would choose. */
+/** Whether `caller` may be a router: its code contains a word from one of `routes`, such as `"/pay"`. */
 function mayRoute(caller: Piece, routes: readonly string[]): boolean {
   const code = piecesRunWith(caller)
     .map((one) => one.code)
@@ -86,7 +90,7 @@ function mayRoute(caller: Piece, routes: readonly string[]): boolean {
   );
 }
 
-/** Whether the recording shows that this call runs a different function that only has the same name. */
+/** Whether the recorded coverage shows that `call` does not run `member`, but another function of the same name. */
 export function callsNamesake(call: Piece, member: Piece, { runs }: Evidence): boolean {
   const caller = scopeOf(call);
   const ofCaller = runs.requestsOf(caller);

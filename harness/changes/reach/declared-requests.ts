@@ -10,13 +10,14 @@ export function declaredRequests(
   { runs, requests }: Evidence,
 ): readonly CoveredRequest[] {
   const own = functionsIn(piece).flatMap((one) => runs.requestsOf(one));
-  // For a handler with a route decorator, use the requests that ran it. Its path may also match another router's route.
+  // For a handler with a decorator such as `@router.post("/pay")`, return the requests that ran the handler. Matching
+  // by path would be less exact, because another router may declare the same path.
   if (piece.decorators.length > 0 && !isRemoved(piece)) return own;
   const matching = matchingRequests(declared, requests);
   if (declared.paths.length > 1) return [...own, ...matching];
   if (own.length > 0) return own;
   if (isRemoved(piece) || declared.paths.some(hasWord)) return matching;
-  // A path such as `/:id` matches too many requests, so use the coverage of the handler instead.
+  // The path has no fixed word, as in `/:id`, so it matches too many requests. Use the requests that ran the handler.
   if (piece.children.at(-1)?.kind === "function") return [];
   const handler =
     piecesRunWith(piece)

@@ -6,14 +6,17 @@ import type { Coverage, CoverageWindow, CoveredRequest, RanFunction } from "../.
 import { moduleNameOf, type ProjectCode } from "../project-code.ts";
 import { functionsIn, type Piece } from "../syntax/piece.ts";
 
-/** Files with these extensions are never bundles. If Git ignores one, it is generated source, such as `version.py`. */
+/**
+ * Files with these extensions are never the output of a bundler. If such a file is loaded but is not in Git, it is
+ * generated source code, such as `version.py`.
+ */
 const NEVER_BUNDLE = /\.([cm]?ts|tsx|py)$/;
 
 export class FunctionRuns {
   readonly loadedFiles: ReadonlySet<string>;
   /** Loaded files that are not in the repository, such as compiler output without source maps. */
   readonly #unknownFiles: readonly string[];
-  /** An unknown file whose functions ran. It may be a bundle that contains any of the source files. */
+  /** A loaded file whose functions ran, but whose source we cannot find. It may be a bundle of any source files. */
   readonly #bundle: string | undefined;
   readonly #code: ProjectCode;
   readonly #requests: readonly CoveredRequest[];

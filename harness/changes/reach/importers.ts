@@ -24,7 +24,8 @@ export class Importers {
       (isPython(file) && !this.#hasRun(file) && /^\w+([.:]\w+)+$/.test(text) && text.split(/[.:]/).includes(module));
     const loads = (one: Piece): boolean =>
       one.modules.length > 0 ? this.#code.importsOf(one).files.includes(file) : one.strings.some(names);
-    // Imports such as `import "./index.js"` and `from . import x` can load a package without naming its folder.
+    // To save parsing, search only files that mention the module's name. For an index file, also search the files in
+    // its folder, because they can load it without that name, as in `import "./index.js"` or `from . import x`.
     const mayLoad = (one: string): boolean =>
       this.#code.textOf(one).includes(module) || (!name.startsWith(module) && one.includes(`${module}/`));
     return this.files

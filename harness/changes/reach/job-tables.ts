@@ -1,4 +1,7 @@
-/** Finds the tables that a job's SQL and ORM calls use. It also reads the constants and functions that the job uses. */
+/**
+ * Finds the tables that a background job uses, from the SQL and the ORM calls in its source code. The search includes
+ * the constants that the job uses and the functions that it calls.
+ */
 import { type Piece, piecesIn } from "../syntax/piece.ts";
 import { bindingsOf, functionsCalled } from "./bindings.ts";
 import type { Evidence } from "./evidence.ts";

@@ -11,7 +11,10 @@ import { requestsUsing, stringsIn, tablesInQueries } from "./tables.ts";
 
 const TIMER = /interval|cron|schedul|every|periodic|^setTimeout$/i;
 
-/** Lists the requests that ran a function, or that may create work for it. Undefined if any request may create work. */
+/**
+ * Lists the requests that ran the function `ran`. If it is a background job, the list also has the requests that may
+ * create work for it, by using its tables. Returns undefined if any request may create such work.
+ */
 export function requestsWithJobs(ran: Piece, evidence: Evidence): readonly CoveredRequest[] | undefined {
   const { runs, requests, tables } = evidence;
   const own = runs.requestsOf(ran);
@@ -20,7 +23,8 @@ export function requestsWithJobs(ran: Piece, evidence: Evidence): readonly Cover
     return feeding.length > 0 ? [...feeding, ...own.filter(({ hasJob }) => hasJob)] : undefined;
   }
   if (!runs.ranIn(ran, "job")) return own;
-  // Also select the previous writing request. The job seen during this request may be that earlier request's slow job.
+  // If a job ran after a request, also select the last writing request before that request. The earlier request may
+  // have started the job, and the job may have been slow.
   const earlier = own
     .filter(({ hasJob }) => hasJob)
     .flatMap((one) => requests.slice(0, requests.indexOf(one)).findLast(({ writes }) => writes.length > 0) ?? []);

@@ -10,7 +10,10 @@ import { requestsUsing } from "./tables.ts";
 
 const LISTENS = /^(\$?on|once|(add|prepend)_?\w*(listener|hook)|subscribe|connect|receiver|listens_for|on_?event)$/i;
 const TAKES_JOBS = /^(work(er)?|process|consume|task|register\w*)$/i;
-/** Standard events of servers and processes. The recording already shows each route that triggers them. */
+/**
+ * Standard events of servers and processes. We need not search for code that triggers them, because the recorded
+ * coverage already shows during which requests their listeners run.
+ */
 const PLAIN_EVENT =
   /^(SIG[A-Z\d]+|(before)?exit|startup|shutdown|listening|data|message|end|connect(ion)?|(on)?(request|response|send|ready|close)|pre(Handler|Parsing|Validation|Serialization))$/i;
 
@@ -22,8 +25,8 @@ export function followListener(piece: Piece, search: Search): void {
   if (PLAIN_EVENT.test(event ?? "")) return;
   const callOf = (verbs: RegExp) =>
     piece.passes.find(({ callee, given }) => verbs.test(callee.at(-1) ?? "") && (given.length > 0 || piece.defines));
-  // Code starts a decorated task by calling its function, so skip it here.
-  // The exception is a task that has a name, such as `orders.undo`, by which other code can start it.
+  // Skip a function with a decorator such as `@app.task`: code starts it through the function's name, and the search
+  // for callers finds that. Do not skip it if code can also start it by a string, such as `"orders.undo"`.
   const call = callOf(LISTENS) ?? (piece.defines && !/[.:]/.test(event ?? "") ? undefined : callOf(TAKES_JOBS));
   const firing = [...readersAfterCalls([piece], evidence)];
   const given = call ? piece.passes.flatMap((one) => one.given.flat()) : [];

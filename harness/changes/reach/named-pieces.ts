@@ -1,4 +1,7 @@
-/** Finds the code that uses a changed import, definition, or class member, and continues the search there. */
+/**
+ * Part of the search for routes that an edit affects. From a changed import, definition, or class member, it continues
+ * to the code that uses that name.
+ */
 
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
 import { isPython } from "../syntax/languages.ts";
@@ -20,7 +23,7 @@ export function followImport(piece: Piece, { step }: Trail, search: Search): voi
   if (step === "further") return;
   const [name] = piece.names;
   const trees = code.importsOf(piece).files.map(code.treeOf);
-  // Skip the import of a new file, because all code in that file is checked as separate edits.
+  // If the imported file is new, stop here. Each statement of that file is analysed as an edit of its own.
   if (trees.length > 0 && trees.every(({ children }) => children.every((one) => code.isNew(one)))) return;
   const wasUsed = piecesIn(code.oldTreeOf(piece.file)).some(({ uses }) => uses.some(([root]) => root === name));
   const hasEffects = trees.some(({ children }) =>
@@ -88,14 +91,16 @@ function followMethod(method: Piece, owner: Piece, step: Trail["step"], search: 
   const member = isClass(owner) ? undefined : name;
   if (isHook && mayHandleErrors(method)) search.follow(owner, { step: "user", member });
   if (!isHook || step === "further" || isOnlyAdded(method, owner, search)) return;
-  // A decorated method of a decorated class may affect all routes, because NestJS starts it as a timer or a listener.
+  // NestJS may run a decorated method of a decorated class as a timer or an event listener. We cannot tell which routes
+  // that affects, so select all routes.
   if (isRegistered(method) && owner.decorators.length > 0 && !isInModel(owner, search))
     search.addAll(method, UNKNOWN_USE);
   if (step === "edit" || owner.defines !== "class") search.follow(owner, { step, member });
 }
 
 /**
- * Whether a new class member can be ignored, because it overrides nothing. Its callers are checked as separate edits.
+ * Whether a class member is new and overrides nothing, so that it cannot affect existing code. Any code that calls it
+ * has changed too, and is analysed as an edit of its own.
  */
 function isOnlyAdded(member: Piece, owner: Piece, { evidence }: Search): boolean {
   const isPlain = owner.defines === "class" && owner.kind === "definition" && !isRegistered(member);

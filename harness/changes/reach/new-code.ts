@@ -7,7 +7,10 @@ import { isClass, type Piece, piecesIn, piecesRunWith } from "../syntax/piece.ts
 import type { Evidence } from "./evidence.ts";
 import { mayHandleErrors } from "./roles.ts";
 
-/** Whether a new statement only sets up a new value, or registers new routes or classes: `app.use("/gifts", gifts)`. */
+/**
+ * Whether a new statement only configures a new router, or only registers new routes or classes. An example is
+ * `app.use("/gifts", gifts)` with a new router `gifts`. Such a statement cannot affect existing routes.
+ */
 export function onlyAddsNewCode(piece: Piece, evidence: Evidence): boolean {
   const { code, references } = evidence;
   const parts = piecesRunWith(piece);
@@ -35,13 +38,15 @@ export function onlyAddsNewCode(piece: Piece, evidence: Evidence): boolean {
     (all) => all.length > 0 && all.every(isAddition),
   );
   if (piecesIn(piece).some(({ kind }) => kind === "function")) return false;
-  // A call such as `addGifts(app)` runs a new function at startup. Its statements are checked as separate edits.
+  // A call such as `addGifts(app)` runs a new function that declares routes. The call itself is harmless, because each
+  // statement in that function is analysed as an edit of its own.
   if (receiver?.defines === "function" && hasOnlyNewRoutes(receiver, evidence)) return true;
   return passed.includes(true) && (!passed.includes(false) || hasNewPrefix(piece, evidence));
 }
 
 function isNewClass(piece: Piece, { code }: Evidence): boolean {
-  // Accept only a class without a parent. A subclass may inherit library code, which coverage does not show.
+  // Accept only a class that extends no other class. A subclass may inherit methods from a library, and coverage does
+  // not show which requests run library code.
   return (
     piece.defines === "class" &&
     code.isNew(piece) &&

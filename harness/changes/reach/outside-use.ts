@@ -1,4 +1,4 @@
-/** Decides whether a definition has effects beyond the project code that refers to it, for example in a framework. */
+/** Decides whether a definition may matter even where no project code refers to it, because a framework uses it. */
 import { declaredRoutesOf, methodsAmong } from "../syntax/declared-routes.ts";
 import { functionsIn, isRemoved, type Piece, piecesIn, piecesRunWith, scopeOf } from "../syntax/piece.ts";
 import { bindingsOf } from "./bindings.ts";

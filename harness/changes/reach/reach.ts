@@ -53,7 +53,7 @@ export class Reach implements Search {
     else if (!hasRun) this.follow(scope.parent, { step: trail.step });
   }
 
-  /** Continues the search at the functions inside this piece that ran during the recording. */
+  /** Selects the requests that ran any function inside this code, and continues the search at the callers. */
   followFunctionsIn(piece: Piece, trail: Trail): void {
     for (const one of functionsIn(piece)) if (this.#hasRunAfterStart(one)) this.#addRuns(one, trail);
   }
@@ -63,8 +63,8 @@ export class Reach implements Search {
   }
 
   /**
-   * Whether a function may be startup code: it never ran inside a request's handler.
-   * Running during the first requests proves nothing, because a slow replica or worker may still be starting then.
+   * Whether a function may be startup code, because it never ran between a request and its response. It may still have
+   * run after an early response, because a slow replica or worker can still be starting then.
    */
   #mayBeSetup(scope: Piece): boolean {
     return !this.evidence.runs.ranIn(scope, "request");
@@ -86,7 +86,8 @@ export class Reach implements Search {
       const isAtStart =
         caller.kind === "file" || (evidence.runs.ranIn(caller, "start") && !this.#hasRunAfterStart(caller));
       if (isAtStart) followStored(call, ran, isCalledByName, this);
-      // Skip a method that the project calls by name. It is not a framework's hook, even if it is named like one.
+      // A method named like `onError` may be an error handler that a framework calls. Skip that check if the project's
+      // own code calls the method by name, because it is then an ordinary method.
       if (isAtStart && call === ran.parent && isClass(ownerOf(call)) && isCalledByName && call.names[0] !== "catch")
         continue;
       if (isAtStart) this.#addRegistered(call);
@@ -100,11 +101,12 @@ export class Reach implements Search {
   }
 
   /**
-   * Selects the routes that may run a function which is registered with a framework.
-   * An error handler selects all routes, even if the test ran it for only one.
+   * Selects the routes that may run a function that is registered with a framework, such as a listener. For an error
+   * handler, it selects all routes, even if the handler ran for only one route in the test.
    */
   #addRegistered(piece: Piece): void {
-    // In `settle().catch(…)`, `catch` only handles the errors of that job. It registers no error handler for routes.
+    // The name `catch` usually suggests an error handler for all routes. But in `settle().catch(…)`, it handles only
+    // the errors of that one promise, so select nothing.
     if (this.#hasRunAfterStart(scopeOf(piece)) && piece.calls[0]?.join(".") === ".catch") return;
     const declared = declaredRoutesOf(piece);
     if (declared) this.add(piece.defines ? [] : declaredRequests(piece, declared, this.evidence));
@@ -135,7 +137,8 @@ export class Reach implements Search {
   #followStatement(piece: Piece): void {
     if (onlyLogs(piece) || onlyAddsNewCode(piece, this.evidence)) return;
     this.addAll(piece, "runs at the start");
-    // Continue at the importers of this file, because the service may load it later, for example after an error.
+    // The service has not loaded this file, but may load it later, for example after an error. So continue the search
+    // at the code that imports the file.
     for (const one of this.doubt ? [] : this.evidence.references.usersOfFile(piece.file))
       this.follow(one, { step: "user" });
   }

@@ -17,7 +17,10 @@ export class References {
     this.#importers = importers;
   }
 
-  /** Lists the uses of a definition or an import. With `member`, it omits uses that read only other members. */
+  /**
+   * Lists the code that uses a definition or an import. If `member` is given, such as `fee` for the definition
+   * `config`, it omits code that reads only other members, such as `config.port`.
+   */
   usersOf(definition: Piece, member?: string): readonly Piece[] {
     return member === undefined ? this.#allUsersOf(definition) : this.#search(definition, member);
   }
@@ -38,8 +41,8 @@ export class References {
   }
 
   /**
-   * Lists the code that reads a member with this name, such as `.total`.
-   * If other members have the same name, `near` keeps only the files that mention this member's class or file.
+   * Lists the code that reads a property with the name of `member`, such as `.total`. Several classes may have a member
+   * of that name. In that case, `near` keeps only the code in files that mention the class or the file of `member`.
    */
   usersOfMember(member: Piece, where: "near" | "anywhere"): readonly Piece[] {
     return this.#memberUsers(member)[where];
@@ -56,7 +59,10 @@ export class References {
     return { anywhere, near: isUnique ? anywhere : anywhere.filter(isNear) };
   });
 
-  /** Lists the code that reads a field: in its own class, or in a file that mentions that class or its file. */
+  /**
+   * Lists the code that reads the field `name` of the class `owner`. It searches the file of that class, and the files
+   * that mention the class or its file.
+   */
   usersOfField(name: string, owner: Piece): readonly Piece[] {
     const words = [...owner.names.slice(0, 1), moduleNameOf(owner.file)];
     const isNear = ({ file }: Piece): boolean =>
@@ -64,7 +70,7 @@ export class References {
     return this.mentionsOf(name, owner.file).filter((one) => readsMember(one, name) && isNear(one));
   }
 
-  /** Lists all pieces of the files that contain `word`, and that have the same language as the file `like`. */
+  /** Lists all syntax nodes of each file that contains `word` and is in the same language as the file `like`. */
   mentionsOf(word: string, like: string): readonly Piece[] {
     return this.#filesWith(word, like).flatMap((file) => this.#code.piecesOf(file));
   }
@@ -73,7 +79,7 @@ export class References {
     return this.#importers.of(file).filter((one) => this.#importers.mayRun(one.file));
   }
 
-  /** Finds the definition or the file that a name means in the code `user`. A name from a library gives no result. */
+  /** Finds the definition or the imported file that `name` refers to in the code `user`. Empty for a library's name. */
   meaningsOf(name: string, user: Piece): readonly Piece[] {
     const scopes = piecesAround(user).filter((one) => one === scopeOf(one));
     const found = scopes.map((scope) => definitionsIn(scope, name)).find((all) => all.length > 0) ?? [];
@@ -161,7 +167,10 @@ function isHidden(name: string, user: Piece, scope: Piece): boolean {
   );
 }
 
-/** Finds the uses of `name` through an imported module. Code that passes the whole module on counts as a use. */
+/**
+ * Finds uses such as `orders.ship` after `import * as orders`, where `alias` is `orders` and `name` is `ship`. Code
+ * that passes on the whole module, as in `register(orders)`, also counts as a use.
+ */
 function usersOfModule(imported: Piece, alias: string, name: string): readonly Piece[] {
   const reads = (chain: Chain): boolean =>
     chain[0] === alias && (chain.includes(name, 1) || (chain.length === 1 && imported.imported !== "default"));

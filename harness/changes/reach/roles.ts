@@ -21,7 +21,10 @@ export function isRegistered({ defines, decorators }: Piece): boolean {
   return defines === "function" && decorators.some((one) => !PLAIN_DECORATOR.test(one));
 }
 
-/** Whether a member may be used without being named, such as a constructor, or the `status` of an error class. */
+/**
+ * Whether a class member may be used although no code names it. For example, `new` calls the constructor, and a
+ * framework reads the `status` of an error class.
+ */
 export function isCalledImplicitly(member: Piece): boolean {
   const owner = ownerOf(member);
   const isOfError =
@@ -30,7 +33,7 @@ export function isCalledImplicitly(member: Piece): boolean {
   return isOfError || /^(constructor|toJSON|toString|valueOf|__\w+__)$/.test(member.names[0] ?? "");
 }
 
-/** Whether the piece is in a settings file, from which Django, Celery, or Gunicorn reads values by name. */
+/** Whether the code is a top-level value in a settings file. Django, Celery, and Gunicorn read such values by name. */
 export function isSetting(piece: Piece): boolean {
   const isInSettings = /(^|\/)(\w*settings\w*(\/\w+)?|[\w.]*conf|celeryconfig)\.py$/.test(piece.file);
   const isHandler = isPython(piece.file) && /^handler\d{3}$/.test(piece.names[0] ?? "");

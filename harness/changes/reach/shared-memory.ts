@@ -6,7 +6,10 @@ import type { Evidence } from "./evidence.ts";
 import type { Search, Trail } from "./search.ts";
 import { SharedValues } from "./shared-values.ts";
 
-/** How many nested calls to follow: a setter and its wrapper. Deeper calls reach caches that all routes share. */
+/**
+ * How many levels of calls to search for writes to memory. Two levels cover a setter and a wrapper around it. A deeper
+ * search would reach caches that all routes share, and so select every route.
+ */
 const CALLS_MAX = 2;
 
 /**
@@ -27,7 +30,7 @@ export function followEditedWrites(edited: Piece, isReached: boolean, search: Se
     if (one.kind === "definition" && !one.defines && scope.kind === "function")
       for (const user of references.usersOf(one)) pieces.add(user);
   }
-  // Also follow the function's other writes, because the edit may decide whether they happen.
+  // Also follow all other writes in the edited function, because an edited condition may decide whether they happen.
   if (isReached && !isAtStart(edited)) for (const one of piecesIn(scope)) followWrites(one, "further", search);
 }
 
@@ -35,13 +38,17 @@ export function followWrites(writer: Piece, step: Trail["step"], search: Search)
   for (const write of writer.writes) {
     const { readers, isGlobal } = new SharedValues(write, writer, [], search.evidence);
     if (isGlobal && step !== "further") search.addAll(writer, "changes a global value");
-    // If the reading code is new, it is checked as its own edit. So do not let it select all routes from here.
+    // New code that reads the value is analysed as an edit of its own. So follow it with the step `further`, which does
+    // not select all routes when in doubt.
     for (const one of readers)
       if (one !== writer) search.follow(one, { step: search.evidence.code.isNew(one) ? "further" : step });
   }
 }
 
-/** Finds the code that reads the in-memory values which are written by the last call in `calls`. */
+/**
+ * Finds the in-memory values that a called function writes, and returns the code that reads them. `calls` is a chain of
+ * nested calls, and its last entry calls that function.
+ */
 export function readersAfterCalls(calls: readonly Piece[], evidence: Evidence): readonly Piece[] {
   const call = calls.at(-1);
   if (call === undefined || calls.length > CALLS_MAX) return [];

@@ -36,8 +36,8 @@ export class SharedValues {
   readonly #traced = new Map<Piece, Set<string>>();
 
   /**
-   * `calls` are the calls that lead to the code `writer`.
-   * If there are any, a parameter is traced only to the arguments of these calls, and not to those of other callers.
+   * `writer` is the code that writes the value, and `calls` is the chain of calls that leads to it. If `calls` is not
+   * empty, a parameter is traced only to the arguments of these calls, and not to those of other callers.
    */
   constructor({ path, needsCollection = false }: Write, writer: Piece, calls: readonly Piece[], evidence: Evidence) {
     this.#evidence = evidence;

@@ -1,5 +1,6 @@
 /**
- * Finds the routes that use a table. It also searches the code, because the recording misses replays and error paths.
+ * Finds the routes that use a database table. The recorded statements are not enough, because a route may use the table
+ * only after an error or for a repeated request. So this also searches the source code.
  */
 import type { Search } from "./search.ts";
 import { mayName, requestsUsing, tablesInCallsOf, tablesInQueries } from "./tables.ts";

@@ -13,7 +13,10 @@ export function tablesInQueries(strings: readonly string[], tables: readonly str
   return tablesInSql(queries.join(" "), tables);
 }
 
-/** The tables that a piece itself may use through an ORM: `Order.find()`, `db.order.create()`, or `knex("orders")`. */
+/**
+ * Lists the tables that this code may use through an ORM, as in `Order.find()`, `db.order.create()`, or
+ * `knex("orders")`. It does not look at nested functions or blocks.
+ */
 export function tablesInCallsOf({ uses, calls, strings }: Piece, tables: readonly string[]): readonly string[] {
   const models = [...uses.flat().filter((word) => /^[A-Z]/.test(word)), ...calls.map((chain) => chain.at(-2) ?? "")];
   return [
@@ -44,7 +47,7 @@ export function requestsUsing(
   { requests }: Pick<CoveredRecording, "requests">,
 ): readonly CoveredRequest[] {
   const names = tables.map(plainName);
-  // Without a proxy, as for SQLite, the reads of a request are unknown.
+  // If no proxy sees the statements, as with SQLite, a request's tables are unknown. Assume that it uses every table.
   const mayUseAny = (one: CoveredRequest): boolean => one.tables.includes("*") || one.tables.length === 0;
   return names.length === 0
     ? []

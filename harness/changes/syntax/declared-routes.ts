@@ -1,4 +1,4 @@
-/** Recognises a piece that declares routes, such as `app.post("/orders", create)`. */
+/** Recognises code that declares routes, such as `app.post("/orders", create)`. */
 import { onceFor } from "../../core/once-for.ts";
 import { type Piece, piecesRunWith } from "./piece.ts";
 
@@ -31,7 +31,8 @@ export const declaredRoutesOf = onceFor((piece: Piece): DeclaredRoutes | undefin
   if (parts.slice(1).some((one) => one.kind === "statement" || one.kind === "return")) return undefined;
   if (ROUTE_CALL.test(called[0] ?? "") && piece.strings.length > 0)
     return { methods: [], paths: piece.strings.slice(0, 1) };
-  // A project may wrap the methods of its router, as in `api.postInTransaction("/orders", …)`.
+  // A project may wrap the methods of its router, as in `api.postInTransaction("/orders", …)`. So if the last argument
+  // is a function, keep only the first word of the method's name, here `post`.
   const verbs = called.map((name) =>
     piece.children.at(-1)?.kind === "function" ? name.replace(/(?<=[a-z])[A-Z_].*/, "") : name,
   );
@@ -48,7 +49,10 @@ function isPath(text: string): boolean {
   return /^\/\S*$/.test(text);
 }
 
-/** Whether a request's path can end with a declared path. A segment that is not a plain word matches anything. */
+/**
+ * Whether a request's path ends with a declared path, as `/api/orders/7` ends with `/orders/:id`. A declared segment
+ * that is not a plain word, such as `:id`, matches any segment.
+ */
 export function endsPath(declared: string, path: string): boolean {
   const [wanted, found] = [partsOf(declared), partsOf(path.replace(/\?.*/, ""))];
   if (/[*+?([]|\{\/|path[:}]/.test(declared)) return wanted.filter(isWord).every((word) => found.includes(word));

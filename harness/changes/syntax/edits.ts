@@ -1,13 +1,13 @@
-/** Compares two versions of a file, and finds the smallest pieces that differ. */
+/** Compares two versions of a source file, and finds the smallest syntax nodes (pieces) that differ. */
 
 import { declaredRoutesOf } from "./declared-routes.ts";
 import type { Piece } from "./piece.ts";
 
 export interface Edit {
   readonly kind: "added" | "changed" | "removed";
-  /** The edited piece. Its `parent` is always in the new version of the file, even if the piece was removed. */
+  /** The edited syntax node. Its `parent` is always a node of the new file version, even if this node was removed. */
   readonly piece: Piece;
-  /** The old version of a changed piece. */
+  /** The syntax node as it was before the edit. It is set only if `kind` is `changed`. */
   readonly was?: Piece;
 }
 
@@ -26,7 +26,7 @@ export function editsBetween(old: Piece, now: Piece): readonly Edit[] {
   return [...edits, ...removed.map((one): Edit => ({ kind: "removed", piece: { ...one, parent: now } }))];
 }
 
-/** Returns the key that pairs the old version of a piece with its new version. */
+/** Returns a key by which a syntax node in the old file is matched with the same node in the new file. */
 function keyOf(piece: Piece): string {
   const { kind, names, code } = piece;
   if (kind === "function" || kind === "list") return kind;
@@ -35,7 +35,10 @@ function keyOf(piece: Piece): string {
   return routes ? JSON.stringify(routes) : `${kind} ${code}`;
 }
 
-/** Whether a piece can move without changing behaviour. The order of other pieces, such as middleware, matters. */
+/**
+ * Whether code can move within its block without changing behaviour, as an import or a function can. For other code,
+ * such as the registration of middleware, a move counts as an edit.
+ */
 function mayMove({ kind, names, defines, decorators }: Piece): boolean {
   return names.length > 0 && (kind === "import" || (defines !== undefined && decorators.length === 0));
 }

@@ -1,4 +1,4 @@
-/** Creates the piece that stands for one imported name. */
+/** Adds a node for one imported name to our syntax tree of a source file. */
 import { addPiece, type Piece, type Span } from "./piece.ts";
 
 interface Imported {

@@ -1,9 +1,12 @@
-/** Creates a separate piece for each imported name, so that adding a name does not change the other imports. */
+/**
+ * Adds the imports of a JavaScript file to our syntax tree. Each imported name gets a node of its own, so that adding a
+ * name to an import does not make the other names count as edited.
+ */
 import { type BabelNode, loadedModule, namesIn, nodeAt, nodesAt, spanOf, wordOf } from "./babel-node.ts";
 import { addImport } from "./imports.ts";
 import type { Piece } from "./piece.ts";
 
-/** Adds the pieces for `import … from` and `export … from`. */
+/** Adds a syntax node to `parent` for each name in an `import … from` or `export … from` statement. */
 export function addImports(node: BabelNode, parent: Piece): void {
   const module = wordOf(nodeAt(node, "source"));
   const specifiers = nodesAt(node, "specifiers");
@@ -15,7 +18,7 @@ export function addImports(node: BabelNode, parent: Piece): void {
   }
 }
 
-/** Adds the pieces for `const … = require("…")`. Returns false for any other declarator. */
+/** Adds a syntax node for each name in `const … = require("…")`. Returns false for any other declaration. */
 export function addRequired(declarator: BabelNode, parent: Piece): boolean {
   const [module, pattern] = [loadedModule(nodeAt(declarator, "init")), nodeAt(declarator, "id")];
   if (module === undefined || pattern === undefined) return false;

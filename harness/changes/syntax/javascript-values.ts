@@ -4,7 +4,7 @@ import type { Piece } from "./piece.ts";
 import { ANY, noteCall, type Path, RESULT } from "./values.ts";
 
 const COLLECTION = /^((Weak)?(Map|Set)|Array|Object|JSON|LRU\w*|NodeCache|split)$/;
-/** For each type of expression, the fields from which its value may come. */
+/** For each type of Babel node, the fields that can supply its value. `a ? b : c` gets its value from `b` or `c`. */
 const SOURCES: Readonly<Record<string, readonly string[]>> = {
   AwaitExpression: ["argument"],
   ConditionalExpression: ["consequent", "alternate"],

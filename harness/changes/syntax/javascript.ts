@@ -65,14 +65,15 @@ function addVariable(declaration: BabelNode, declarator: BabelNode, parent: Piec
   const piece = addDefinition(declarator, patterns.flatMap(namesIn), nodeAt(declarator, "init"), parent);
   piece.code += declaration["kind"];
   for (const one of patterns.filter(({ type }) => type !== "Identifier")) {
-    // Destructured names hold only parts of the value, so they are not aliases of the whole value.
+    // In `const { a } = value`, `a` is not an alias of the whole `value`. So drop the aliases that `addDefinition` has
+    // recorded, and record that `a` holds `value.a`.
     piece.holds.length = 0;
     noteBinding(one, nodeAt(declarator, "init"), piece);
     read(one, piece);
   }
 }
 
-/** Adds the pieces for `module.exports = …` and `exports.name = …`. Returns false for any other expression. */
+/** Adds the syntax nodes for `module.exports = …` and `exports.name = …`. Returns false for any other expression. */
 function addCommonExports(node: BabelNode | undefined, parent: Piece): boolean {
   const [isExport, name] = /^(?:module\.)?exports(?:\.([\w$]+))?$/.exec(chainOf(nodeAt(node, "left")).join(".")) ?? [];
   if (node?.type !== "AssignmentExpression" || !isExport) return false;
@@ -84,7 +85,10 @@ function addCommonExports(node: BabelNode | undefined, parent: Piece): boolean {
   return true;
 }
 
-/** Adds a piece only for a renamed export, because every definition already counts as exported. */
+/**
+ * Adds a definition for an export such as `export { a as b }`. A plain `export { a }` needs none, because we treat
+ * every top-level definition as exported.
+ */
 function addExport(node: BabelNode, name: string, value: BabelNode | undefined, parent: Piece): void {
   if (value?.type !== "Identifier" || wordOf(value) !== name) addDefinition(node, [name], value, parent);
 }
@@ -104,7 +108,10 @@ function readValue(value: BabelNode, piece: Piece): void {
   read(value, piece);
 }
 
-/** Adds a syntax node to a piece's code. Nested functions and lists become child pieces. */
+/**
+ * Reads a Babel node into `piece`, a node of our own simpler tree. Nested functions, blocks, objects, and arrays become
+ * children of `piece`.
+ */
 function read(node: BabelNode, piece: Piece): void {
   for (const one of nodesAt(node, "decorators")) readDecorator(one, piece);
   if (FUNCTION.test(node.type)) addFunction(node, piece);
@@ -135,7 +142,7 @@ function readFields(node: BabelNode, piece: Piece, skipped: readonly string[]): 
   piece.code += ")";
 }
 
-/** Whether the piece's type annotations matter at run time, because a decorator can read them, as in NestJS. */
+/** Whether the type annotations of this code matter at run time, because a decorator can read them, as in NestJS. */
 function readsTypes(piece: Piece): boolean {
   const declared = piece.kind === "function" ? piece.parent : piece;
   return (
@@ -180,7 +187,8 @@ function readDecorator(decorator: BabelNode, piece: Piece): void {
 }
 
 function addFunction(node: BabelNode, parent: Piece): void {
-  // Start the piece at its declaration, because a source map may point at the `export` or at the function's name.
+  // Let the function's range start where its whole declaration starts. Coverage reports a position for each function,
+  // and a source map may put that position at the `export` keyword or at the function's name.
   const piece = addPiece(parent, "function", {
     ...spanOf(node),
     ...(parent.defines === "function" && node.type !== "ArrowFunctionExpression" && { from: parent.from }),

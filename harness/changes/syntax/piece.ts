@@ -33,28 +33,34 @@ export interface Span {
 export interface CallSite extends Span {
   readonly piece: Piece;
   readonly chain: Chain;
-  /** The offset at which the callee ends. */
+  /** The offset at which the called expression ends. In `db.save(order)`, that is the end of `db.save`. */
   readonly calleeTo: number;
-  /** True if this is an assignment to a field, which an ORM may save later. The field then counts as the callee. */
+  /**
+   * True if this is not a call, but an assignment such as `order.paid = true`, which an ORM may save later. `chain` and
+   * `calleeTo` then describe `order.paid`.
+   */
   readonly isAssignment?: true;
 }
 
 /** Code that runs only under a condition. */
 export interface Branch extends Span {
-  /** The keyword that begins the branch, such as `if`, `unless`, `case`, or `catch`. */
+  /** The kind of branch, such as `if`, `case`, or `catch`. An `else` branch has the kind `unless`. */
   readonly keyword: string;
   readonly test?: Span | undefined;
 }
 
-/** A node in the tree of a source file. Only parsers change it. Its lists exclude the content of its children. */
+/**
+ * A node in the syntax tree of a source file. Only the parsers modify it. Its arrays, such as `calls` and `strings`,
+ * describe only the node's own code, and not the code of its children.
+ */
 export interface Piece extends Span, ValueFacts {
   readonly kind: PieceKind;
   readonly file: string;
   readonly parent: Piece | undefined;
   readonly children: Piece[];
-  /** The piece's normalised code, without that of its children. */
+  /** This node's code in a form that ignores formatting and comments. It excludes the code of the node's children. */
   code: string;
-  /** The names that the piece defines. For a function, these are its parameters. */
+  /** The names that this node defines. For a function, these are its parameters. */
   readonly names: string[];
   readonly uses: Chain[];
   readonly calls: Chain[];
@@ -63,12 +69,12 @@ export interface Piece extends Span, ValueFacts {
   readonly strings: string[];
   /** The last segment of each decorator's name, such as `task` for `@app.task`. */
   readonly decorators: string[];
-  /** The modules that the piece imports. */
+  /** The modules that this code imports. */
   readonly modules: string[];
   /** For an import: the name that the module exports, or `*` for the whole module. */
   imported?: string;
   defines?: "function" | "class" | "subclass";
-  /** Whether the piece is a `catch`, `except`, or `finally` block. */
+  /** Whether this node is a `catch`, `except`, or `finally` block. */
   handlesErrors?: boolean;
   awaits?: boolean;
   /** For a file: whether the parser failed on a part of it. */
@@ -103,13 +109,13 @@ function emptyPiece(kind: PieceKind, file: string, span: Span, parent: Piece | u
   };
 }
 
-/** The piece and all pieces in it, in the order of the file. */
+/** Lists a syntax node and all its descendants, in the order in which they appear in the file. */
 export const piecesIn: (piece: Piece) => readonly Piece[] = onceFor((piece) => [
   piece,
   ...piece.children.flatMap(piecesIn),
 ]);
 
-/** Lists the piece and the nested pieces that run with it. That excludes nested functions. */
+/** Lists a syntax node and the descendants that run when it runs. So it leaves out nested functions. */
 export function piecesRunWith(piece: Piece): readonly Piece[] {
   return [piece, ...piece.children.filter(({ kind }) => kind !== "function").flatMap(piecesRunWith)];
 }
@@ -118,17 +124,17 @@ export function functionsIn(piece: Piece): readonly Piece[] {
   return piecesIn(piece).filter(({ kind }) => kind === "function");
 }
 
-/** Lists the piece and all pieces that enclose it, innermost first. */
+/** Lists a syntax node and all its ancestors, innermost first. */
 export function piecesAround(piece: Piece | undefined): readonly Piece[] {
   return piece ? [piece, ...piecesAround(piece.parent)] : [];
 }
 
-/** The function or the file in which a piece runs. */
+/** Returns the innermost function that contains this code, or the file for top-level code. */
 export function scopeOf(piece: Piece): Piece {
   return piece.kind === "function" || piece.parent === undefined ? piece : scopeOf(piece.parent);
 }
 
-/** Returns the class, object, or other piece to which a member or a list item belongs. */
+/** Returns the syntax node to which a member or an array item belongs, such as the class of a method. */
 export function ownerOf({ parent }: Piece): Piece | undefined {
   return parent?.parent;
 }
@@ -137,7 +143,7 @@ export function isClass(piece: Piece | undefined): boolean {
   return piece?.defines === "class" || piece?.defines === "subclass";
 }
 
-/** Whether the piece is only in the old version of its file. */
+/** Whether this syntax node exists only in the old version of its file. */
 export function isRemoved(piece: Piece): boolean {
   return piece.parent?.children.includes(piece) === false;
 }

@@ -46,7 +46,10 @@ function noteAssignment(nodes: readonly PythonNode[], piece: Piece): void {
   }
 }
 
-/** With `rules=Depends(get_rules)`, the parameter holds the result of that function. */
+/**
+ * Records the default values of parameters. With FastAPI's `rules=Depends(get_rules)`, the parameter `rules` holds the
+ * result of `get_rules()`.
+ */
 function noteDefaults(nodes: readonly PythonNode[], piece: Piece): void {
   const untyped = nodes.filter(({ name }) => name !== "TypeDef");
   for (const [index, value] of untyped.entries()) {

@@ -66,7 +66,10 @@ function addImports({ children, span }: PythonNode, parent: Piece): void {
   }
 }
 
-/** Adds a syntax node to a piece's code. Nested functions and lists become child pieces. */
+/**
+ * Reads a node of the Python parser into `piece`, a node of our own simpler tree. Nested functions, blocks, and lists
+ * become children of `piece`.
+ */
 function read(node: PythonNode, piece: Piece): void {
   const { name, children, span } = node;
   noteValues(node, piece);
@@ -138,7 +141,7 @@ function readDecorator({ children }: PythonNode, piece: Piece): void {
 }
 
 function addFunction({ name, children, span }: PythonNode, parent: Piece): void {
-  // Start the piece at the first decorator, because Python reports that line for the function.
+  // Give the function the line of its first decorator, because Python's coverage data identifies it by that line.
   const piece = addPiece(parent, "function", name === "LambdaExpression" ? span : { ...span, line: parent.line });
   for (const one of children) {
     if (one.name === "ParamList")

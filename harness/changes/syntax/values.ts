@@ -8,19 +8,22 @@ export const RESULT = "()";
 
 export interface Write {
   readonly path: Path;
-  /** True if the call is a write only on a collection: `seen.add(…)` changes memory, but `session.add(…)` does not. */
+  /**
+   * True if the call changes memory only when its object is a collection. For example, `seen.add(…)` on a set changes
+   * memory, but `session.add(…)` on a database session does not.
+   */
   readonly needsCollection?: boolean;
 }
 
 export interface Held {
   /** The name of the variable or member that holds the value, or `RESULT` for a return value. */
   readonly name: string;
-  /** The expressions of which this name may be an alias. */
+  /** The expressions that may refer to the same value as this name. For `const a = b ?? c`, they are `b` and `c`. */
   readonly paths: readonly Path[];
-  /** The expressions of which the held value is a shallow copy. */
+  /** The expressions from which the value was shallowly copied. For `const a = { ...b }`, that is `b`. */
   readonly copied?: readonly Path[];
   readonly isCollection?: boolean;
-  /** Whether the piece itself declares this variable, as a `for` loop does. */
+  /** Whether the statement declares this variable although it is not a definition, as in `for (const a of list)`. */
   readonly isDeclared?: boolean;
 }
 

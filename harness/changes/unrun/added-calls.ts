@@ -1,4 +1,7 @@
-/** Finds the calls that the changes add. A call that has only moved, or has other arguments now, is not added. */
+/**
+ * Finds the calls that were added to the source code since the Git merge base. A call does not count as added if it has
+ * only moved, or if only its arguments have changed.
+ */
 import { grouped } from "../../core/grouped.ts";
 import { LineStarts } from "../../core/line-starts.ts";
 import type { WatchedCall } from "../../model/target/selection.ts";
@@ -9,7 +12,10 @@ import { functionNameOf } from "./block-names.ts";
 import { sqlIn } from "./sql-texts.ts";
 
 const START_CHARACTERS = 3;
-/** Matches a string literal, or a variable that begins in lower case. It skips members, keys, and named arguments. */
+/**
+ * Matches a string literal, or a variable whose name begins in lower case. It does not match property names (`.total`),
+ * object keys (`total:`), or named arguments (`total=`).
+ */
 const TEXT_OR_VARIABLE = /(["'`])(?:\\.|(?!\1)[^\\])*\1|(?<![.\w$])[a-z_$][\w$]*(?![\w$]|\s*(?::|=(?![=>])))/g;
 
 export class AddedCalls {
@@ -38,8 +44,9 @@ export class AddedCalls {
   }
 
   /**
-   * Lists the edited calls that have no counterpart in the old code. Calls that ran are matched first, so that a copy
-   * of an old call in a new branch counts as added. Calls in the `ignored` files count on neither side.
+   * Lists the calls in edited code that never ran, and that match no call in the old code. Calls that ran are matched
+   * with old calls first. So if an edit copies a call into a new branch that never ran, the copy counts as added. Old
+   * and new calls in the `ignored` files are left out.
    */
   without(hasRun: (site: CallSite) => boolean, ignored: ReadonlySet<string>): readonly CallSite[] {
     const oldTextOf = onceForFile((file) => this.#code.changes.oldTextOf(file) ?? "");
@@ -68,14 +75,17 @@ function movedKeyOf({ from, to }: CallSite, text: string): string {
   return text.slice(from, to).replace(/[\s"'`,;]/g, "");
 }
 
-/** A key that stays equal when a call gets other arguments, but keeps its function, its callee, and its tables. */
+/**
+ * Returns a key that stays equal when only the arguments of a call change. The key consists of the file, the enclosing
+ * function, the called method, and the tables that the call's SQL writes.
+ */
 function editedKeyOf({ piece, chain, from, to }: CallSite, text: string): string {
   return JSON.stringify([piece.file, functionNameOf(piece), chain.at(-1), sqlIn(text.slice(from, to))]);
 }
 
 /**
- * A key that stays equal when a call moves to another function, and gets other variables there. If the first argument
- * is a URL or a statement, only that argument and the callee count.
+ * Returns a key that stays equal when a call moves to another function, where its variables have other names. If the
+ * first argument is a URL or an SQL statement, the key has only that argument and the called method.
  */
 function renamedKeyOf({ chain, from, calleeTo, to }: CallSite, text: string): string {
   const [, , first = ""] = /^\s*\(\s*\w?(["'`])(.*?)\1\s*[,)]/.exec(text.slice(calleeTo, to)) ?? [];

@@ -1,12 +1,15 @@
-/** Names a block of code by its function and its condition. The name contains no numbers, so it survives most edits. */
+/**
+ * Names a block of code by its function and its condition, such as `Wallet.pay > if amount`. The name has no line
+ * numbers or numeric values, so most edits do not change it.
+ */
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
 import { type Branch, type CallSite, isClass, type Piece, piecesAround } from "../syntax/piece.ts";
 
-/** Limits the words of a condition in a block's name, which the user must be able to read in the target file. */
+/** The most words of a condition that go into a code block's name. Users read these names in the target file. */
 const WORDS_MAX = 6;
 const CONDITION_CHARACTERS_MAX = 100;
 
-/** Names the function around a piece, such as `POST /orders` or `Wallet.pay`. Undefined outside a function. */
+/** Names the function that contains this code, such as `POST /orders` or `Wallet.pay`. Undefined outside a function. */
 export function functionNameOf(piece: Piece): string | undefined {
   const around = piecesAround(piece);
   const inner = around.find((one) => one.defines === "function" || declaredRoutesOf(one));
@@ -17,7 +20,7 @@ export function functionNameOf(piece: Piece): string | undefined {
   return owner && name ? `${owner}.${name}` : name;
 }
 
-/** The innermost branch around a call, inside its named function. */
+/** Finds the innermost branch, such as an `if` block, around a call. It looks only inside the enclosing function. */
 export function branchOf({ piece, from, to }: CallSite): Branch | undefined {
   const around = piecesAround(piece);
   const end = around.findIndex((one) => one.defines === "function" || declaredRoutesOf(one));

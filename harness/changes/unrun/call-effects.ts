@@ -18,7 +18,10 @@ import { effectOfAssignment } from "./model-fields.ts";
 import { hasWritingName, methodOf, receiversOf, type SeenCall, seenCallsOf } from "./seen-calls.ts";
 import { sqlIn } from "./sql-texts.ts";
 
-/** Method names that collections, hashes, responses, and routers also have. For these, the receiver must match too. */
+/**
+ * Method names that database clients share with collections, hashes, responses, and routers. Two calls of such a method
+ * count as similar only if they are also made on an object of the same name.
+ */
 const COMMON_METHOD =
   /^(add|set|get|delete|update|insert|remove|push|pop|append|clear|send|post|put|patch|run|write|end|json)$/;
 /**
@@ -81,7 +84,8 @@ export class CallEffects {
       methodOf(one.site) === method &&
       (sharesReceiver(one) || !COMMON_METHOD.test(method) || site.chain.join() === one.site.chain.join());
     const alike = this.#seen.filter(isAlike);
-    // Ignore similar calls that were given their SQL as an argument, because this call may pass other SQL.
+    // Copy the effect from a similar recorded call, but not from a call such as `query("update …")`. The effect of that
+    // call came from its SQL, and this call may pass different SQL.
     const writing = alike.find((one) => one.effect && this.#sqlOf(one.site) === undefined);
     const onlyWrites = hasWritingName(site) || !alike.some(({ hasRead }) => hasRead);
     if (writing && onlyWrites) return writing.effect?.startsWith("writes") ? "may write" : writing.effect;
@@ -92,7 +96,10 @@ export class CallEffects {
     return isWrite ? "may write" : undefined;
   }
 
-  /** The SQL in a call, or in the constants and prepared statements that it uses. */
+  /**
+   * Lists the tables that a call's SQL writes. The SQL may be in the call, or in a constant or a prepared statement
+   * that the call uses. Returns undefined if no SQL is found.
+   */
   #sqlOf(site: CallSite): readonly string[] | undefined {
     const own = this.#textOf(site);
     const [, first = ""] =
@@ -110,7 +117,8 @@ export class CallEffects {
     if (isAssignment) return [];
     const bound = functionsCalled(chain, piece, this.#evidence);
     if (bound.length > 0 || chain.length < 2) return bound;
-    // The class of an injected object is unknown, so guess it from the object's name: `orders.save` means `Orders`.
+    // The class of an injected object is unknown, so guess it from the object's name. For `orders.save()`, look for the
+    // method `save` in a class or a file with a name like `Orders`.
     const [method, receivers] = [methodOf(site), receiversOf(site).map(stemOf)];
     const methods = this.#evidence.references
       .mentionsOf(method, piece.file)
@@ -126,7 +134,7 @@ export class CallEffects {
     return found.flatMap(({ children }) => children.filter(({ kind }) => kind === "function"));
   }
 
-  /** Whether the classes of two pieces are related by inheritance. */
+  /** Whether the class that contains `one` and the class that contains `other` are related by inheritance. */
   #areRelated(one: Piece, other: Piece): boolean {
     const inherits = (child: Piece, parent: Piece): boolean => {
       const classes = new Set(piecesAround(child).filter(isClass));
@@ -143,7 +151,10 @@ export class CallEffects {
   }
 }
 
-/** Whether a definition holds an SQL statement. `const row = await one(db, "update …")` holds only its result. */
+/**
+ * Whether a variable holds an SQL statement. In `const row = await one(db, "update …")`, the variable holds only the
+ * statement's result, so it does not count.
+ */
 function holdsSql({ kind, defines, calls, awaits }: Piece, text: string): boolean {
   const isStatement = calls.every((chain) => /^(prepare|text|sql|SQL|dedent)$/.test(chain.at(-1) ?? ""));
   return kind === "definition" && !defines && !awaits && isStatement && sqlIn(text) !== undefined;

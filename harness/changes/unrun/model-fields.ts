@@ -1,4 +1,7 @@
-/** Decides whether an assignment sets a field of an ORM model. That is a new write even if the `save` call is old. */
+/**
+ * Decides whether an assignment such as `order.paid = true` sets a field of an ORM model. A new assignment of that kind
+ * is a new database write, even if the `order.save()` after it existed before.
+ */
 import { bindingsOf, SELF } from "../reach/bindings.ts";
 import type { Evidence } from "../reach/evidence.ts";
 import { tablesDefinedBy } from "../reach/roles.ts";

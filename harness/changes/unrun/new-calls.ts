@@ -1,5 +1,6 @@
 /**
- * Lists the calls in the changed files for the hooks to watch, and later finds the writes among them that never ran.
+ * Lists the calls in edited code, so that our instrumentation in the service can report which of them run. Later, it
+ * finds the calls that would write but never ran.
  */
 import type { CoveredRecording, NewCalls } from "../../model/target/selection.ts";
 import type { ProjectCode } from "../project-code.ts";
@@ -16,7 +17,7 @@ export function newCallsIn(
   run: RunFiles,
   evidenceOf: (recording: CoveredRecording) => Evidence,
 ): NewCalls {
-  // Watch the calls of all changed files, because only the recording shows which files the service uses.
+  // Watch the calls in all changed files. Which files the service loads is known only after the test has run.
   const added = new AddedCalls(code, changed.filter(isCode));
   return {
     all: added.watched,

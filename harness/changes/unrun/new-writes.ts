@@ -20,7 +20,7 @@ import type { WatchedFiles } from "./watched-files.ts";
 import { nearestRequestOf, routesTo } from "./ways-in.ts";
 
 export interface WatchedCode extends WatchedFiles {
-  /** The names under `untestedCode` in the target file. */
+  /** The names of the code blocks that the user allows to stay untested, from `untestedCode` in the target file. */
   readonly accepted: readonly string[];
 }
 
@@ -65,7 +65,10 @@ export function newWritesOf(added: AddedCalls, evidence: Evidence, given: Watche
   return { ids: writes.map(({ site }) => ids.get(site) ?? -1), leftAfter };
 }
 
-/** Drops the writes in a new function that only another unrun block calls, so that the user gets only one question. */
+/**
+ * If a write is in a function that never ran, and another call in `all` leads to that function, keeps only that outer
+ * call. The user then gets one question about the untested code instead of two.
+ */
 function outermost(all: readonly Write[], effects: CallEffects, hasRun: (scope: Piece) => boolean): readonly Write[] {
   const below = new Map(all.map((one) => [one, effects.functionsBelow(one.site)]));
   const leadsTo = (caller: Write, { site }: Write): boolean => below.get(caller)?.has(scopeOf(site.piece)) === true;
@@ -86,7 +89,8 @@ function blockOf(
   const hasRun = (one: Piece): boolean => one.kind === "function" && evidence.runs.windowsOf(one).size > 0;
   const isEntered = piecesAround(piece).some((one) => hasRun(one) && functionNameOf(one) === within);
   const calls = chain[0] === "" ? (chain.at(-1) ?? "") : text.slice(from, calleeTo).replace(/\s+/g, "");
-  // If the whole function never ran, name only the function, so that it gets a single question.
+  // If the whole function never ran, leave the branch out of the name. All writes in the function then share one name,
+  // and the user gets one question about them.
   const part = isEntered || within === undefined ? (branch ? conditionNameOf(branch, text) : calls) : undefined;
   const name = [piece.file, within, part].filter(Boolean).join(" > ");
   const nearestRequest = nearestRequestOf(piece, evidence);

@@ -1,4 +1,7 @@
-/** Collects the calls that sent statements during the recording: whether they wrote, and on which objects. */
+/**
+ * Finds the calls in the source code that reached a database or a provider while the test was recorded. For each call,
+ * it notes whether the call wrote, and on which object it was made.
+ */
 
 import { grouped } from "../../core/grouped.ts";
 import { LineStarts } from "../../core/line-starts.ts";
@@ -8,7 +11,10 @@ import type { Evidence } from "../reach/evidence.ts";
 import { isCode } from "../syntax/languages.ts";
 import type { CallSite } from "../syntax/piece.ts";
 
-/** Method names that suggest a write. They count only on an object that sent a statement or a call in the recording. */
+/**
+ * Method names that suggest a write, such as `save`. A name alone is weak evidence, so it counts only on an object that
+ * reached a database or a provider while the test was recorded.
+ */
 const WRITING_METHOD =
   /^(a?(save|create|update|delete)|insert|upsert|destroy|remove|persist|add|set|incr|increment|decr|decrement|send|post|put|patch|publish|enqueue|flush|commit|(bulk|(get|find)_?or)_?\w+)([A-Z_]|$)/;
 const OF_ANY_OBJECT = /^(this|self|cls|await|new|super|)$/;
@@ -42,7 +48,10 @@ function seenCallOf(site: CallSite, steps: readonly SentStep[]): SeenCall {
   return { site, effect: steps.find(({ effect }) => effect)?.effect, hasRead: steps.some(({ effect }) => !effect) };
 }
 
-/** Picks the calls of a line that sent its statement. In `res.json(await Order.create(body))`, `json` is not one. */
+/**
+ * A stack trace gives only the line that sent a statement. This picks the calls on that line that probably sent it. In
+ * `res.json(await Order.create(body))`, it picks `Order.create`, and not `res.json`.
+ */
 function sendersAmong(sites: readonly CallSite[], code: ProjectCode): readonly CallSite[] {
   const innermost = (all: readonly CallSite[]) => all.filter((one) => !all.some((other) => isInArguments(other, one)));
   const isAwaited = ({ piece, from }: CallSite) => /\bawait\s+$/.test(code.textOf(piece.file).slice(from - 12, from));

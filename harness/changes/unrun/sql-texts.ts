@@ -11,7 +11,7 @@ const WRITE = new RegExp(
 );
 const OTHER = /["'`]\s*(select|with|begin|commit|rollback|savepoint|set local|show|pragma)\b/i;
 
-/** The tables that the SQL writes. Empty if it only reads, and undefined if the source has no SQL. */
+/** Lists the tables that the SQL in `source` writes. Empty if the SQL only reads. Undefined if there is no SQL. */
 export function sqlIn(source: string): readonly string[] | undefined {
   const tables = [...source.matchAll(WRITE)].map((found) => found.slice(1).find(Boolean) ?? "");
   return tables.length > 0 || OTHER.test(source) ? [...new Set(tables)] : undefined;

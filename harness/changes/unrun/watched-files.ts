@@ -1,4 +1,7 @@
-/** Decides in which changed files to look for new writes, and which ones to report as not watched. */
+/**
+ * Decides which changed files to search for new writes that never ran. It also lists the changed files that we cannot
+ * check, so that the report can name them.
+ */
 import { isMigration } from "../files/migrations.ts";
 import { isInstalledCopy, isOfOtherProject } from "../files/other-projects.ts";
 import type { Evidence } from "../reach/evidence.ts";
@@ -7,15 +10,15 @@ import { isCode, isPython } from "../syntax/languages.ts";
 import type { Piece } from "../syntax/piece.ts";
 
 export interface WatchedFiles {
-  /** The changed files of the service, also those that it has not loaded. */
+  /** The changed files that belong to the service, including files that it has not loaded during the test. */
   readonly files: ReadonlySet<string>;
   /** The changed files that the service may run, but whose new writes are not checked. */
   readonly unwatched: readonly string[];
-  /** The changed tests, seeds, and migrations. A call that moves from one of them into the service is new. */
+  /** The changed tests, seed scripts, and migrations. A call that moves from such a file into the service is new. */
   readonly supportFiles: ReadonlySet<string>;
 }
 
-/** The hooks cannot watch these languages. */
+/** Source files in languages that we cannot instrument, so we cannot see which of their calls run. */
 const OTHER_CODE = /\.(go|java|kt|scala|cs|fs|rb|php|rs|exs?|swift|clj)$/;
 /** Matches a file whose own name marks it as a test, a tool's settings, or a numbered migration, in any folder. */
 const SUPPORT_NAME = /([._-](test|spec|config)|Tests?|(^|\/)(test_\w+|conftest|tests|V?\d[\w.-]*))\.\w+$/;
@@ -25,7 +28,7 @@ const MIGRATION_ENTRY = /^(up|upgrade|Migration)$/;
 export function watchedFilesAmong(changed: readonly string[], evidence: Evidence, run: RunFiles): WatchedFiles {
   const { code, runs, references, startScripts } = evidence;
   const ofTest = code.withImports(run.testFiles, looksLikeTest);
-  // The test, and the scripts that run before the start, get no hook.
+  // We do not instrument the test, or the scripts that run before the service starts.
   const hasNoHook = (file: string): boolean => startScripts.has(file) || ofTest.has(file);
   const usersInService = (file: string): readonly Piece[] =>
     references.usersOfFile(file).filter((one) => !startScripts.has(one.file));
@@ -33,7 +36,8 @@ export function watchedFilesAmong(changed: readonly string[], evidence: Evidence
   const own = changed.filter(
     (file) => code.changes.textOf(file) !== undefined && !isOfOtherProject(file, run.startText, evidence),
   );
-  // A path such as `spec/` or `seeds/` proves nothing: such a file is code of the service if the service uses it.
+  // A file in a folder such as `spec/` or `seeds/` looks like a test or a seed script. If the service uses the file,
+  // treat it as the service's own code.
   const used = code.withImports(
     own.filter((file) => looksLikeSupport(file) && isCode(file) && isUsed(file)),
     looksLikeSupport,
@@ -47,7 +51,8 @@ export function watchedFilesAmong(changed: readonly string[], evidence: Evidence
     runs.loadedFiles.has(file) ||
     (!SUPPORT_NAME.test(file) && (isHidden(file) || (isCode(file) && usersInService(file).length > 0)));
   const unwatched = own.filter((file) => (supportFiles.has(file) ? mayRunUnseen(file) : isHidden(file)));
-  // An unloaded file counts if the service can import it, or if it imports the service, as a nightly script does.
+  // A file that the service has not loaded still belongs to it if the service can import the file. It also belongs to
+  // the service if it imports the service's code, as a nightly script does.
   const importsService = (file: string) => [...code.withImports([file])].some((one) => runs.loadedFiles.has(one));
   const isOfService = (file: string): boolean =>
     runs.loadedFiles.has(file) ||
@@ -61,13 +66,19 @@ function looksLikeSupport(file: string): boolean {
   return isMigration(file) || isReadByTool(file) || looksLikeTest(file);
 }
 
-/** Whether an import spells out the path of a test or a seed. `import "stripe"` does not mean `tests/stripe.js`. */
+/**
+ * Whether an import is relative, or its path itself looks like a test or a seed script. This rules out false matches:
+ * `import "stripe"` loads a package, and not the file `tests/stripe.js`.
+ */
 function importsSupport({ modules, file }: Piece): boolean {
   const paths = modules.map((one) => (isPython(file) ? one.replaceAll(/(?<=\w)\./g, "/") : one));
   return paths.some((path) => path.startsWith(".") || [path, `${path}.js`, `${path}/`].some(looksLikeSupport));
 }
 
-/** Whether a file is a real migration. A service may load one, but its `down` step never runs in a test. */
+/**
+ * Whether a file is a migration: it defines an entry point such as `up`, and no request ran its functions. We skip such
+ * a file even if the service loads it, because a test never runs its `down` step.
+ */
 function isRunAsMigration(file: string, { code, runs }: Evidence): boolean {
   const pieces = code.piecesOf(file);
   return (
@@ -76,7 +87,7 @@ function isRunAsMigration(file: string, { code, runs }: Evidence): boolean {
   );
 }
 
-/** Whether the service may run the file, although no hook can see that. */
+/** Whether the service may run the file although our instrumentation cannot see which of its calls run. */
 function isHiddenFromHooks(file: string, evidence: Evidence, hasNoHook: boolean): boolean {
   const { runs, coverage, code } = evidence;
   if (runs.loadedFiles.has(file)) return !code.isUnderstood(file);

@@ -6,7 +6,8 @@ import type { Evidence } from "../reach/evidence.ts";
 import { functionsIn, type Piece, piecesAround, scopeOf } from "../syntax/piece.ts";
 
 /**
- * Finds a request that ran the block's function. Falls back on its callers, and then on nearby functions of its file.
+ * Returns the route of a recorded request that came close to this code: a request that ran the enclosing function. If
+ * there is none, it tries the function's callers, and then the nearest functions in the same file.
  */
 export function nearestRequestOf(piece: Piece, evidence: Evidence): string | undefined {
   const distanceOf = ({ line }: Piece): number => Math.abs(line - piece.line);
@@ -40,7 +41,7 @@ export function routesTo(piece: Piece, routes: readonly ServiceRoute[], evidence
   return routes.filter(isOnWay).map(({ route }) => route);
 }
 
-/** Lists the piece, and the calls that lead to it through functions that never ran. The nearest come first. */
+/** Lists `piece`, its function's callers, their callers, and so on, nearest first. Stops at functions that have run. */
 function callsAbove(piece: Piece, evidence: Evidence): readonly Piece[] {
   const calls = new Set([piece]);
   for (const call of calls) {

@@ -1,5 +1,6 @@
 /**
- * On GitHub, each cause of a failure and each new route without a test becomes an annotation, which pull requests show.
+ * Creates GitHub Actions annotations, which appear in a pull request. Each cause of a failure gets an annotation, and
+ * so does each new route that has no test.
  */
 
 import { failingCauses } from "../../api/failures/failing-causes.ts";
@@ -29,7 +30,7 @@ function ofFailures(report: Report): readonly string[] {
     });
 }
 
-/** Creates annotations for the first new routes without a test. The job's summary lists the rest. */
+/** Creates a warning for each new route without a test, up to GitHub's limit. The CI job's summary lists the rest. */
 function ofNewRoutes({ routeList, target, weakEvidence }: Report): readonly string[] {
   const questions = singleQuestions(weakEvidence);
   return newRoutesIn(routeList)

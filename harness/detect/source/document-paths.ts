@@ -1,4 +1,4 @@
-/** Finds in a project's files whether, and where, its service serves an OpenAPI document. */
+/** Searches a project's files to find out whether its service serves an OpenAPI document, and at which path. */
 import type { ProjectFiles } from "./project-files.ts";
 
 const MENTION = /openapi|swagger|fastapi|litestar|spectacular|django.ninja/i;

@@ -8,7 +8,10 @@ import { OF_A_CLASS, routesIn } from "./routes.ts";
 type Found = Omit<DeclaredRoute, "program">;
 
 const ROUTER = String.raw`@\w+|\b(?:app|server|fastify|\w*[rR]outer|\w*[rR]outes)`;
-/** A generated Go router puts its base URL before each path. */
+/**
+ * Builds a pattern for route declarations such as `router.post("/orders"`. It also accepts `BaseURL + "/orders"`, which
+ * is how generated Go routers write their paths.
+ */
 const declaredBy = (receiver: string): RegExp =>
   new RegExp(
     String.raw`(?<=${receiver})\.(post|put|patch|delete)(?:<[^(]*>)?\(\s*(?:[\w.]*BaseURL ?\+ ?)?(?:${PATH}|""|'')`,
@@ -60,7 +63,7 @@ function declaredIn(files: ProjectFiles, source: SourceFile): readonly Found[] {
   ];
 }
 
-/** The writing methods in a chain such as `.get(show).post(save)`. */
+/** Lists the HTTP methods that may write in a chain of calls. For `.get(show).post(save)`, it returns `post`. */
 function methodsChainedAt(text: string, start: number): readonly string[] {
   const [call, method = ""] = /^\s*\.(\w+)\(/.exec(text.slice(start)) ?? [];
   if (call === undefined) return [];

@@ -1,6 +1,6 @@
 /**
- * Measures when a stored run of journeys made each distinct finding. The current build judges the history, whichever
- * build wrote it.
+ * Reads the history of a run, and measures how early the run found each distinct defect. The current build of Idemproof
+ * judges the history, even if another build wrote it.
  */
 
 import { storedRun } from "../../api/stored-run.ts";
@@ -9,12 +9,18 @@ import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 export interface Moment {
   /** The seconds since the service became ready. */
   readonly seconds: number;
-  /** The number of plays so far, in all environments. It depends less on CPU load than the time does. */
+  /**
+   * How many trial executions (plays) have started so far, in all copies of the service. This measure of progress
+   * depends less on the machine's CPU load than `seconds` does.
+   */
   readonly plays: number;
 }
 
 export interface FindingsOverTime {
-  /** The findings in order of time. A finding's time is the last response of the first play that confirmed it. */
+  /**
+   * The defects in the order in which they were found. A defect counts as found at the last response of the first trial
+   * execution that confirmed it.
+   */
   readonly findings: readonly (Moment & { readonly title: string })[];
   readonly end: Moment;
 }

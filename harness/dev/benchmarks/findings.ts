@@ -1,6 +1,7 @@
 /**
- * Measures how early a run makes its findings, in time and in plays. It takes histories, and target files, for which it
- * makes a quick run. `--beside` repeats that run with another build.
+ * Measures how early a run finds each defect, in seconds and in executed trials. Each argument is the history file of a
+ * finished run, or a target file, which first gets a quick run. `--beside` repeats that run with another build of
+ * Idemproof, for comparison.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";

@@ -30,7 +30,8 @@ interface Twins {
 }
 
 /**
- * For each way of choosing trials, two live tests that CI always runs: one on a broken service, one on a correct one.
+ * Two tests against real services for each kind of trial, and for `--since`. One test must find the bug in a broken
+ * service, and the other must pass a correct service. CI always runs both.
  */
 export const TWINS: Readonly<Record<string, Twins>> = {
   ...Object.fromEntries(

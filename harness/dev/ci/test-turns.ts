@@ -11,7 +11,8 @@ import { sumOf, type TestCosts } from "./test-costs.ts";
 export type LeftOut = ReadonlyMap<string, readonly string[]>;
 
 /**
- * A slow test runs in one of this many CI runs. Tests of the journey engine run more often, because it changes most.
+ * CI runs each slow test only once in this many runs. Tests of the engine in `journeys/` run twice as often as the
+ * rest, because that code changes most.
  */
 export const TURNS = { engine: 20, rest: 40 };
 

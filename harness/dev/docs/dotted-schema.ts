@@ -6,7 +6,7 @@ import type { Json } from "../../target-file/file-value.ts";
 import { DOTTED_ROOTS } from "../../target-file/schema/dotted-keys.ts";
 import type { Form } from "../../target-file/schema/form.ts";
 
-/** The maps whose keys are names of routes or code blocks. Such keys may contain any character, also dots. */
+/** The settings that are maps keyed by a route or by the name of a code block. Such keys may even contain dots. */
 const BY_ROUTE = [
   "untestedCode",
   "routes",

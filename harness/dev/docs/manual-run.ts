@@ -1,4 +1,7 @@
-/** Runs the commands of a page as a reader would: in one shell, in a new project that has Idemproof installed. */
+/**
+ * Runs the commands on a page of the manual as a reader would: in one shell, in a new project that has Idemproof
+ * installed.
+ */
 import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,7 +12,7 @@ import { PROJECT, runProcess } from "../testing/command.ts";
 import { type ManualPage, stepsOf } from "./manual.ts";
 
 const END_OF_STEP = "-- end of a step --";
-/** Pages start their servers on port 3000. The run replaces it with a free port. */
+/** The manual's examples start their servers on port 3000. We replace that number with a free port to run them. */
 const PORT = /(?<=PORT=|127\.0\.0\.1:)3000\b/g;
 /**
  * Shell setup. It replaces `npx` with a function that needs no registry. On exit, it kills the servers that are still

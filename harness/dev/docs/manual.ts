@@ -14,10 +14,13 @@ const DOCS = join(PROJECT, "docs");
 const FOLDERS = ["start", "guides", "reference"];
 const BLOCK = /^(?:<!-- (save|from): (\S+) -->\n\n?)?```(\w*)\n([\s\S]*?)^```/gm;
 
-/** Each example of this page has a test of its own. */
+/** The manual's page on the scorecard. Other pages are tested as a whole, but here each example is a separate test. */
 export const SCORECARD = "start/scorecard";
 
-/** Earlier releases print these paths. Each file only links to the page that has replaced it. */
+/**
+ * Pages of the manual that have moved. Their files remain, because earlier releases print these paths in messages. Each
+ * file only links to the new page.
+ */
 export const MOVED = ["contracts", "shards", "stores", "tolerances", "reference/shards", "reference/stores"];
 
 export interface Block {

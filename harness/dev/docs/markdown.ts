@@ -24,7 +24,7 @@ export function code(plain: string): string {
   return `\`${plain}\``;
 }
 
-/** The start of a page: a command, and lines of its output. `manual.long.test.ts` runs the command. */
+/** Formats the example at the top of a page: a command and its output. `manual.long.test.ts` runs the command. */
 export function example(command: string, ...output: readonly string[]): string {
   return ["```bash", command, "```", "", "```text", ...output, "```"].join("\n");
 }

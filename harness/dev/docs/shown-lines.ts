@@ -1,6 +1,6 @@
-/** Compares the lines that a page shows with the output of a run. Numbers, ids, and spacing may differ. */
+/** Compares the sample output in the manual with a command's real output. Numbers, ids, and spacing may differ. */
 
-/** A page marks a truncated line with this ending. */
+/** In the manual's sample output, a truncated line ends with this text. */
 const CUT = " …";
 
 /** The lines of `shown` that the output lacks. */

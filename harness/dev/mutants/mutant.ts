@@ -23,7 +23,10 @@ export interface Mutant {
   readonly missed?: string | undefined;
   /** For a mutant in another style: the mutant before that rewrite. */
   readonly original?: Mutant;
-  /** The same mutant without the rewrites that may hide a defect. A cell that fails there must not get a tick here. */
+  /**
+   * The same mutant without the rewrites that make its defect harder to find, such as added routes. A scorecard cell
+   * that fails for that simpler mutant must not pass for this mutant.
+   */
   readonly unhidden?: Mutant;
   /** The seed of its style, which is also that of its run. */
   readonly seed?: number;

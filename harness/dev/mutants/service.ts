@@ -14,7 +14,10 @@ const SERVICES = join(PROJECT, "harness", "dev", "mutants", "services");
 const TEXTS = z.record(z.string(), z.string());
 const WORDS = z.array(z.string()).default([]);
 
-/** Rewrites that each service defines itself, because they depend on the meaning of its routes and numbers. */
+/**
+ * Rewrites that make a service's defects harder to find, such as a larger stock. Each service lists the edits for them
+ * in its `service.yaml`, because the edits depend on what its routes and numbers mean.
+ */
 export const SCALES = ["more-routes", "smaller-amounts", "larger-limits"] as const;
 
 /** README.md explains each key. */

@@ -55,7 +55,10 @@ export async function runAsUser(mutant: Mutant, options: RunOptions): Promise<Ju
   return blamed === undefined ? ofAll : run("--route", blamed);
 }
 
-/** Runs `init`, and adds the service's answers to the target file. Returns a judgement only if `init` fails. */
+/**
+ * Runs `idemproof init`, and adds the settings under `answers` in `service.yaml` to the new target file. Returns a
+ * verdict only if `init` fails.
+ */
 export async function initTarget(mutant: Mutant, options: RunOptions): Promise<Judgement | undefined> {
   const directory = folderOf(mutant, options.root);
   const { code, output } = await idemproofIn(directory, options, initArguments(mutant));
@@ -77,7 +80,10 @@ export function limitsOf({ original }: Mutant, { seed }: RunOptions): readonly s
   return ["--bail", "--budget", BUDGETS[original ? "rewritten" : "plain"], "--seed", String(seed)];
 }
 
-/** The log must lie outside the project folder, because a run watches the files in that folder. */
+/**
+ * Runs Idemproof in `directory`, and writes its output to the file `log`. That file must lie outside `directory`,
+ * because Idemproof watches the files there for changes.
+ */
 export async function idemproofIn(
   directory: string,
   { main }: RunOptions,
@@ -89,7 +95,7 @@ export async function idemproofIn(
   return { code, output: stderr + stdout };
 }
 
-/** The cells of the mutant's last run. Empty if it has left no report. */
+/** Reads the scorecard cells from the report of the mutant's last run. The result is empty if there is no report. */
 export function cellsOfRun(mutant: Mutant, root: string): Cells {
   const path = join(folderOf(mutant, root), "reports", "latest", "report.json");
   return cellsIn(existsSync(path) ? JSON.parse(readFileSync(path, "utf8")) : {});
@@ -99,7 +105,8 @@ export function judgementOf(output: string): Judgement {
   const verdict = VERDICTS[/^(PASS|SKIP|FAIL|INCONCLUSIVE) /m.exec(output)?.[1] ?? ""];
   if (verdict)
     return { verdict, line: lineOf(output, verdict === "fail" ? /^✗.*/m : /^(question:|inconclusive|PASS).*/m) };
-  // A mutant is invalid if its own test fails or hangs, as when a moved statement waits for its transaction's lock.
+  // A mutant is invalid if the service's own test fails or hangs on it. For example, a mutation may move a statement
+  // out of its transaction, so that the statement waits forever for a lock of that transaction.
   const [assertion] = /(?:Assertion|Timeout)Error.*|the test of the journey \S+ hangs/.exec(output) ?? [];
   return assertion
     ? { verdict: "invalid", line: assertion }

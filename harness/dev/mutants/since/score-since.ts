@@ -18,7 +18,7 @@ export interface SinceScore {
   readonly lines: readonly string[];
 }
 
-/** The services with several routes. With a single route, there is nothing to select. */
+/** The services on which `--since` is scored. Each has several routes, because with one there is nothing to select. */
 export const SINCE_SERVICES = [
   ...["depot-node", "depot-python"].map((name) => join(PROJECT, "harness", "dev", "mutants", "since", name)),
   "gym",
@@ -29,7 +29,10 @@ export const SINCE_SERVICES = [
 
 const IGNORED = ["node_modules", ".venv", "__pycache__", "reports", ".idemproof"];
 
-/** Lists the names of the harmful mutants. It adds no harmless changes, because those would select further routes. */
+/**
+ * Lists the names of the mutants whose bug a run should find, in random order. Unlike other mutants, they get no
+ * additional harmless edits, because `--since` would select more routes for those edits.
+ */
 export function sinceNames(services: readonly Service[], random: Random): readonly string[] {
   const names = services.flatMap(({ name, mutations, harmless, unrelated, missed }) =>
     mutations.flatMap(({ id }) => (harmless[id] || unrelated[id] || missed[id] ? [] : `${name}/${id}`)),
@@ -37,7 +40,10 @@ export function sinceNames(services: readonly Service[], random: Random): readon
   return shuffled(names, random);
 }
 
-/** All mutants of a service share one folder, so score one at a time. */
+/**
+ * Checks whether `run --since` finds a mutant's bug. Do not call this concurrently for one service, because all its
+ * mutants are written into the same folder.
+ */
 export async function scoreSince(mutant: Mutant, service: Service, options: RunOptions): Promise<SinceScore> {
   if (service.build !== undefined || /[+@]/.test(mutant.name))
     throw new Error(`--since: found ${mutant.name}, expected a mutation alone, in a service without \`build\``);
@@ -67,7 +73,10 @@ async function selectionIn(directory: string): Promise<readonly string[]> {
   return [`selected ${changed.length} of ${changed.length + unchanged.length} routes`, ...reasons];
 }
 
-/** Resolves to the folder of the correct service, after one `init` and one commit. */
+/**
+ * Returns a Git repository with the unmutated service, in which `idemproof init` has run and all files are committed.
+ * It reuses the folder of an earlier call if possible.
+ */
 async function committed(correct: Mutant, options: RunOptions): Promise<string> {
   const directory = folderOf(correct, options.root);
   if (existsSync(join(directory, ".git"))) {

@@ -1,11 +1,11 @@
 /**
- * Finds out whether a rewrite has hidden a defect. It compares cells, because the run may still fail for another
- * reason.
+ * Finds out whether Idemproof misses a known defect after a harmless rewrite of the service. It compares the single
+ * cells of the two scorecards, because the run as a whole may still fail for another reason.
  */
 import type { CellState } from "../../../model/run/scorecard.ts";
 import type { Report } from "../../../report/report.ts";
 
-/** The state of each cell, by its route and column. */
+/** The result of each scorecard cell, such as `pass`. A key is a route and a column, as in `POST /orders: retry`. */
 export type Cells = ReadonlyMap<string, CellState>;
 
 export function cellsIn({ routes = [] }: Pick<Report, "routes">): Cells {
@@ -14,7 +14,7 @@ export function cellsIn({ routes = [] }: Pick<Report, "routes">): Cells {
   );
 }
 
-/** Lists the cells that failed before a rewrite, but have a tick or count as impossible after it. */
+/** Lists the scorecard cells that failed before the service was rewritten, but now pass or count as impossible. */
 export function falseTicks(before: Cells, after: Cells): readonly string[] {
   return [...after]
     .filter(([cell, state]) => before.get(cell) === "fail" && (state === "pass" || state === "impossible"))

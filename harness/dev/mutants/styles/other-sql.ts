@@ -1,6 +1,12 @@
-/** Rewrites a service so that it reads through a view or a common table expression, with the same rows and locks. */
+/**
+ * Rewrites the `select` statements of a test service to read through a view or a common table expression. The
+ * statements still return the same rows and take the same locks.
+ */
 
-/** Matches the string that creates all tables. It begins with an advisory lock, because replicas start together. */
+/**
+ * Matches the SQL string with which a test service creates its tables. That string begins with an advisory lock, which
+ * keeps replicas that start together from creating the tables at once.
+ */
 const SCHEMA = /(?<=`)\s*select pg_advisory_xact_lock\(1\);[^`]*/;
 /** Matches a string literal that is a `select` from a single table. */
 const READ = /(["`])(select [\w*, ]+ from (?:\w+|\$\{\w+\}))( where (?:(?!\1).)*)\1/g;
@@ -13,7 +19,7 @@ export function hasPlainReads(code: string): boolean {
 
 function throughViews(code: string): string {
   const views = (code.match(/(?<=create table if not exists )\w+/g) ?? []).map(
-    // Create each view only once, because replacing it would make a restart wait for other replicas' transactions.
+    // Avoid `create or replace view`: a restarting replica would then wait for the other replicas' transactions.
     (table) =>
       `;\n  do $$ begin create view ${table}_view as select * from ${table}; exception when duplicate_table then null; end $$`,
   );

@@ -30,7 +30,10 @@ const SHARES = {
 };
 type Rewrite = keyof typeof SHARES;
 
-/** The rewrites that may hide a defect. They keep the defect, but add candidates or work that come before it. */
+/**
+ * The rewrites that make a defect harder to find. The defect stays, but Idemproof has more to try before it reaches the
+ * defect, such as more routes or a larger balance to use up.
+ */
 const HIDING: readonly string[] = [...SCALES, "other-sql"];
 
 /** Every third mutant of a service is harmless. */

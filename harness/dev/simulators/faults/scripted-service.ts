@@ -1,4 +1,4 @@
-/** Runs real plays against a function that simulates a service with its stores. */
+/** Simulates a service and its stores with one function, so that tests can run the real code that executes trials. */
 
 import type { ObservedStep } from "../../../journeys/plans/route-plans.ts";
 import type { Breakpoint } from "../../../journeys/play/gate/breakpoints.ts";
@@ -6,18 +6,22 @@ import { tableOf } from "../../../model/run/table-state.ts";
 import { sketchedHandler } from "../../testing/handler-sketch.ts";
 
 /**
- * Returns a request's status and steps, such as `201 select keys`. `nth` numbers the requests since the last restore.
+ * Simulates one request. Returns its status followed by its statements, such as `201 select keys`. `nth` counts the
+ * requests since the stores were last restored, and `ageMs` is how far the stored keys were backdated.
  */
 export type Serve = (now: { ageMs: number; nth: number }) => string;
 
-/** Parses steps as `sketchedHandler` does, and also accepts the verb `lookup`. */
+/** Parses a text such as `select a, update a` into statements. It extends `sketchedHandler` by the verb `lookup`. */
 export function stepsOf(text: string): readonly ObservedStep[] {
   return (text ? sketchedHandler(text).points : []).map((one) =>
     one.at.statement?.name.startsWith("lookup") ? { ...one, at: { ...one.at, kind: "lookup" } } : one,
   );
 }
 
-/** Parses a text such as `insert orders, call bank amount` into changes. An optional third word names a column. */
+/**
+ * Parses a text such as `insert orders, call bank amount` into changes of state. Each entry has a verb, a table or a
+ * provider, and optionally a column.
+ */
 export function changesOf(text: string) {
   return [...text.matchAll(/(insert|update|delete|call) ([^ ,]+) ?(\w*)/g)].map(([, kind, place, cell]) => ({
     kind,

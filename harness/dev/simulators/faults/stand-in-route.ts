@@ -1,4 +1,7 @@
-/** Runs a real phase on a route whose plays are scripted, and lists what becomes of each candidate. */
+/**
+ * Runs the real code of one phase (one kind of trial) on a simulated route with scripted results. Then lists which
+ * trials the phase ran, and why it did not run the others.
+ */
 
 import type { PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
 import { CandidateLog } from "../../../journeys/play/candidate-log.ts";
@@ -32,10 +35,10 @@ type Part =
 
 export interface Sketch extends Partial<Record<Part, object>>, Partial<Extent> {
   readonly steps?: string;
-  /** The changes of the clean play, if they differ from its steps. */
+  /** What the request changes without a disturbance, such as `insert orders`. By default, this equals `steps`. */
   readonly changes?: string;
   readonly serve?: Serve;
-  /** The steps that a play with an expired lease shows. */
+  /** The statements that the service sends in a trial in which a second request takes over an expired lease. */
   readonly takeover?: string;
   readonly failed?: string;
   readonly polls?: readonly string[];
@@ -164,7 +167,10 @@ export function standInRoute(sketch: Sketch, situation = "") {
   return { route: { request, run, contract, all: [request, other] } as unknown as JourneyRoute, played, gaps };
 }
 
-/** Runs a phase, and lists its played trials (`?` marks a guess). Each other candidate follows with its rule or gap. */
+/**
+ * Runs one phase (one kind of trial) on a simulated route, and lists the trials that ran. A `?` marks a trial that is
+ * only a guess, and may miss its breakpoint. Then it lists each trial that did not run, with the reason.
+ */
 export async function playPhase(title: string, sketch: Sketch) {
   const phase = PHASES.find((one) => one.title === title);
   if (!phase) throw new Error(`no phase is called ${title}`);

@@ -1,4 +1,7 @@
-/** A route whose clean plays go to the in-memory shop. Its trials are only listed, not played. */
+/**
+ * Simulates a route for tests that check which trials are planned. Its requests go to the in-memory service in
+ * `shop.ts`, one after another. The planned trials are collected in a list, and no fault or race is injected.
+ */
 
 import { isDeepStrictEqual } from "node:util";
 import { fieldsOf } from "../../../actions/request/exact-request.ts";
@@ -101,7 +104,7 @@ function playsOn(setting: Setting, main: JourneyRequest) {
   };
 }
 
-/** Describes a request by the values in which it differs from the recorded request, which is called `A`. */
+/** Describes how a request differs from the recorded request, such as `amount=6`. Returns `A` if they are equal. */
 function wordsOf(sent: JourneyRequest, recorded: JourneyRequest): string {
   const partsOf = ({ request }: JourneyRequest): Record<string, string | undefined> => ({
     user: request.headers["authorization"]?.replace("Bearer ", ""),
@@ -151,8 +154,9 @@ export function shopRoute(setting: Setting) {
 }
 
 /**
- * Lists the trials of a phase, and then its other candidates. For example, `variation A, amount=6 → 1|2` sends the
- * recorded request and one with another amount. It must end like one or like two clean requests.
+ * Runs a phase, and lists the trials that it plans, followed by the reasons for the trials that it leaves out. For
+ * example, the trial `variation A, amount=6 → 1|2` sends the recorded request `A`, and then a copy with another amount.
+ * `1|2` means that the final state must equal that after one, or after two, undisturbed requests.
  */
 export async function candidatesOf(phase: Phase, setting: Setting): Promise<readonly string[]> {
   const { route, tried } = shopRoute(setting);

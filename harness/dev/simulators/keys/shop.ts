@@ -1,4 +1,4 @@
-/** A service in memory, with sign-ups, carts, and keys. A test decides what its other routes do. */
+/** An in-memory service with sign-ups, carts, and idempotency keys. Each test defines how it handles payments. */
 
 import { bodyTextOf, exactRequest } from "../../../actions/request/exact-request.ts";
 import { type Checkpoint, tablesIn } from "../../../journeys/play/state/checkpoint.ts";
@@ -11,7 +11,7 @@ type Cells = Readonly<Record<string, unknown>>;
 
 export interface Call extends Pick<HttpRequest, "path" | "headers"> {
   readonly body: Cells;
-  /** The user who owns the session, or the text of a fixed token without its digits. */
+  /** The user who sent the request. For a token without a session, such as `ann2`, it is the token without digits. */
   readonly user: string;
   readonly key: string | undefined;
   has(place: string, cells?: Cells): boolean;
@@ -22,7 +22,7 @@ export interface Shop {
   pay?(call: Call): Cells | number;
   /** Returns the value by which the shop recognises a repeat. By default, that is the user and the key. */
   identify?(call: Call): unknown;
-  /** The status for a repeat with another body. */
+  /** The status with which the shop responds if a request reuses a key with a different body. Default: 200. */
   readonly onMismatch?: number;
   readonly callsBank?: boolean;
 }

@@ -1,4 +1,4 @@
-/** The requests, services, and expected lines that the tests of the column `user` share. */
+/** Fixtures for the tests of the scorecard column `user`, in which a second user sends the first user's key. */
 
 import { expect } from "vitest";
 import { type Call, idOf } from "./shop.ts";

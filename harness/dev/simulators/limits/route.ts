@@ -1,4 +1,7 @@
-/** Records requests to an in-memory service, and builds a route for the last one. Its trials are listed, not played. */
+/**
+ * Simulates a route for tests that check which trials are planned. It sends a list of requests to an in-memory service,
+ * and the last request is the route under test. The planned trials are collected in a list, and do not run.
+ */
 
 import { isDeepStrictEqual } from "node:util";
 import { bodyTextOf } from "../../../actions/request/exact-request.ts";
@@ -21,7 +24,7 @@ export interface World {
   readonly runsAgain?: boolean;
   readonly restarts?: boolean;
   readonly failedFamily?: string;
-  /** Decides how the store reacts when an experiment edits its rows. */
+  /** Decides what the simulated database does when Idemproof edits its rows directly. Default: `written`. */
   edit?(wanted: Checkpoint): "written" | "refused" | "skipped";
   brokenRules?(store: Store): readonly string[];
 }
@@ -29,7 +32,10 @@ export interface World {
 export const KEY = "key-of-the-test";
 export const QUICK = { isQuick: true } as Extent;
 
-/** Builds the route. In its service, the table `logs` counts as a log, and a worker polls the table `jobs`. */
+/**
+ * Builds a simulated route for the last request in `world.calls`. The simulation treats the table `logs` as a log, and
+ * the table `jobs` as a queue that a worker polls.
+ */
 export function routeIn(world: World) {
   const store = new Store(world.seed ?? {});
   const sketches = sketchedRequests(world.calls);
@@ -126,7 +132,7 @@ export function routeIn(world: World) {
     hasFailed: (family: string) => family === world.failedFamily,
     findings: { hasFailedWith: () => false },
   };
-  /** The candidates that are open, or that an experiment has found impossible. */
+  /** Lists the trials that did not run, because they are still open or because an experiment showed them impossible. */
   const unplayed = () =>
     gaps
       .filter(({ kind, rule }) => kind !== "listed" && kind !== "implied" && rule !== "never-checked")
@@ -154,7 +160,7 @@ function targetOn(store: Store, world: World) {
   };
 }
 
-/** Lists each state in which the phase races, and then the candidates that get no race. */
+/** Runs a phase, and describes each database state in which it plans a race. Then lists the races that it omits. */
 export async function racesOf(phase: Phase, world: World, extent = QUICK): Promise<readonly string[]> {
   const { route, tried, unplayed } = routeIn(world);
   await phase(route, extent, [route]);

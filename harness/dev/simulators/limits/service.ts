@@ -12,7 +12,9 @@ export type Seed = Readonly<Record<string, readonly Cells[]>>;
 export interface Endpoint {
   /** The handler's statements. Each ends with its table, as in `select sum(amount) from bills, insert bills`. */
   readonly sql: string;
-  /** `id` is the number in the path. Returns the body of a success, or a status. */
+  /**
+   * Handles a request. `id` is the number in its path. Returns the body of a successful response, or an error status.
+   */
   handle(store: Store, input: { id: number; amount: number; name: string }): object | number;
 }
 
@@ -29,7 +31,7 @@ export class Store {
     return rowsOf(this.#table(place));
   }
 
-  /** `site` is a table with a column, such as `wallets.balance`. */
+  /** Reads a number from the row with this `id`. `site` names the table and the column, such as `wallets.balance`. */
   get(site: string, id = 1): number {
     const [place = "", column = ""] = site.split(".");
     return Number(this.#table(place).rows.get(String(id))?.[column]);
@@ -42,7 +44,7 @@ export class Store {
     return {};
   }
 
-  /** Replaces a row, or deletes it if `cells` is absent. */
+  /** Sets the given `cells` in a row, or deletes the row if `cells` is absent. */
   replace(place: string, id: number, cells?: Row) {
     const old = this.#table(place).rows.get(String(id)) ?? {};
     this.#write(place, [old], ...(cells ? [{ ...old, ...cells }] : []));

@@ -1,10 +1,15 @@
 /**
- * A service in memory. Each handler is a text as for `sketchedHandler`, and uses the row that the path names, or row 1.
+ * An in-memory service for tests of races. Each handler is a list of steps in a text, such as
+ * `need orders new, update orders paid`. A step names a table, and uses the row whose id is in the request's path, or
+ * else row 1.
  *
- * - `update t paid` sets the state of the row. Without a value it adds a mark, and with `sent` it stores that field.
- * - `need t new` refuses with 409 unless the row has that state, and `skip t paid` succeeds at once if it has.
- * - `own t` refuses a stranger with 403, and `take t` lowers a number or refuses.
- * - The response names the row of an `insert`. The id of a row in `users` is a token.
+ * - `update t paid` sets the row's state to `paid`. `update t` appends `+` to the state.
+ * - `update t sent` sets the state to the value of the request's field `sent`.
+ * - `need t new` responds with 409 unless the state is `new`.
+ * - `skip t paid` responds with 200 at once if the state is `paid`.
+ * - `own t` responds with 403 if the row belongs to another user.
+ * - `take t` subtracts 1 from the state, or responds with 409 if nothing is left.
+ * - `insert t` adds a row, and puts its id into the response. The id of a row in `users` serves as a token.
  */
 import { createHash } from "node:crypto";
 import { exactRequest, fieldsOf } from "../../../actions/request/exact-request.ts";

@@ -1,4 +1,4 @@
-/** The requests from which the tests of races compose their recordings. */
+/** Requests to a simulated shop. The tests of races combine them into the recorded tests that they need. */
 import { idIn, type Script, script } from "./scripted-service.ts";
 
 /** Builds a handler that reads the row of a table, and then changes it. */

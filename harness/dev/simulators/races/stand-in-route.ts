@@ -1,4 +1,7 @@
-/** Routes whose clean plays and setups run on a scripted service. Their trials are only listed, not played. */
+/**
+ * Simulates routes for tests that check which races are planned. Undisturbed requests go to the in-memory service in
+ * `scripted-service.ts`. The planned trials are collected in a list, and do not run.
+ */
 import { candidateIdOf, type PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
 import { CandidateLog } from "../../../journeys/play/candidate-log.ts";
 import type { Start } from "../../../journeys/play/clean/clean-plays.ts";
@@ -22,7 +25,10 @@ export const extentOf = (isQuick: boolean): Extent => ({
   },
 });
 
-/** Builds a route for each script, and returns the one at index `at`. The table `log` counts as a log. */
+/**
+ * Builds a simulated route for each scripted request, and returns the route at index `at`. The simulation treats the
+ * table `log` as a log.
+ */
 export function standIn(scripts: readonly Script[], at = 0): StandIn {
   const [service, routes] = [new ScriptedService(scripts), [] as StandIn[]];
   for (const request of service.all) {
@@ -59,7 +65,7 @@ export function openOf({ run }: JourneyRoute) {
   );
 }
 
-/** Lists the played trials, one line each, such as `A waits for B`. It leaves out bursts. */
+/** Describes each planned trial in one line, such as `A waits for B`. It omits trials that send requests at once. */
 export function racesOf({ played }: StandIn): readonly string[] {
   const lines = played.flatMap(({ kind, words, steps: [step] }) => {
     if (step?.do !== "overtake") return kind === "at-once" ? [] : words;

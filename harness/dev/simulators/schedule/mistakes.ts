@@ -1,4 +1,7 @@
-/** The invariants of the scheduler. Each function lists the trials for which a simulation has broken its invariant. */
+/**
+ * The rules that the scheduler of trials must obey. Each function checks one rule against a simulated run, and lists
+ * the trials that break it.
+ */
 
 import { CELLS, PHASES } from "../../../journeys/trials/columns/list.ts";
 import { REPEATS } from "../../../journeys/trials/columns/retry/phases.ts";
@@ -9,13 +12,16 @@ import { routeName, type WorldTrial } from "./world.ts";
 
 export type Mistakes = (simulation: Simulation) => readonly string[];
 
-/** Finds trials that never ran or were only refused, although their cell has no open candidate. */
+/** Finds trials that never got a successful response, although their scorecard cell reports nothing as untested. */
 export const falseTicks = ofTrials(
   "has a false tick",
   (all, trial) => playsOf(all, trial) === 0 && gapsOf(all, trial).length === 0,
 );
 
-/** If an option excludes a phase, the phase must play nothing, stay open under its title, and not block a pass. */
+/**
+ * Checks the phases (kinds of trials) that an option such as `--only` excludes. Such a phase must run no trial. The
+ * scorecard must list it as untested under its title, and it must not keep the run from passing.
+ */
 export const wronglyLeftOut = ofTrials(
   "is not left out as the options say",
   (all, trial) =>
@@ -23,7 +29,9 @@ export const wronglyLeftOut = ofTrials(
 );
 
 /**
- * Finds trials that should have run. Kills may stay open if a session has ended. A missed breakpoint must block a pass.
+ * Finds trials that should have run, but did not. A trial that restarts the service may stay untested if login sessions
+ * can end in this simulation. A trial that never reached its breakpoint must be reported as undecided, so that the run
+ * cannot pass.
  */
 export const unplayed = ofTrials("was not played", (all, trial) => {
   const mayEndSession = all.world.restartEndsSessions || all.world.tokensMs.some(Number.isFinite);
@@ -68,20 +76,25 @@ export const tooEarly = ofTrials("ran before a trial that it must follow", (all,
     return [REPEATS, phase.after, simpler].flat().includes(other.title);
   };
   const first = all.log.findIndex((one) => one.trial === trial);
-  // Ignore postponed confirmations in the same cell, because the cell's later phases do not wait for them.
+  // The scheduler may postpone the run that confirms a minor failure. Ignore such runs in this trial's scorecard cell,
+  // because the later trials of the cell need not wait for them.
   const later = all.log
     .slice(first)
     .filter((one) => !(isPostponable(one) && one.trial?.phase.situation === phase.situation));
   return first >= 0 && later.some((one) => one.trial && mustFollow(one.trial));
 });
 
-/** Finds trials that ran before a more urgent one. Use it only with one environment, much work, and no minor routes. */
+/**
+ * Finds trials that ran before a trial of higher priority. The check is valid only for a simulation with one
+ * environment, many trials, and no route that writes only logs.
+ */
 export const overtaken: Mistakes = ({ log }) => {
   const plays = log.flatMap(({ trial, isSecondPlay }) => (trial && !isSecondPlay ? trial : []));
   const stageOf = ({ phase, isOfOpening }: WorldTrial): number =>
     phase.title === REPEATS ? 0 : isOfOpening ? 1 : phase.restarts || phase.title.includes("states") ? 3 : 2;
   return plays.flatMap((one, at) => {
-    // After their first turn, the races of the opening are no more urgent than ordinary trials.
+    // A route's most promising races have priority only in their first time slice. Afterwards, they rank like ordinary
+    // trials.
     const isLaterRace =
       one.phase.situation === "races" &&
       plays.slice(0, at).some(({ phase, route }) => phase === one.phase && route === one.route);
@@ -94,7 +107,10 @@ function isPostponable({ trial, isSecondPlay }: Simulation["log"][number]): bool
   return isSecondPlay === true && trial?.outcome === "minor" && trial.phase.mayPostpone === true;
 }
 
-/** Finds errors that no wait for late writes followed. Other work, or the end of the run, would erase such a write. */
+/**
+ * A trial that injects an error may cause a delayed write, so the scheduler must wait for it. Finds trials without that
+ * wait. The next task, or the end of the run, would erase the write before it is seen.
+ */
 export const unawaited: Mistakes = ({ log }) =>
   log.flatMap(({ trial, environment }, at) => {
     if (!trial?.phase.awaitsLateWrites) return [];
@@ -106,7 +122,7 @@ function ofTrials(words: string, isWrong: (simulation: Simulation, trial: WorldT
   return (all) => [...all.trials.values()].filter((one) => isWrong(all, one)).map(({ id }) => `${id} ${words}`);
 }
 
-/** Counts the recorded plays that got this status. */
+/** Counts the recorded executions of a trial in which the first response had this status. */
 function playsOf({ runs }: Simulation, { id }: WorldTrial, status = 200): number {
   const own = runs.flatMap(({ trials }) => trials.filter(({ words }) => words === id));
   return own.filter(({ end }) => end.responses[0]?.status === status).length;

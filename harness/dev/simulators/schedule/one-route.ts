@@ -1,4 +1,4 @@
-/** Simulates one route in two environments, for tests that drive the scheduler by hand. */
+/** Simulates one route in two copies of the service, for tests that call the scheduler's steps one by one. */
 
 import { PHASES } from "../../../journeys/trials/columns/list.ts";
 import type { ListedPhase } from "../../../journeys/trials/columns/listed-phase.ts";
@@ -17,7 +17,10 @@ export function phaseNamed(title: string): ListedPhase {
   return phase;
 }
 
-/** `counts` gives the number of trials in each open phase. All other phases are done, and all trials are right. */
+/**
+ * Calls `work` with a simulated route. `counts` maps the title of each unfinished phase (kind of trial) to its number
+ * of trials. All other phases count as finished, and every trial passes.
+ */
 export async function withOneRoute(
   counts: Readonly<Record<string, number>>,
   work: (scene: OneRoute) => Promise<void>,
@@ -53,7 +56,7 @@ async function setUp(simulation: Simulation, open: readonly string[]) {
     for (const { title } of PHASES) if (!open.includes(title)) list.done.add(title);
   };
   finishOthers();
-  /** Plays one turn of a phase, in the first environment unless `on` is the route's copy. */
+  /** Runs a phase for one time slice, in the first environment. Pass `copy` as `on` to use the second environment. */
   const play = (title: string, on = route) =>
     new PhasePlayer(first, [on], false).play({ phase: phaseNamed(title), route: on });
   return { ...simulation, first, environment, route, copy, list, finishOthers, play };
