@@ -1,4 +1,4 @@
-/** Asks about each new writing route that no test sends. */
+/** Raises a question for the user about each new route that writes data, and that no test calls. */
 import { lineText } from "../core/source-line.ts";
 import { answerLine } from "../model/run/answer-line.ts";
 import type { Question } from "../model/run/footprint.ts";
@@ -15,7 +15,10 @@ export function newRouteQuestions({ routeList }: RunHistory): readonly Question[
   }));
 }
 
-/** Lists a reason for each new route without a test. It names no source line, so that it stays the same after edits. */
+/**
+ * Returns the reason why the run cannot pass if new routes have no test. The text names no source line, so that it
+ * stays the same when the code is edited.
+ */
 export function newRouteReasons({ routeList }: RunHistory): readonly string[] {
   const routes = newRoutesIn(routeList).map(({ route }) => route);
   const subject = routes.length === 1 ? "a new route" : "new routes";

@@ -21,6 +21,6 @@ export interface JourneyReport {
   failures(judgement: Judgement, isKnown?: IsKnown): Failures;
   /** Returns one row per tested route. `report` is complete except for its table of routes. */
   rows(judgement: Judgement, report: Report): readonly ReportedRoute[];
-  /** Returns the warnings, with `repeat` in each question about a repeat. */
+  /** Returns the warnings, and adds the field `repeat` to each one that asks about a repeated request. */
   questions(judgement: Judgement, warnings: readonly Warning[]): readonly Warning[];
 }

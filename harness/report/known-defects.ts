@@ -12,7 +12,7 @@ export interface Seen extends Defect {
   readonly harm?: string | undefined;
   /** The name of the defect's route in an earlier release. */
   readonly formerName?: string | undefined;
-  /** The other route of a race, under which an earlier run may have saved it. */
+  /** For a race between two routes: the other route. An earlier run may have saved this defect under that route. */
   readonly partner?: string | undefined;
   /** A known failure with `trials` can identify this defect. */
   readonly hasTrial?: true;

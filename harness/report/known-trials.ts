@@ -33,8 +33,9 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
   const unknown = wrong.filter(
     (one) => !covering.some((entry) => (isHeld ? entry.wrong?.includes(one) : covers(entry, one))),
   );
-  // Allow other harm if the race was saved under the other route, because harm depends on which route plays it. An
-  // order that is paid in two ways shows an extra debit for one route, and an extra charge for the other.
+  // Either route of a race may play it, and the harm can differ. For example, an order is paid by wallet and by card at
+  // once: one route reports an extra debit, and the other an extra charge. So if the failure was saved under the other
+  // route, different harm can still count as known.
   const isOfPartner = own.length > 0 && !own.some((entry) => ofRoute.includes(entry));
   const hasAllKnownHarm = own.every((entry) => entry.wrong?.every((one) => wrong.includes(one)));
   return isOfPartner && !hasAllKnownHarm
@@ -42,7 +43,10 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
     : unknown;
 }
 
-/** Whether neither route of the race wrote this table in the saved run. It is false for calls, which are not saved. */
+/**
+ * Whether `place` is a table that neither route of the race wrote in the run that saved the known failures. It is false
+ * for outgoing calls, because those files do not list them.
+ */
 function isNewTable(place: string, { route, partner = route }: PlayedTrial, files: readonly KnownFile[]): boolean {
   const saved = files.flatMap(({ routes }) => [route, partner].flatMap((one) => routes?.[one] ?? []));
   return isStored(place) && saved.length > 0 && !saved.some(({ writes }) => writes.includes(place));
@@ -61,7 +65,10 @@ export function failingRoutesIn({ failures }: KnownFile): readonly string[] {
   return failures.flatMap(sidesOf).flatMap(({ operation }) => operation ?? []);
 }
 
-/** Returns a known failure, plus each of its races as the other route would report it. Either route may play a race. */
+/**
+ * Returns a known failure. For a race of route A with route B, it also returns the same failure as a race of B with A,
+ * because a run may report the race under either route.
+ */
 export function sidesOf(entry: KnownFailure): readonly KnownFailure[] {
   const { operation, family, trials = [] } = entry;
   if (family !== "pair-race" || operation === undefined) return [entry];
@@ -116,8 +123,9 @@ export function triedIn(report: Report, failures: readonly KnownFailure[]): NonN
 }
 
 /**
- * Lists the route's trials whose results replace those of an earlier run. A race that the other route has played counts
- * only if it passed, because each route builds its own rival, and may see different harm.
+ * Lists the trials that this run has played for the route, whose results replace those of an earlier run. A race that
+ * was played under the other route counts only if it passed. Each route builds its own competing request, so the two
+ * routes may show different harm for the same race.
  */
 export function retestedIn(report: Report, route: string | undefined): readonly string[] {
   const played = playedIn(report);

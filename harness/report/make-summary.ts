@@ -72,7 +72,10 @@ export function summaryOf(report: Report, seen: Seen): Summary {
   };
 }
 
-/** Downgrades the summary's line about wrong responses if the scorecard has untested cells that could hide some. */
+/**
+ * Changes the summary's result for wrong responses from `held` to `partial`, if some trials that could find a wrong
+ * response did not run.
+ */
 export function besideOpenCells(report: Report): Report {
   const { summary } = report;
   if (summary?.["wrong-answer"].state !== "held" || !mayHideWrongAnswers(report)) return report;

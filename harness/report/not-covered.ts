@@ -1,4 +1,4 @@
-/** Names what a run has not tried in full, so that no report says "none found" about it. */
+/** Lists what a run has not tested completely, so that a report never says "none found" about an untested case. */
 
 import { SITUATION_IDS, SITUATIONS, type SituationId } from "../model/run/scorecard.ts";
 import { isJobName } from "../model/run/timed-job.ts";
@@ -6,10 +6,13 @@ import type { Harm } from "../model/target/harm.ts";
 import { splitId } from "./parts/report-parts.ts";
 import type { Report } from "./report.ts";
 
-/** The columns that can find a wrong response, because they send a used key with another request. */
+/** The scorecard columns that can find a wrong response. They reuse an idempotency key with another payload or user. */
 const OF_WRONG_ANSWERS: readonly SituationId[] = ["payload", "user"];
 
-/** Scenarios that are listed separately if they did not run, because the column `payload` can pass without them. */
+/**
+ * Scenarios that reuse an idempotency key with another URL, with their words for the report. The report names each one
+ * that was skipped, because the scorecard column `payload` can pass without them.
+ */
 const OTHER_URLS = new Map([
   ["same-key-other-query", "another query"],
   ["same-key-other-resource", "another object"],
@@ -18,7 +21,7 @@ const OTHER_URLS = new Map([
 
 export const IN_TRIALS = "in the trials that ran";
 
-/** Lists where this harm, or any harm, may have gone unseen. */
+/** Lists the untested cases, such as scorecard columns, that could hide `harm`. Without `harm`, any harm counts. */
 export function notCovered(report: Report, harm?: Harm): readonly string[] {
   const isOfAnswers = harm === "wrong-answer";
   const skipped = report.scenarios.filter(({ verdict }) => verdict === "skip");
@@ -31,13 +34,16 @@ export function notCovered(report: Report, harm?: Harm): readonly string[] {
   ];
 }
 
-/** Returns the phrase for a harm that no trial has shown. `where` narrows it, such as `in the responses`. */
+/**
+ * Returns the report's phrase for a harm that no trial has shown. `open` lists the untested cases. `where` says where
+ * the run has looked, such as `in the responses`.
+ */
 export function noneFound(open: readonly string[], where?: string): string {
   if (open.length > 0) return `none ${where ?? IN_TRIALS}; not covered: ${open.join(", ")}`;
   return where === undefined ? "none found" : `none found ${where}`;
 }
 
-/** Whether a route may replay its response to another user, or for another payload, without a trial showing it. */
+/** Whether the run has skipped trials that would show a route replaying its response for another user or payload. */
 export function mayHideWrongAnswers(report: Report): boolean {
   return openColumns(report, OF_WRONG_ANSWERS).length > 0;
 }

@@ -112,7 +112,7 @@ export const reportSchema = z.strictObject({
   routes: z.array(reportedRoute).optional(),
   /** The number of `routes` that had trials. Set only if the run recorded a test suite. */
   testedRoutes: z.int().optional(),
-  /** The writing routes of the service that no test reaches. Only for a whole run of journeys. */
+  /** The service's writing routes that no test sends. Set only if the run tests all routes of its journeys. */
   routeList: routeListSchema.optional(),
   /** The states of each object on which a journey acts. Absent if the run searched for none. */
   objects: z.array(reportedObject).optional(),

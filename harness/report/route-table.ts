@@ -74,8 +74,9 @@ function olderUnreachedIn(groups: readonly RouteGroup[]): RouteList["unreached"]
 }
 
 /**
- * Marks a cell without trials as partly tested and passed if another row of the same route passed that situation.
- * A cell with an open candidate keeps its dash, because the other row has sent other requests.
+ * A route may have several rows, one for each operation or group. If a cell has no trials, but the same column passed
+ * in another row of the route, this marks the cell as passed with the note "tested with only some". A cell that lists
+ * an untested trial stays untested, because the other row has sent different requests.
  */
 export function withSharedTicks(rows: readonly ReportedRoute[]): readonly ReportedRoute[] {
   return rows.map((row) => {

@@ -119,7 +119,10 @@ export const violationSchema = z.strictObject({
   /** For the main violation of a cause: its trigger, and descriptions of the injected faults. */
   trigger: z.enum(TRIGGERS).optional(),
   faults: z.array(z.string()).optional(),
-  /** For a failure that passed when it ran alone: how many requests with other keys had been in flight. */
+  /**
+   * Set if the failure did not recur when its requests ran alone: how many requests with other idempotency keys were in
+   * flight during the original failure.
+   */
   otherRequests: z.int().optional(),
   /** The suggested repair, with the recorded facts that support it. Absent if the history supports no repair. */
   advice: z

@@ -61,7 +61,7 @@ export interface Stage extends StageParts {
   readonly withAnother?: (signal: AbortSignal, work: (stage: Stage) => Promise<void>) => Promise<void>;
   /** A prefix that keeps ids distinct between parallel environments, and between a resumed run and earlier ones. */
   readonly idPrefix?: string;
-  /** The file in which journeys save their progress, and read that of earlier runs. Only the command `run` has one. */
+  /** The file to which journeys save their progress, and from which `--resume` reads it. Only `run` has such a file. */
   readonly progressLog?: ProgressLog | undefined;
 }
 

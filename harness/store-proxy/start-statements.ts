@@ -2,7 +2,7 @@
 
 import type { Statement } from "./statement.ts";
 
-/** Only the latest statements are kept. A long migration may send more, but startup jobs come after it. */
+/** The most statements to keep. The oldest are dropped, because startup jobs run after a possibly long migration. */
 const STATEMENTS_MAX = 2_000;
 const QUERY = /^[( ]*(select|with|insert|update|delete|merge)\b/;
 

@@ -29,7 +29,10 @@ import { withoutHiddenMarks } from "./text/file-text.ts";
 import { decodedText } from "./text/text-encoding.ts";
 import { YamlSource } from "./text/yaml-source.ts";
 
-/** The snapshot value that means `runs again`, and that stops runs from asking about the route. */
+/**
+ * A route's value in the snapshot file. Like `runs again`, it says that the service executes a repeated request again.
+ * It also says that the user accepts this, so reports do not ask about the route.
+ */
 export const ACCEPTED = "accepted";
 const WORDS = [...ROUTE_ANSWERS, ...REPEAT_EFFECTS.map(repeatInWords), ACCEPTED, ...SCOPED_EXAMPLES];
 const LOGS_KEY = /^\s*logs\s*$/i;

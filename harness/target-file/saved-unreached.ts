@@ -24,7 +24,8 @@ export function readUnreached(value: unknown): SavedUnreached | string {
 }
 
 /**
- * Writes the unreached routes into a snapshot, except for new and answered ones. It edits only the lines that change.
+ * Updates the section `unreached` in the text of a snapshot file, and edits only the lines that change. It does not add
+ * new routes, which must keep raising a question, or routes that the user has already marked `untested`.
  */
 export function withUnreached(old: string, { from, unreached }: RouteList): string {
   const text = withoutHiddenMarks(old).replaceAll("\r\n", "\n");

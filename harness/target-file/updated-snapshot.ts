@@ -81,7 +81,7 @@ function inBlockStyle(text: string): string {
   return document.toString({ lineWidth: 0 });
 }
 
-/** The comments inside a value of several lines. */
+/** Returns the YAML comments inside a multi-line value, joined into one line. */
 function commentsIn(value: string): string {
   return (value.match(/#.*/g) ?? []).map((comment) => ` ${comment}`).join("");
 }

@@ -24,7 +24,7 @@ export interface JourneyRoute {
   readonly isRefused: boolean;
   readonly jobs?: FoundJobs["known"];
   readonly unwokenJobs?: FoundJobs["unwoken"];
-  /** Whether `--route` has chosen the routes of this run. */
+  /** Whether the user has selected the routes of this run with `--route`. */
   readonly isNamed?: boolean;
   /** The idempotency contract that the service promises. Absent if the target file names none. */
   readonly contract?: Contract | undefined;
@@ -39,20 +39,27 @@ export interface Part {
   help(route: JourneyRoute): Promise<boolean>;
 }
 
-/** The state that all routes share while they play their openings, which are their likeliest trials. */
+/**
+ * The state that all routes share in the first round, in which each route plays only its opening: the trials that are
+ * most likely to find a defect.
+ */
 export interface Opening {
-  /** For each column that several requests change: the pair of requests that races on it first. */
+  /** For each database column that several requests change: the id of the first pair of requests to race on it. */
   readonly pairsByColumn: Map<string, string>;
 }
 
 export interface Extent {
   readonly isQuick: boolean;
-  /** Whether to test the route's background job too. `--quick` tests a job once for each shape of its data. */
+  /**
+   * Whether to test the route's background job too. If several routes start the same job with the same kind of input,
+   * `--quick` tests that job on only one of them.
+   */
   readonly triesJob: boolean;
-  /** If set, the phase plays only the trials that most likely show harm. A later call plays the rest. */
+  /** If set, the phase plays only the trials that are most likely to find a defect. A later call plays the rest. */
   readonly opening?: Opening | undefined;
   /**
-   * Plays the parts of a phase with the help of idle environments. It skips those that an earlier call has finished.
+   * Plays the parts of a phase, and lets idle test environments play some of them in parallel. It skips the parts that
+   * an earlier call has finished.
    */
   share(parts: readonly Part[]): Promise<void>;
 }

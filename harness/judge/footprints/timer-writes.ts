@@ -1,6 +1,7 @@
 /**
- * Distinguishes a timer from a request log. On a slow machine, a timer may write during every sampled request, so that
- * its table looks like a log. But only a real log also grows with each replay of the whole run.
+ * Distinguishes a table that a timer writes from a request log. On a slow machine, a timer may write during every
+ * sampled request, so that its table looks like a log. But over the whole run, only a real log also grows with each
+ * retry that gets a replayed response.
  */
 import { LOGGED_REPLAYS_MAX, LOGGED_SHARE } from "../../model/run/tolerances.ts";
 import { type Write, writeOf } from "../../model/run/writes.ts";
@@ -8,7 +9,10 @@ import type { Measure } from "./measures.ts";
 import { isNear } from "./standard.ts";
 import type { Environment } from "./windows.ts";
 
-/** Whether a place changed too seldom to be written by every request. `measures` has that place for each operation. */
+/**
+ * Whether a table or column changed too seldom to be a log of all requests, including the replayed retries. `measures`
+ * says for each operation how much one request changes that table or column.
+ */
 export function isSkippedByReplays(measures: ReadonlyMap<string, Measure>, all: readonly Environment[]): boolean {
   const required = new Map([...measures].filter(([, one]) => !one.isOptional));
   const [site] = required.values();
@@ -30,8 +34,8 @@ export function isSkippedByReplays(measures: ReadonlyMap<string, Measure>, all: 
 }
 
 /**
- * Estimates how many requests caused a write. A log may batch several, and a sum's change by another amount counts
- * none.
+ * Estimates how many requests caused a write. `unit` is the change that one request makes. A log may write the rows of
+ * several requests in one commit. If a sum changed by an amount that is not a multiple of `unit`, the result is 0.
  */
 function requestsBehind({ kind, net, deleted = 0, commits }: Write, { unit }: Measure): number {
   if (unit === null) return commits;

@@ -1,6 +1,7 @@
 /**
- * Tells lost updates from the work of a timer, which can take as much from a sum. After the load, a few users play at
- * once, and then the service rests. Races change the sum in each such burst, and never during a rest.
+ * A stored total (a sum) may be wrong after a load test because of lost updates, or because a timer has changed it. To
+ * tell these apart, this file alternates short bursts of concurrent users with idle pauses. Lost updates make the sum
+ * wrong in the bursts, and never change it during a pause.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Transport } from "../traffic/transport.ts";
@@ -8,21 +9,24 @@ import type { Journey } from "./journey.ts";
 import { growth, type Sums } from "./sums.ts";
 import { User } from "./user.ts";
 
-/** Each client plays several users in a row, so that different steps overlap. */
+/** The size of a burst. Each client acts as several users one after another, so that different requests overlap. */
 const BURST = { clients: 8, usersEach: 3 };
-/** A sum must go wrong in `needed` bursts, because a slow timer may fire during one of them. */
+/** Up to `most` bursts run. A sum must go wrong in `needed` of them, because a timer may fire in one by chance. */
 const BURSTS = { needed: 3, most: 5 };
 
 export interface BurstTools {
-  /** Resolves to what the users should have added to each sum. Undefined if one of them has stopped. */
+  /** Runs one burst, and resolves to what it should have added to each sum. Undefined if a user could not finish. */
   readonly burst: () => Promise<Sums | undefined>;
   readonly read: () => Promise<Sums>;
   readonly leftMs: () => number;
-  /** The shortest rest. */
+  /** The shortest idle pause after a burst. */
   readonly quietMs: number;
 }
 
-/** Resolves to those of the sums `names` that lose updates in races. `rows` are the row counts, which must stay right. */
+/**
+ * Resolves to the sums among `names` that lose updates under concurrent requests. `rows` names the row counts of
+ * tables. A burst counts only if these are correct after it.
+ */
 export async function lostInBursts(
   names: readonly string[],
   rows: readonly string[],
@@ -34,7 +38,8 @@ export async function lostInBursts(
     const [before, from] = [await read(), performance.now()];
     const due = await burst();
     const after = await read();
-    // Each rest is longer than its burst and than the last rest, so that a timer cannot fire only during bursts.
+    // Each pause is at least as long as its burst, and the factor grows with each round. So a periodic timer cannot
+    // fire during every burst and miss every pause.
     const restMs = Math.max(quietMs, performance.now() - from) * (1 + round / 2);
     if (due === undefined || restMs > leftMs()) break;
     await sleep(restMs);

@@ -1,9 +1,10 @@
 /**
- * Says at which request rate the sums of a journey load first went wrong. They are read only while no user is active.
+ * Says at which request rate the stored totals (sums) of a load test first went wrong. The sums are read between two
+ * rates, while no user is active.
  */
 import { rateText } from "../report/load-words.ts";
 
-/** The sums that were wrong after a rate search had tried one rate. */
+/** The names of the stored totals that were wrong after the load test had run at `rate`. */
 export interface RateReading {
   readonly rate: number;
   readonly wrong: readonly string[];
@@ -14,7 +15,10 @@ interface Onset {
   readonly text: string;
 }
 
-/** Describes when the wrong sums `names` first went wrong. `readings` exist only if the load was a rate search. */
+/**
+ * Describes at which rate the totals in `names` first went wrong. `readings` exists only if the load test tried several
+ * rates, and not one fixed rate.
+ */
 export function onsetOf(names: readonly string[], readings: readonly RateReading[] | undefined): Onset {
   if (names.length === 0) return { text: "A job changes these sums, so the rate at which that began is unknown" };
   if (readings === undefined) return { text: "A load without a given rate looks for the rate at which that begins" };

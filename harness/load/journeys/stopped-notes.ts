@@ -1,4 +1,4 @@
-/** What a load says about the users who did not finish their journey. */
+/** The notes in a load test's report about simulated users who did not finish their journey. */
 import { counted } from "../../core/counted.ts";
 import type { Users } from "./users.ts";
 

@@ -18,7 +18,7 @@ export interface Counted {
   readonly sites: readonly Site[];
   readonly late: ReadonlySet<string>;
   readonly hasFaults: boolean;
-  /** The sums that have also lost updates in short bursts after the load. */
+  /** The names of the totals that lost updates again when short bursts of concurrent users ran after the load test. */
   readonly raced?: readonly string[];
 }
 
@@ -26,7 +26,7 @@ export interface SumFinding {
   readonly site: Site;
   /** Undefined if requests move the sum in both directions, so that a duplicate cannot be told from a loss. */
   readonly harm: Harm | undefined;
-  /** True if the amount is wrong although the requests made the right rows, which suggests lost updates. */
+  /** True if a total, such as a balance, is wrong although the row counts are right. That suggests lost updates. */
   readonly isOverwritten?: true;
   /** The minimum number of affected requests. */
   readonly count: number;

@@ -21,7 +21,7 @@ import { growth, type Site, type Sums } from "./sums.ts";
 
 /** The default wait for late work after faults. A job that a fault hit may wait for its lease to expire. */
 const AFTER_FAULT_MS = 65_000;
-/** Between its steps, a search waits at most this long for the sums to stop changing. */
+/** When a load test tries several rates, it waits at most this long between two for the totals to stop changing. */
 const BETWEEN_STEPS_MS = 10_000;
 const SHOWN_MAX = 4;
 
@@ -33,7 +33,7 @@ export interface Counts {
 
 export interface Ended extends Counts {
   readonly leftMs: () => number;
-  /** The wrong sums after each rate. It is absent unless the load was a rate search. */
+  /** The totals that were wrong after each rate. Absent if the load test ran at one fixed rate. */
   readonly readings?: readonly RateReading[] | undefined;
   /** The sums that were too high before the overload step of a search. Undefined if they were not read then. */
   readonly earlier?: readonly SumFinding[] | undefined;
@@ -56,7 +56,8 @@ export async function surplusSoFar(ready: ReadyJourneys, counts: Counts): Promis
 }
 
 /**
- * Returns the names of all sums that are wrong so far. It waits for them to settle only if one is not among `known`.
+ * Returns the names of all totals that are wrong so far. If a wrong total is not in `known`, it first waits for the
+ * totals to stop changing. Returns undefined if they keep changing.
  */
 export async function wrongSoFar(
   ready: ReadyJourneys,
@@ -90,7 +91,10 @@ async function settledSums(
   };
 }
 
-/** Of the sums that may have lost updates or may have another cause, those that races change. */
+/**
+ * Some wrong totals may come from lost updates, or from another cause such as a timer. Runs short bursts of concurrent
+ * users, and returns the totals that lose updates in those bursts.
+ */
 function racedSums(ready: ReadyJourneys, found: readonly SumFinding[], leftMs: () => number) {
   const { reader, plays, journeys, transport } = ready;
   const names = found.flatMap((one) => (one.isOverwritten && one.excuse?.level === "gap" ? one.site.name : []));

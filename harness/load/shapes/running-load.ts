@@ -60,7 +60,7 @@ export interface PacedLoad extends Pick<TrafficParts, "stage" | "meter" | "remot
    * anything.
    */
   endTraffic(): void;
-  /** A search calls this after each rate that it has tried, while the service is idle. */
+  /** A load test that tries several rates calls this after each rate, while the service is idle. */
   afterRate?(rate: number): Promise<void>;
   /** A search calls this before its overload step, while the service is idle. */
   beforeOverload?(): Promise<void>;

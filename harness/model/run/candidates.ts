@@ -5,18 +5,21 @@
 
 export const CANDIDATE_STATES = ["failed", "open", "passed", "implied", "impossible"] as const;
 
-/** The priorities of reasons. A cell shows that of its highest untested candidate, so actionable reasons rank high. */
+/**
+ * Priorities for `Candidate.rank`. If a scorecard cell has several untested candidates, it shows the reason with the
+ * highest priority. Reasons that the user can act on rank high.
+ */
 export const RANKS = { failedRival: 2, failedSetup: 1, onlyListed: -1 } as const;
 
 export interface Candidate {
   /** Describes what would be tried. The id is the same in each run of one test on one service. */
   readonly id: string;
   readonly state: (typeof CANDIDATE_STATES)[number];
-  /** The id of the rule by which this candidate is implied or impossible. Older histories have none. */
+  /** The id of the `CandidateRule` that makes this trial unnecessary. Absent in older histories. */
   readonly rule?: string | undefined;
   /** Why the candidate is untested, or why its rule applies. */
   readonly reason?: string | undefined;
-  /** Set if this open candidate makes the run inconclusive. */
+  /** Set if the run is inconclusive because this candidate is untested (`open`). */
   readonly blocksPass?: true | undefined;
   /** The priority of this candidate's reason, from `RANKS`. The default is 0. */
   readonly rank?: number | undefined;

@@ -1,15 +1,22 @@
 /**
- * A flow is a request with the earlier requests whose values or rows it needs. These types are plain data for the
- * history.
+ * A flow is a request, such as a checkout, together with the earlier requests whose values or rows it needs. A trial
+ * runs a second customer's whole flow between two requests of the first customer's flow. These types are plain data, so
+ * that the history can store them.
  */
 
 import type { StoredEdit } from "./rivals.ts";
 
-/** The customer who sends the second flow. It refers to requests by name, so it also works on a new recording. */
+/**
+ * Describes the customer who sends the second of two interleaved flows. It refers to recorded requests by name, so it
+ * stays valid when the test is recorded again.
+ */
 export interface SecondCustomer {
   /** The earlier requests that this customer repeats, such as a sign-up, or the creation of an invoice. */
   readonly setup: readonly string[];
-  /** Which values are replaced besides keys and ids: none, those that identify a person, or all stored texts. */
+  /**
+   * Which recorded values this customer replaces with new ones, besides keys and ids: none, the values that identify a
+   * person (such as an email address), or all texts that the service stores.
+   */
   readonly renews: "nothing" | "person" | "texts";
   /** The request whose credentials this customer uses. */
   readonly customerOf?: string;
@@ -25,15 +32,24 @@ export interface FlowPlan {
 
 /** The result of two interleaved flows, compared with running them one after the other. */
 export interface FlowEnd {
-  /** How many of the two flows had their full effect, when interleaved and when run one after the other. */
+  /**
+   * How many of the two flows had their full effect, such as a booked seat. `inTurn` is the count when they ran one
+   * after the other.
+   */
   readonly booked: { readonly interleaved: number; readonly inTurn: number };
   /** The columns in which the interleaved flows stored the same value, while sequential flows store different ones. */
   readonly doubled: readonly string[];
-  /** A possible defect that no column name confirms. It prevents a tick, but causes no failure. */
+  /**
+   * Describes a possible defect that rests on weak evidence, such as an equal value in a column whose name does not
+   * suggest unique values. The scorecard cell then neither passes nor fails.
+   */
   readonly doubt?: string;
-  /** The route that refused one of the flows after that flow had already taken effect. */
+  /**
+   * Set if a later request of one flow was refused after both flows seemed to succeed. It holds that request's route.
+   * The service has then caught the conflict, so the trial does not fail.
+   */
   readonly refusedLaterBy?: string;
-  /** The route of the flow's early step, which reads what the last step writes. */
+  /** The route of the flow's earlier request that reads what its last request writes, such as a check of the stock. */
   readonly early: string;
 }
 

@@ -248,7 +248,9 @@ export interface RunHistory {
   readonly deals?: readonly RouteDeal[];
   /** The routes that `--since` has selected in each journey. It is absent without that option. */
   readonly selections?: readonly JourneySelection[];
-  /** The service's writing routes. It is present only if the run covers all routes of its journeys. */
+  /**
+   * The service's routes that write data. Present only if the run tests all routes of its journeys, and not a subset.
+   */
   readonly routeList?: RouteList | undefined;
   readonly durationMs: number;
   readonly attempts: number;

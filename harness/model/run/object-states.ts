@@ -43,7 +43,10 @@ export interface ObjectStates {
   readonly bound?: string | undefined;
   /** The journey has a snapshot, but that has no line of this object. */
   readonly isUnsaved?: true | undefined;
-  /** True if a step now moves an amount, adds a row, or sends a message, although it has no effect in the snapshot. */
+  /**
+   * True if the saved snapshot says that a request has no effect in some state, but now it changes an amount, adds a
+   * row, or sends a message. For example, paying a paid order now charges again.
+   */
   readonly hasLostGuard?: true | undefined;
   /** The lines of the snapshot that the search could not reach, or could check only in part. */
   readonly unchecked?: readonly string[] | undefined;

@@ -6,9 +6,15 @@ export interface RowAt {
   readonly nth: number;
 }
 
-/** Stored numbers and rows that Idemproof writes itself, so that only one more request fits within a limit. */
+/**
+ * A change that Idemproof makes directly in the database, so that only one more request fits within a limit. For
+ * example, it lowers the stock until only one order can succeed.
+ */
 export interface StoredEdit {
-  /** By how many steps each number is changed, keyed by an id such as `falling products.stock` or `rows of seats`. */
+  /**
+   * How far to change each stored number, in the units of the search for limits. 0 keeps the recorded value. A key
+   * names the number, such as `falling products.stock` or `rows of seats`.
+   */
   readonly positions: Readonly<Record<string, number>>;
   /** Describes the edit for the report, such as `with products.stock set to 2`. */
   readonly words: string;
@@ -34,9 +40,9 @@ export interface RivalSetup {
   readonly hasOtherValues?: true;
   /** The rival and its prerequisites send the amount `to` in place of `from`, so that it uses up a limit. */
   readonly amount?: { readonly field: string; readonly from: number; readonly to: number };
-  /** An edit that is written to the stores before the race, if no amount reaches the limit. */
+  /** A direct change to the database before the race. It is used if no amount in a request can use up the limit. */
   readonly edit?: StoredEdit;
-  /** Plans of 0.10.0 have this single edited cell instead of `edit`. */
+  /** Only in plans that release 0.10.0 saved: the one database value to set. Later releases use `edit`. */
   readonly cell?: RowAt & { readonly column: string; readonly value: number };
   /** The race needs new aliases for its tokens or ids in each play, because the service caches by them. */
   readonly aliases?: "customers" | "objects";

@@ -80,14 +80,16 @@ export interface RouteFacts {
   /** The user's setting for this route in the target file: `once`, `allowed`, or `untested`. */
   readonly answer?: RouteAnswer;
   /**
-   * The snapshot accepts that a repeat runs again. The route gets no question, and is judged as one without an answer.
+   * The snapshot file marks the route as `accepted`: the user accepts that the service executes a repeated request
+   * again. The report does not ask about that. The route is judged as if the target file had no setting for it.
    */
   readonly isAccepted?: true;
   /**
-   * The setting `differentRequest` for this route, or `open`. Absent in older histories, which are judged as `runs`.
+   * The target file's setting `differentRequest` for this route: whether the service may treat a request with a changed
+   * field as a retry. `open` means that it is not set. Absent in older histories, which are judged as `runs`.
    */
   readonly differentRequest?: "open" | "runs" | "refused" | "ignored";
-  /** The scope of the answer `once`, as in `once per :id`. */
+  /** If the target file says `once per :id`, this holds the `:id`: for what the request must take effect only once. */
   readonly scope?: Scope;
   /**
    * What sending the request twice does, if it was tested.
@@ -109,9 +111,9 @@ export interface RouteFacts {
   readonly notReplayed?: readonly RouteGap[];
   /** The routes in the snapshot or the target file that can no longer be tested. Stored only with the journey's first route. */
   readonly lostRoutes?: readonly RouteGap[];
-  /** The timed jobs that got no trials. Only the first route of a journey has them. */
+  /** The journey's timed jobs that got no trials. Stored only with the journey's first route. */
   readonly untestedJobs?: readonly RouteGap[];
-  /** For a timed job: when it had work, such as `an hour after POST /orders`. */
+  /** For a timed job: the moment at which it found work to do, such as `an hour after POST /orders`. */
   readonly dueAfter?: string;
   /** The source location that a duplicate executes again. Set if the report asks the user whether that is intended. */
   readonly source?: Source;
@@ -148,7 +150,10 @@ export interface RouteFacts {
   readonly pairs?: readonly PairResult[];
   /** The objects on which the request acts. Each of their routes has a copy, in which only its own steps are `failed` or `asked`. */
   readonly objects?: readonly ObjectStates[];
-  /** The states that an unfinished search had found. The report draws them, but they are not saved in the snapshot. */
+  /**
+   * The object states that a search had found when the run ended early. The report draws them, but the snapshot file
+   * does not save them.
+   */
   readonly unfinishedObjects?: readonly ObjectStates[];
   /** The journey's snapshot file, if any, and the tables that it lists as logs. Earlier releases wrote no `logs`. */
   readonly snapshot?: { readonly name: string; readonly logs?: readonly string[] };
@@ -230,7 +235,7 @@ export interface TrialEnd {
   readonly identity?: TrialIdentity;
   /** The trial's column in the scorecard. Absent for a baseline, and in older histories. */
   readonly situation?: SituationId;
-  /** The id of the candidate that the trial plays. Absent in older histories. */
+  /** The id of the scorecard entry (`Candidate`) that this trial tests. Absent in older histories. */
   readonly candidate?: string;
   /** The responses in the order of their arrival. */
   readonly responses: readonly ReadResponse[];
@@ -255,7 +260,10 @@ export interface TrialEnd {
   readonly afterRefusal?: readonly StateChange[];
   /** The service was still waiting for a slow provider when the trial released the response. */
   readonly hasOutwaitedProvider?: true;
-  /** True if even the longest pause ended before the competing request had finished, or was seen to wait. */
+  /**
+   * The trial paused one request so that a second could overtake it. True if even the longest pause ended too early:
+   * the second request had neither finished nor been seen to wait for the first.
+   */
   readonly hasSlowRival?: true;
   /** The changes before the final retry. Set only if that retry changed more than an ordinary retry does. */
   readonly beforeRepeat?: readonly StateChange[];
@@ -305,7 +313,7 @@ export interface TrialEnd {
   readonly expects?: readonly (readonly string[])[];
   /** Copied from the plan: judges the trial in place of a baseline. */
   readonly bound?: EffectBound;
-  /** The result of two interleaved flows. If it is set, the judge uses it instead of the trial's bound. */
+  /** Set if the trial interleaved the request sequences of two customers. The judge then uses it instead of `bound`. */
   readonly flows?: FlowEnd;
   /** For a trial with a bound: the service has made more lookups at providers than in its baseline. */
   readonly hasLookedUp?: true;

@@ -18,7 +18,10 @@ export interface RouteJudge {
   sideTablesOf(group: RouteGroup): readonly string[];
   /** The change that a duplicate makes again, if the report will ask the user whether that is intended. */
   questionedChange(group: RouteGroup): StateChange | undefined;
-  /** Whether the route's repeat is a likely defect, because it ignores a status that the first request has set. */
+  /**
+   * Whether a repeated request takes effect again although the first one has set a status, such as `paid`. That is
+   * likely a defect.
+   */
   ignoresMark(group: RouteGroup): boolean;
   /** The calls and the booked amounts among these changes, the most harmful first. */
   bookingsIn(group: RouteGroup, changes: readonly StateChange[]): readonly EffectPattern[];

@@ -8,9 +8,9 @@ import type { RouteFacts } from "./route-facts.ts";
 import type { RouteGroup, RouteTrial } from "./route-group.ts";
 import type { CellGap } from "./scorecard.ts";
 
-/** What a route has recorded since its previous milestone. */
+/** One unit of saved progress: the results that a route has gained since its previous milestone. */
 export interface Milestone {
-  /** The title of the milestone's phase. It is absent for the search for a late write. */
+  /** The title of the phase that produced these results. Absent if they come from the search for delayed writes. */
   readonly phase?: string | undefined;
   /** The id of the part of the phase to which the milestone belongs, if any. */
   readonly part?: string | undefined;
@@ -19,17 +19,23 @@ export interface Milestone {
   /** The saved result of the finished candidate, which its phase needs in a resumed run. */
   readonly result?: unknown;
   /**
-   * The parts that must also be saved before this phase counts as finished. Other environments may have played some.
+   * If this milestone finishes a phase: the ids of the phase's parts. The phase counts as finished only if all of them
+   * are saved too, because other environments may have played some of them.
    */
   readonly needs?: readonly string[];
-  /** True for a confirmed failure, which is kept even if its candidate was not finished. */
+  /**
+   * True if the milestone holds a confirmed failure. A resumed run keeps it even if the work around it was unfinished.
+   */
   readonly isFailure?: true;
   readonly trials: readonly RouteTrial[];
   readonly gaps: readonly CellGap[];
   readonly pairs: readonly PairResult[];
 }
 
-/** The saved checks of a route's idempotency key. Their evidence is the attempts within each scenario's time span. */
+/**
+ * The saved checks of a route's idempotency key. To judge a check again, a resumed run uses the saved requests that
+ * were sent between its `from` and `until`.
+ */
 export interface SavedKeyChecks {
   readonly route: string;
   readonly key: RouteKey;
@@ -41,7 +47,7 @@ export interface SavedKeyChecks {
 export interface RouteLessons {
   readonly stops: readonly number[];
   readonly wrongStops: readonly number[];
-  /** The titles of the phases whose likeliest trials have run. */
+  /** The titles of the phases whose opening (the trials most likely to find a defect) has run. */
   readonly opened: readonly string[];
   readonly keptTimes: readonly string[];
   readonly brokenRules?: readonly string[] | undefined;
@@ -53,11 +59,15 @@ export interface RouteLessons {
 export interface RouteEntry {
   readonly type: "route";
   readonly name: string;
-  /** The number of the record that this entry extends. It is unique within one run. */
+  /** Identifies the record (one environment's results for one route) that this entry extends. Unique within one run. */
   readonly record: number;
-  /** A key that is equal for two recordings if their clean plays agree. */
+  /**
+   * A hash of how the route behaves without faults. If it differs in a resumed run, the saved passes are not reused.
+   */
   readonly behaviour: string;
-  /** The route's data. This field and the next one contain only what has changed since the record's previous entry. */
+  /**
+   * The route's data. `group` and `facts` contain only the fields that have changed since the record's previous entry.
+   */
   readonly group: Partial<RouteGroup>;
   readonly facts: Partial<RouteFacts>;
   readonly newBaselines: readonly RouteTrial[];
@@ -100,7 +110,7 @@ export interface EarlierRuns {
    */
   readonly lastAt: Micros;
   readonly lastAttempt: number;
-  /** With `--since`: the ids of the new calls that have run. */
+  /** With `--since`: the ids of the newly added function calls in the service's code that have run. */
   readonly ranCalls: readonly number[];
 }
 
@@ -114,6 +124,8 @@ export interface Resumption {
   /** The command that continues this run. Absent for a target without a file. */
   readonly command: string | undefined;
   readonly notes: readonly string[];
-  /** Opens the progress file. Each call discards what an earlier attempt of this same run has saved. */
+  /**
+   * Opens the progress file. If this run starts over and calls it again, it discards what this run has saved so far.
+   */
   open(): ProgressLog;
 }

@@ -44,7 +44,10 @@ export interface ScoreCell {
   /** Why the cell did not pass, or what its pass leaves out. The text omits the route, so that equal reasons share a footnote. */
   readonly reason?: string | undefined;
   readonly trials: CellTrial[];
-  /** The candidates from which the cell's mark is derived. Absent for `operations`, and in older reports. */
+  /**
+   * The trials that this cell needs, each with its result. They decide the cell's `state`. Absent for the `operations`
+   * of a target file, and in older reports.
+   */
   readonly candidates?: Candidate[] | undefined;
   /** If the run ended early: about how many trials its list still has. */
   readonly trialsLeft?: number | undefined;
@@ -52,7 +55,10 @@ export interface ScoreCell {
   readonly partners?: string[] | undefined;
 }
 
-/** How a history stores a candidate without a trial. A cell with neither a trial nor such an entry is undecided. */
+/**
+ * The history's entry for a trial that a scorecard cell needs (a candidate), and that was not played. A cell with
+ * neither a played trial nor such an entry is undecided.
+ */
 export interface CellGap {
   readonly situation: SituationId;
   /**
@@ -67,7 +73,7 @@ export interface CellGap {
   /** The id of the candidate. Absent in older histories. */
   readonly candidate?: string;
   readonly rule?: string;
-  /** The other route of a race, whose cell has this candidate too. */
+  /** For a race between two routes: the other route. Its scorecard cell lists this untested race too. */
   readonly partner?: string | undefined;
   /** The description of the trial that never hit its breakpoint. */
   readonly trial?: string;
@@ -77,7 +83,10 @@ export interface CellGap {
 
 export const NO_TRIAL = "no trial was played";
 
-/** Makes the mark of a cell. A tick needs a candidate that has passed, and none that is open. */
+/**
+ * Derives the result of a scorecard cell from its candidates. The cell passes only if at least one candidate has
+ * passed, and none has failed or is untested (`open`).
+ */
 export function markOf(candidates: readonly Candidate[]): Pick<ScoreCell, "state" | "reason"> {
   const ranked = candidates.toSorted((one, other) => (other.rank ?? 0) - (one.rank ?? 0));
   const [failed, open, passed, implied, impossible] = CANDIDATE_STATES.map((state) =>
@@ -108,7 +117,8 @@ export function withCandidates(cell: Omit<ScoreCell, "state">, more: readonly Ca
 }
 
 /**
- * Maps the state of a cell or a trial to that of a candidate. It is needed for `operations`, which have no candidates.
+ * Converts the state of a scorecard cell or a trial to the state of a candidate, which `markOf` expects. The
+ * `operations` of a target file need this, because they record no candidates.
  */
 export const AS_CANDIDATE = {
   fail: { state: "failed" },

@@ -55,7 +55,10 @@ export interface StoreState {
   readonly tables: ReadonlyMap<string, TableState>;
   /** The next value of each sequence or automatic id. */
   readonly counters: ReadonlyMap<string, bigint>;
-  /** Maps each id counter to its table, for counters that issue primary keys and can hold values in the millions. */
+  /**
+   * Maps the name of a counter in `counters` to the table whose primary keys it issues. It lists only counters that can
+   * hold values in the millions, because Idemproof raises them to give each table its own range of ids.
+   */
   readonly idTables?: ReadonlyMap<string, string>;
   /** The most urgent state among the queued jobs. Absent if the store has no known kind of queue. */
   readonly jobs?: JobState;

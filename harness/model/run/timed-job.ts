@@ -1,18 +1,19 @@
 /** A job that runs on a schedule. A run treats it like a request that a scheduler sends. */
 export interface TimedJob {
   /**
-   * How a trial starts the job. `timer`: a hook fires its timer early. `command`: it runs the journey's command.
-   * `polls`: the service's polling finds the aged rows. `start`: a new process runs it at startup.
+   * How a trial starts the job. `timer`: code that Idemproof loads into the service fires the timer early. `command`:
+   * the trial runs a command from the target file. `polls`: the trial backdates rows, and the service's own polling
+   * finds them. `start`: the trial starts a new process, which runs the job at startup.
    */
   readonly kind: "timer" | "command" | "polls" | "start";
   readonly ofStart?: JobOfStart;
   /** The job's name. For a command, that is its command line. */
   readonly name: string;
-  /** The name of the one-shot timer that sets this job's timer after each start. */
+  /** If the service starts this job after a delay: the name of the one-shot timer that sets the job's own timer. */
   readonly startedBy?: string | undefined;
   /** True if the job cannot run twice at once, because only one process has its timer. */
   readonly isAlone?: boolean;
-  /** True if only workers have the timer, or only one of the replicas. */
+  /** True if at least one replica lacks the job's timer, for example because only a worker process has it. */
   readonly isOfFewProcesses?: boolean;
 }
 
@@ -21,12 +22,12 @@ export interface JobOfStart {
   readonly command: string;
   /** Whether the process opens a port when it is ready. */
   readonly listens: boolean;
-  /** The startup statements that may look for due rows. `tables` lists their tables. */
+  /** The SQL statements at startup that may search for work, such as expired orders. `tables` lists their tables. */
   readonly statements: readonly string[];
   readonly tables: readonly string[];
-  /** True if none of the statements compares values, so that they may only fill a cache. */
+  /** True if none of the `statements` compares values. They may then only fill a cache, and not be a job at all. */
   readonly isGuess: boolean;
-  /** True if the service has only one replica, so that no request can run during this job. */
+  /** True if the job runs at the startup of the service's only replica, so that no request can run at the same time. */
   readonly precedesRequests: boolean;
 }
 

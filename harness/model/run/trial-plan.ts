@@ -39,7 +39,7 @@ export interface TrialPlan {
   readonly walk?: Walk;
   /** Journeys only: the timed job that runs between a request and its repeat. */
   readonly cleanup?: string;
-  /** Journeys only: the two flows whose requests the steps name. */
+  /** Journeys only: describes the two customers' request sequences (flows) that this trial interleaves. */
   readonly flow?: FlowPlan;
   /** Journeys only: the tables that both rivals read and then change in one row. A failure names those first. */
   readonly contested?: readonly string[];
@@ -205,7 +205,9 @@ export interface AfterRequest {
 export interface AfterRepeats {
   readonly repeats: number;
   readonly raised?: RaisedAmount;
-  /** An edit of the stores that replaces the earlier requests, if too many would be needed to reach the limit. */
+  /**
+   * A direct change to the database that replaces the `repeats` requests, if reaching the limit would take too many.
+   */
   readonly edit?: StoredEdit;
   /** The number of objects to create, one for each request. `raised` then applies to the request that creates them. */
   readonly objects?: number;

@@ -1,4 +1,7 @@
-/** Reads the tasks of a Celery beat schedule from Python source. No hook can wake them, but a command can run each. */
+/**
+ * Reads the tasks of a Celery beat schedule from Python source. Idemproof cannot fire their timers early inside the
+ * service, but it can run each task with a command.
+ */
 
 const SCHEDULE = /beat_?schedule/i;
 const COMMENT = /^\s*#.*$/gm;

@@ -204,7 +204,10 @@ export const journey = z.strictObject({
 export type JourneyFile = z.output<typeof journey> & {
   /** From the snapshot file, keyed by `plainRoute`: what a duplicate did for each use of the route. */
   readonly saved?: Readonly<Record<string, readonly RepeatEffect[]>>;
-  /** From the snapshot file, keyed by `plainRoute`: the routes that have `accepted` in place of `runs again`. */
+  /**
+   * The routes that the snapshot file marks as `accepted`: the user accepts that the service executes a repeated
+   * request again. Keyed by `plainRoute`.
+   */
   readonly accepted?: Readonly<Record<string, true>>;
   /** From the snapshot file: the states of each object. Earlier releases did not save them. */
   readonly states?: Readonly<Record<string, readonly SavedState[]>>;

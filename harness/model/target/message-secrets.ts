@@ -211,8 +211,8 @@ function inJson(document: unknown, search: Search): readonly string[] {
 }
 
 /**
- * Whether a field is a secret because of its whole path, as `card.number` is. A value without a digit does not count,
- * because `email.code` may be an error code.
+ * Whether a field is a secret because of its whole path, as `card.number` is. The value must contain a digit. For
+ * example, `email.code` may hold a login code such as `482913`, but also an error code such as `invalid`.
  */
 function isSecretByPath(parents: readonly string[], name: string, value: string): boolean {
   if (!/\d/.test(value) || LABEL.test(snakeCased(name))) return false;

@@ -3,8 +3,9 @@ import { orElse } from "../../core/or-else.ts";
 import type { ServiceRoute } from "./service-routes.ts";
 
 /**
- * How closely a route must match. `exact`: the whole path. `prefixed`: the request may have an extra prefix, if the
- * route has a literal segment. `any`: it may have one in any case.
+ * How closely a request's path must match a route. `exact`: the whole path must match. `prefixed`: the path may have an
+ * extra prefix such as `/api`, unless the route consists only of parameters and wildcards, as `/:id` does. `any`: the
+ * path may have an extra prefix for every route.
  */
 export type Fit = "exact" | "prefixed" | "any";
 

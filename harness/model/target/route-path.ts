@@ -8,7 +8,10 @@ const CONSTRAINED = new RegExp(String.raw`(?<!\{\w+)(:\w+)(?:\((?:[^()]|\([^()]*
 const PARAMETER = new RegExp(String.raw`<(?:[^<>]*:)?(\w+)>|\{(\w[\w.-]*)(?::${IN_BRACES})?\}`, "g");
 const REST = /<path:\w+>|\{\w+(?::path|\.\.\.)\}|\{\*\w*\}/g;
 
-/** Converts the syntax of Express, Fastify, Koa, Hono, Django, Flask, Starlette, Spring, Go, and OpenAPI. */
+/**
+ * Converts a path to our syntax, such as `/orders/{id}` to `/orders/:id`. It reads the syntax of Express, Fastify, Koa,
+ * Hono, Django, Flask, Starlette, Spring, Go, and OpenAPI.
+ */
 export function routePath(given: string): string {
   const path = given
     .replaceAll(CONSTRAINED, "$1")
@@ -23,7 +26,10 @@ export function routePath(given: string): string {
 
 const INNERMOST_GROUP = /\((?:\?P?<(\w+)>|(\?[:=!]))?([^()]*)\)(\?)?/;
 
-/** Converts a regular expression for `routePath`. Each group and each class of characters becomes a parameter. */
+/**
+ * Converts a route's regular expression to a path that `routePath` can read. Groups and character classes become
+ * parameters, so `^orders/\d+$` becomes `orders/{id}`.
+ */
 export function pathOfPattern(pattern: string): string {
   let path = pattern
     .replaceAll(/^\^|(\$|\\Z)$|\\[()]/g, "")

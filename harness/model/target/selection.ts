@@ -8,11 +8,11 @@ export const selectionSchema = z.strictObject({
   ref: z.string(),
   /** The commit with which the files were compared: the merge base of `ref` and `HEAD`. */
   base: z.string(),
-  /** The selected routes, each with the changes that concern it. */
+  /** The selected routes. `reasons` names the code changes that affect each route. */
   changed: z.array(z.strictObject({ route: z.string(), reasons: z.array(z.string()) })),
-  /** The writing routes that got no trials of their own. Empty if the service was not started. */
+  /** The writing routes that no code change affects, and that were skipped. Empty if the service was not started. */
   unchanged: z.array(z.string()),
-  /** The changes that concern no writing route of the test. Documents and comments are not listed. */
+  /** The code changes that affect no writing route of the test. Changes to documents and comments are not listed. */
   unreached: z.array(z.string()),
   unrunWrites: z
     .array(unrunWriteSchema)
@@ -29,11 +29,14 @@ export type Selection = z.output<typeof selectionSchema>;
 export interface JourneySelection {
   readonly journey: string;
   readonly selection: Selection;
-  /** The reasons that keep the run from passing. It is present only if the journey ended without a route to test. */
+  /** Present only if the journey ended without a route to test. It lists the problems that prevent a pass, if any. */
   readonly withoutRoute?: readonly string[];
 }
 
-/** A time span of a recording. A `request` window ends with the response, and its `job` window at the next request. */
+/**
+ * A time span of the recording, for which the service reports which functions ran. A `request` span lasts until the
+ * response. The `job` span after it covers background work, and lasts until the next request.
+ */
 export interface CoverageWindow {
   readonly kind: "start" | "idle" | "request" | "job";
 }
@@ -42,7 +45,7 @@ export interface RanFunction {
   /** The source file, relative to the repository's root. A bundler may give only the end of that path. */
   readonly file: string;
   readonly line: number;
-  /** The function's column. Node.js reports a column, while Python reports a name. */
+  /** The column in the source line. Node.js identifies a function by `column`, and Python by `name`. */
   readonly column?: number;
   readonly name?: string;
   readonly window: CoverageWindow;
@@ -53,9 +56,9 @@ export interface Coverage {
   readonly loadedFiles: ReadonlySet<string>;
   /** The installed packages that the service loaded. */
   readonly packages: ReadonlySet<string>;
-  /** The files that a loader compiled without a source map. */
+  /** The files that a loader, such as `tsx`, compiled without a source map. */
   readonly unmappedFiles: ReadonlySet<string>;
-  /** The replicas and workers that reported no code of the project. */
+  /** The replicas and workers that reported no coverage for any of the project's files. */
   readonly silentProcesses: readonly string[];
 }
 
@@ -67,13 +70,13 @@ export interface CoveredRequest {
   /** The tables that the request and its jobs use. `*` means any table. */
   readonly tables: readonly string[];
   readonly reads: readonly string[];
-  /** The places that the request and its jobs change. */
+  /** What the request and its jobs change, such as tables, kinds of Redis keys, and routes of dependencies. */
   readonly writes: readonly string[];
   /** Whether a store changed after the request's response. */
   readonly hasJob: boolean;
 }
 
-/** A statement or a call of a recording. */
+/** A database statement or an outgoing call that the service sent during the recording. */
 export interface SentStep {
   /** The project's source lines that sent this step, innermost first. */
   readonly source: Source;
@@ -83,41 +86,48 @@ export interface SentStep {
 
 export interface CoveredRecording {
   readonly requests: readonly CoveredRequest[];
-  /** The statements and calls that the service sent. The list is empty if the changes add no call. */
+  /** The database statements and outgoing calls of the service. Empty if the code changes add no function call. */
   readonly sent: readonly SentStep[];
   readonly isLog: (table: string) => boolean;
   readonly tables: readonly string[];
-  /** The functions that ran. It is absent if the service runs without the line hook. */
+  /** The code coverage. Undefined if the service runs without the hook that Idemproof loads into it to trace lines. */
   readonly coverage: Coverage | undefined;
 }
 
-/** Returns the selection, and all routes that a change concerns. Some of those may write only in a later play. */
+/**
+ * Returns the selection for the report, and in `routes` all routes that the code changes affect. `routes` includes
+ * routes that wrote nothing in the recording, because they may write when they are sent again later.
+ */
 export type SelectRoutes = (recording: CoveredRecording) => {
   readonly selection: Selection;
   readonly routes: ReadonlySet<string>;
 };
 
 /**
- * The position of a new call's callee. Lines count from 1, and columns from 0. A call's index in the list is its id.
+ * A function call that the code changes have added. `from` and `to` enclose its callee, such as `db.save` in
+ * `db.save(order)`. Lines count from 1, and columns from 0. A call's id is its index in `NewCalls.all`.
  */
 export interface WatchedCall {
   readonly file: string;
   readonly from: readonly [line: number, column: number];
   readonly to: readonly [line: number, column: number];
-  /** The first characters of the call. Without a source map, they confirm that a loader has not moved it. */
+  /**
+   * The first characters of the call. If there is no source map, they confirm that the loaded code still has the call
+   * at this position.
+   */
   readonly start: string;
 }
 
-/** What the hooks have reported about the new calls, by their ids. */
+/** What Idemproof's hooks inside the service have reported about the newly added function calls, by call id. */
 export interface CallRuns {
   readonly ran: ReadonlySet<number>;
-  /** The calls that a hook has loaded, and would report if they ran. */
+  /** The calls in code that the service has loaded with a hook. Only for these can Idemproof see whether they run. */
   readonly watched: ReadonlySet<number>;
 }
 
 export interface NewCalls {
   readonly all: readonly WatchedCall[];
-  /** Finds the calls that may write, and that the recordings did not run. */
+  /** Finds the newly added function calls that may write data, and that did not run while the tests were recorded. */
   writesAfter(recording: CoveredRecording, runs: CallRuns): NewWrites;
 }
 
@@ -129,7 +139,7 @@ export interface UnreachedRoute extends Pick<ServiceRoute, "route" | "code"> {
 
 export interface NewWrites {
   readonly ids: readonly number[];
-  /** Returns the blocks that have still not run, and the changed files that no hook could watch. */
+  /** Returns the new code blocks that have still not run, and the changed files in which we cannot see what ran. */
   leftAfter(
     runs: CallRuns,
     unreached: readonly UnreachedRoute[],
@@ -139,7 +149,9 @@ export interface NewWrites {
 export interface Since extends Pick<Selection, "ref" | "base"> {
   readonly selectRoutes: SelectRoutes | undefined;
   readonly newCalls: NewCalls | undefined;
-  /** The routes that the changes add to the part `unreached` of a snapshot. */
+  /**
+   * The routes that the changes add to the section `unreached` of a snapshot file, which lists routes without a test.
+   */
   readonly newlyListed: readonly string[];
 }
 
@@ -149,7 +161,7 @@ export function joinedSelection(all: readonly Selection[]): Selection | undefine
   const changed = new Map(all.flatMap((one) => one.changed).map((one) => [one.route, one]));
   const unchanged = [...new Set(all.flatMap((one) => one.unchanged))].filter((route) => !changed.has(route));
   const unreached = first?.unreached.filter((text) => all.every((one) => one.unreached.includes(text))) ?? [];
-  // Keep only the blocks that no shard has run.
+  // A block of new code counts as never run only if all selections that list such blocks contain it.
   const unrunWrites = first?.unrunWrites?.filter(({ name }) =>
     all.every((one) => one.unrunWrites?.some((other) => other.name === name) ?? true),
   );

@@ -16,7 +16,7 @@ export const ORIGIN_WORDS: Readonly<Record<RouteOrigin, string>> = {
 
 type Line = Pick<SourceLine, "file" | "line">;
 
-/** The part `unreached` of a snapshot. */
+/** The section `unreached` of a snapshot file. It lists the writing routes that no test sends. */
 export interface SavedUnreached {
   readonly from: RouteOrigin;
   readonly routes: readonly string[];
@@ -36,7 +36,10 @@ export interface ServiceRoute {
 export interface DeclaredRoute {
   readonly route: string;
   readonly code: Line;
-  /** The route's subfolder, if that has its own Dockerfile. It may then be another program, such as a separate UI. */
+  /**
+   * The subfolder that declares the route, if it has its own Dockerfile. The route may then belong to another program
+   * than the service under test, such as a separate UI.
+   */
   readonly program: string | undefined;
 }
 

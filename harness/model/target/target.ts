@@ -225,11 +225,19 @@ export interface Target {
   readonly isRelated?: true;
   /** With `isRelated`: the operations and deliveries that no other part of the file tests. */
   readonly onlyMembers?: readonly string[];
-  /** For journeys: searches the code of the service for routes. Absent if the command lists no unreached routes. */
+  /**
+   * For journeys: searches the service's source code for routes. Absent if this run does not report the routes that
+   * lack a test.
+   */
   readonly routesInCode?: () => RoutesInCode;
-  /** For journeys: the method and the path of each request that the other parts of the file test. */
+  /**
+   * For journeys: the method and path of each request that the target file tests in another way, such as `operations`.
+   */
   readonly otherRequests?: readonly string[];
-  /** For journeys: the routes that the known failures name. They keep those names. */
+  /**
+   * For journeys: the routes that appear in the files of known failures. The run does not rename or split these routes,
+   * so that their known failures still match.
+   */
   readonly knownRoutes?: readonly string[];
   /** The route selection of `--since`. It has no `selectRoutes` if only documents and comments have changed. */
   readonly since?: Since;

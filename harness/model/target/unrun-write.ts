@@ -1,4 +1,4 @@
-/** An added block that may write, and that no play of `run --since` ran. */
+/** A newly added block of code that may write data, and that never ran during `run --since`. */
 import { z } from "zod";
 
 export const unrunWriteSchema = z.strictObject({
@@ -23,7 +23,10 @@ export function acceptingLine({ name }: UnrunWrite): string {
   return `${/: |:$| #|[^ -~]/.test(key) ? JSON.stringify(key) : key}: accepted`;
 }
 
-/** Whether one of the accepted names covers a block. The name of a function or a file covers every block in it. */
+/**
+ * Whether the user has accepted the untested code block `name`. `names` are the accepted entries. The entry of a file
+ * or a function, such as `src/orders.js > ship`, accepts every block in it.
+ */
 export function accepts(names: readonly string[], name: string): boolean {
   return names.some((one) => `${name} > `.startsWith(`${one.trim()} > `));
 }

@@ -1,4 +1,7 @@
-/** Scenarios run in parallel. So a failure of sequential requests may depend on other requests that were in flight. */
+/**
+ * Scenarios run in parallel. So even if a scenario sends its requests one by one, its failure may be caused by the
+ * concurrent requests of other scenarios.
+ */
 import type { RunHistory } from "../../model/run/history.ts";
 import type { Finding } from "../advice/finding.ts";
 
@@ -12,7 +15,7 @@ export function otherRequestsOf(
 ): number | undefined {
   if (trigger !== "plain" && trigger !== "other-request") return undefined;
   const stage = scenarios.find((one) => one.scenario.id === scenario)?.scenario.stage;
-  // With `--url`, count the requests of all stages, because they share one service.
+  // A service that Idemproof did not start (`--url`) is shared by all stages of the run, so count all their requests.
   const all = scenarios.flatMap((one) => (run?.outlivesRun || one.scenario.stage === stage ? one.attempts : []));
   const counts = attempts.map(
     ({ attempt: { key }, invokedAt }) =>

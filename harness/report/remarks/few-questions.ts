@@ -1,6 +1,7 @@
 /**
- * Orders and merges the open questions of a run. Each likely defect comes first, and the plain repeats share the last
- * question. Between them, the user gets one question per table, and at most five.
+ * Orders and merges the questions that a report asks the user. Questions about likely defects come first. Then come the
+ * questions about tables and other topics, one for each, merged into at most five. The last question covers all other
+ * routes that execute a repeated request again.
  */
 import { grouped } from "../../core/grouped.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";

@@ -1,4 +1,4 @@
-/** Asks about each added block that may write, and that no play ran. */
+/** Raises a question for the user about each newly added code block that may write data, and that never ran. */
 import { askedWrites } from "../../judge/unrun-writes.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { acceptingLine, type UnrunWrite } from "../../model/target/unrun-write.ts";

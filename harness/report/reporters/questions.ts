@@ -33,18 +33,24 @@ export function likelyFacts({ repeat }: Warning): readonly (readonly [label: str
   ];
 }
 
-/** The question with its evidence, and below it each line of the target file that settles it. */
+/** Formats a question with its evidence. Below it are the possible answers, as lines to add to the target file. */
 export function questionLines(question: Warning): readonly string[] {
   return linesWith(question, evidenceLines(question));
 }
 
-/** Like `questionLines`, plus the command that accepts plain repeats. A short report passes less `evidence`. */
+/**
+ * Like `questionLines`, but adds the `--accept-repeats` command if that command answers the question. A short report
+ * passes fewer lines of `evidence`.
+ */
 export function askedLines(report: Report, question: Warning, evidence = evidenceLines(question)): readonly string[] {
   const command = acceptCommand(report, question);
   return [...linesWith(question, evidence), ...(command ? [`  ${ACCEPT_LABEL}: ${command}`] : [])];
 }
 
-/** The trace of a likely defect, or the table of plain repeats. */
+/**
+ * Returns the evidence for a question: the trace of a likely defect, or the table of the routes that execute a repeated
+ * request again.
+ */
 export function evidenceLines(question: Warning): readonly string[] {
   const trace = question.repeat?.likely?.trace;
   if (trace) return traceLines(trace);

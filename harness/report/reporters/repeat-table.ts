@@ -1,4 +1,7 @@
-/** Builds the table of the routes whose repeat runs again, and the command that accepts them. */
+/**
+ * Builds the report's table of the routes that execute a repeated request again, and the command with which the user
+ * accepts that behaviour.
+ */
 import { ownLineOf, sourceText } from "../../core/source-line.ts";
 import type { Report } from "../report.ts";
 
@@ -6,7 +9,10 @@ type Warning = NonNullable<Report["weakEvidence"]>[number];
 
 export const ACCEPT_LABEL = "to accept the plain repeats as they are today";
 
-/** Returns the table of repeats, with its titles in the first row. It is empty for any other kind of question. */
+/**
+ * Returns the table of the routes that execute a repeated request again. Its first row has the column titles. It is
+ * empty for a question about anything else.
+ */
 export function repeatTable({ joins = [] }: Warning): readonly (readonly string[])[] {
   const rows = joins.flatMap(({ name = "", repeat }) =>
     repeat ? [[name, repeat.effect, repeat.source ? sourceText(ownLineOf(repeat.source)) : ""]] : [],
@@ -15,7 +21,10 @@ export function repeatTable({ joins = [] }: Warning): readonly (readonly string[
   return rows.length === 0 ? [] : [["route", "after a repeat", "code"], ...rows].map((row) => row.slice(0, columns));
 }
 
-/** Returns the answers to show. For a table of repeats, it shows those of one route in each journey, as examples. */
+/**
+ * Returns the possible answers to show below a question. If the question merges several routes that execute a repeated
+ * request again, it returns only the answers for one route of each journey, as examples.
+ */
 export function shownChoices({ repeat, joins, choices }: Warning): Warning["choices"] {
   if (!repeat || !joins) return choices;
   const journeyOf = ({ choices: [first] }: Warning) => first?.line.split(".")[1];
@@ -23,7 +32,10 @@ export function shownChoices({ repeat, joins, choices }: Warning): Warning["choi
   return examples.flatMap((one) => one.choices.map(({ when, line }) => ({ when: `${when}, for example`, line })));
 }
 
-/** Returns the command that accepts the repeats, or undefined if the question is about something else. */
+/**
+ * Returns the command that accepts the routes which execute a repeated request again. Returns undefined for a likely
+ * defect, and for a question about anything else.
+ */
 export function acceptCommand({ recipe }: Report, { repeat }: Warning): string | undefined {
   if (!repeat || repeat.likely) return undefined;
   const [, program = "idemproof", folder = "reports/latest", quote = ""] =

@@ -1,4 +1,4 @@
-/** The words that tell how to resume an unfinished run. Each format prints the command after them. */
+/** The sentence that introduces the command for resuming an unfinished run. Each report format adds the command. */
 import { counted } from "../../core/counted.ts";
 import type { Report } from "../report.ts";
 

@@ -8,7 +8,10 @@ const ORIGINS = {
   source: "an estimate from its source",
 };
 
-/** Describes the service's routes. Unless `isWhole` is set, it gives their count only if some are unreached. */
+/**
+ * Says how many of the service's writing routes the tests reach. If they reach all, only the full report (`isWhole`)
+ * says so.
+ */
 export function routeListLines({ routeList }: Pick<Report, "routeList">, isWhole = false): readonly string[] {
   if (routeList === undefined) return [];
   const { from, count, unreached, gaps } = routeList;

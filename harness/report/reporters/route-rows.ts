@@ -94,7 +94,8 @@ export interface ShownRoutes {
 
 export function foldedRoutes(report: Report): ShownRoutes {
   const rows = routeRows(report);
-  // Merge the unreached routes, except for new ones, which keep their own row because they have a question.
+  // If many routes have no test, one line replaces their rows. A new route keeps its row, because the report asks the
+  // user about it.
   const names = (report.routes ?? []).flatMap((one) => (one.isUnreached && one.result === "skip" ? one.route : []));
   if (names.length <= UNREACHED_ROWS_MAX) return { rows };
   return {

@@ -47,7 +47,7 @@ export interface ShownCell extends Column {
   /** The footnote number, starting at 1. */
   readonly footnote: number | undefined;
   readonly trials: readonly CellTrial[];
-  /** The candidates behind the cell's mark. Absent for `operations`, and in older reports. */
+  /** The trials that this cell needs, each with its result. Absent for `operations`, and in older reports. */
   readonly candidates: ScoreCell["candidates"];
 }
 
@@ -129,7 +129,10 @@ function situationsIn(routes: readonly RouteRow[], report: Report): readonly Sit
   return SITUATION_IDS.filter((id) => cells.some(({ situation }) => situation === id));
 }
 
-/** Finds the cell whose dash explains a row's `?` if no cell has a `?` itself. Both then share one footnote. */
+/**
+ * A route may be inconclusive (`?`) although none of its cells shows a `?`. Finds the untested cell (shown as a dash)
+ * that has the same reason as the route, so that the route and that cell can share one footnote.
+ */
 function undecidingDashOf({ cells, reason }: RouteRow): ScoreCell | undefined {
   if (reason === undefined || cells.some(({ state }) => state === "undecided")) return undefined;
   return cells.find((one) => one.state === "limit" && one.reason === reason);

@@ -30,7 +30,7 @@ export function selectionLines({ since }: Pick<Report, "since">, isWhole = false
   ];
 }
 
-/** Whether `--since` left no route to test. Such a run passes the gate, but its verdict is `skip`. */
+/** Whether `--since` left no route to test. Such a run exits with code 0, but its verdict is `skip`. */
 export function isUnchanged<One extends Pick<Report, "since" | "verdict">>(
   report: One,
 ): report is One & { readonly since: Selection } {

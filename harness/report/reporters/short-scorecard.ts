@@ -5,7 +5,7 @@ import type { Scorecard, ScoreRow } from "./scorecard.ts";
 
 export const SUMMARY_LINES_MAX = 40;
 
-/** Drops scorecard rows until the output fits into `room` lines. Rows with only ticks are dropped first. */
+/** Drops scorecard rows until the output has at most `room` lines. Rows in which everything passed go first. */
 export function fittedLines(
   card: Scorecard,
   room: number,

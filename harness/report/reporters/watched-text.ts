@@ -31,7 +31,7 @@ export function isResponsesOnly(report: Report): boolean {
   return placesIn(report).length === 0 && candidatesIn(report).length === 0;
 }
 
-/** Whether `--since` has selected no route. Such a run may still ask about new code. */
+/** Whether `--since` has selected no route. The report may still have questions about new code that never ran. */
 export function selectedNoRoute({ since, scenarios, ending }: Report): boolean {
   return since !== undefined && scenarios.length === 0 && ending === "done";
 }

@@ -88,7 +88,8 @@ function draftFor(violation: ReportedViolation, history: History): ScriptDraft |
     plan,
     checks: [...checks, ...(requests.reads.length > 0 ? [listedTwice] : [])],
   };
-  // With `--url`, offer the whole burst, because the script cannot be tried to see whether fewer duplicates suffice.
+  // With `--url`, Idemproof cannot run the script to check that its few duplicates reproduce the failure. So the script
+  // gets the option `--burst`, which sends as many concurrent duplicates as the run did.
   return history.run.outlivesRun ? withWholeBurst(draft, own) : draft;
 }
 

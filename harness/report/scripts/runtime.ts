@@ -33,7 +33,7 @@ export interface ScriptPlan extends ScriptRequests {
   readonly queries?: readonly string[];
   /** A read that opens connections before a race, so that even the first round can overlap. */
   readonly warmUp?: ScriptRequest;
-  /** How many copies of the first request, each with a new key, start just before each step. */
+  /** The number of extra requests that add load to each step. Each is a copy of the first request with a new key. */
   readonly others?: number;
   /** The parts of the plan that `--burst` replaces, to send as many concurrent duplicates as the run did. */
   readonly burst?: Pick<ScriptPlan, "steps" | "rounds" | "requestsMax">;

@@ -1,4 +1,4 @@
-/** Adds further requests to a script, if its own few requests may not be enough to show the failure. */
+/** Adds extra requests to a reproduction script, for failures that may appear only under load. */
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { ScriptDraft } from "./draft.ts";
 
@@ -7,8 +7,8 @@ export const TRAFFIC_MAX = 200;
 const ROUNDS = 3;
 
 /**
- * Adds requests with other keys to each step of a script. Some of them end early, so it sends up to twice as many as
- * the failure had, but no more than the run had in flight.
+ * Adds requests with other idempotency keys to each step of a script. `seen` is how many were in flight during the
+ * failure. The script sends up to twice as many, because some end early, but no more than the run's peak concurrency.
  */
 export function withOtherTraffic(draft: ScriptDraft, seen: number, histories: Iterable<History>): ScriptDraft {
   const { burst: _, ...plan } = draft.plan;

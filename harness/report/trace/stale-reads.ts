@@ -32,7 +32,7 @@ export function staleReads(deeds: readonly Deed[], contested: readonly string[])
   return likely.some(({ missed }) => !isIncrement(missed)) ? likely : all;
 }
 
-/** Whether the query reads the children of a list of parents. An ORM loads a relation in that way. */
+/** Whether the query ends like `where order_id in (1, 2)`, which is how an ORM loads the rows of a relation. */
 export function loadsRelation({ step }: Deed<TracedStatement>): boolean {
   return /\bwhere \(*[\w.]+ in \([^()]*\)+$/.test(step.text);
 }

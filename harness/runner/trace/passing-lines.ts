@@ -1,4 +1,7 @@
-/** Recognises source lines that only pass a request or a call on. A repair never changes such a line. */
+/**
+ * Recognises source lines that only forward a request or a call, such as `next()` in a middleware. Reports leave them
+ * out of stack traces, because the fix for a defect is never in such a line.
+ */
 import type { Source, SourceLine } from "../../core/source-line.ts";
 
 /** Matches the line with which a middleware calls the next one. */
@@ -9,8 +12,8 @@ const DECORATOR = /(?<![\w.])\w+\((\w+, )?\*args, \*\*kwargs\)|\(\.\.\.args\)(?!
 const MODEL_METHOD = /\bsuper\(.*\)\.a?(save|delete)\(.*\*\*kwargs\)/;
 
 /**
- * Removes such lines from a stack. The result is empty if the innermost line is a middleware, because the handler is
- * then in a library.
+ * Removes the frames of middleware, decorators, and overridden `save` or `delete` methods from a stack. The result is
+ * empty if the innermost frame is a middleware, because the handler that it called is then in a library.
  */
 export function withoutPassingLines(source: Source, textOf: (line: SourceLine) => string): Source {
   const [inner, ...callers] = source.filter((one) => !DECORATOR.test(textOf(one)));

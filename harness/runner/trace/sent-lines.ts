@@ -27,7 +27,7 @@ export class SentLines {
   readonly #texts: () => readonly Text[];
   #subclasses: ReturnType<typeof subclassesIn> | undefined;
 
-  /** `texts` reads the project's files. It is called only if a stack contains a method. */
+  /** `texts` reads the project's files. It is called only when a stack frame is a method, to look up its class. */
   constructor(root: string, secrets: readonly string[], texts: () => readonly Text[] = () => []) {
     this.#root = root;
     this.#texts = texts;
@@ -54,10 +54,10 @@ export class SentLines {
     return this.#subclasses.get(name);
   }
 
-  /** Keeps the frames that may have decided to send the statement. */
+  /** Removes the stack frames that only forward a call, such as those of middleware and decorators. */
   #called({ source, ...sent }: Sent): Sent {
     const frames = source.filter(({ subclass }) => !subclass);
-    // A line that contains the statement stays, whatever else it does.
+    // Keep the innermost frame if its line contains the statement's text. An empty text matches no forwarding pattern.
     const textOf = (one: SourceLine): string =>
       one === frames[0] && this.#quotes(one, sent.text) ? "" : (this.#linesOf(one.file)[one.line - 1] ?? "");
     return { ...sent, source: withoutPassingLines(frames, textOf) };
@@ -98,7 +98,7 @@ export class SentLines {
 
   /**
    * Removes the stack frames of a wrapper in another file that only runs a callback, such as `transaction(work)`. A
-   * handler between two frames of its base class is kept.
+   * subclass's handler has the same pattern, as it lies between two frames of its base class, but it is kept.
    */
   #withoutDetours(source: Source): Source {
     const at = source.findIndex((inner, index) => {
@@ -116,7 +116,10 @@ export class SentLines {
     return opening !== undefined && block.every((indent) => indent > opening);
   }
 
-  /** Drops shared helper frames if they would push the route's own frame, the least shared one, out of the report. */
+  /**
+   * A report shows only the innermost frames of a stack. The frame that the fewest statements share is probably the
+   * route's own code. If it is too far out to be shown, this drops the shared helper frames before it.
+   */
   #withOwnFrame(source: Source): Source {
     const uses = source.map((one) => this.#uses.get(lineText(one)) ?? 0);
     const own = uses.indexOf(Math.min(...uses));

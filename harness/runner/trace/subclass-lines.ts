@@ -1,6 +1,7 @@
 /**
- * Adds the subclass to the stack of an inherited handler. That handler runs only lines of its base class, which other
- * routes share. Python's hook adds the subclass's line itself, but Node's hook knows only the name of the class.
+ * If a route's class inherits its handler, the stack has only lines of the base class, which other routes share. So
+ * this file adds the subclass's declaration to the stack, to identify the route. In Python, Idemproof's hook inside the
+ * service adds that line itself. In Node.js, the hook knows only the name of the class.
  */
 import { grouped } from "../../core/grouped.ts";
 import { CALLERS_MAX, type Source, type SourceLine } from "../../core/source-line.ts";
@@ -29,7 +30,8 @@ export function subclassesIn(texts: readonly Text[]): ReadonlyMap<string, Declar
 }
 
 /**
- * Inserts the subclass's declaration after its innermost inherited frame, unless its own code is already on the stack.
+ * Inserts the line that declares the subclass into a stack, after the innermost frame of a method that it inherits. It
+ * inserts nothing if the stack already has a line of the subclass.
  */
 export function withSubclass(frames: readonly Frame[], find: (name: string) => Declaration | undefined): Source {
   const lines = frames.map(({ receiver: _, ...line }) => line);
@@ -46,8 +48,8 @@ export function withShownSubclass(shown: Source, stack: Source): Source {
   const [own, base] = [stack[at], stack[at - 1]];
   if (own === undefined) return shown;
   const { length } = shown.filter((one) => stack.indexOf(one) < at);
-  // Add nothing if the first shown line has called the inherited method, because that line already identifies the
-  // route.
+  // Add nothing if the first shown line calls the inherited method from another file, because that line already
+  // identifies the route.
   if (length === 0 && base && shown[0] && shown[0].file !== base.file) return shown;
   return shown.toSpliced(Math.min(length, CALLERS_MAX), 0, own);
 }

@@ -25,7 +25,8 @@ export interface RestoredTable {
 export interface Sequence extends Readonly<Record<"name" | "stored" | "start" | "step" | "min" | "max", string>> {
   readonly isCached: boolean;
   /**
-   * The table whose primary keys this sequence issues. Null without such a table, or if large ids may not fit it.
+   * The table whose primary keys this sequence issues. Null if there is none, or if large ids may overflow a column,
+   * such as a `smallint` key or foreign key.
    */
   readonly table: string | null;
 }
@@ -70,7 +71,10 @@ const TABLES = `
       from pg_trigger where tgrelid = t.oid and tgenabled in ('A', 'R') and tgname !~ '^${WRITE_LOG}') as triggers
   from ${RELATIONS} where relkind in ('r', 'p') and not relispartition and ${IS_OF_USER} order by 1`;
 
-/** SQL that finds a sequence's table. It also matches by name, because Hibernate and others declare no owner. */
+/**
+ * SQL that finds the table whose primary keys a sequence issues. Hibernate and others do not declare `owned by`, so it
+ * also matches by name: `orders_seq` belongs to `orders`.
+ */
 const TABLE_OF_SEQUENCE = `
   select conrelid::text from pg_constraint join pg_attribute on attrelid = conrelid and array[attnum] = conkey
   where contype = 'p' and atttypid in ('int4'::regtype, 'int8'::regtype) and seqincrement > 0 and seqmax >= 2147483647

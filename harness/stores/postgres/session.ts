@@ -80,8 +80,9 @@ export function statementLimit(ms: number): string {
 }
 
 /**
- * Queues a session's queries, because the driver's own queue is deprecated. A submittable query, such as a cursor,
- * returns no promise, so its caller must wait for the session itself.
+ * Makes a session run its queries one at a time, because the queue of the `pg` driver is deprecated. A query object
+ * with a `submit` method, such as a cursor, returns no promise and so bypasses our queue. Its caller must make sure
+ * that the session is idle.
  */
 function oneAtATime(session: PostgresSession): pg.Client["query"] {
   const queue = new SerialQueue();

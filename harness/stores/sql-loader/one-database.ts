@@ -8,14 +8,20 @@ const CONTENT =
 /** Captures the database of a qualified table name that a MySQL statement changes, such as `shop` in `shop.orders`. */
 const QUALIFIED =
   /^(?:create|alter|drop|rename|truncate|insert|replace|update|delete) (?:(?:or replace|temporary|unique|ignore|into|from|table|view|trigger|function|procedure|event|if (?:not )?exists|index \S+ on) )*`?([\w$-]+)`?\./i;
-/** The placeholder for the database of a file without a `use` statement. Other files may refer to it by any name. */
+/**
+ * Stands for the default database, which a file uses until it has a `use` statement. Its name is unknown, so it may be
+ * the same database that another file selects by name.
+ */
 const UNNAMED = "";
 
 export class OneDatabase {
   readonly #ownName: string;
   readonly #dialect: Dialect;
   readonly #filled = new Set<string>();
-  /** The databases that were created after the default database had already received content. */
+  /**
+   * The databases that a file created after other statements had already written to the default database. They cannot
+   * be the default database under another name.
+   */
   readonly #further = new Set<string>();
   #current = UNNAMED;
 

@@ -27,7 +27,7 @@ const BLANK = { postgres: /^(\s|--|\/\*)/, mysql: /^(\s|--|#|\/\*[\s\S]*\*\/$)/ 
 const CLIENT_COMMAND = { postgres: /\\.*/y, mysql: /delimiter[ \t]+\S+|(?:use|source|\\\.)[ \t]+[^;\n]+/iy };
 const ROUTINE = /^create (or replace )?(definer ?= ?\S+ )?(function|procedure|trigger|event)\b/i;
 const END_MARK = new RegExp(STATEMENT_END, "iy");
-/** The rest of a MySQL routine whose body is one `if` or one loop, without `begin`. */
+/** Matches the end of a MySQL routine whose body is one `if` or one loop, without `begin` and `end` around it. */
 const BARE_BODY = /\bend\s+(if|loop|while|repeat)\s*\w*[\s;]*$/i;
 
 export function* statementsIn(file: string, dialect: Dialect, path = "input"): Generator<Statement> {
@@ -84,7 +84,8 @@ function scan(script: string, from: number, dialect: Dialect, delimiter: string)
 }
 
 /**
- * Whether a semicolon is inside a routine's body without `begin`. Only the migration tool's next marker ends that body.
+ * Whether the semicolon at `at` is inside a MySQL routine whose body has no `begin`. Such a semicolon does not end the
+ * statement. Only the migration tool's next marker does, such as `--> statement-breakpoint`.
  */
 function isInBareBody(code: string, script: string, at: number): boolean {
   if (!ROUTINE.test(code.replaceAll(/ +/g, " "))) return false;

@@ -1,4 +1,4 @@
-/** Reads the comments with which migration tools divide a file. */
+/** Reads the marker comments, such as `-- +goose Up`, with which migration tools divide a SQL file. */
 import { Failure } from "../../core/fail.ts";
 import { TERN_DOWN } from "../../environment/start/migration-files.ts";
 

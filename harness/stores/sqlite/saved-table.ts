@@ -103,7 +103,7 @@ export function rewriting(
   ];
 }
 
-/** Returns the statement that inserts the rows which `wanted` has gained since it was read. */
+/** Returns an `insert` for the rows that are in `wanted` but not in `saved`. Empty unless `wanted` has more rows. */
 export function adding(saved: SavedTable | undefined, wanted: TableState | undefined): readonly string[] {
   if (saved === undefined || wanted === undefined || wanted.rows.size <= saved.state.rows.size) return [];
   const { name, columns, state } = saved;

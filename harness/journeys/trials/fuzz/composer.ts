@@ -178,6 +178,7 @@ function faultsOf({ does }: Move, handler: Handler): readonly HandlerFault[] {
   const plans =
     does === "kill" ? killTrials(handler, false, ALL_KILLS) : [...errorTrials(handler), ...lostCommitTrials(handler)];
   const faults = toPlay(plans).flatMap((plan) => faultOf(plan)?.fault ?? []);
-  // Keep errors in the order of the handler's steps, because a fuzzing seed picks them by position.
+  // Keep the errors in the order of the handler's steps. The fuzzer picks a fault by its index in this list, so another
+  // order would make the same seed pick another fault.
   return does === "kill" ? faults : handler.points.flatMap((one) => faults.filter(({ at }) => at === one.at));
 }

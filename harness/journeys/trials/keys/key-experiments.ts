@@ -31,7 +31,9 @@ export function replays(route: KeyedRoute): Promise<boolean> {
   return playWithKey(unjudged(route), async (play) => isReplay(await play.send(), await play.send()));
 }
 
-/** Returns valid copies of the request, each with one changed field that changes the effect. */
+/**
+ * Returns valid copies of the request. Each differs in one field, such as the amount, and so has a different effect.
+ */
 export async function otherPayloads(route: KeyedRoute): Promise<readonly FixedRequest[]> {
   return (await otherFieldsOf(route)).requests;
 }

@@ -8,7 +8,10 @@ import { playWithKey, type Sent, unjudged } from "./key-play.ts";
 import { isDocumented, type KeyScenario, onlyForOperations } from "./key-scenario.ts";
 import { retried } from "./retry-scenarios.ts";
 
-/** Limits the attempts to find a request of another route, because each one costs a restore and two requests. */
+/**
+ * To test one idempotency key on two routes, we need a request of another route that succeeds right before the tested
+ * request. At most this many are tried, because each costs a restore of the stores and two requests.
+ */
 const ATTEMPTS_MAX = 60;
 
 export const otherCaller: KeyScenario = {

@@ -1,4 +1,7 @@
-/** Prepares a second request, with its setup, for the trials that send it with a used idempotency key. */
+/**
+ * Some trials send a second, different request with the idempotency key of the first one. This file registers that
+ * second request, together with the earlier requests that it needs.
+ */
 
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import type { Start } from "../../play/clean/clean-plays.ts";
@@ -12,11 +15,14 @@ import { type JourneyRoute, join } from "../journey-route.ts";
 export const IN_MEMORY = "the service keeps state in memory";
 
 export interface SecondRequest extends Rivals {
-  /** Registers a changed copy of the rival, so that trials and scripts can send it. */
+  /** Registers a changed copy of the second request, so that trials and scripts can send it. Returns its name. */
   joinCopy(copy: FixedRequest): string;
 }
 
-/** Registers the second request. Each `attempt` gets its own name, because baselines are cached by name. */
+/**
+ * Registers the second request, so that trials can send it by name. Each `attempt` gets its own name, because results
+ * are cached by request name, and a new attempt must not get the result of an earlier one.
+ */
 export function joinSecond(
   route: JourneyRoute,
   built: BuiltRival,
@@ -24,7 +30,8 @@ export function joinSecond(
   { words, attempt }: { readonly words: string; readonly attempt: number },
 ): SecondRequest {
   const { plays, name } = route.run;
-  // Pass a copy of `built`, so that a race with the same setup keeps its own name.
+  // `joinRival` caches its result for each `built` object. Pass a copy, so that a race trial that uses the same object
+  // does not get the name that we choose here.
   const rivals = joinRival(route, { ...built }, rival, `${name} ${words}${attempt > 0 ? ` (${attempt + 1})` : ""}`);
   const earlier = requestsUpToRival.get(plays.requestOf(rivals.rival))?.slice(0, -1) ?? [];
   const joinCopy = (copy: FixedRequest): string => {
@@ -35,7 +42,10 @@ export function joinSecond(
   return { ...rivals, joinCopy };
 }
 
-/** Returns the changes of a clean sequence, without logs and keys. Undefined if one of its requests is refused. */
+/**
+ * Sends the requests `sent` one after another without a fault, and returns what they change, except in tables of logs
+ * and idempotency keys. Returns undefined if the service refuses one of the requests.
+ */
 export async function effectsOf(route: JourneyRoute, sent: readonly string[], from: Start = {}) {
   const { play, trial } = await route.run.plays.of(sent, from);
   return play.open.length > 0 ? undefined : effectsIn(route, trial.end);

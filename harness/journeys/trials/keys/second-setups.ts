@@ -1,11 +1,16 @@
-/** Lists the setups that give a request a second object or a second user, in the order in which they are tried. */
+/**
+ * Lists the ways to send a recorded request for a second object, such as another order, or as a second user. Each way
+ * is a `Setup`, which names the requests to send first. The lists are in the order in which a run tries them.
+ */
 
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { type Depth, prerequisitesOf } from "../experiments/rivals/prerequisites.ts";
 import type { Recording } from "../experiments/rivals/recording.ts";
 import { candidatesFor, type Setup } from "../experiments/rivals/setups.ts";
 
-/** The earlier requests from which a value in the path or the payload comes. */
+/**
+ * Returns the earlier requests that produced `value`, such as the request that created an id in this request's path.
+ */
 export function sourcesOfValue(recording: Recording, request: JourneyRequest, value: string) {
   const { uses } = recording.actionOf(request);
   const inValue = uses.filter(({ slot }) => slot.kind !== "header" && slot.value === value);
@@ -13,7 +18,8 @@ export function sourcesOfValue(recording: Recording, request: JourneyRequest, va
 }
 
 /**
- * Lists setups for a second object. They repeat the request that created the value, and if needed, its prerequisites.
+ * Lists the ways to create a second object like the one that `value` identifies, such as a second cart. Each way
+ * repeats the request that created the first object, and if needed, the requests on which that one depends.
  */
 export function objectSetups(recording: Recording, request: JourneyRequest, value: string): readonly Setup[] {
   const [earlier, sources] = [recording.before(request), sourcesOfValue(recording, request, value)];
@@ -26,13 +32,15 @@ export function objectSetups(recording: Recording, request: JourneyRequest, valu
   const lists = [stepsOf("rows", unrelated), stepsOf("rows", users), stepsOf("all", users)].filter((steps) =>
     steps.some(({ changes }) => changes.length > 0),
   );
-  // Also try each setup after the request, because a user may be allowed only one open cart.
+  // Also try to create the second object after `request` has run. For example, a service may allow only one open cart
+  // for each user, so the first cart must be checked out before a second can be created.
   const all = [...lists, ...lists.map((steps) => [request, ...steps])];
   return distinct(all.map((steps) => setupOf(request, request, steps)));
 }
 
 /**
- * Lists setups for a second user. Those with the same objects go first, because an equal payload passes payload checks.
+ * Lists the ways to send the request as a second user. The ways that use the first user's objects come first, because
+ * the payload then stays equal, and the service cannot refuse the reused key for a changed payload.
  */
 export function userSetups(recording: Recording, request: JourneyRequest): readonly Setup[] {
   const copies = (["mutual", "column"] as const)
@@ -47,7 +55,8 @@ export function userSetups(recording: Recording, request: JourneyRequest): reado
     )
     .flatMap(({ owns, setup }) => (owns === "customer" ? setup : []))
     .sort((one, other) => Number(!one.isNewCustomer) - Number(!other.isNewCustomer));
-  // Also use another user's recorded request, because only that refers to this user's seeded objects.
+  // If the test has sent this route as another user, also try that recorded request. Only it has the ids of the objects
+  // that this other user owns in the seed data.
   const theirs = recording
     .sequenceOf(request)
     .find((one) => one.route === request.route && isKeyedSuccess(one) && !recording.haveOneCustomer(one, request));

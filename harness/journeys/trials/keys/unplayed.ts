@@ -1,10 +1,10 @@
-/** Records why a candidate gets no trial. */
+/** Records why a candidate (a trial that the scorecard needs) is not played. */
 
 import type { CandidateRule } from "../../../model/run/candidates.ts";
 import type { SituationId } from "../../../model/run/scorecard.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 
-/** Why a candidate gets no trial: a rule that makes it unnecessary, or a message that says why it stays untested. */
+/** Why a trial is not played: a rule that makes it unnecessary, or a message that says why it stays untested. */
 export type Unplayed = CandidateRule | string;
 
 export function noteUnplayed({ run }: JourneyRoute, situation: SituationId, id: string, why: Unplayed): void {
@@ -12,7 +12,10 @@ export function noteUnplayed({ run }: JourneyRoute, situation: SituationId, id: 
   else run.candidates.settle({ situation, id }, why);
 }
 
-/** Records the items that a rule makes unnecessary, and returns the remaining items to play. */
+/**
+ * Returns the items to play as trials, up to the limit in `bound`. An item with a `rule` needs no trial, so it is only
+ * recorded with that rule.
+ */
 export function unsettled<Item extends { readonly rule: CandidateRule | undefined }>(
   route: JourneyRoute,
   items: readonly Item[],

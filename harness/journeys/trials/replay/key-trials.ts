@@ -11,7 +11,8 @@ import { otherUserPlans, secondCredentialPlans } from "../columns/user/user-plan
 import { hasOwnKey, type JourneyRoute } from "../journey-route.ts";
 
 /**
- * Recreates the request variants and checkpoints of the key-reuse trials, until every request of the saved one exists.
+ * Prepares the replay of a saved trial that reuses an idempotency key. The trial has only the names of its requests and
+ * of its starting state. So this runs the functions that plan such trials, until they have rebuilt all of those.
  */
 export async function prepareKeyTrials(route: JourneyRoute, saved: TrialPlan): Promise<void> {
   const { requests, checkpoints } = route.run.plays;
@@ -23,7 +24,8 @@ export async function prepareKeyTrials(route: JourneyRoute, saved: TrialPlan): P
     if (hasStart && members.every((member) => requests.has(member))) return;
     const same = (await plan(route)).find(({ steps }) => steps.flatMap(membersIn).at(-1) === members.at(-1));
     if (same === undefined || saved.start !== undefined || saved.story === undefined) continue;
-    // Register today's checkpoint under the saved name, because earlier releases named that checkpoint differently.
+    // An earlier release may have saved the trial with another name for its starting checkpoint. Register the matching
+    // checkpoint of this run under that name.
     const isAfterFirst = members.length === 1 && same.steps.length > 1;
     const checkpoint = isAfterFirst ? await afterRequest(route, same) : checkpoints.get(same.story);
     if (checkpoint) checkpoints.set(saved.story, checkpoint);

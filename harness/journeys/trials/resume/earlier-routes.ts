@@ -17,7 +17,7 @@ export class EarlierRoutes {
   readonly #routes: ReadonlyMap<string, EarlierRoute>;
   readonly #agenda: Agenda;
   readonly #stage: Stage;
-  /** For each route whose clean plays have run: the records of earlier runs that are still valid. */
+  /** For each route whose baseline this run has played: the saved results of earlier runs that are still valid. */
   readonly #adopted = new Map<string, ReadonlySet<EarlierRecord>>();
   readonly #reopened = new Set<string>();
 
@@ -28,7 +28,9 @@ export class EarlierRoutes {
   }
 
   /**
-   * Reuses a route's earlier results. Call it after the clean plays. If those have changed, it keeps only the failures.
+   * Reuses the results that earlier runs have saved for a route. Call it after the route's baseline has run. If
+   * `behaviour` shows that the baseline has changed since an earlier run, only that run's results with a failure are
+   * kept.
    */
   adopt({ run, request }: JourneyRoute, behaviour: string): void {
     const earlier = this.#routes.get(run.name);
@@ -54,7 +56,8 @@ export class EarlierRoutes {
   }
 
   /**
-   * Adds the earlier trials to this run's routes. If this run is unfinished, it also adds the routes not yet reached.
+   * Adds the trials of earlier runs to `own`, the routes of this run. If this run is unfinished, it also adds the saved
+   * routes that this run has not reached yet.
    */
   addedTo(own: readonly RouteGroup[], isDone: boolean): readonly RouteGroup[] {
     // Keep an earlier failure even if the test has not sent its route this time.
@@ -106,14 +109,17 @@ export class EarlierRoutes {
     if (owner) list.jobOwner = { name: owner.route, list: this.#agenda.listOf(owner.name) };
   }
 
-  /** Restores the findings of earlier trials, so that they explain later failures as they would in a single run. */
+  /**
+   * Loads what the trials of earlier runs have found. The run can then recognise a new failure as the consequence of a
+   * saved one, as it would without an interruption.
+   */
   #addFindings(group: RouteGroup, run?: RouteRun): void {
     const [{ routeJudge }, { findings }] = [this.#stage, this.#agenda.listOf(group.name)];
     for (const trial of group.trials as readonly ConfirmedTrial[]) {
       const { plan, end } = trial;
       const { identity, situation } = end;
-      // Skip breaches of `rules` in clean plays. Each run must confirm those itself, because its trials then ignore the
-      // rule.
+      // Skip trials that only check whether undisturbed requests break the target file's `rules`. Each run must confirm
+      // such a failure itself, because its other trials then stop checking the broken rule.
       if (!routeJudge || !plan || !identity || !situation || end.isOfRules) continue;
       const review = routeJudge.review(group, trial);
       findings.add({ plan, identity }, review);
@@ -127,7 +133,7 @@ export class EarlierRoutes {
   }
 }
 
-/** Restores the facts that earlier runs have learned about a route, because later phases need them. */
+/** Copies what earlier runs have measured about a route, such as the lifetime of its key. Later phases need it. */
 function addFacts({ facts }: RouteRun, { facts: { keyLife, identity, objects, source } }: RouteGroup): void {
   if (keyLife) facts.keyLife = joinedLives(keyLife, facts.keyLife);
   if (identity) facts.identity ??= identity;

@@ -1,4 +1,7 @@
-/** Rebuilds the reproduction scripts of earlier failures. A run tries each script, and secrets are never saved. */
+/**
+ * Rebuilds the reproduction scripts for the failures of earlier runs. This run must execute each script to check it,
+ * but a saved script lacks its secrets, such as tokens.
+ */
 
 import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
@@ -8,7 +11,7 @@ import { prepare } from "../replay/chosen-trials.ts";
 import { scriptOf } from "../replay/trial-scripts.ts";
 import { earlierWorkOn } from "./earlier-work.ts";
 
-/** Builds the rivals and other requests that the scripts of earlier failures need. Call this after the last trial. */
+/** Rebuilds the requests that the scripts of earlier runs' failures send. Call this after the last trial. */
 export async function prepareScripts(routes: Iterable<JourneyRoute>): Promise<void> {
   // Errors are ignored here. The report then says that the script could not be tried, and the verdict stays the same.
   for (const route of routes)

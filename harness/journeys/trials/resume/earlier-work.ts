@@ -1,4 +1,4 @@
-/** Lets a phase use the work of earlier runs. Without `--resume`, there is none. */
+/** Gives a phase (one kind of trial) the results that earlier runs have saved. These exist only with `--resume`. */
 
 import { onceFor } from "../../../core/once-for.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
@@ -14,8 +14,9 @@ interface EarlierWork {
 export const earlierWorkOn = onceFor((_: RouteRun): EarlierWork => ({ groups: [] }));
 
 /**
- * Runs `work` for one candidate, unless an earlier run has saved its result. That result must be plain data without
- * secrets. A resumed run repeats all other work of an unfinished phase, except for its finished parts.
+ * Runs `work`, which plays the trial `plan`. If an earlier run has saved the result of `work`, returns that instead.
+ * The result must be plain data without secrets. When a run resumes an unfinished phase, it skips only these calls and
+ * the finished parts of the phase, and repeats all other work.
  */
 export function unlessPlayed<Result>(run: RouteRun, plan: TrialPlan, work: () => Promise<Result>): Promise<Result> {
   return earlierWorkOn(run).milestones?.playCandidate(plan, work) ?? work();

@@ -1,4 +1,4 @@
-/** Joins the records that several runs have of one route. */
+/** Merges the results that a resumed run and its earlier runs have for one route. */
 
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { CellGap } from "../../../model/run/scorecard.ts";
@@ -11,12 +11,12 @@ export function joinedRuns(own: RouteGroup, earlier: readonly RouteGroup[]): Rou
   if (earlier.length === 0) return own;
   const all = [...earlier, own];
   const joined = earlier.reduce(joinedRecords, own);
-  // Choose the record with the most kinds of duplicates as the main one, because the self-check plants its defects
-  // there.
+  // The main record is the one with the most kinds of duplicate trials, such as sequential and concurrent. The
+  // self-check, which plants defects in the results to test the judge, uses the trials of that record.
   const main = all.reduce((best, one) => (rankOf(one) >= rankOf(best) ? one : best));
   const others = all.filter((one) => one !== main && one.trials.some(({ kind }) => kind !== "clean"));
   const remarks = [...new Set(all.flatMap(({ facts }) => facts.remarks ?? []))];
-  // If a repeat ran again in any of the runs, keep that result.
+  // If any run saw the service execute a repeated request a second time, keep that result.
   const { repeat, wasSafe } = all.findLast(({ facts }) => facts.repeat?.effect === "runs-again")?.facts ?? {};
   const partners = Object.keys(joined.facts.varyingWith ?? {});
   const varyingIn = (pick: (group: RouteGroup) => Varying | undefined): Varying => Object.assign({}, ...all.map(pick));
@@ -35,13 +35,16 @@ export function joinedRuns(own: RouteGroup, earlier: readonly RouteGroup[]): Rou
   };
 }
 
-/** Counts the kinds of duplicates in a record. */
+/** Counts the kinds of trials, such as `repeat` and `at-once`, that send the same request twice without a fault. */
 function rankOf({ trials }: RouteGroup): number {
   const duplicates = trials.filter(({ story, fault, sent }) => !story && !fault && sent[0] === sent[1]);
   return new Set(duplicates.map(({ kind }) => kind)).size;
 }
 
-/** Drops the untested candidates that another run has played. Their rivals may have had other numbers there. */
+/**
+ * Removes the "untested" entries of trials that one of the merged runs has played. Ids are compared without suffixes
+ * such as ` (2)`, because each run may number the competing requests of its races differently.
+ */
 function withoutPlayed({ facts: { gaps = [] }, trials }: RouteGroup): readonly CellGap[] {
   const idOf = ({ situation, candidate = "" }: Partial<Pick<CellGap, "situation" | "candidate">>): string =>
     `${situation} ${withoutNumbers(candidate)}`;

@@ -1,13 +1,13 @@
 /**
  * Saves the progress of a journey as it is made, in all of its environments.
  *
- * Take a run that is killed during the errors of `POST /orders`.
+ * For example, a run is killed during the phase that injects errors into `POST /orders`.
  *
  * 1. milestones.ts has noted each finished candidate, and route-saver.ts has saved it with its trials and baselines.
- * 2. `--resume` records the test again, and plays the clean plays, because no checkpoint outlives a run.
- * 3. earlier-routes.ts marks the finished phases as done. The errors begin again, and pass over their finished
+ * 2. `--resume` records the test again, and replays the baselines, because database checkpoints are not saved.
+ * 3. earlier-routes.ts marks the finished phases as done. The error phase begins again, and skips its finished
  *    candidates.
- * 4. joined-runs.ts adds the earlier trials to the route, like those of a further environment.
+ * 4. joined-runs.ts adds the earlier trials to the route, as if a parallel environment had played them.
  */
 
 import { bugText } from "../../../core/bug.ts";
@@ -127,7 +127,7 @@ export class JourneyProgress implements ProgressNotes {
       const at = this.#first.tools.stage.now();
       this.#log.append([{ type: "events", at, events: this.#events.splice(0) }, ...entries]);
     } catch (error) {
-      // Only stop saving after an error, so that a bug here does not cost the run its verdict.
+      // After an error, stop saving progress but let the run continue, so that it still reaches a verdict.
       this.#stop();
       warn(bugText(error));
     }

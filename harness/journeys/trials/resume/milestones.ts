@@ -1,8 +1,9 @@
 /**
  * Divides the work on a route into milestones that can be saved, and skips what an earlier run has finished.
  *
- * A passed trial is not saved at once. The recorded request must still work after it, because an expired token makes
- * every trial look right. After an injected error, the wait for late writes must also be over.
+ * A passed trial is not saved at once. First, the recorded request must succeed again. If its token had expired, the
+ * service would refuse all requests, and every trial would pass without testing anything. After an injected error,
+ * the wait for delayed writes must also be over.
  */
 
 import { hash } from "node:crypto";
@@ -13,7 +14,10 @@ import { LATE_WRITE_MS } from "../../play/background/stray-writes.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import type { ListedPhase } from "../columns/listed-phase.ts";
 
-/** A long phase gets a control run after this many plays and this time, so that its trials can be saved. */
+/**
+ * A passed trial is saved only after a control run has shown that the recorded request still works. So a long phase
+ * gets an extra control run once its oldest unconfirmed result is both this many plays and this many ms old.
+ */
 const CONTROL_AFTER = { plays: 20, ms: 3_000 };
 
 type End = Pick<Milestone, "phase" | "finishes" | "result" | "needs">;
@@ -26,7 +30,10 @@ interface Waiting {
   isProven: boolean;
 }
 
-/** Strips the numbers from rivals' names, because they depend on the order in which a run builds them. */
+/**
+ * Removes suffixes such as ` (2)` from the request names in a candidate's id. The numbers depend on the order in which
+ * a run builds the requests, so they may differ between runs.
+ */
 export function withoutNumbers(candidate: string): string {
   return candidate.replace(/ \(\d+\)/g, "");
 }
@@ -39,23 +46,29 @@ export class Milestones {
   readonly #run: RouteRun;
   readonly #finished: ReadonlyMap<string, unknown>;
   #waiting: Waiting[] = [];
-  /** The trials, gaps, and pairs that already belong to a milestone. */
+  /** The trials, coverage gaps, and results of race pairs that already belong to a milestone. */
   readonly #taken = new Set<unknown>();
   readonly #parts = new Map<string, readonly string[]>();
-  /** How often each candidate has been played in this turn. All rounds of a burst are one candidate. */
+  /**
+   * How often each candidate has been played in the phase's current turn (time slice). A burst of concurrent requests
+   * is played several times as the same candidate, so the count gives each play its own id.
+   */
   readonly #rounds = new Map<string, number>();
   readonly #marked = new Set<string>();
-  /** The parts that have a postponed trial. They are saved only when their whole phase is finished. */
+  /**
+   * The ids of the phase's parts in which a trial was postponed. Such a part counts as finished only with its phase.
+   */
   readonly #postponed = new Set<string>();
   #phase: ListedPhase | undefined;
   #part: string | undefined;
   #isInCandidate = false;
 
-  /** `finished` has the results of earlier runs. */
+  /** `finished` has the results of the work that earlier runs have finished, by the id of that work. */
   constructor(run: RouteRun, finished: ReadonlyMap<string, unknown>) {
     this.#run = run;
     this.#finished = finished;
-    // Skip what the route has recorded so far, because each run finds that again, or another record has it.
+    // Keep what the route has recorded so far out of all milestones. Either each run finds those results again, or they
+    // are saved with another record of this route.
     this.#takeNews();
   }
 
@@ -111,12 +124,13 @@ export class Milestones {
     this.#rounds.set(candidate, round);
     const id = `${candidate} ${round}`;
     if (this.#finished.has(id)) return this.#finished.get(id) as Result;
-    // Add no second milestone when a later turn of the phase reaches the same candidate.
+    // An interrupted phase starts again from its beginning, and so reaches this candidate again. Save it only once.
     if (this.#marked.has(id)) return work();
     this.mark();
     this.#isInCandidate = true;
     const result = await work().finally(() => (this.#isInCandidate = false));
-    // Move the trial into this milestone, because an earlier turn may have played it without finishing the candidate.
+    // The phase may have been interrupted after this trial but before the end of `work`. An earlier milestone then has
+    // the trial. Unmark the trial, so that the milestone which finishes the candidate includes it.
     for (const { reference, words, story } of this.#run.trials)
       if (round === 1 && words === plan.words && story === plan.story) this.#taken.delete(reference);
     this.#marked.add(id);
@@ -126,8 +140,8 @@ export class Milestones {
   }
 
   /**
-   * Adds a milestone for the results of the search for late writes, because the trial that caused one may be saved
-   * already.
+   * Adds a milestone for the results of the search for late writes, which arrive after their trial has ended. These
+   * results need their own milestone, because the trial that caused such a write may be saved already.
    */
   markLateWrites(): void {
     this.mark({ phase: undefined });
@@ -149,7 +163,10 @@ export class Milestones {
     });
   }
 
-  /** Confirms the pending milestones. Call this when the recorded request has worked after them. */
+  /**
+   * Confirms the pending milestones. Call this when the recorded request has succeeded after their trials, which shows
+   * that the trials were valid. For example, the login token had not expired.
+   */
   prove(): void {
     for (const one of this.#waiting) one.isProven = true;
   }
@@ -160,7 +177,10 @@ export class Milestones {
     this.#waiting = [];
   }
 
-  /** Marks milestones as ready to save once no late write can come from them. Call this between two trials. */
+  /**
+   * Moves confirmed milestones to `ready` once the wait for delayed writes of their trials is over. Call this between
+   * two trials.
+   */
   release({ hasWaited = false } = {}): void {
     const { target, tools } = this.#run.plays;
     if (target.strays.observations.length > 0 || tools.stage.signal.aborted) return;

@@ -4,7 +4,7 @@ import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
 import type { JourneyRoute, Part } from "../journey-route.ts";
 import type { Milestones } from "./milestones.ts";
 
-/** Builds the record of a route with only these of its trials, each with its trace and its script. */
+/** Builds the record of a route with only the given `trials`. Each trial includes its trace and reproduction script. */
 export type Describe = (route: JourneyRoute, trials: readonly RouteTrial[]) => RouteGroup;
 
 export interface ProgressNotes {
@@ -14,7 +14,7 @@ export interface ProgressNotes {
   of(route: JourneyRoute): Milestones;
   /** Returns the parts of the current phase that no earlier run has finished. */
   openParts(route: JourneyRoute, parts: readonly Part[]): readonly Part[];
-  /** Call this when an environment has traced the late writes of a turn. */
+  /** Call this after each turn (time slice) of a phase, once the environment has checked it for delayed writes. */
   afterTurn(environment: object): void;
   /** Call this when all phases of a route must run again. */
   reopen(name: string): void;

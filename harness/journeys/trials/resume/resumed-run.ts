@@ -15,10 +15,13 @@ import { EarlierRoutes } from "./earlier-routes.ts";
 import { withCurrentScripts } from "./earlier-scripts.ts";
 import { JourneyProgress } from "./journey-progress.ts";
 
-/** Saves the last progress of a journey, and returns its routes with the trials of earlier runs. */
+/** Saves the final progress of a journey. Returns `own`, the routes of this run, plus the trials of earlier runs. */
 type EndJourney = (own: readonly RouteGroup[], isDone: boolean) => readonly RouteGroup[];
 
-/** The logs that were already used. If the scenario is repeated, it must play all of its trials again. */
+/**
+ * The progress files that this process has already used. If a run plays its journeys a second time, it ignores such a
+ * file, because it must play all trials again.
+ */
 const usedLogs = new WeakSet<ProgressLog>();
 
 export class ResumedRun implements Disposable {

@@ -8,7 +8,8 @@ import type { Milestones } from "./milestones.ts";
 import type { Describe } from "./progress-notes.ts";
 
 /**
- * Facts that are left out here, because they are saved with milestones or lessons, or only describe the run's progress.
+ * The fields of `RouteFacts` that an entry's `facts` omit. Either the entry has them in its `milestones` or `lessons`,
+ * or they only describe how far this run has come.
  */
 const UNSAVED_FACTS = [
   "gaps",
@@ -21,7 +22,10 @@ const UNSAVED_FACTS = [
   "unfinishedObjects",
 ];
 
-/** Returns a key that is equal for two recordings of a request if its writes and its repeat behave the same. */
+/**
+ * Returns a hash of how the route behaves without faults: the shape of the request, the tables and other places that it
+ * writes, and the effect of a repeat. A resumed run compares the hashes to see whether saved results are still valid.
+ */
 export function behaviourOf({ request, run: { plays, facts } }: JourneyRoute): string {
   const places = plays.differences(plays.trials[0]?.end.changes ?? [], []).map(({ change }) => change.place);
   return shortHash(JSON.stringify([request.shape, facts.repeat?.effect, [...new Set(places)].sort()]));
@@ -46,14 +50,14 @@ export class RouteSaver {
   }
 
   /**
-   * Builds the next entry of the progress file. Without a new milestone it returns undefined, unless it is the last
-   * entry.
+   * Builds the next entry of the progress file. Returns undefined if there is no new milestone, except that a route
+   * with earlier entries always gets a final one (`isLast`).
    */
   nextEntry(isLast: boolean): Omit<RouteEntry, "record" | "lessons"> | undefined {
     const { run } = this.#route;
     const milestones = [...this.milestones.ready.splice(0), ...this.#newFailures()];
     if (milestones.length === 0 && !(isLast && this.#fields.size > 0)) return undefined;
-    // Save each trial's current version, because the run may have found an explanation for it since its milestone.
+    // Save the latest version of each trial. Since its milestone, the run may have added an explanation of its result.
     const current = new Map(run.trials.map((one) => [one.reference, one]));
     const wanted = milestones.flatMap((one) => one.trials.map((trial) => current.get(trial.reference) ?? trial));
     const { facts, trials, ...group } = this.#describe(this.#route, wanted);
@@ -74,7 +78,10 @@ export class RouteSaver {
     };
   }
 
-  /** Returns milestones for new failures. They are saved at once, because a control run precedes each confirmation. */
+  /**
+   * Returns a milestone for each newly confirmed failure. Unlike a passed trial, a failure is saved at once, because a
+   * control run before its confirmation has already shown that the recorded request still works.
+   */
   #newFailures(): readonly Milestone[] {
     const { run } = this.#route;
     const fresh = run.trials.filter(({ end, reference }) => end.isSecondPlay && !this.#reviewed.has(reference));

@@ -24,29 +24,41 @@ export const TURN_MS = 15_000;
 /** Other environments can do the rest, so the first one prefers the work that only it can do. This counts for each of them. */
 const ONLY_FIRST_TIMES = 5;
 /**
- * A run with less work than this skips the openings (early trials), because they would only add control runs and waits.
+ * A long run first plays the openings: the trials of each route that are most likely to find a defect. A run with less
+ * estimated work than this skips that round, because it would only add control runs and waits.
  */
 const SHORT_RUN_MS = 2 * TURN_MS;
-/** The safety factor for the estimated time of a state search, which is hard to predict. */
+/**
+ * A search of an object's states takes a time that is hard to predict, so its estimate is multiplied by this factor.
+ */
 const SEARCH_MARGIN = 2;
 
 const STAGES = {
-  /** Phases without a trial, which only record why they have none. */
+  /** Phases that have no trial to play on a route. They only record the reason. */
   reasons: 0,
   repeats: 1,
-  /** The likeliest trials of each route: a held duplicate, an error after each commit, and one turn of races. */
+  /**
+   * The trials of each route that are most likely to find a defect: a duplicate while the first request is paused, an
+   * error after each commit, and one time slice of races.
+   */
   openings: 2,
   rest: 3,
-  /** State searches, restarts, page views, and the remaining trials of sign-ups and of routes that write only logs. */
+  /**
+   * Work that can wait: searches of an object's states, trials that restart the service, and trials of page views. It
+   * also includes the remaining trials of sign-up routes, and of routes that write only logs.
+   */
   last: 4,
   /** Helping with one part of a phase that another environment has begun. */
   help: 5,
 };
-/** The order of the openings, cheapest first. Second turns and sign-ups wait until all first turns are done. */
+/**
+ * The order of the scorecard columns in the `openings` stage, cheapest first. Sign-up routes, and phases that need a
+ * second time slice, wait until all other phases of that stage have had their first slice.
+ */
 const OPENINGS: readonly SituationId[] = ["at-once", "errors", "races"];
 const SEARCHES = PHASES.filter(({ searches }) => searches);
 
-/** Lists the columns that have a phase for which this cell must wait. */
+/** Lists the scorecard columns that contain the phases in `follows`. This cell must wait for those phases. */
 const earlierCellsOf = onceFor(({ follows = [] }: (typeof CELLS)[SituationId]): readonly SituationId[] => [
   ...new Set(PHASES.flatMap((one) => (follows.includes(one.title) ? one.situation : []))),
 ]);
@@ -183,15 +195,16 @@ export class Agenda {
     if (isHelp) return STAGES.help;
     if (list.sizes.get(phase) === 0) return STAGES.reasons;
     if (phase.title === REPEATS && !isPage(request)) return STAGES.repeats;
-    // Check the whole cell, because its urgent phase may be a burst that comes after other phases.
+    // Check all unfinished phases of the scorecard cell, and not only this one. They run in a fixed order, so an urgent
+    // phase, such as a burst of duplicates, can start only after the phases before it.
     if (list.openIn(phase.situation).some((one) => isUrgent(list, one))) return STAGES.openings;
     if (list.isLast || phase.restarts || list.workOn(phase).isParked) return STAGES.last;
     return phase.searches ? searchStage : STAGES.rest;
   }
 
   /**
-   * The stage of state searches. Only the first environment runs them, so they start early if they would otherwise end
-   * last.
+   * The stage in which the searches of objects' states run. Only the first environment can run them. So they move to an
+   * earlier stage if the other environments would otherwise finish all other work and wait for them.
    */
   get #searchStage(): number {
     if (this.helpers === 0) return STAGES.last;
@@ -223,7 +236,8 @@ export class Agenda {
 }
 
 /**
- * Whether a phase's opening is still urgent. Races are urgent only in their first turn, as they could fill the budget.
+ * Whether a phase goes first, because its opening (the trials most likely to find a defect) has not run yet. Races go
+ * first for only one time slice, because they could use up the whole time budget.
  */
 function isUrgent(list: RouteList, phase: ListedPhase): boolean {
   return list.openings.has(phase) && (phase.situation !== "races" || list.workOn(phase).turns === 0);

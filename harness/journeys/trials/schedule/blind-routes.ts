@@ -1,4 +1,7 @@
-/** Removes the ticks that depend on statements which Idemproof could not see, or could not attribute to a process. */
+/**
+ * Keeps a scorecard cell from passing if its trials depend on statements that Idemproof could not see, or could not
+ * attribute to a process.
+ */
 
 import type { CellGap } from "../../../model/run/scorecard.ts";
 import { unseenInWords } from "../../play/clean/blind-spots.ts";
@@ -12,7 +15,7 @@ const UNKNOWN_WORKER: CellGap = {
     "all processes share one address of the store, so a kill may miss the job. Pass the address in `start.env` or `start.files`",
 };
 
-/** Says why the route cannot pass, if one of its compared writes bypasses the store proxies. */
+/** Says why the route cannot pass, if a write that its trials compare bypasses Idemproof's database proxies. */
 export function blindObstacles({ plays, facts }: RouteRun): readonly string[] {
   const changes = plays.trials[0]?.end.changes ?? [];
   const compared = plays.differences(changes, []).map(({ change }) => change.place);

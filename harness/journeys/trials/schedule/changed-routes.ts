@@ -19,15 +19,16 @@ export class ChangedRoutes {
   }
 
   /**
-   * Whether `--since` is a valid reason for a journey to have no route to test. It is not if no request writes at all.
+   * Whether the journey may end without a route to test, because `--since` can explain that. False if no request of the
+   * journey writes at all, because the cause is then the test and not `--since`.
    */
   get mayLeaveNoRoute(): boolean {
     return Boolean(this.#selection?.unchanged.length || this.#selection?.changed.length);
   }
 
-  /** Selects the changed routes among the recorded requests. It does nothing without `--since`. */
+  /** Selects the recorded routes that the code changes affect. It does nothing without `--since`. */
   selectAmong(withJobs: readonly JourneyRequest[]): void {
-    // Leave timed jobs out of the selection. They always run, because they race with the changed routes.
+    // `--since` never skips timed jobs, because they may race with the changed routes. So select only among requests.
     const all = withoutJobs(withJobs);
     const { file, tools } = this.#journey;
     const { selectRoutes } = tools.stage.target.since ?? {};
@@ -47,13 +48,17 @@ export class ChangedRoutes {
     return !this.#left.has(route);
   }
 
-  /** Records the selection again, because trials may have run new code. Call this whenever the trials end. */
+  /**
+   * Writes the selection to the history again, because it lists the new code that never ran, and trials may have run
+   * some of that code. Call this whenever the trials end.
+   */
   update(): void {
     this.#record();
   }
 
   /**
-   * Records the final selection. If no route is left, it also stores the obstacles, which would otherwise have no row.
+   * Records the final selection. Problems that prevent a pass, such as a missing snapshot, are normally stored with
+   * each route. If no route is left to test, they are stored with the selection.
    */
   end(): void {
     const { listed, obstacles, lostRoutes } = this.#journey;

@@ -8,7 +8,10 @@ export function isPhaseChosen({ scenarios }: ListedPhase, choice: ScenarioChoice
   return scenarios === undefined || isChosen(scenarios, choice);
 }
 
-/** Explains why `--only` or `--except` skips a phase. The words depend on whether its column keeps other trials. */
+/**
+ * Explains why `--only` or `--except` skips a phase. The text says whether other trials of the same scorecard column
+ * still run.
+ */
 export function whyUnchosen({ situation }: ListedPhase, choice: ScenarioChoice | undefined): string {
   const option = choice?.only ? "--only" : "--except";
   const hasSome = PHASES.some((one) => one.situation === situation && one.scenarios && isPhaseChosen(one, choice));

@@ -21,8 +21,9 @@ export class ChosenRoutes {
   }
 
   /**
-   * Divides the routes of a journey's first recording among the shards. Undefined without `--shard`. The division does
-   * not depend on `--since`. It lists only selected routes, so that `merge` notices if the shards disagree about one.
+   * Divides the routes of a journey's first recording among the shards. Returns undefined without `--shard`. `--since`
+   * does not change which shard gets a route, but the result lists only the routes that `--since` selects. So `merge`
+   * notices if two shards have selected different routes.
    */
   deal(
     journey: string,

@@ -42,7 +42,7 @@ export async function deriveList({ agenda, routes }: Listing, route: JourneyRout
     hasKey: hasOwnKey(route),
     calls: own.filter(({ at }) => at.kind === "call").length,
   };
-  // Compute this once, because it asks the judge, which is too slow to do for each phase.
+  // Whether the route gets all phases. Compute this once, because `gets` runs the judge, which is slow.
   const getsAll = gets(route, {}, isQuick);
   const sizeOf = (phase: ListedPhase): number => {
     if (!isPhaseChosen(phase, agenda.choice) || !(getsAll || gets(route, phase, isQuick))) return 0;
@@ -77,7 +77,10 @@ function earlierRoutes(route: JourneyRoute, all: readonly JourneyRoute[]): reado
   return all.slice(0, Math.max(0, all.indexOf(route)));
 }
 
-/** Whether a route may test a shared job. Not after a failed repeat, which could hide the job's own failures. */
+/**
+ * Whether this route may test a background job for all routes that start it. It may not if its own repeat trial has
+ * failed, because that failure could hide the job's failures.
+ */
 function mayOwnJob(route: JourneyRoute): boolean {
   return !route.run.facts.notTested && !route.run.hasFailed("repeat") && gets(route, {}, true);
 }

@@ -1,4 +1,7 @@
-/** Summarises a run of a background job, without the values that cannot affect which code it runs. */
+/**
+ * Summarises one run of a background job, so that two routes which start the same job can be recognised. The summary
+ * omits values that cannot affect which code the job runs, such as ids and timestamps.
+ */
 
 import { TIME } from "../../../core/timestamps.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
@@ -20,10 +23,16 @@ export interface JobRun {
   isOld(value: string): boolean;
 }
 
-/** Matches a word or a flag. Such a value may choose a branch in the job, even if the job also sends it on. */
+/**
+ * Matches a value such as `express`, `true`, or `1`. The job may branch on such a value, so the summary keeps it, even
+ * if the job also passes it to an outgoing call.
+ */
 const CHOICE = /^([\p{L}_.:-]*|[01])$/u;
 
-/** Returns a key that is equal for runs with the same steps, input, and keys. Undefined if no store shows the input. */
+/**
+ * Returns a text that is equal for two job runs with the same steps, the same kind of input rows, and idempotency keys
+ * that are built in the same way. Returns undefined if the job uses no row that the request wrote.
+ */
 export function shapeOf(job: JobRun): string | undefined {
   const tables = job.steps.flatMap(({ tables, claimed = [] }) => [...tables, ...claimed]);
   const input = job.written.filter(({ place }) => tables.includes(baseNameOf(place)) || tables.includes(ANY_TABLE));
@@ -50,7 +59,10 @@ function columnsOf({ table, after = {} }: ChangedRow, { sent }: JobRun): readonl
   });
 }
 
-/** Replaces each stored value in an idempotency key with its column's name. A random or hashed key stays as it is. */
+/**
+ * Describes how the job builds an idempotency key, by replacing each stored value in it with its column's name. For
+ * example, `charge-42` becomes `charge <order_id>`. Nothing is replaced in a random or hashed key.
+ */
 function recipeOf(key: string, input: readonly ChangedRow[], { isOld }: JobRun): string {
   const wordsOf = (text: string): string => ` ${text.replace(/[^\p{L}\d]+/gu, " ").trim()} `;
   const cells = input.flatMap(({ after = {} }) => Object.entries(cellsOf(after)));

@@ -6,8 +6,9 @@ import { ask, gapOf } from "../experiments/unpromised.ts";
 import { type JourneyRoute, laterThan } from "../journey-route.ts";
 
 /**
- * Lists the later requests that may repair a wrong state. The list has no limit, because a missed repair would fail a
- * correct service. A repair by a request with an unknown sender raises a question, so such requests come last.
+ * Lists the test's later requests that may repair wrong data after a fault, such as a webhook or a scheduled task. The
+ * list has no limit, because a missed repair would fail a correct service. If it is unknown whether a provider or a
+ * scheduler really sends a request, its repair raises a question for the user, so such requests come last.
  */
 export function laterRepairsOf(route: JourneyRoute): readonly Healer[] {
   const { request, all } = route;

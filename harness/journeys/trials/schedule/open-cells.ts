@@ -10,7 +10,10 @@ export const NOT_BEGUN = "the run ended before its first trial";
 
 const TEST_JOBS = new Set(PHASES.flatMap(({ situation, testsJob }) => (testsJob ? situation : [])));
 
-/** Returns an open candidate for each unfinished phase. That includes the trials of a job that another route tests. */
+/**
+ * Returns an "untested" entry for each unfinished phase of a route. If another route tests this route's background job,
+ * the unfinished job phases of that other route count too.
+ */
 export function unfinishedCells(list: RouteList): readonly CellGap[] {
   return SITUATION_IDS.flatMap((situation): readonly CellGap[] => {
     const open = [list, jobListOf(list, situation)].find((one) => one?.openIn(situation).length);

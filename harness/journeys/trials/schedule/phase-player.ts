@@ -45,7 +45,8 @@ export class PhasePlayer {
     const milestones = this.#agenda.progress?.of(route);
     milestones?.beginTurn(phase);
     let isDone = true;
-    // Record a phase that `--only` or `--except` skips with low priority, so that other reasons are shown first.
+    // If `--only` or `--except` skips the phase, `list` records that with a low priority. The scorecard cell then
+    // prefers to show any other reason why it is untested.
     if (!isPhaseChosen(phase, choice)) run.candidates.list(candidateOf(phase), whyUnchosen(phase, choice));
     else if (!gets(route, phase, this.#isQuick)) run.candidates.leaveOpen(candidateOf(phase), LEFT_BY_QUICK);
     else isDone = await this.#playTurn(task);
@@ -122,7 +123,8 @@ export class PhasePlayer {
     this.#shareFacts(route);
     stopClock();
     const hasOpened = wasOpening && !list.openings.has(phase);
-    // Release the phase after its opening if it has parts, because any environment can then play the remaining parts.
+    // A phase belongs to the environment that began it. If the phase consists of independent parts, release it after
+    // its opening (its first, likeliest trials), because any environment can play the remaining parts.
     if (isDone || (hasOpened && phase.hasParts && begun.postponed.length === 0)) begun.by = undefined;
     Object.assign(begun, { since: undefined, turns: hasOpened ? 0 : begun.turns + 1 });
     if (isDone && hasTrials) costs.noteFinished(list, phase);
@@ -218,7 +220,7 @@ export class PhasePlayer {
   }
 }
 
-/** Returns a placeholder candidate for a phase that does not run, and so has no candidates of its own. */
+/** Names one scorecard entry that stands for a whole skipped phase, because that phase never lists its own trials. */
 function candidateOf({ situation, title }: Task["phase"]): CandidateName {
   return { situation, id: title };
 }

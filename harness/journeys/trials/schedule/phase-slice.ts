@@ -1,13 +1,16 @@
-/** Decides what one turn of a phase plays: its likeliest trials, its other trials, or those that it has postponed. */
+/**
+ * A phase (one kind of trial on a route) runs in time slices, called turns. This file decides what one turn plays: the
+ * opening (the trials most likely to find a defect), the other trials, or the trials that were postponed.
+ */
 
 import type { Extent, Part } from "../journey-route.ts";
 import { type Agenda, type Task, TURN_MS } from "./agenda.ts";
 import type { Listing } from "./derive-list.ts";
 
-/** Confirmations are postponed only if a restart takes longer than this. */
+/** The rerun that confirms a failure may be postponed, but only if a service restart takes longer than this. */
 const SLOW_RESTART_MS = 5_000;
 
-/** Plays one turn of a phase, and returns whether the route has finished that phase. */
+/** Plays one turn (time slice) of a phase, and returns whether the route has finished that phase. */
 export async function playSlice(
   { agenda, routes }: Listing,
   task: Task,
@@ -21,9 +24,11 @@ export async function playSlice(
     return true;
   }
   const opening = list.openings.has(phase) ? agenda.opening : undefined;
-  // Never interrupt the opening of duplicates, because it is slow only when it is about to find a failure.
+  // Never interrupt the first trials of concurrent duplicates. They are slow only when they are about to find a
+  // failure.
   const yields = mayYield(agenda, task) && !(opening && phase.situation === "at-once");
-  // Each turn is longer than the one before, because it repeats the probes of its phase.
+  // Each turn is longer than the one before, because each turn must first repeat the experiments that prepare the
+  // phase's trials.
   const endsAt = performance.now() + TURN_MS * (1 + begun.turns);
   const mayPostpone = yields && phase.mayPostpone && agenda.costs.restartMs > SLOW_RESTART_MS;
   const slice = {
@@ -38,7 +43,8 @@ export async function playSlice(
     await phase.play(route, { ...extent, opening, share }, [...routes.values()]);
     if (opening === undefined) return;
     list.openings.delete(phase);
-    // End the opening without ending the phase: clear the list of parts, or else yield, which keeps the results so far.
+    // The opening has ended, but the phase has more trials. If the phase has parts, clear their list. Otherwise, end
+    // the turn with `yield`, which keeps the results so far for the next turn.
     if (phase.hasParts) await share([]);
     else turn.yield();
   });
@@ -47,7 +53,10 @@ export async function playSlice(
   return hasEnded && !begun.isParked;
 }
 
-/** Whether a phase may be interrupted. That helps only if much other work waits, and if resuming needs no restart. */
+/**
+ * Whether a phase may be interrupted to let other phases run. That helps only if much other work is waiting, and if the
+ * service needs no restart to continue the phase.
+ */
 function mayYield(agenda: Agenda, { phase, route: { run } }: Task): boolean {
   const hasMuchLeft = agenda.leftMs - agenda.leftMsOf(run.name, [phase]) > TURN_MS || !agenda.isSurveyed;
   return hasMuchLeft && !phase.restarts && run.plays.restartCount === 0 && agenda.listOf(run.name).sizes.size > 0;

@@ -17,7 +17,10 @@ export function survivesRestarts(routes: readonly JourneyRoute[]): boolean {
   );
 }
 
-/** Checks before the first kill whether a retry will need a new sign-in. Returns false if the sessions are now lost. */
+/**
+ * Call this before the first trial that kills the service. It checks whether users must sign in again after a restart.
+ * Returns false if its own test restart has ended their sessions, and signing in again did not help.
+ */
 export async function keepsSessions(routes: readonly JourneyRoute[]): Promise<boolean> {
   if (survivesRestarts(routes)) return true;
   const plays = routes
@@ -55,7 +58,10 @@ export async function recoverByRestarts(journey: JourneyRun, routes: readonly Jo
   for await (const _ of recoveredByRestarts(journey, routes));
 }
 
-/** Tests a route after a restart. If the new process refuses the request, the session may have been lost. */
+/**
+ * Restarts the service, and sends the route's request. If the service refuses it, the restart may have ended the user's
+ * session, so this signs in again and retries.
+ */
 async function afterRestart(journey: JourneyRun, route: JourneyRoute): Promise<Writer> {
   const { signIns } = journey.target;
   let writer = await onFreshProcess(journey, route);

@@ -19,9 +19,9 @@ export interface Begun {
   /** The environment that has its setups and results. Others can only help with its parts. */
   by: object | undefined;
   readonly parts: SharedParts;
-  /** The postponed trials, whose confirmation needs a slow restart. */
+  /** Functions that finish the postponed trials. These trials wait, because confirming them needs a slow restart. */
   readonly postponed: (() => Promise<unknown>)[];
-  /** Whether only postponed trials are left. The later phases of the cell do not wait for them. */
+  /** Whether the phase has only postponed trials left. Later phases of the same scorecard cell may then start. */
   isParked?: boolean;
   trials: number;
   turns: number;
@@ -36,14 +36,14 @@ export class RouteList {
   readonly done = new Set<string>();
   /** The results of the candidates, parts, and phases that earlier runs have finished. */
   readonly finishedEarlier = new Map<string, unknown>();
-  /** The titles of the phases whose likeliest trials were played in earlier runs. */
+  /** The titles of the phases whose opening (the trials most likely to find a defect) an earlier run has played. */
   openedEarlier: readonly string[] = [];
   /** The scorecard column of each trial that earlier runs have played. */
   playedEarlier: readonly SituationId[] = [];
   readonly findings = new Findings();
   /** About how many trials each phase has. Absent until the route has had its clean plays. */
   readonly sizes = new Map<ListedPhase, number>();
-  /** The phases whose likeliest trials have yet to run. */
+  /** The phases whose opening (the trials most likely to find a defect) has not run yet. */
   readonly openings = new Set<ListedPhase>();
   /** The cells on which an environment works right now. */
   readonly busy = new Set<SituationId>();

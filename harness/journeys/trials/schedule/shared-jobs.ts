@@ -42,8 +42,8 @@ export async function learnJob(run: RouteRun): Promise<void> {
 }
 
 /**
- * Delays a job to read its input, which it may delete. Returns undefined if the job then behaves differently than
- * usual.
+ * Pauses a route's background job before its first step to read its input rows, because the job may delete them.
+ * Returns undefined if the route has no job, or if the paused job behaves differently from a normal run.
  */
 async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> {
   const { target, tools } = plays;
@@ -58,7 +58,8 @@ async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> 
     callCount = calls.length - Number([...target.gate.open.held].some((one) => "key" in one));
   };
   await sendBeforeJob(play, [name], { at: steps[0]?.at, beforeJob });
-  // Wait for each step of the job explicitly, because the usual wait for polls may end before the delayed poll runs.
+  // Wait until each known step of the job has run. The job starts in a database poll that we have delayed, so the usual
+  // wait for background work may end too early.
   const hasRun = ({ at }: ObservedStep): boolean => target.gate.observed.some((one) => isSamePoint(one.at, at));
   await target.drain(plays.quietMs);
   await until(() => steps.every(hasRun), POLL_MS_MAX);
@@ -67,8 +68,8 @@ async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> 
   if (play.open.length > 0 || own.length !== steps.filter(({ at }) => at.kind === "call").length) return undefined;
   const written = changedRows(play.base, queued).filter(({ table }) => !table.dependency);
   const valuesIn = (rows: readonly ChangedRow[]) => rows.flatMap(({ after = {} }) => Object.values(cellsOf(after)));
-  // Recover the key from its digest, because a mock keeps only the digest of a key that the target file does not
-  // declare.
+  // If the target file does not declare a call's idempotency key, the mock keeps only a hash of that key. Recover the
+  // key by finding a value that the request wrote, and that has the same hash.
   const plain = (digest: string): string => valuesIn(written).find((one) => one && digestOf(one) === digest) ?? digest;
   return {
     steps,

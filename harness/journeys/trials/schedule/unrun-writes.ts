@@ -1,10 +1,16 @@
-/** With `--since`: follows the new calls through all journeys of a run, and says which writes no play has run. */
+/**
+ * With `--since`, tracks which newly added function calls in the service's code run, over all journeys. It reports the
+ * new code that may write data, and that never ran.
+ */
 import { CallWatch } from "../../../environment/lines/call-watch.ts";
 import type { CoveredRecording, NewWrites, Selection } from "../../../model/target/selection.ts";
 import type { Stage } from "../../../runner/stage.ts";
 import type { RouteCensus } from "../../record/routes/route-census.ts";
 
-/** How often the list of calls that ran is saved. After a kill, `--resume` may ask about calls since the last save. */
+/**
+ * How often the list of executed new calls is saved. If Idemproof is killed, the latest entries are lost, so a resumed
+ * run may report that those calls never ran.
+ */
 const SAVE_EVERY_MS = 500;
 
 export class UnrunWrites implements Disposable {
@@ -27,20 +33,23 @@ export class UnrunWrites implements Disposable {
     this.#timer = this.#watch && setInterval(() => this.#save(), SAVE_EVERY_MS).unref();
   }
 
-  /** Adds a journey's recording. Its coverage and its steps already include those of earlier journeys. */
+  /** Adds a journey's recording. Its `coverage` and `sent` already include the data of earlier journeys. */
   add(recording: CoveredRecording): void {
     const [watch, earlier] = [this.#watch, this.#recording];
     if (watch === undefined) return;
-    // Reuse the same object if there is only one recording, because its analysis is cached by identity.
+    // For the first recording, keep the object itself and not a copy, because its analysis is cached for that object.
     this.#recording = earlier ? joined(earlier, recording) : recording;
     this.#journeysLeft -= 1;
-    // Wait for the last journey, because it may run any block, or be the first to show that a call writes.
+    // Decide only after the last journey. Any journey may still run the new code, or show that a new call writes data.
     if (this.#journeysLeft > 0) return;
     this.#writes = this.#stage.target.since?.newCalls?.writesAfter(this.#recording, watch.runs);
     watch.keepOnly(this.#writes?.ids ?? []);
   }
 
-  /** The new writes that have not run, and the unwatched files. It is empty until the last journey is recorded. */
+  /**
+   * The new code that may write but has not run, and the changed files in which Idemproof cannot see what ran. It is
+   * empty until the last journey is recorded.
+   */
   get left(): Pick<Selection, "unrunWrites" | "unwatched"> {
     return (this.#watch && this.#writes?.leftAfter(this.#watch.runs, this.#census.unreached)) ?? {};
   }

@@ -1,4 +1,7 @@
-/** Shows the candidates of a cell, failed and open ones first. Those with the same state and reason are grouped. */
+/**
+ * Shows the candidates of a scorecard cell, which are the trials that it needs. Failed and untested candidates come
+ * first. Candidates with the same state and reason form one group.
+ */
 import type { VNode } from "preact";
 import { grouped } from "../../../core/grouped.ts";
 import type { ShownCell } from "../scorecard.ts";
@@ -8,12 +11,12 @@ type Candidate = NonNullable<ShownCell["candidates"]>[number];
 const MARKS = { failed: "fail", open: "skip", passed: "pass", implied: "impossible", impossible: "impossible" };
 const NO_CANDIDATES =
   "This cell lists no candidates, because it comes from operations or from an older report. Its mark rests on its trials alone.";
-/** A longer list starts collapsed, so that it does not push the other reasons off the screen. */
+/** A group with more candidates than this starts collapsed, so that it does not push other groups off the screen. */
 const UNFOLDED_MAX = 12;
 
 interface Props {
   readonly candidates: readonly Candidate[] | undefined;
-  /** The most names that one group shows. Failed and open candidates are always named. */
+  /** The most candidates that one group lists. A group of failed or untested candidates is always listed in full. */
   readonly most: number;
 }
 

@@ -1,4 +1,4 @@
-/** The details of a scorecard cell: its situation, its candidates, and its trials, worst first. */
+/** The details of a scorecard cell: what it tests, which trials it needs, and the played trials, worst result first. */
 
 import type { VNode } from "preact";
 import { counted } from "../counted.ts";

@@ -1,4 +1,7 @@
-/** Shows the open questions. A likely defect gets a trace and a repair, and the plain repeats share one table. */
+/**
+ * Shows the report's questions to the user. A likely defect gets a trace and a suggested repair. All other routes that
+ * execute a repeated request again share one table.
+ */
 
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";

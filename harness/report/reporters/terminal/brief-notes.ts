@@ -23,7 +23,10 @@ import { causeLine, limitLines } from "./terminal-cause.ts";
 import type { Colors } from "./terminal-style.ts";
 import { inconclusiveReason } from "./terminal-summary.ts";
 
-/** The limit for footnotes and notes together. The reasons for dashes and question marks do not count towards it. */
+/**
+ * The most notes and footnotes, together, in the brief report. Footnotes that explain why a scorecard cell is untested
+ * or inconclusive do not count.
+ */
 const NOTES_MAX = 5;
 
 type Note = string | number;

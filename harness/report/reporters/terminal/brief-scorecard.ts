@@ -17,7 +17,10 @@ export function withMergedCells(card: Scorecard): Scorecard {
   return withFootnotes({ ...card, rows }, footnotesOf(rows));
 }
 
-/** The numbers of the footnotes that explain a dash or a `?`, that name a known failure, or that give advice. */
+/**
+ * Returns the numbers of the important footnotes. `open` ones explain an untested or inconclusive result, `known` ones
+ * name a known failure, and `advised` ones tell the user what to do.
+ */
 export function pressingFootnotes({ rows, footnotes }: Scorecard): Record<"open" | "known" | "advised", number[]> {
   const marked = rows.flatMap((row) => [row, ...row.cells]);
   const numbersOf = (...marks: readonly string[]) => [

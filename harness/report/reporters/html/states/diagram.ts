@@ -83,7 +83,8 @@ export function nextText({ from, to }: Move): string {
 }
 
 /**
- * Labels each state with its rarest values. If two labels would be equal, it adds the steps that lead to each state.
+ * Labels each state of the diagram with the values that the fewest other states share, such as its status. If two
+ * labels would be equal, it adds the requests that lead to each of these states.
  */
 function labelsOf(states: readonly ReportedState[]): readonly (readonly string[])[] {
   const countOf = (value: string): number => states.filter(({ values }) => values.includes(value)).length;
