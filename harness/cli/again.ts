@@ -64,7 +64,7 @@ export function againCommand(): Command {
       upTo(TIMES_MAX),
       TIMES,
     )
-    .option("--keep [violation]", "keep one failure's service running, and print curl commands")
+    .option("--keep [violation]", "keep the service running to debug one failure, and print curl commands")
     .addOption(new Option("--json", "print the result as JSON").conflicts("keep"))
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
     .option("--header <line>", "if the original run used --url: pass its --header again (repeatable)", collect)

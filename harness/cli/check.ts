@@ -36,7 +36,7 @@ export function checkCommand(): Command {
     .option("--known <file>", "also accept the failures in this known.json or report.json (repeatable)", collect)
     .option(
       "--accept-repeats",
-      "answer the run's questions about repeated requests: mark those routes as accepted in the snapshot, except likely defects",
+      "answer the run's questions about repeated requests: mark those routes as accepted in the snapshot, unless the repeat looks like a defect",
     )
     .option(
       "--accept-all-repeats",

@@ -50,7 +50,7 @@ export const COMMANDS: readonly ListedCommand[] = [
     name: "load",
     group: "Test an API",
     usage: "[options] [target]",
-    description: "find the rate at which an API breaks, and check for duplicates beyond it",
+    description: "find the rate at which an API breaks, and check for duplicates above that rate",
     load: async () => withVerbose((await import("./load/load.ts")).loadCommand()),
   },
   {

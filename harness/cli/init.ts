@@ -20,7 +20,7 @@ export function initCommand(): Command {
   const command = new Command("init")
     .argument(
       "[source...]",
-      "an OpenAPI, HAR, Postman, or .http file, a URL, a webhook payload, or -- and a curl command. To complete an existing target file, name it first (default: the project in this folder)",
+      "an OpenAPI, HAR, Postman, or .http file, a URL, a webhook payload, or a curl command after --. To complete an existing target file, give its path as the first argument (default: the project in this folder)",
     )
     .option("--run", "also do a quick run, and exit with its verdict");
   return addInitOptions(command)

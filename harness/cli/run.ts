@@ -63,7 +63,7 @@ export function runCommand(): Command {
       upToMs(TIMEOUT_MS_MAX),
     )
     .option("--json", "print the result as JSON")
-    .option("--fail-on-limits", "also fail on the harms that the target file lists under `limits`")
+    .option("--fail-on-limits", "also fail on the known weaknesses that the target file lists under `limits`")
     .option("--open", "open the report in the browser")
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several);
   return addUrlOptions(command).action(async (given: string | undefined, options: Options) => {

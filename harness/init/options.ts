@@ -60,15 +60,18 @@ export function addInitOptions(command: Command): Command {
     .addOption(
       new Option(
         "--record-command <command>",
-        "record a test that calls $IDEMPROOF_URL, or an in-process test suite",
+        "record the requests of this test, which either calls $IDEMPROOF_URL or runs your app in-process",
       ).implies({ record: true }),
     )
     .addOption(
       new Option("--record-port <port>", "the fixed port that your test or front end calls").implies({ record: true }),
     )
     .option("--record-variable <name>", "the variable from which your test reads the URL")
-    .option("--operations", "describe the requests under `operations`, instead of recording a journey")
-    .option("--recorded-host <host>", "your service's host in a recording (default: detected)")
+    .option(
+      "--operations",
+      "write request templates under `operations` in the target file, instead of recording a journey",
+    )
+    .option("--recorded-host <host>", "which host in the recorded requests is your service (default: detected)")
     .option("--start <command>", "the start command, which gets PORT and DATABASE_URL (default: detected)")
     .option("--compose <file>", "start everything from this compose file (repeatable)", collect)
     .option("--service <name>", "the compose service to test (default: detected)")
@@ -78,12 +81,12 @@ export function addInitOptions(command: Command): Command {
     .option("--ready <line>", "the health check, such as 'GET /health' (default: detected)")
     .option(
       "--ready-timeout <time>",
-      "the timeout for the service's start, extended while it makes progress (default: 2m)",
+      "how long the service may take to start; a service that makes progress gets more time (default: 2m)",
     )
     .option("--env <name=value>", "another variable for the service, such as 'DB=${postgres}' (repeatable)", collect)
     .option(
       "--env-file <file>",
-      "copy variables from this file, but only numbers, booleans, and plain words (repeatable)",
+      "copy variables from this file, but only numbers, booleans, and short words such as info (repeatable)",
       collect,
     )
     .option(
@@ -101,7 +104,7 @@ export function addInitOptions(command: Command): Command {
     .option("--allow <address>", "let the sandboxed service use this host:port or file (repeatable)", collect)
     .option("--skip-database-check", "accept a service that starts without a database connection")
     .option("--skip-address-check", "start even if the service has no sandbox and may reach your real servers or files")
-    .option("--ci", "write a GitHub Actions workflow, and keep an existing target file")
+    .option("--ci", "write a GitHub Actions workflow, without replacing an existing target file")
     .option("--yes", "start the service and send requests without asking")
     .option("--json", "print the result as JSON");
 }

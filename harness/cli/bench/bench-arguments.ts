@@ -43,7 +43,7 @@ export function addBenchOptions(command: Command): Command {
   const withLoad = command
     .option(
       "--rate <number>",
-      "total requests per second (default: 20 % of the measured capacity, up to 150; with --url: 10; with --rate-limit: 60 % of that)",
+      "total requests per second (default: 20 % of the measured capacity, up to 150; with --url: 10; with --rate-limit: 60 % of the limit)",
       upTo(100_000),
     )
     .option(
@@ -61,7 +61,7 @@ export function addBenchOptions(command: Command): Command {
     .addOption(
       new Option(
         "--route <route>",
-        "the journey's route to measure (default: every route with a key, if the file has no operations)",
+        "which route of a journey to measure (default: every route with an idempotency key, if the target file has no operations)",
       ).conflicts(["operation", "expired"]),
     )
     .option("--aa", "compare the baseline with itself (an A/A test), which must show no difference")
@@ -85,7 +85,7 @@ export function addBenchOptions(command: Command): Command {
     .option("--retention <time>", "how long the service keeps a key (default: 24h)", retentionOf)
     .option(
       "--expired <number>",
-      "insert this many expiring keys, and measure latency during their cleanup",
+      "insert this many keys that expire soon, and measure latency while the service deletes them",
       upTo(EXPIRED_MAX),
     );
   return addDatabaseOption(addTrafficOptions(withStorage))

@@ -42,7 +42,12 @@ export function addProgramOptions(command: Command): Command {
       "[words...]",
       "what to test: a client file, a command after --, or both, as in 'client.yaml -- node pay.js'",
     )
-    .option("--url-variable <name>", "the variable in which the program gets the URL", variableName, URL_VARIABLE)
+    .option(
+      "--url-variable <name>",
+      "the environment variable that tells the tested program which URL to call",
+      variableName,
+      URL_VARIABLE,
+    )
     .option("--only <scenario>", "run only these scenarios, after the fault-free one (repeatable)", several)
     .option("--except <scenario>", "skip these scenarios (repeatable, or comma-separated)", several)
     .option("--known <report.json>", "accept the failures in this report (repeatable)", collect)

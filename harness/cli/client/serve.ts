@@ -23,7 +23,11 @@ export function serveCommand(): Command {
   const command = new Command("serve").argument("[client.yaml]", "a client file that describes the responses");
   const faults = Object.entries(RESPONSE_FAULTS).map(([name, words]) => `  ${name.padEnd(12)} ${words}`);
   return addServerOptions(command)
-    .option("--fault <names>", "the faults for each key's first requests, in order, such as lost,503", responseFaultsOf)
+    .option(
+      "--fault <names>",
+      "the faults for the first requests with each key; lost,503 drops the first response, and returns 503 to the retry",
+      responseFaultsOf,
+    )
     .option("--delay <time>", "how long each key's first request takes, such as 500ms", upToMs(600_000, 0), 0)
     .option("--json", "print the result as JSON")
     .addHelpText("after", ["", "Faults:", ...faults].join("\n"))

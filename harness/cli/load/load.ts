@@ -55,7 +55,7 @@ export function loadCommand(): Command {
     .option("--stages <list>", "change the rate over time, as duration:rate pairs such as 30s:100,2m:1000", stagesOf)
     .option(
       "--connections <number>",
-      "instead of a rate: how many requests, or users of a journey, run at once",
+      "instead of a rate: how many requests run at once, or how many users run a journey at once",
       upTo(CONNECTIONS_MAX),
     )
     .option(
@@ -81,7 +81,7 @@ export function loadCommand(): Command {
     )
     .option(
       "--operation <name>",
-      "the operation or journey to send, or a mix such as order=70,capture=30 (default: the first operation, all with `once`, and the `related` groups)",
+      "the operation or journey to send, or a mix such as order=70,capture=30 (default: the first operation, every operation with `once`, and the `related` groups)",
       (text: string, before?: string) => (before === undefined ? text : `${before},${text}`),
     )
     .option("--timeout <time>", `how long a client waits before it retries (default: ${timeoutMs}ms)`, millisecondsOf)
@@ -96,7 +96,7 @@ export function loadCommand(): Command {
       "serve the figures for Prometheus at http://127.0.0.1:<port>/metrics",
       upTo(65_535),
     )
-    .option("--no-watch", "do not watch tables and outbound calls, which saves CPU for the load")
+    .option("--no-watch", "save CPU for the load by not watching tables and outbound calls")
     .option("--keep-history", "keep the history of every request");
   return addEnvironmentOptions(addShardOptions(addTrafficOptions(command)))
     .option("--start-at <time>", "when all shards start, such as 2030-01-31T12:00:00Z", startOf)

@@ -7,7 +7,7 @@ export function addShardOptions(command: Command): Command {
     .option("--shard <i/n>", "split the run into n parts, and run part i; `idemproof merge` joins the reports", shardOf)
     .option(
       "--run-name <text>",
-      "a name for the run, the same in all shards; the default seed comes from it",
+      "a name that all shards of the run share; the default seed is derived from this name",
       runNameOf,
     );
 }

@@ -20,18 +20,22 @@ export function addUrlOptions(command: Command): Command {
       "a header that identifies a second user, such as another token (repeatable)",
       collect,
     )
-    .option("--other-query <text>", "a query string that makes the request a different one, such as channel=phone")
+    .option("--other-query <text>", "a query string that changes the meaning of the request, such as channel=phone")
     .option(
       "--success <status>",
-      "the statuses that mean success, or a body field and value such as /code=0 (default: 200,201,202)",
+      "what marks a success: a list of statuses, or a body field and its value, such as /code=0 (default: 200,201,202)",
       several,
     )
     .option(
       "--outcome <pointer>",
-      "the field to change when reusing a key with another payload, such as /amount, or none (repeatable) (default: detected)",
+      "the field to change when reusing a key with another payload, such as /amount; the value none skips these requests (repeatable) (default: detected)",
       several,
     )
-    .option("--volatile <pointer>", "a field of the response that may differ in each replay (repeatable)", several)
+    .option(
+      "--volatile <pointer>",
+      "a response field that may differ between the first response and a replay (repeatable)",
+      several,
+    )
     .option("--contract <id>", "the API's idempotency contract, from `idemproof list contracts` (default: strict)")
     .option("--effects <line>", "a request that lists the created objects to reveal duplicates, such as 'GET /orders'")
     .option("--rate-limit <rate>", "the service's rate limit, such as 25/s, 100/m, or 1000/h")

@@ -58,7 +58,7 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
     {
       id: "connection-reset",
       title: "The connection is reset before the request takes effect",
-      requirement: "The client keeps its key, and waits before further attempts.",
+      requirement: "A retry has the same key, and the client waits between attempts.",
       next: (finished) => {
         const isOpen = finished.length === 0 || pauseIn(chainsOf(finished, "reset").map(waitsOf)) === "open";
         return isOpen && finished.length < CHAINS_MAX ? { steps: times(3, "reset") } : null;
@@ -123,7 +123,7 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
     {
       id: "long-outage",
       title: "The API returns 503 for up to 10 s. The client then starts again without faults",
-      requirement: "A client that gives up reports no success.",
+      requirement: "A client that gives up does not report a success.",
       next: oneByOne({ steps: times(30, "outage"), forMs: 10_000 }, { steps: [] }),
     },
   ];

@@ -12,7 +12,10 @@ import { KeyTables } from "./key-tables.ts";
 import { code, example, table, text } from "./markdown.ts";
 
 export function clientsPage(): string {
-  const links = { contract: "the id of a profile, or [a contract](contracts.md)", operation: "a map like `key`" };
+  const links = {
+    contract: "an id from `idemproof list contracts`, or [a contract](contracts.md)",
+    operation: "a map like `key`",
+  };
   return [
     "# Reference for clients",
     example("npx idemproof list client-invariants", "  key-is-sent                 must: …"),

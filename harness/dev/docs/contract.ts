@@ -14,7 +14,7 @@ const EXAMPLE = example(
   "    key.missing                [400]",
 );
 
-const INTRODUCTION = `A contract lists what an API promises about its idempotency keys. Name a published one in the target file, as in \`contract: ietf-07\`. Or start from \`neutral\`, and add your own promises:
+const INTRODUCTION = `A contract lists what an API promises about its idempotency keys. Name a built-in contract in the target file, as in \`contract: ietf-07\`. Or start from \`neutral\`, and add your own promises:
 
 \`\`\`yaml
 contract:
@@ -23,7 +23,7 @@ contract:
   levels: { replay-is-marked: must } # without this line, a missing header is only advice
 \`\`\`
 
-\`undocumented\` means no promise, so only harm or a server error fails a run. A response is a status, or a status with [an error code](operations.md#errors-and-stuck-keys).`;
+\`undocumented\` means no promise, so only a server error or harm, such as a duplicate effect, fails a run. Write a response as a status, or as a status with [an error code](operations.md#errors-and-stuck-keys).`;
 
 /** `init` starts from `neutral`. A target file without a contract gets `strict`. */
 const USUAL_PROFILES = ["neutral", "strict"];

@@ -48,7 +48,7 @@ const place = z
     pattern: pattern
       .optional()
       .describe(
-        "A regular expression whose first group extracts the key from the header or field. Used alone, it searches the whole body",
+        "A regular expression whose first group extracts the key from the header or field. If `key` has no other setting, the expression searches the whole body",
       ),
   })
   .superRefine((given, context) => {
@@ -152,7 +152,7 @@ export const clientSchema = z.strictObject({
     .min(1)
     .max(600_000)
     .default(5_500)
-    .describe("How long a slow response takes. Choose more than the timeout of the client"),
+    .describe("How long a slow response takes. Choose a time longer than the client's timeout"),
   levels: z
     .partialRecord(z.enum(CLIENT_INVARIANT_IDS), z.enum(LEVELS))
     .meta({ title: "a map from invariants to must, should, or info" })

@@ -48,7 +48,7 @@ export const caller = z.strictObject({
   setup: setup
     .optional()
     .describe(
-      "Steps that create what this user needs first, such as an account. An operation can use the value of the step `account` as ${account}",
+      "Steps that create what this user needs first, such as an account. If a step is named `account`, an operation can use its value as ${account}",
     ),
   also: z
     .array(z.strictObject({ headers: headers.describe("Other headers that identify the same account") }))

@@ -73,7 +73,7 @@ const key = z
         z.strictObject({ path: z.literal("${key}") }),
       ])
       .describe(
-        "Where the client puts the key: in a `header`, in a `body` field, or in the `path`, as in `PUT /orders/${key}`. For a key in the path, write `path: ${key}`. `quoted: true` puts a header's key in quotes, as in the IETF draft",
+        "Where the client puts the key: in a `header`, in a `body` field, or in the `path`, as in `PUT /orders/${key}`. For a key in the path, write `path: ${key}`. `quoted: true` puts quotes around the key in the header, as in the IETF draft",
       ),
     maxLength: z
       .union([undocumented, z.int().min(1).meta({ title: "a number of characters" })])
@@ -96,10 +96,10 @@ const replay = z
     body: z
       .enum(["verbatim", "current-state"])
       .describe(
-        "`verbatim`: a replay has the same bytes as the first response. `current-state`: a replay may show newer data, so Idemproof compares at most the ids",
+        "`verbatim`: a replay has the same bytes as the first response. `current-state`: a replay may show newer data, so the two bodies may differ, except in their ids",
       ),
     statuses: statuses.describe(
-      "Other statuses that a replay may have. A 4xx can have many causes, so list it together with its error code, as in `{ status: 409, pointer: /code, value: already_done }`",
+      "The statuses that a replay may have, besides the status of the first response. A 4xx can have many causes, so list it together with its error code, as in `{ status: 409, pointer: /code, value: already_done }`",
     ),
     volatile: z
       .array(z.string().regex(/^\//, "a JSON pointer such as /trace_id"))
@@ -132,7 +132,7 @@ const scope = z
     query: treatment.describe("What happens if a used key is sent with another query string"),
   })
   .describe(
-    "What happens if another user, route, or query reuses a key. `separate`: it counts as a new key. `mismatch`: the service refuses the request. `shared`: it is the same key. If you list several values, each is allowed.",
+    "What happens if another user, route, or query reuses a key. `separate`: it counts as a new key. `mismatch`: the service refuses the request. `shared`: it counts as the same key as in the first request. If you list several values, each is allowed.",
   );
 
 const stored = z
@@ -140,7 +140,7 @@ const stored = z
     validation: storage.describe("What a retry gets after the service refused the request as invalid"),
     failedBeforeEffect: storage.describe("What a retry gets after a 5xx that came before any effect"),
     declined: storage.describe(
-      "What a retry gets after the payment provider declined the charge permanently. If you set `stored` without `declined`, `declined` becomes `undocumented`",
+      "What a retry gets after the payment provider declined the charge permanently. If your contract has a `stored` map without this key, the value is `undocumented`",
     ),
   })
   .describe(
@@ -182,7 +182,7 @@ const promises = {
     "The longest time that a crashed or stalled request may block its key. After that, a retry takes the key over",
   ),
   internalHeaders: headerNames.describe(
-    "Headers that your idempotency code uses internally, such as `x-replayed` or `x-replay: force`. Idemproof forges them in requests, and the service must ignore them",
+    "Headers that your idempotency code uses internally, such as `x-replayed` or `x-replay: force`. Idemproof adds these headers to requests, as an attacker could, and the service must ignore them",
   ),
   levels: z
     .record(z.string(), z.enum(LEVELS))

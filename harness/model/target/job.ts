@@ -20,7 +20,7 @@ export const pending = z.strictObject({
     .meta({ title: "a status from 200 to 399" })
     .default(202)
     .describe("The status of a response whose job is still running. It counts as a success"),
-  follow: text(/^(header:[\w-]+|body:.+|\/.+)$/, "header:location, or body: and a JSON pointer such as body:/url")
+  follow: text(/^(header:[\w-]+|body:.+|\/.+)$/, "header:location, or a body field such as body:/url")
     .default("header:location")
     .describe(
       "Where the 202 response has its job's URL: `header:location`, or a field such as `body:/url`. Idemproof ignores the URL's host, and polls the service",
@@ -38,7 +38,7 @@ export const pending = z.strictObject({
           "The final states in which the job had no effect. Default: words such as `failed`, `rejected`, and `canceled`",
         ),
     })
-    .describe("How the response to a GET of the job shows that it has ended"),
+    .describe("How Idemproof sees that the job has ended, when it polls the job with a GET"),
   withinMs: z.int().min(100).max(600_000).default(30_000).describe("How long a job may take"),
 });
 

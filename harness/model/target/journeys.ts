@@ -27,7 +27,7 @@ export const journey = z.strictObject({
     .min(1)
     .default("")
     .describe(
-      "A test that sends HTTP requests to `$IDEMPROOF_URL`. It gets the service's folder, sandbox, and variables",
+      "A test that sends HTTP requests to `$IDEMPROOF_URL`. It runs in the same folder and sandbox as the service, with the same variables",
     ),
   suite: z
     .string()
@@ -56,7 +56,7 @@ export const journey = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "Set `true` if your test or service expects ids such as 1. With `false`, each table's ids start at a different number. Default: Idemproof tries `false`, and then `true` if the test fails or misses a row",
+      "Set `true` if your test or service expects ids such as 1. With `false`, Idemproof gives each table a different first id. Default: Idemproof tries `false`, and then `true` if the test fails or seems to use a hard-coded id",
     ),
   environments: z
     .int()
@@ -64,14 +64,14 @@ export const journey = z.strictObject({
     .max(16)
     .optional()
     .describe(
-      "How many copies of the service run trials in parallel. Default: up to 8, as CPU and memory allow. Only one runs if the service has a fixed port, runs in your own folder, or has a store that Idemproof cannot restore",
+      "How many copies of the service run trials in parallel. Default: up to 8, as CPU and memory allow. Only one copy runs if the service has a fixed port, runs directly in your project folder, or has a store that Idemproof cannot restore",
     ),
   pauseMs: z
     .int()
     .min(0)
     .optional()
     .describe(
-      "The longest pause of a request that a trial simulates, so that a lease or a lock expires. Idemproof changes stored timestamps, and does not really wait. 0 switches off the trials with such a pause. Default: 600000",
+      "Some trials simulate a request that pauses until its lease or lock expires. This is the longest such pause. Idemproof changes stored timestamps, and does not really wait. 0 switches off the trials with such a pause. Default: 600000",
     ),
   volatile: z
     .array(pointer)
@@ -82,7 +82,7 @@ export const journey = z.strictObject({
     .min(0)
     .optional()
     .describe(
-      "How long the service must remember a key. Default: `contract.retentionMs`. If neither is set, forgetting a key within ten minutes raises a question",
+      "How long the service must remember a key. Default: `contract.retentionMs`. If neither is set and the service forgets a key within ten minutes, the run asks you whether that is intended",
     ),
   afterDecline: z
     .enum(["stored", "released"])
@@ -112,7 +112,7 @@ export const journey = z.strictObject({
     .enum(["same-key", "allowed"])
     .optional()
     .describe(
-      "What the service must do if a retry contains the idempotency header twice. `same-key`: replay or refuse the retry. `allowed`: the retry may take effect again. Default: `allowed`, and the report notes it",
+      "What the service must do if a retry contains the idempotency header twice. `same-key`: replay or refuse the retry. `allowed`: the retry may take effect again. Default: `allowed`, with a note in the report",
     ),
   userHeaders: z
     .record(z.string(), z.boolean())
@@ -124,7 +124,7 @@ export const journey = z.strictObject({
     .record(z.string(), z.enum(["runs", "ignored", "refused"]))
     .optional()
     .describe(
-      "For each route: whether the service may treat a request with a changed field as a retry. `runs`: no, it must execute or refuse the request. `ignored`: yes, unless the request has an explicit idempotency key. `refused`: no, and your service refuses with a 2xx, as in `{ status: mismatch }`",
+      "For each route: whether the service may treat a request with a changed field as a retry. `runs`: no, it must execute or refuse the request. `ignored`: yes, unless the request has an explicit idempotency key. `refused`: no, and your service's refusal is a 2xx with a body such as `{ status: mismatch }`",
     ),
   secondUse: z
     .record(z.string(), z.enum(["once", "allowed"]))
@@ -136,19 +136,19 @@ export const journey = z.strictObject({
     .record(z.string(), z.enum(["once", "allowed"]))
     .optional()
     .describe(
-      "For each route: whether it may have the same effect twice without any retry, for example by sending two equal mails. `once` forbids that, and `allowed` accepts it",
+      "For each route: whether a single request may have the same effect twice, for example by sending two equal mails. `once` forbids that, and `allowed` accepts it",
     ),
   afterUndo: z
     .record(z.string(), z.enum(["runs", "ignored"]))
     .optional()
     .describe(
-      "For each route: whether the service may ignore a request after an undo, such as the second pause in pause, resume, pause. `runs`: no, it must execute or refuse the request. `ignored`: yes, it may return a success and do nothing",
+      "For each route: whether the service may ignore a request that repeats an undone action, as when a user pauses a subscription, resumes it, and pauses it again. `runs`: no, it must execute or refuse the request. `ignored`: yes, it may return a success and do nothing",
     ),
   whileQueued: z
     .record(z.string(), z.enum(["runs", "ignored"]))
     .optional()
     .describe(
-      "For each route: whether the service may ignore a new request while an earlier request's job is unfinished. `runs`: no, it must execute or refuse the request. `ignored`: yes, it may merge the two",
+      "For each route: whether the service may ignore a new request while an earlier request's job is unfinished. `runs`: no, it must execute or refuse the request. `ignored`: yes, it may merge the two requests",
     ),
   otherSender: z
     .record(z.string(), z.enum(["runs", "ignored"]))
@@ -160,13 +160,13 @@ export const journey = z.strictObject({
     .record(z.string(), z.enum(["recovers", "waits"]))
     .optional()
     .describe(
-      "For each route: what the service must do if a provider's webhook never arrives. `recovers`: ask the provider, or stop waiting, within four hours. `waits`: it may wait for ever. Default: `waits`, and a full run notes it",
+      "For each route: what the service must do if a provider's webhook never arrives. `recovers`: within four hours, it must ask the provider for the result or stop waiting. `waits`: it may wait for ever. Default: `waits`, with a note in the report of a full run",
     ),
   jobs: z
     .array(z.string().trim().min(1))
     .optional()
     .describe(
-      "Your cron commands, such as `python manage.py expire_orders`. Idemproof makes the test's rows an hour, a day, and 40 days older, and runs each command. If the command then writes, Idemproof tests it like a route",
+      "Your cron commands, such as `python manage.py expire_orders`. Idemproof moves the timestamps in your test's rows back by an hour, a day, and 40 days, and runs each command. If the command then writes, Idemproof tests it like a route",
     ),
   staleRead: z
     .record(z.string(), z.enum(["refused", "allowed"]))
@@ -178,7 +178,7 @@ export const journey = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "`false`: the run does not check `contract` on this journey. Harm, such as a duplicate effect, still fails it",
+      "`false`: the run does not check `contract` on this journey. Harm, such as a duplicate effect, still fails the run",
     ),
   snapshot: z
     .string()

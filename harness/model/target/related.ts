@@ -46,7 +46,7 @@ export const group = z.strictObject({
   same: members
     .optional()
     .describe(
-      "Members that report the same event, such as a payment's return page and its webhook. Together they must take effect once. To test a webhook about your own request, make that request the `setup`, and the webhook the only member",
+      "Members that report the same event, such as a payment's return page and its webhook. Together they must take effect once. To test a webhook that follows a request to your service, put that request in `setup`, and list only the webhook here",
     ),
   inOrder: members
     .optional()
@@ -62,7 +62,9 @@ export const group = z.strictObject({
     .int()
     .min(1)
     .optional()
-    .describe("For `race`: how many members may succeed. Required if all of them succeed when sent in sequence"),
+    .describe(
+      "For `race`: how many members may succeed. Required if all members succeed when they are sent one after another",
+    ),
   read: read
     .optional()
     .describe("A request that returns the object's state. Set it if the database rows do not show that state"),

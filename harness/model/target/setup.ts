@@ -22,7 +22,7 @@ export const setup = z
         .min(1)
         .optional()
         .describe(
-          "Instead of `request`: a shell command that creates the object, with the variables of `start.env`. `value` reads its output. Only for operations with `once` or `scheduled`",
+          "Instead of `request`: a shell command that creates the object, with the variables of `start.env`. `value` then refers to the command's output. Only for operations with `once` or `scheduled`",
         ),
       value: field
         .optional()
@@ -34,7 +34,7 @@ export const setup = z
         .min(1)
         .optional()
         .describe(
-          "The response header that later requests need. For `location`, the default value is the last part of its path",
+          "The response header that later requests need. For the header `location`, the step takes the last part of the URL's path by default",
         ),
       more: z
         .record(

@@ -32,7 +32,9 @@ const response = reply.extend({
     ),
   notFound: reply
     .optional()
-    .describe("With `finds`: the response if no object matches. Default: the empty list, or else 404"),
+    .describe(
+      "With `finds`: the response if no object matches. Default: an empty list if `body` has a list, and otherwise 404",
+    ),
 });
 
 const keyPlace = z
@@ -109,7 +111,9 @@ const dependency = z.strictObject({
     ),
   key: keyPlace
     .optional()
-    .describe("Where a call has its idempotency key. Default: as in the preset, or else the dependency has no keys"),
+    .describe(
+      "Where a call has its idempotency key. Default: where the preset expects it. Without a preset, the default is no key",
+    ),
   ignoresKeys: z
     .boolean()
     .optional()
@@ -127,7 +131,7 @@ const dependency = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "For a provider without idempotency keys. `true`: a repeated call fails the run, even after a fault. `false`: a call may repeat after a fault. If unset, a job that repeats a call raises a question",
+      "For a provider without idempotency keys. `true`: a repeated call fails the run, even after a fault. `false`: a call may repeat after a fault. If this is unset and a job repeats a call, the run asks you about it",
     ),
   required: z
     .array(calledRoute)
@@ -155,7 +159,7 @@ const dependency = z.strictObject({
     .array(z.string().min(1))
     .optional()
     .describe(
-      "Request parameters that the mock may ignore. The preset stripe refuses any other parameter that it does not know. A route with `finds` filters its objects by all other parameters. With `[]`, the run does not ask about any of them",
+      "Request parameters that the mock may ignore. The preset stripe refuses any other parameter that it does not know. A route with `finds` filters its objects by all other parameters. `[]` confirms that every parameter is a filter, so the run does not ask about them",
     ),
   webhook: webhook
     .optional()

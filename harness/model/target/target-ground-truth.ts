@@ -67,18 +67,18 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
           .enum(["warn", "inconclusive"])
           .optional()
           .describe(
-            "What happens if a run has an open question, or has seen no effect at all. `inconclusive`: the run cannot pass. `warn`: the run passes with a warning. Default: `warn`, but a journey's questions still prevent a pass",
+            "What happens if a run has an open question, or has seen no effect at all. `inconclusive`: the run cannot pass. `warn`: the run passes with a warning. If unset, a question about a journey prevents a pass, and the other cases only give a warning",
           ),
         on: watched
           .optional()
           .describe(
-            "The databases to watch. Default: those that Idemproof starts, the SQLite files in ${scratch}, and those of `effects` and `totals`",
+            "The databases to watch. Default: the databases that Idemproof starts, the SQLite files in ${scratch}, and the databases that `effects` and `totals` query",
           ),
         watch: z.boolean().optional().describe("`false`: Idemproof does not look for effects in any table"),
       })
       .optional()
       .describe(
-        "Which writes count as effects. Idemproof learns this by watching PostgreSQL, MySQL, SQLite, and Redis, and these settings correct it",
+        "Which writes count as effects. Idemproof detects effects by watching PostgreSQL, MySQL, SQLite, and Redis. Use these settings if it detects them wrongly",
       ),
     totals: z
       .union([sql, http, program])
@@ -94,7 +94,11 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
             z.string(),
             z.strictObject({
               sql: z.string().describe("The query that must return no row"),
-              on: on.optional().describe("The database to query, or a list of several. Default: the only SQL database"),
+              on: on
+                .optional()
+                .describe(
+                  "The database to query, or a list of several. You can omit it if there is only one SQL database",
+                ),
             }),
           ])
           .meta({ title: "a query, or a map with sql and on" }),

@@ -37,7 +37,7 @@ const operationKeys = z.strictObject({
   setup: setup
     .optional()
     .describe(
-      "Requests that create a new object for each operation, such as a payment to capture. Idemproof does not time them or inject faults into them. The operation uses the value of the step `payment` as ${payment}",
+      "Requests that create a new object for each operation, such as a payment to capture. Idemproof does not time them or inject faults into them. If a step is named `payment`, the operation uses its value as ${payment}",
     ),
   request: z
     .strictObject({
@@ -62,7 +62,7 @@ const operationKeys = z.strictObject({
   command: text(/\S/, "a shell command such as node run.js")
     .optional()
     .describe(
-      "Instead of `request`: a cron command that processes all pending items and exits. It implies `scheduled`, needs `start.command`, and takes no placeholders. It gets a replica's folder, sandbox, and variables. Idemproof runs it again unless it exits with 0. Its timeout is `start.readyMs` plus `--timeout`, and at least 60 s. Its output goes to `commands.log`",
+      "Instead of `request`: a cron command that processes all pending items and exits. It implies `scheduled`, needs `start.command`, and takes no placeholders. It runs in the same folder and sandbox as a replica, with the same variables. Idemproof runs it again unless it exits with 0. Its timeout is `start.readyMs` plus `--timeout`, and at least 60 s. Its output goes to `commands.log`",
     ),
   once: z
     .string()
@@ -73,16 +73,16 @@ const operationKeys = z.strictObject({
     ),
   scheduled: z
     .boolean()
-    .meta({ title: "true, and no schedule: Idemproof starts each run itself" })
+    .meta({ title: "true, not a cron schedule, because Idemproof starts each run itself" })
     .optional()
     .describe(
-      "`true`: the operation processes all pending items, as a cron job does. Its `setup` must create one such item",
+      "`true`: the operation processes all pending items, as a cron job does. Its `setup` must create one pending item",
     ),
   caller: z
     .string()
     .optional()
     .describe(
-      "The user from `callers` who sends this operation. This setting needs `once`, `scheduled`, or a group in `related`. Default: the first user, who also sends each `setup`",
+      "The user from `callers` who sends this operation. This setting needs `once`, `scheduled`, or a group in `related`. Default: the first user. The first user always sends the `setup` requests",
     ),
   success: z.array(status).min(1).default([200, 201, 202, 204]).describe("The statuses that mean success"),
   pending: pending
@@ -115,7 +115,7 @@ const operationKeys = z.strictObject({
   compensated: variation
     .optional()
     .describe(
-      "A body for which the service charges and then fails, such as a sold-out booking. The service must refund that charge exactly once",
+      "A body that makes the service charge the customer and then fail, such as a booking for a sold-out event. The service must refund that charge exactly once",
     ),
   refused: answers
     .optional()
@@ -124,7 +124,7 @@ const operationKeys = z.strictObject({
     ),
   query: text(/^[!"$->@-~]+$/, "a query without its question mark, such as channel=phone")
     .optional()
-    .describe("A query string that turns this request into a different one"),
+    .describe("A query string that changes the meaning of this request"),
   slow: slow.optional().describe("A test hook in your service that makes the handler slow"),
   fails: condition.optional().describe("A test hook in your service that returns a 5xx before any effect"),
   downstream: z

@@ -135,12 +135,14 @@ export const start = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "Set `false` if the store proxy breaks your service. A run then cannot interleave statements, or inject faults between them",
+      "Set `false` if Idemproof's proxy in front of your databases breaks your service. A run then cannot interleave statements, or inject faults between them",
     ),
   lines: z
     .boolean()
     .optional()
-    .describe("`false`: Idemproof loads no hook into Node.js or Python, so failures name no line of code"),
+    .describe(
+      "`false`: Idemproof does not load its tracing code into Node.js or Python, so a failure does not show the line in your source",
+    ),
   toxiproxy: z
     .boolean()
     .optional()
@@ -151,7 +153,7 @@ export const start = z.strictObject({
     .array(z.string().min(1))
     .optional()
     .describe(
-      "Paths or patterns of the migrations that you skip on purpose. `idemproof_sql` skips them too. A run stops if `migrate` omits any other",
+      "Paths or patterns of the migrations that you skip on purpose. Idemproof's SQL loader, `idemproof_sql`, skips them too. A run stops if `migrate` omits any other migration",
     ),
 });
 

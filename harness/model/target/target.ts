@@ -117,7 +117,7 @@ export const targetSchema = z
       .record(z.string(), z.string())
       .optional()
       .describe(
-        "New code that may stay untested with `--since`. Copy each name from the run's question, and give it the value `accepted`, or your reason",
+        "New code that may stay untested. A run with `--since` names such code in a question. Copy each name here, with `accepted` or your reason as its value",
       ),
     data: data
       .optional()
@@ -146,7 +146,7 @@ export const targetSchema = z
       })
       .optional()
       .describe(
-        "Settings that apply only to `idemproof load`. If your other tests let keys expire within seconds, keep them longer here. Under overload, a request can wait for that long",
+        "Settings that apply only to `idemproof load`. If keys expire within seconds in your other tests, give the keys a longer retention here. Under overload, a key could otherwise expire while a request waits",
       ),
     envelope: envelopeSetting.optional(),
     redact: z
