@@ -70,6 +70,9 @@ const PLACES = [
 /** A quick test that avoids parsing the body of a success. */
 const MAY_HAVE_ERROR = /rrors"\s*:\s*\[\s*[^\s\]]|"error(Code)?"\s*:\s*["{1-9]/;
 
+/** Other flags, such as `paid`, may be false in the result of a success. */
+const SUCCESS_FLAG = /^((is|was|has)_?)?(ok|success(ful)?|succeeded)$/i;
+
 export function meantStatus(response: Response): number {
   return innerErrorOf(response)?.status ?? response.status;
 }
@@ -111,8 +114,8 @@ function payloadErrors(payload: unknown, isNested = false): readonly unknown[] {
   const fields = Object.entries(payload).filter(([name, value]) => value !== null && name !== "__typename");
   const [only, ...others] = fields.map(([, value]) => value);
   if (isMap(only) && others.length === 0) return payloadErrors(only, true);
-  // A success may have a numeric code, or a nested object with errors. Those count only if all flags are false.
-  const saysNo = fields.some(([, value]) => value === false) && fields.every(([, value]) => value !== true);
+  // A success may have a numeric code, or a nested object with errors. Those count only if a flag denies the success.
+  const saysNo = fields.some(([name, value]) => value === false && SUCCESS_FLAG.test(name));
   if (isNested && !saysNo) return [];
   // Ignores the errors if the payload also has a result, because part of the mutation may have taken effect.
   const isResult = ([name, value]: readonly [string, unknown]): boolean =>
