@@ -1,19 +1,20 @@
 import { expect, test } from "vitest";
 import type { Row } from "../../../../model/run/store-state.ts";
 import { tableOf } from "../../../../model/run/table-state.ts";
-import { type Booking, booksAsAlone, doubledColumns } from "./bookings.ts";
+import { type Booking, booksAsAlone, type Choice, doubledColumns } from "./bookings.ts";
 
 type Write = readonly [place: string, id: string, after: Row, before?: Row];
 
 function bookingOf(writes: readonly Write[], stored: Row = {}, given = ""): Booking {
   const rows = writes.map(([place, id, after, before]) => ({ place, id, after, before, table: tableOf([], ["id"]) }));
-  return { rows, sent: [], wasGiven: (value) => value === given, couldChoose: () => false, rowAt: () => stored };
+  return { rows, sent: [], wasGiven: (value) => value === given, choices: [], rowAt: () => stored };
 }
 
 const order = (id: string, cells: Row = {}): Write => ["orders", id, { id, status: "paid", total: "900", ...cells }];
 const card = (from: number, to: number): Write => ["cards", "7", { cents: String(to) }, { cents: String(from) }];
 const seat = (from: string | null, to: string): Write => ["seats", "7", { user_id: to }, { user_id: from }];
 const page = (version: number): Write => ["pages", "7", { version: String(version + 1) }, { version: String(version) }];
+const choice = (chosen: string, ...offered: string[]): Choice => ({ chosen, offered });
 const STRICT = { varies: () => false };
 
 test.each<[string, readonly Write[], readonly Write[], boolean]>([
@@ -77,13 +78,16 @@ test.each([
   expect(doubledColumns([one, same], [one, other], { ignoresNames: true })).toHaveLength(Number(value !== next));
 });
 
-test("two flows may store one value if the list still offers it in turn, at another position", () => {
-  const [one, same, other] = ["2", "2", "1"].map((user_id, at) => bookingOf([order(String(at), { user_id })])) as [
-    Booking,
-    Booking,
-    Booking,
-  ];
-  const doubledWith = (list: readonly string[]) =>
-    doubledColumns([one, same], [one, { ...other, couldChoose: (value) => list.includes(value) }]);
-  expect([doubledWith(["1", "2"]), doubledWith(["1"])]).toEqual([[], ["orders.user_id"]]);
+test.each<[string, Choice, Choice, boolean]>([
+  ["its list still offers it at another position", choice("1"), choice("2", "1", "2"), false],
+  ["its list no longer offers it", choice("1"), choice("2", "2"), true],
+  ["only the list for another field has it", choice("3"), choice("3", "1", "2", "3"), true],
+  ["another field has the same value by chance", choice("1"), choice("1", "1", "2", "3"), true],
+  ["another field has the next value by chance", choice("2"), choice("2", "1", "2", "3"), true],
+])("whether two flows are wrong to store one value if %s", (_, interleaved, inTurn, isWrong) => {
+  const ticket = (id: string, seat: string, ...choices: Choice[]) => ({ ...bookingOf([order(id, { seat })]), choices });
+  const one = ticket("7", "1");
+  expect(doubledColumns([one, ticket("8", "1", interleaved)], [one, ticket("8", "2", inTurn)])).toEqual(
+    isWrong ? ["orders.seat"] : [],
+  );
 });

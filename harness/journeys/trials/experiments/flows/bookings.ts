@@ -23,10 +23,16 @@ export interface Booking {
   readonly sent: readonly Slot[];
   /** Whether the flow's client took this value from a response. */
   wasGiven(value: string): boolean;
-  /** Whether this value was in a list from which the flow's client chose. */
-  couldChoose(value: string): boolean;
+  /** One entry for each value in the flow's last request, in the same order for all flows. */
+  readonly choices: readonly Choice[];
   /** Returns any stored row, as it was after the flow's last step. */
   rowAt(at: Pick<ChangedRow, "place" | "id">): Row | undefined;
+}
+
+export interface Choice {
+  readonly chosen: string;
+  /** The values in the list from which the client chose. Empty if there was no list. */
+  readonly offered: readonly string[];
 }
 
 export interface Leeway {
@@ -125,11 +131,21 @@ export function doubledColumns(
       const isTwice = holders(first).some((one) => one.id !== row.id && second.rowAt(one) !== undefined);
       const hasOther = secondInTurn.rows.some(({ place, after = {} }) => place === row.place && cellsOf(after)[column]);
       const differsInTurn = holders(firstInTurn).length > 0 && holders(secondInTurn).length === 0 && hasOther;
-      // If the list still offers the value, only its order has changed, and the service lets both choose that value.
-      return isTwice && differsInTurn && !secondInTurn.couldChoose(value) ? `${row.place}.${column}` : [];
+      return isTwice && differsInTurn && !isStillOffered(value, second, secondInTurn) ? `${row.place}.${column}` : [];
     }),
   );
   return [...new Set(sites)];
+}
+
+/**
+ * Whether the client chose the value from a list, and chose another in turn although that list still had it. Then only
+ * the list's order has changed, and the service lets both flows choose that value.
+ */
+function isStillOffered(value: string, interleaved: Booking, inTurn: Booking): boolean {
+  return inTurn.choices.some(
+    ({ chosen, offered }, at) =>
+      interleaved.choices[at]?.chosen === value && chosen !== value && offered.includes(value),
+  );
 }
 
 /** Whether the value may identify an object, as an invoice number or a seat does. */

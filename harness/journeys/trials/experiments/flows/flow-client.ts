@@ -11,8 +11,9 @@ import { holds } from "../../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { clientCopyOf, takeValues } from "../rivals/client-copies.ts";
 import type { Recording } from "../rivals/recording.ts";
+import type { Choice } from "./bookings.ts";
 import type { Flow } from "./flows.ts";
-import { choicesFor, givenValue, unlinkedOffer } from "./given-values.ts";
+import { choicesFor, chosenEntry, type Entry, givenValue, unlinkedOffer } from "./given-values.ts";
 
 const PERSON = /^(full_|first_|last_)?name$|user|customer|guest|member|buyer|client|patient|student|mail|phone|session/;
 
@@ -79,11 +80,19 @@ export class FlowClient {
     return this.#recording.actionOf(step).uses.some((use) => this.#given(step, use) === value);
   }
 
-  /** Whether the value was in a list from which the client chose a value for this step. */
-  couldChoose(step: JourneyRequest, value: string): boolean {
-    const { uses } = this.#recording.actionOf(step);
+  choicesOf(step: JourneyRequest): readonly Choice[] {
     const earlier = this.#heard.filter(([giver]) => this.#recording.before(step).includes(giver));
-    return earlier.some(([giver, response]) => uses.some((use) => choicesFor(giver, use, response).includes(value)));
+    return this.#recording.actionOf(step).uses.map((use) => ({
+      chosen: String(this.#textOf(step, use)),
+      offered: earlier.flatMap(([giver, response]) => choicesFor(giver, use, response)),
+    }));
+  }
+
+  /** Finds the list entries in the response to `giver` that the client chooses for the later `step`. */
+  entriesFor(step: JourneyRequest, giver: JourneyRequest, response: Responded): readonly Entry[] {
+    return this.#recording
+      .actionOf(step)
+      .uses.flatMap((use) => chosenEntry(giver, use, response, String(this.#textOf(step, use))) ?? []);
   }
 
   /**
@@ -114,9 +123,13 @@ export class FlowClient {
       customerOf: this.#second?.customerOf,
       replaces: this.#second?.replaces ?? step,
       isNewOperation: this.#second !== undefined,
-      textOf: (use) => this.#given(step, use) ?? this.#values.get(use.variable) ?? use.recorded,
+      textOf: (use) => this.#textOf(step, use),
       isGiven: (use) => this.#given(step, use) !== undefined,
     });
+  }
+
+  #textOf(step: JourneyRequest, use: Use) {
+    return this.#given(step, use) ?? this.#values.get(use.variable) ?? use.recorded;
   }
 
   #given(step: JourneyRequest, use: Use): string | null | undefined {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { exactRequest } from "../../../../actions/request/exact-request.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
-import { choicesFor, givenValue, signOfNoRoom, unlinkedOffer } from "./given-values.ts";
+import { choicesFor, chosenEntry, givenValue, signOfNoRoom, unlinkedOffer } from "./given-values.ts";
 
 function responseOf(body: unknown): Responded {
   const text = typeof body === "string" ? body : JSON.stringify(body);
@@ -33,6 +33,12 @@ test.each<[string, unknown, unknown, boolean | undefined]>([
   ["canBook", true, false, true],
   ["canDelete", true, false, false],
   ["stock", 3, 0, false],
+  ["status", "available", "SOLD_OUT", true],
+  ["status", "free", "occupied", false],
+  ["status", "open", "booked", false],
+  ["status", "new", "open", undefined],
+  ["status", "free", "free", undefined],
+  ["bookedBy", null, "ann", false],
   ["ausgebucht", false, true, false],
   ["ausgebucht", false, false, undefined],
 ])("whether %s, going from %s to %s, stops a client or only raises a doubt", (name, was, now, isClear) => {
@@ -58,4 +64,18 @@ test("a client can choose among the values of a list, and not among other fields
     choicesFor({ route: "GET /users", request, response: responseOf(recorded) }, use, responseOf(now));
   expect(choices({ list: [{ id: 4711 }] }, { list: [{ id: 2 }, { id: 1 }], id: 9 })).toEqual(["2", "1"]);
   expect(choices({ id: 4711 }, { id: 2 })).toEqual([]);
+});
+
+test.each<[string, Record<string, string>, boolean | undefined]>([
+  ["the chosen seat is booked", { A1: "booked", A2: "free" }, true],
+  ["the chosen seat is booked, and has moved", { A2: "free", A1: "booked" }, true],
+  ["another seat is booked", { A1: "free", A2: "booked" }, undefined],
+  ["another seat is booked, and has moved", { A2: "booked", A1: "free" }, undefined],
+])("whether a list of all seats stops a client if %s", (_, states, isClear) => {
+  const listOf = (seats: object) => responseOf(Object.entries(seats).map(([seat, status]) => ({ seat, status })));
+  const [response, now] = [listOf({ A1: "free", A2: "free" }), listOf(states)];
+  const giver = { route: "GET /seats", request: exactRequest("GET", "/seats", [], Buffer.from("")), response };
+  const use = { slot: { kind: "field", name: "seat", value: "A1" }, recorded: "A1" } as const;
+  const entry = chosenEntry(giver, use, now, "A1");
+  expect(signOfNoRoom(response, now, "POST /bookings", entry ? [entry] : [])?.isClear).toBe(isClear);
 });

@@ -19,10 +19,19 @@ import type { JourneyRequest } from "../../../record/journey-requests.ts";
 type Giver = Pick<JourneyRequest, "request" | "response" | "route">;
 type Sent = Pick<Use, "slot" | "recorded">;
 
+/** The JSON pointers of the list entry that a client chooses, in the recorded response and in the present one. */
+export interface Entry {
+  readonly recorded: string;
+  readonly now: string;
+}
+
 const PROPOSAL = words("next|suggested|proposed|first");
 const ROOM = words("free|available|availability|remaining|left|vacant|vacancies");
 const YES = /(^|_)(free|available|vacant|ok|allowed|valid|eligible|bookable|in_stock|has_(room|space|capacity))$/;
 const NO = /(^|_)(taken|full|sold_out|unavailable|exhausted|conflict)$/;
+const FREE_STATE = /^(free|available|vacant)$/i;
+const TAKEN_STATE = /^(taken|booked|reserved|held|sold([ _-]?out)?|full|unavailable)$/i;
+const HOLDER = /^(taken|booked|reserved|held)_by/;
 const FORM_FIELD = /<(?:input|select)\b[^>]*\bname=["']([^"']+)/g;
 const LIST_INDEX = /\/\d+(?=\/|$)/g;
 
@@ -59,6 +68,19 @@ export function choicesFor(giver: Giver, use: Sent, now: Responded): readonly st
   return offer?.source.value?.match(LIST_INDEX) ? listWith(offer, now).map(({ value }) => value) : [];
 }
 
+/** Locates the entry with the value `chosen`. Undefined unless the recorded value is from a list that now has it. */
+export function chosenEntry(giver: Giver, use: Sent, now: Responded, chosen: string): Entry | undefined {
+  const offer = offerFor(giver, use);
+  const present = offer && listWith(offer, now).find(({ value }) => value === chosen);
+  const [was, is] = [offer, present].map((one) => entryOf(one?.source.value ?? ""));
+  return was && is ? { recorded: was, now: is } : undefined;
+}
+
+/** The pointer of the innermost list entry around a field. Empty if the field is in no list. */
+function entryOf(pointer: string): string {
+  return /^.*\/\d+(?=\/)/.exec(pointer)?.[0] ?? "";
+}
+
 /** The offers of a response that differ from `offer` only in their position in a list. */
 function listWith(offer: Offer, response: Responded): readonly Offer[] {
   const listOf = ({ source }: Offer) => source.header ?? source.value?.replace(LIST_INDEX, "");
@@ -66,10 +88,10 @@ function listWith(offer: Offer, response: Responded): readonly Offer[] {
 }
 
 /**
- * Finds a response field that may mean "sold out": a flag that has flipped, or a number that is used up. The result has
- * `isClear` if the field's name confirms that, as in `"free": 0` or `"available": false`.
+ * Finds a response field that may mean "sold out": a flag that has flipped, a number that is used up, or a state such
+ * as `booked`. The result has `isClear` if the words confirm that, as in `"free": 0` or `"available": false`.
  */
-export function signOfNoRoom(recorded: Responded, now: Responded, action: string) {
+export function signOfNoRoom(recorded: Responded, now: Responded, action: string, chosen: readonly Entry[] = []) {
   const values = valuesOf(now);
   const signs = [...valuesOf(recorded)].flatMap(([path, was]) => {
     const [field, value] = [path.replace(/.*\//, ""), values.get(path)];
@@ -79,7 +101,21 @@ export function signOfNoRoom(recorded: Responded, now: Responded, action: string
     if (was === "false" && value === "true") return { field, isClear: NO.test(name) };
     return Number(was) > 0 && Number(value) <= 0 ? { field, isClear: ROOM.test(name) } : [];
   });
-  return signs.find(({ isClear }) => isClear) ?? signs[0];
+  const all = [...signs, ...takenStates(recorded, now, chosen)];
+  return all.find(({ isClear }) => isClear) ?? all[0];
+}
+
+/** Finds states that are no longer free. In a list, only the chosen entries count, because a client ignores the rest. */
+function takenStates(recorded: Responded, now: Responded, chosen: readonly Entry[]) {
+  const entries = [{ recorded: "", now: "" }, ...chosen];
+  return [...valuesOf(recorded)].flatMap(([path, was]) => {
+    const entry = entries.find((one) => one.recorded === entryOf(path));
+    const value = entry && valuesOf(now).get(entry.now + path.slice(entry.recorded.length));
+    if (value === undefined || value === was) return [];
+    const [field, wasFree, isTaken] = [path.replace(/.*\//, ""), FREE_STATE.test(was), TAKEN_STATE.test(value)];
+    const hasNewHolder = was === "null" && HOLDER.test(snakeCased(field));
+    return wasFree || isTaken || hasNewHolder ? { field, isClear: wasFree && isTaken } : [];
+  });
 }
 
 /**

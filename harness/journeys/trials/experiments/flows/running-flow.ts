@@ -2,6 +2,7 @@
 
 import { slotsIn } from "../../../../actions/templates.ts";
 import { isNamedAsBookkeeping } from "../../../../model/run/usual-names.ts";
+import type { Responded } from "../../../../model/target/operation.ts";
 import { type Play, TOO_MANY_REQUESTS } from "../../../play/play.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
@@ -60,16 +61,22 @@ export class RunningFlow {
     if (problem) return { step, problem, isRefusal: response.status !== TOO_MANY_REQUESTS || route.run.plays.hasQuota };
     if (step.response.status === 404 && response.status !== 404)
       return { step, problem: `${step.route} found what was free before`, isRefusal: true };
+    const copied = this.#client.mayHaveCopied(step, this.#reads);
+    this.#client.take(step, response);
     // Look for "sold out" only in reads, because a write may report that it has taken the last place itself.
     const isLook = this.#effectsOf(exchange).length === 0 && step !== route.request;
-    const sign = isLook ? signOfNoRoom(step.response, response, route.request.route) : undefined;
+    const sign = isLook ? this.#signIn(step, response) : undefined;
     if (sign?.isClear) return { step, problem: `${step.route} showed no room`, isRefusal: true };
     if (sign) this.unread ??= `a flow books although \`${sign.field}\` of ${step.route} may show that there is no room`;
-    this.unread ??= this.#client.mayHaveCopied(step, this.#reads);
+    this.unread ??= copied;
     if (isLook) this.#reads.push(step);
-    this.#client.take(step, response);
     if (step === route.request) this.booking = this.#bookingOf(exchange);
     return undefined;
+  }
+
+  #signIn(step: JourneyRequest, response: Responded) {
+    const { request } = this.#route;
+    return signOfNoRoom(step.response, response, request.route, this.#client.entriesFor(request, step, response));
   }
 
   #bookingOf(last: JourneyRequest): Booking {
@@ -77,7 +84,7 @@ export class RunningFlow {
       rows: this.#effectsOf(last),
       sent: this.exchanges.flatMap(({ request }) => slotsIn(request)),
       wasGiven: (value) => this.#client.wasGiven(this.#route.request, value),
-      couldChoose: (value) => this.#client.couldChoose(this.#route.request, value),
+      choices: this.#client.choicesOf(this.#route.request),
       rowAt: ({ place, id }) => tablesIn(last.settled).get(place)?.rows.get(id),
     };
   }
