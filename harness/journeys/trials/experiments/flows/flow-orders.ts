@@ -2,6 +2,7 @@
 
 import type { FlowEnd, SecondCustomer } from "../../../../model/run/flows.ts";
 import type { StoredEdit } from "../../../../model/run/rivals.ts";
+import { cellsOf } from "../../../play/state/row-cells.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { booksAsAlone, doubledColumns, type Leeway } from "./bookings.ts";
 import type { FlowClient } from "./flow-client.ts";
@@ -54,7 +55,20 @@ export function bookedInTurn(two: ReadyFlows): number {
 
 /** Records a doubt if our client ignored a response that a real client might have acted on, such as "sold out". */
 export function noteUnread(two: ReadyFlows, order: Order): void {
-  for (const { unread } of possibleBookersIn(two, order)) if (unread) two.doubts.add(unread);
+  const bookers = possibleBookersIn(two, order);
+  for (const doubt of [...bookers.map(({ unread }) => unread), cachedChoice(bookers)]) if (doubt) two.doubts.add(doubt);
+}
+
+/** A cached list cannot show the first booking. So a second booking of its entry does not prove that there is room. */
+function cachedChoice([first, second]: readonly RunningFlow[]): string | undefined {
+  if (!first?.booking || !second?.booking) return undefined;
+  const [theirs, { choices, rows }] = [first.booking.choices, second.booking];
+  const shared = choices.filter(({ chosen, offered }, at) => offered.includes(chosen) && theirs[at]?.chosen === chosen);
+  const booked = rows.filter(
+    ({ before, after = {} }) => !before && shared.some(({ chosen }) => Object.values(cellsOf(after)).includes(chosen)),
+  );
+  const read = second.skipped.find(({ place }) => booked.some((row) => row.place === place));
+  return read && `two flows book the same entry of ${read.route}, which may come from a cache`;
 }
 
 function bookersIn({ route, orders }: ReadyFlows, order: Order, leeway: Omit<Leeway, "varies"> = {}) {

@@ -2,6 +2,7 @@
 
 import { slotsIn } from "../../../../actions/templates.ts";
 import { isNamedAsBookkeeping } from "../../../../model/run/usual-names.ts";
+import { baseNameOf } from "../../../../model/run/writes.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
 import { type Play, TOO_MANY_REQUESTS } from "../../../play/play.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
@@ -28,6 +29,8 @@ export class RunningFlow {
   booking: Booking | undefined;
   /** Describes a response that a real client might have acted on, but that this client ignored. */
   unread: string | undefined;
+  /** The reads that skipped a table that they read in the recording, as after a hit in a cache. */
+  readonly skipped: { readonly route: string; readonly place: string }[] = [];
   /** The flow's steps so far that had no effect. */
   readonly #reads: JourneyRequest[] = [];
   readonly #route: JourneyRoute;
@@ -65,16 +68,22 @@ export class RunningFlow {
     this.#client.take(step, response);
     // Look for "sold out" only in reads, because a write may report that it has taken the last place itself.
     const isLook = this.#effectsOf(exchange).length === 0 && step !== route.request;
-    const sign = isLook ? this.#signIn(step, response) : undefined;
+    const sign = isLook ? this.#signOfNoRoom(step, response) : undefined;
     if (sign?.isClear) return { step, problem: `${step.route} showed no room`, isRefusal: true };
     if (sign) this.unread ??= `a flow books although \`${sign.field}\` of ${step.route} may show that there is no room`;
     this.unread ??= copied;
-    if (isLook) this.#reads.push(step);
+    if (isLook) this.#noteRead(step, exchange);
     if (step === route.request) this.booking = this.#bookingOf(exchange);
     return undefined;
   }
 
-  #signIn(step: JourneyRequest, response: Responded) {
+  #noteRead(step: JourneyRequest, exchange: JourneyRequest): void {
+    this.#reads.push(step);
+    for (const { place } of this.#route.request.changes)
+      if (usesTable(step, place) && !usesTable(exchange, place)) this.skipped.push({ route: step.route, place });
+  }
+
+  #signOfNoRoom(step: JourneyRequest, response: Responded) {
     const { request } = this.#route;
     return signOfNoRoom(step.response, response, request.route, this.#client.entriesFor(request, step, response));
   }
@@ -96,4 +105,8 @@ export class RunningFlow {
       ({ place, table }) => isEffect(place) && !table.isOwnQueue && (isOfRoute(place) || !isNamedAsBookkeeping(place)),
     );
   }
+}
+
+function usesTable({ steps }: JourneyRequest, place: string): boolean {
+  return steps.some(({ tables }) => tables.includes(baseNameOf(place)));
 }
