@@ -40,11 +40,11 @@ export interface Part {
 }
 
 /**
- * The state that all routes share in the first round, in which each route plays only its opening: the trials that are
- * most likely to find a defect.
+ * The state that all routes share during the first round of a run. In that round, each route runs only the trials that
+ * are most likely to find a defect.
  */
 export interface Opening {
-  /** For each database column that several requests change: the id of the first pair of requests to race on it. */
+  /** Maps a database column to the id of the first pair of requests that race on it, so other pairs can skip it. */
   readonly pairsByColumn: Map<string, string>;
 }
 

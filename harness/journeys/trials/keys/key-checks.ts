@@ -38,7 +38,7 @@ export class KeyChecks implements Disposable {
   readonly #choice: ScenarioChoice | undefined;
   /** The results by route. If the test calls a route several times, only the first usable request with a key is checked. */
   readonly #ofRoutes = new Map<string, { readonly name: string; readonly checks: KeyCheck[]; notChecked?: string }>();
-  /** For each request: the judged scenarios, with the time span in which each one ran. */
+  /** By request name: the idempotency key scenarios that were judged, each with its start and end time. */
   readonly #judged = new Map<string, SavedKeyChecks["judged"]>();
   readonly #started = new Set<KeySituation>();
   /** The reason why a scenario that the contract covers was skipped, by scenario id. */

@@ -55,8 +55,8 @@ export function userSetups(recording: Recording, request: JourneyRequest): reado
     )
     .flatMap(({ owns, setup }) => (owns === "customer" ? setup : []))
     .sort((one, other) => Number(!one.isNewCustomer) - Number(!other.isNewCustomer));
-  // If the test has sent this route as another user, also try that recorded request. Only it has the ids of the objects
-  // that this other user owns in the seed data.
+  // If the test has also called this route as another user, try that recorded request too. No other request has the ids
+  // of the seeded objects that this user owns.
   const theirs = recording
     .sequenceOf(request)
     .find((one) => one.route === request.route && isKeyedSuccess(one) && !recording.haveOneCustomer(one, request));

@@ -13,8 +13,8 @@ export function noteUnplayed({ run }: JourneyRoute, situation: SituationId, id: 
 }
 
 /**
- * Returns the items to play as trials, up to the limit in `bound`. An item with a `rule` needs no trial, so it is only
- * recorded with that rule.
+ * Returns the items that need a trial, up to the limit in `bound`. An item with a `rule` needs none, so this function
+ * only notes that rule as the reason for skipping the item.
  */
 export function unsettled<Item extends { readonly rule: CandidateRule | undefined }>(
   route: JourneyRoute,

@@ -11,8 +11,9 @@ import { otherUserPlans, secondCredentialPlans } from "../columns/user/user-plan
 import { hasOwnKey, type JourneyRoute } from "../journey-route.ts";
 
 /**
- * Prepares the replay of a saved trial that reuses an idempotency key. The trial has only the names of its requests and
- * of its starting state. So this runs the functions that plan such trials, until they have rebuilt all of those.
+ * Prepares the replay of a saved trial that reuses an idempotency key. The saved trial holds only the names of its
+ * requests and of its starting checkpoint. So this plans such trials again, until those requests and that checkpoint
+ * exist in this run.
  */
 export async function prepareKeyTrials(route: JourneyRoute, saved: TrialPlan): Promise<void> {
   const { requests, checkpoints } = route.run.plays;

@@ -28,9 +28,9 @@ export class EarlierRoutes {
   }
 
   /**
-   * Reuses the results that earlier runs have saved for a route. Call it after the route's baseline has run. If
-   * `behaviour` shows that the baseline has changed since an earlier run, only that run's results with a failure are
-   * kept.
+   * Reuses the results that earlier runs have saved for a route. Call this after the route's baseline has run.
+   * `behaviour` describes that baseline. If an earlier run saw a different behaviour, its saved results are kept only
+   * if they contain a failure.
    */
   adopt({ run, request }: JourneyRoute, behaviour: string): void {
     const earlier = this.#routes.get(run.name);
@@ -118,8 +118,8 @@ export class EarlierRoutes {
     for (const trial of group.trials as readonly ConfirmedTrial[]) {
       const { plan, end } = trial;
       const { identity, situation } = end;
-      // Skip trials that only check whether undisturbed requests break the target file's `rules`. Each run must confirm
-      // such a failure itself, because its other trials then stop checking the broken rule.
+      // Skip the trials that check whether the service breaks the target file's `rules` even without a fault or a race.
+      // Each run must confirm such a failure itself, because its other trials then stop checking the broken rule.
       if (!routeJudge || !plan || !identity || !situation || end.isOfRules) continue;
       const review = routeJudge.review(group, trial);
       findings.add({ plan, identity }, review);

@@ -11,7 +11,7 @@ import { prepare } from "../replay/chosen-trials.ts";
 import { scriptOf } from "../replay/trial-scripts.ts";
 import { earlierWorkOn } from "./earlier-work.ts";
 
-/** Rebuilds the requests that the scripts of earlier runs' failures send. Call this after the last trial. */
+/** Rebuilds the requests for the reproduction scripts of earlier runs' failures. Call this after the last trial. */
 export async function prepareScripts(routes: Iterable<JourneyRoute>): Promise<void> {
   // Errors are ignored here. The report then says that the script could not be tried, and the verdict stays the same.
   for (const route of routes)

@@ -15,8 +15,8 @@ export const earlierWorkOn = onceFor((_: RouteRun): EarlierWork => ({ groups: []
 
 /**
  * Runs `work`, which plays the trial `plan`. If an earlier run has saved the result of `work`, returns that instead.
- * The result must be plain data without secrets. When a run resumes an unfinished phase, it skips only these calls and
- * the finished parts of the phase, and repeats all other work.
+ * The result must be plain data without secrets. `--resume` repeats all work of an unfinished phase, except for work
+ * that is wrapped in this function and for the parts of the phase that were finished.
  */
 export function unlessPlayed<Result>(run: RouteRun, plan: TrialPlan, work: () => Promise<Result>): Promise<Result> {
   return earlierWorkOn(run).milestones?.playCandidate(plan, work) ?? work();

@@ -11,8 +11,8 @@ export function joinedRuns(own: RouteGroup, earlier: readonly RouteGroup[]): Rou
   if (earlier.length === 0) return own;
   const all = [...earlier, own];
   const joined = earlier.reduce(joinedRecords, own);
-  // The main record is the one with the most kinds of duplicate trials, such as sequential and concurrent. The
-  // self-check, which plants defects in the results to test the judge, uses the trials of that record.
+  // `main` holds the results of the run with the most kinds of duplicate trials, such as sequential and concurrent.
+  // The self-check, which tests the judge by planting defects in results, uses the trials in `main`.
   const main = all.reduce((best, one) => (rankOf(one) >= rankOf(best) ? one : best));
   const others = all.filter((one) => one !== main && one.trials.some(({ kind }) => kind !== "clean"));
   const remarks = [...new Set(all.flatMap(({ facts }) => facts.remarks ?? []))];

@@ -15,8 +15,8 @@ import type { RouteRun } from "../../play/route-run.ts";
 import type { ListedPhase } from "../columns/listed-phase.ts";
 
 /**
- * A passed trial is saved only after a control run has shown that the recorded request still works. So a long phase
- * gets an extra control run once its oldest unconfirmed result is both this many plays and this many ms old.
+ * A passed trial is saved only after a control run, which checks that the recorded request still succeeds. To save
+ * progress during a long phase, add a control run once a result has waited for this many plays and this many ms.
  */
 const CONTROL_AFTER = { plays: 20, ms: 3_000 };
 
@@ -50,14 +50,12 @@ export class Milestones {
   readonly #taken = new Set<unknown>();
   readonly #parts = new Map<string, readonly string[]>();
   /**
-   * How often each candidate has been played in the phase's current turn (time slice). A burst of concurrent requests
-   * is played several times as the same candidate, so the count gives each play its own id.
+   * Counts how often each planned trial has run in the current time slice of the phase. Some trials, such as a burst of
+   * concurrent requests, run several times. The count gives each repetition its own id.
    */
   readonly #rounds = new Map<string, number>();
   readonly #marked = new Set<string>();
-  /**
-   * The ids of the phase's parts in which a trial was postponed. Such a part counts as finished only with its phase.
-   */
+  /** The ids of the phase's parts that have a postponed trial. They count as finished only when the whole phase is. */
   readonly #postponed = new Set<string>();
   #phase: ListedPhase | undefined;
   #part: string | undefined;
@@ -67,8 +65,8 @@ export class Milestones {
   constructor(run: RouteRun, finished: ReadonlyMap<string, unknown>) {
     this.#run = run;
     this.#finished = finished;
-    // Keep what the route has recorded so far out of all milestones. Either each run finds those results again, or they
-    // are saved with another record of this route.
+    // Exclude the route's existing results from all milestones, because they need not be saved here. Either every run
+    // finds them again, or they are already saved elsewhere for this route.
     this.#takeNews();
   }
 
@@ -124,13 +122,13 @@ export class Milestones {
     this.#rounds.set(candidate, round);
     const id = `${candidate} ${round}`;
     if (this.#finished.has(id)) return this.#finished.get(id) as Result;
-    // An interrupted phase starts again from its beginning, and so reaches this candidate again. Save it only once.
+    // An interrupted phase starts again from its beginning, and so reaches this trial again. Save its result only once.
     if (this.#marked.has(id)) return work();
     this.mark();
     this.#isInCandidate = true;
     const result = await work().finally(() => (this.#isInCandidate = false));
-    // The phase may have been interrupted after this trial but before the end of `work`. An earlier milestone then has
-    // the trial. Unmark the trial, so that the milestone which finishes the candidate includes it.
+    // If the phase was interrupted in the middle of `work`, an earlier milestone may already contain this trial.
+    // Remove the trial from `#taken`, so that the milestone which marks `work` as finished contains it too.
     for (const { reference, words, story } of this.#run.trials)
       if (round === 1 && words === plan.words && story === plan.story) this.#taken.delete(reference);
     this.#marked.add(id);
@@ -140,8 +138,8 @@ export class Milestones {
   }
 
   /**
-   * Adds a milestone for the results of the search for late writes, which arrive after their trial has ended. These
-   * results need their own milestone, because the trial that caused such a write may be saved already.
+   * Adds a milestone for what the check for delayed writes has found. Such a write arrives after its trial has ended.
+   * It needs a separate milestone, because that trial may already be saved.
    */
   markLateWrites(): void {
     this.mark({ phase: undefined });
@@ -178,8 +176,8 @@ export class Milestones {
   }
 
   /**
-   * Moves confirmed milestones to `ready` once the wait for delayed writes of their trials is over. Call this between
-   * two trials.
+   * Moves confirmed milestones to `ready`, once their trials have had enough time to show any delayed writes.
+   * Call this between two trials.
    */
   release({ hasWaited = false } = {}): void {
     const { target, tools } = this.#run.plays;

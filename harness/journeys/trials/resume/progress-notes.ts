@@ -14,7 +14,7 @@ export interface ProgressNotes {
   of(route: JourneyRoute): Milestones;
   /** Returns the parts of the current phase that no earlier run has finished. */
   openParts(route: JourneyRoute, parts: readonly Part[]): readonly Part[];
-  /** Call this after each turn (time slice) of a phase, once the environment has checked it for delayed writes. */
+  /** Call this after each time slice of a phase, once the environment has checked for delayed writes. */
   afterTurn(environment: object): void;
   /** Call this when all phases of a route must run again. */
   reopen(name: string): void;

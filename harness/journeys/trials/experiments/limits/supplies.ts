@@ -12,8 +12,8 @@ import { numberIn, numbersOf, stepIn } from "./moves.ts";
 export interface StoredRows {
   readonly tables: ReadonlyMap<string, TableState>;
   /**
-   * Maps the id of a recorded row to the id of the row that replaces it in this run, such as a newly created order.
-   * Without `place`, the id is that of the object whose states are searched.
+   * Returns the id of the row that stands in for a recorded row, such as a new order in place of the recorded one.
+   * `place` is the row's table. It defaults to the table of the object whose states are being explored.
    */
   idOf(id: string, place?: string): string;
 }
@@ -26,7 +26,7 @@ export interface Supply {
   readonly site: string;
   /** How much the recorded request uses up, such as 2 items of the stock. */
   readonly need: number;
-  /** Returns how much is left, and the row whose cell controls that. Undefined if that row does not exist. */
+  /** Returns how much is left, and the row to edit to change that amount. Undefined if that row does not exist. */
   levelIn(rows: StoredRows): Level | undefined;
 }
 
@@ -44,7 +44,8 @@ interface Usage {
 
 /**
  * Lists the numbers in `rows` that a request may use up, such as a stock or a capacity. A capacity gets one entry for
- * each way to measure its use, such as counting bookings or summing their seats. The smallest use comes first.
+ * each way to measure its use, such as counting bookings or summing their seats. These entries are sorted by how much
+ * the request uses, smallest first.
  */
 export function suppliesAmong(rows: readonly ChangedRow[], tables: StoredRows["tables"]): readonly Supply[] {
   const kept = rows.filter(({ before, after }) => before && after);
@@ -79,9 +80,9 @@ function countersOf(row: ChangedRow): readonly Usage[] {
 }
 
 /**
- * Lists ways to measure how much of a capacity is in use. For a new booking of an event, they count that event's
- * bookings, or sum one of their columns. The foreign key is found by its value. A small id such as 1 may match several
- * columns by chance, so each match is listed.
+ * Lists ways to measure how much of a capacity is in use. If `row` is a new booking for an event, one way counts that
+ * event's bookings, and the others sum a column such as `seats`. Each column of `row` that equals the event's id is
+ * tried as the foreign key, because a small id such as 1 may match several columns by chance.
  */
 function countsOf(row: ChangedRow, owners: readonly ChangedRow[]): readonly Usage[] {
   const { after = {} } = row;

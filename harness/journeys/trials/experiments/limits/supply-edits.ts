@@ -9,12 +9,12 @@ import type { Level, Supply } from "./supplies.ts";
 
 export type Edit = (now: Checkpoint) => Checkpoint;
 
-/** A stock or a balance is refilled for 100 requests. If a database constraint rejects that, it is refilled for 1. */
+/** Refill a stock or a balance so that it lasts for 100 requests, or for only 1 if the database rejects that. */
 export const PLENTY = [100, 1] as const;
 
 /**
- * In a table up to this size, the edit changes the stock or balance in every row, and not only in the recorded one.
- * A later request may use another row, for example for another product.
+ * In a table with at most this many rows, an edit of a stock may change every row, and not only the recorded one.
+ * The reason is that a later request may use another row, for example to buy another product.
  */
 const SMALL_TABLE_ROWS = 200;
 

@@ -42,8 +42,8 @@ export function splitFields<Field extends Pick<BodyField, "name">>(fields: reado
 }
 
 /**
- * Returns the reason why a field needs no trial, given that no other value of it changed the request's effect.
- * Undefined if there is no such reason.
+ * Call this for a field whose other values were refused, or had the same effect as the recorded value.
+ * Returns the reason why that field needs no trial, or undefined if there is no such reason.
  */
 export function ruleOfField(
   request: JourneyRequest,
@@ -65,9 +65,9 @@ export function writesValue(request: JourneyRequest, value: string, records: rea
 }
 
 /**
- * Returns a reason to skip a field's trial, if the statuses show that the service compares this field when an
- * idempotency key is reused. An invalid value with the used key (`used`) must get a 4xx status that differs both from
- * that of the invalid value with an unused key (`alone`), and from that of an exact retry (`repeat`).
+ * Returns a reason to skip a field's trial if the service evidently compares this field when an idempotency key is
+ * reused. It takes three statuses: for an invalid value with a used key (`used`), for that value with a new key
+ * (`alone`), and for an exact retry (`repeat`). `used` must be a 4xx other than 429, and differ from the other two.
  */
 export function ruleOfInvalidValue(statuses: Record<"alone" | "used" | "repeat", number>): CandidateRule | undefined {
   const { alone, used, repeat } = statuses;

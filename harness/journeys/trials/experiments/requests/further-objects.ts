@@ -92,7 +92,7 @@ export async function shareState(route: JourneyRoute, { nth, from }: Series): Pr
   const { changes } = (await plays.of([name], from)).trial.end;
   const readsOf = (place: string) =>
     other.points.filter((one) => (one.at.kind === "read" || hasQuery(one)) && one.tables.includes(baseNameOf(place)));
-  // Assume a read if the steps do not show what is read, as with SQLite, a view, or a trigger.
+  // Assume a conflict if we cannot see which tables the second request reads, as with SQLite, a view, or a trigger.
   if (other.points.length === 0 || other.points.some(hidesReads)) return true;
   return other.trial.end.changes
     .filter(({ place, kind }) => kind !== "call" && !records.includes(place))

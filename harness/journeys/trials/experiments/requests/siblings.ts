@@ -84,7 +84,8 @@ export function withNewValues(request: JourneyRequest): readonly Siblings[] {
   const choices = free.length > 1 ? [free, ...free.slice(0, FIELDS_MAX).map((one) => [one])] : free.map((one) => [one]);
   return choices.map((fields) => (number) => {
     const digits = String(number).padStart(2, "0");
-    // A copy ends a value with its own number, so copy 1 of `host01` would not change. Use `00` in that case.
+    // Each copy replaces two characters of a value with the copy's number: copy 2 turns `host01` into `host02`.
+    // Copy 1 would leave `host01` unchanged, so it uses `00` instead.
     const renewed = (part: string): string => (part === digits ? "00" : digits);
     const other = fields.reduce(
       (changed, [, value]) => withReplaced(changed, value, value.replace(FREE_PART, renewed)),

@@ -9,7 +9,7 @@ import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { storedFormsOf } from "../../../record/stored-ids.ts";
 import type { Recording, UsedRow } from "./recording.ts";
 
-/** The score of a certain match. It is higher than any score for a similar name. */
+/** The score of a value that certainly refers to a row. A match based only on a similar field name scores less. */
 const CERTAIN = 100;
 
 export function aimedValues(recording: Recording, action: JourneyRequest, from: UsedRow, to: UsedRow): UserValues {

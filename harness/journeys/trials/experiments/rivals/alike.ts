@@ -19,8 +19,8 @@ export const ALIKE_REQUESTS = implied(
  */
 const FIRST_ROWS = 8;
 /**
- * How many requests of a long recording are kept even if they are similar: the first `atStart` of the test, and the
- * `before` requests that precede each new kind of request.
+ * A long recording is shortened by dropping similar requests. Its first `atStart` requests are always kept.
+ * So are the last `before` requests that precede each new kind of request.
  */
 const FIRST_REQUESTS = { atStart: 300, before: 40 };
 const STATE = /^([a-z_-]+|[A-Z_]+)$/;
@@ -48,7 +48,10 @@ export function distinctRequests(all: readonly JourneyRequest[], own?: JourneyRe
   return all.filter((one) => kept.has(one));
 }
 
-/** Describes how a row has changed: each changed column, with its number's direction or its new state. */
+/**
+ * Describes how a row has changed. It lists each changed column, and says whether a number rose or fell, or which new
+ * status was set, such as `paid`.
+ */
 function wayOf(before: Row, after: Row): string {
   const ways = Object.entries(before).flatMap(([column, was]) => {
     const now = after[column];

@@ -64,7 +64,8 @@ async function playSetup(route: JourneyRoute, play: Play, setup: Setup): Promise
       .sourcesOf(one)
       .map((source) => failed.get(source))
       .find(Boolean);
-  // Continue after a preparing request fails. The race may not need it, as with a coupon that is used up.
+  // If a request that prepares the race fails, the loop below still continues. The race may not need that request, for
+  // example if it applies a coupon that is already used up.
   const { target, quietMs } = route.run.plays;
   const isPolled = (table: string): boolean => target.polls.reads(table);
   const leftJobs = steps.filter((step, at) => isJobApart(step, steps.slice(at + 1), isPolled));

@@ -10,15 +10,15 @@ import type { Recording } from "./recording.ts";
 
 interface Client {
   /**
-   * The name of a recorded request, which stands for its customer.
-   * The copies use that customer's credentials in place of those of the customer who sent `replaces`.
+   * The name of any recorded request of the customer to act as. A copied request gets this customer's credentials if
+   * the original came from the same customer as the request `replaces`.
    */
   readonly customerOf: string | undefined;
   readonly replaces: JourneyRequest;
   /** Whether the copy needs a new idempotency key. */
   readonly isNewOperation: boolean;
   textOf(use: Use): string;
-  /** Whether this client got the value from one of its responses, although the recorded client did not. */
+  /** Whether a response gave this value to the client, although the value came from no response in the recording. */
   isGiven?(use: Use): boolean;
 }
 

@@ -28,7 +28,7 @@ export interface Side {
 
 export interface Conflict {
   readonly kind: (typeof CONFLICT_KINDS)[number];
-  /** The two requests. For the kind `job`, the request that starts the job comes first. */
+  /** The two requests that conflict. If `kind` is `job`, the request that starts the background job comes first. */
   readonly sides: readonly [Side, Side];
 }
 
@@ -43,7 +43,7 @@ const VALUE = String.raw`(?:\$\d+|\?)`;
 const INCREMENT = new RegExp(String.raw`^update \S+ set (\w+) ?= ?\1 ?[+-] ?${VALUE} where (?!\1\b)\w+ ?= ?${VALUE}$`);
 const PLAIN_INSERT = /^insert (?!.*\b(select|conflict|duplicate)\b)/;
 
-/** Lists the conflicts between two requests. The same request given twice stands for two operations of its kind. */
+/** Lists the conflicts between two requests. Pass one request twice to check, for example, two separate purchases. */
 export function conflictsBetween(
   one: JourneyRequest,
   other: JourneyRequest,
@@ -156,7 +156,7 @@ export function mayDependOn(reader: JourneyRequest, place: string): boolean {
   return mayRead(reader, place) || reader.steps.some((step) => !step.at.isLate && mayLookAt(step, place));
 }
 
-/** Whether a step may read this table. An update's condition reads it, and so may a view, a trigger, or a function. */
+/** Whether a statement may read this table, even through an update's condition, a view, a trigger, or a function. */
 function mayLookAt({ at, tables, unnamed = [] }: ObservedStep, place: string): boolean {
   if (isInRedis({ table: place })) return at.kind === "read" && tables.includes("*") && unnamed.length === 0;
   const read = PLAIN_INSERT.test(at.statement?.name ?? "") ? unnamed : [...tables, ...unnamed];
@@ -195,7 +195,7 @@ function wayOf({ before, after }: UsedRow, columns: readonly string[]): string {
 
 /**
  * Whether `writer` changes data that the other request's background job uses.
- * A new row in a queue does not count, because it starts another job.
+ * An insert into a job queue does not count, because it starts a separate job.
  */
 function writesInputOfJob(writer: JourneyRequest, { steps }: JourneyRequest, facts: ConflictFacts): boolean {
   const job = steps.filter(({ at }) => at.isLate && !PLAIN_INSERT.test(at.statement?.name ?? ""));

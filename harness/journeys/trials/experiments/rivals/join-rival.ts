@@ -35,8 +35,8 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
     client.take(anchor, response);
     return client.copyOf(action).request;
   };
-  // Keep the recorded response, and not that of the copy. It serves as the example of a successful response, and the
-  // service may have refused the copy.
+  // Register the copied request with the response from the recording. That response serves as the example of a success,
+  // whereas the service may have refused the copy.
   const request: FixedRequest = {
     ...action,
     name,
@@ -79,8 +79,8 @@ export async function joinEdited(route: JourneyRoute, usual: BuiltRival, edit: S
     editsOf(usual).set(edit.words, built);
   }
   const rivals = joinRival(route, built, built.rival ?? usual.rival, savedName);
-  // Send the two requests one after the other, to learn whether the service answers 429 at this limit.
-  // Such a 429 means a used-up quota, and must not be mistaken for a rate limit.
+  // Send the two requests one after the other, to learn whether the service answers 429 when the edited balance runs
+  // out. Such a 429 means a used-up quota, and must not be mistaken for a rate limit.
   await route.run.plays.of([rivals.anchor, rivals.rival], rivals.start);
   return rivals;
 }
@@ -115,7 +115,8 @@ function wordsOf(route: JourneyRoute, { setup, sent: steps }: BuiltRival, { key 
     setup.edit?.words,
   ].filter(Boolean);
   const hasNewKey = key !== recordingOf(route).named(setup.action).key;
-  // Make the name unique. The trials of the column `user` use the same words for a request with the recorded key.
+  // Add a suffix to keep the request's name unique. Other trials already use the name "as the user of …" for a request
+  // in which another user reuses the recorded idempotency key.
   if (isBorrowed && words.length === 1 && key !== undefined) words.push("with its own key");
   if (words.length > 0) return words.join(" ");
   return steps.length > 0 ? "after its own setup" : hasNewKey ? "with its own key" : "with new ids";

@@ -18,11 +18,12 @@ export interface Meeting {
   readonly between: Rivals[];
   /** Whether the two requests can never both work in one state, so that they cannot race. */
   isApart: boolean;
-  /** Says which request failed in the last attempt to prepare the race. Later attempts send more requests. */
+  /** Says which request failed in the last attempt to prepare the race. That attempt is usually the most thorough. */
   problem?: string | undefined;
   /**
-   * Says why a second customer could not use a shared row, such as a product's stock. It is reported even if one
-   * customer could send both requests, because a lock on that customer's data may hide a race for the shared row.
+   * Says why a second customer could not use a shared row, such as a product's stock. This is reported even if the race
+   * could be run with one customer sending both requests. A lock on that customer's data may serialise the two
+   * requests, and so hide a bug on the shared row.
    */
   problemOfCustomer?: string | undefined;
 }
@@ -32,8 +33,8 @@ export async function meetingOn(route: JourneyRoute, conflict: Conflict): Promis
   const meeting: Meeting = { between: [], isApart: false };
   const settled = new Set<string>();
   /**
-   * Why the service refused the second request from a new customer.
-   * It is reported only if the service accepts that request from the recorded customer.
+   * Why the service refused the second request of the race when a new customer sent it.
+   * This is reported only if the service accepts the same request from the recorded customer.
    */
   let refusal: string | undefined;
   for (const candidate of candidatesFor(recording, conflict)) {
@@ -55,8 +56,9 @@ export async function meetingOn(route: JourneyRoute, conflict: Conflict): Promis
     if (found.between) meeting.between.push(found.between);
     if (found.is === "unready" && (!isStranger || isShared)) meeting.problem = found.problem;
     meeting.isApart ||= found.is === "apart";
-    // The two requests cannot both work from this state, so skip the similar ways to prepare them. But keep trying if
-    // customers share the row and the second request worked after the first: more preparation may make it work alone.
+    // The two requests cannot both work from this state, so skip the similar ways to prepare their race. There is one
+    // exception: all customers share the row, and the second request did work after the first. More preparation may
+    // then let the second request work without the first.
     if (found.is === "apart" && (!isShared || !found.between)) settled.add(`${setup.anchor} ${owns}`);
   }
   return meeting;

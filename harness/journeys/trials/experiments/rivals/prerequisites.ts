@@ -54,8 +54,8 @@ export function prerequisitesOf(recording: Recording, { request: action, row }: 
 }
 
 /**
- * Lists the earlier requests that bring a second locked row into the race, such as a request that applies a voucher.
- * If both customers used the same voucher, its lock would serialise their checkouts, and hide the race for the stock.
+ * Lists the earlier requests that make a racing request lock an extra row, such as a request that applies a voucher.
+ * If two customers shared that voucher, its lock would serialise their checkouts, and hide their race for the stock.
  */
 export function extrasOf(
   recording: Recording,

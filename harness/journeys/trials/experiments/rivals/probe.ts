@@ -16,7 +16,7 @@ import type { Candidate } from "./setups.ts";
 
 type Finding =
   | { readonly is: "ready"; readonly rivals: Rivals }
-  /** `between` is set if the second request is refused before the first, but may be accepted while the first runs. */
+  /** `between` is set if the second request fails when sent alone, but may succeed while the first one is running. */
   | { readonly is: "apart"; readonly between?: Rivals }
   | { readonly is: "unready"; readonly between?: Rivals; readonly problem: string | undefined };
 
@@ -91,8 +91,9 @@ export class Probe {
       return { is: "unready", problem, ...((this.#kind === "column" || this.#kind === "job") && { between: rivals }) };
     }
     if (await this.#anchorWorks(rivals)) return { is: "ready", rivals };
-    // The preparing requests have made the first request of the race fail. If they changed the row that both requests
-    // use, the two cannot race. Otherwise the cause may be unrelated, such as a new sign-in that ended the old session.
+    // The first request of the race no longer works after we prepared the second one. If the preparation changed the
+    // row that both use, they cannot race. Otherwise the cause may be unrelated to that row: for example, a new sign-in
+    // may have ended the first request's session.
     const [{ status } = { status: 0 }] = (await this.#route.run.plays.of([rivals.anchor], rivals.start)).trial.end
       .responses;
     if (status !== 401 && built.sent.some((one) => this.#meets(writtenRows(one)))) return { is: "apart" };
@@ -110,8 +111,8 @@ export class Probe {
   }
 
   /**
-   * Whether the second request of a race, which failed alone, is worth trying again after the first request.
-   * That requires that no request other than a sign-in was sent to prepare it.
+   * The second request of a race has failed when sent alone. Returns whether to try it again after the first request.
+   * One condition is that its preparation consisted of nothing but a sign-in.
    */
   #isOnRow({ setup, rival }: BuiltRival): boolean {
     const signIn = recordingOf(this.#route)
@@ -129,8 +130,7 @@ export class Probe {
     const isUntouched = this.#candidate.setup.prerequisites.length === 0;
     if (isUntouched && alone.play.open.length > 0)
       throw new UnsteadyRival(this.#candidate.anchor.request.route, rivals);
-    // If the request starts a background job, do not require that it has written the row yet. The job
-    // may do that later.
+    // A request with a background job need not have written the contested row yet, because the job may write it later.
     const hasJob = this.#candidate.anchor.request.steps.some(({ at }) => at.isLate);
     return hasWorked(alone) && (isUntouched || hasJob || this.#meets(alone.play.rows));
   }

@@ -20,7 +20,7 @@ export class RivalClient {
   readonly #setup: Setup;
   readonly #action: JourneyRequest;
   readonly #anchor: JourneyRequest;
-  /** The values that refer to the row for which the requests race. Later responses do not replace them. */
+  /** The values, such as a product id, that point both racing requests at one row. Responses never overwrite them. */
   readonly #aimed: UserValues;
   readonly #values: UserValues = new Map();
   readonly #renewed = new Set<JourneyRequest>();
@@ -90,8 +90,8 @@ export class RivalClient {
 }
 
 /**
- * Lists the values of a request that replace the value of a stored cell, such as a new address.
- * It skips cells that were 0: there, adding an amount looks the same as replacing the value.
+ * Lists the values in a request that overwrite a stored value, such as a new address. It skips a column whose old value
+ * was 0, because adding 5 to 0 looks the same as overwriting 0 with 5.
  */
 export function overwritesOf(recording: Recording, request: JourneyRequest): readonly Use[] {
   const written = recording.rowsOf(request).flatMap(({ place, table, before, after = {} }) => {

@@ -3,6 +3,7 @@ import type { FixedRequest } from "../../../play/play.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 
 /**
- * Maps the second request of a race to the requests that prepare it, with their responses. It is itself the last entry.
+ * Maps the second request of a race to the requests that were sent to prepare it, with their responses.
+ * Each list ends with that second request itself.
  */
 export const requestsUpToRival = new WeakMap<FixedRequest, readonly JourneyRequest[]>();

@@ -19,8 +19,8 @@ import type { Recording } from "./recording.ts";
 export type Setup = Omit<RivalSetup, "name">;
 
 /**
- * What the second request of a race has for itself, and does not share with the first request: nothing, its own objects
- * (such as a cart), or its own customer too.
+ * How far the second request of a race is separated from the first. It shares everything with the first (`nothing`),
+ * uses its own objects, such as another cart (`objects`), or also comes from another customer (`customer`).
  */
 const DISTANCES = ["nothing", "objects", "customer"] as const;
 
@@ -36,7 +36,7 @@ const CUSTOMERS_MAX = 2;
 
 /**
  * Lists the ways to prepare a race of two requests. One request is sent as recorded, and the other is adapted to it.
- * Both choices are listed, so it does not matter which of the two the test sent first.
+ * Each request is tried in both roles, except in a race with a background job.
  */
 export function candidatesFor(recording: Recording, conflict: Conflict): readonly Candidate[] {
   const { kind, sides } = conflict;
@@ -79,7 +79,8 @@ class Setups {
       const plain = this.#candidate("nothing", "values", [...this.#present, anchor.request]);
       return [this.#kind === "job" ? { ...plain, setup: { ...plain.setup, followsAnchor: true } } : plain];
     }
-    // Here the second request created the row in the recording. A repeat writes that same row only if it is an upsert.
+    // In the recording, the second request of the race inserted the row that both use. If we send that request again,
+    // it writes the same row only if it is an upsert.
     if (rival.row && !rival.row.before) {
       const taken = recording.actionOf(anchor.request).uses.filter(({ variable }) => "source" in variable);
       const isNewRow = this.#kind === "row" && recording.sourcesOf(anchor.request, taken).includes(rival.request);
@@ -126,7 +127,7 @@ class Setups {
     const ofAnchor = recording.withSources([this.#anchor.request]);
     const sharesObject = recording.sourcesOf(request).some((one) => !common.includes(one) && ofAnchor.includes(one));
     const kept = this.#present.filter((one) => common.includes(one));
-    // If the service issued the request's key, get a new one, because such a key works only once.
+    // If the service issued the request's idempotency key, ask it for a new key, because each one works only once.
     const keys = recording.actionOf(request).uses.filter(({ recorded }) => recorded === request.key);
     const used = recording.sourcesOf(request, keys).filter((one) => !common.includes(one));
     const present = this.#present.filter((one) => !used.includes(one));
@@ -134,8 +135,8 @@ class Setups {
     return [
       this.#candidate(sharesObject ? "nothing" : "objects", "values", present, customer),
       ...depths.map((depth) => this.#candidate("objects", depth, [...kept, this.#anchor.request], customer)),
-      // As a last try, also send a copy of the first request as preparation, as a refund needs an earlier payment.
-      // If the second request works only then, the two requests cannot race.
+      // As a last try, let the preparation include a copy of the race's first request. For example, a refund needs an
+      // earlier payment. If the second request works only after such a copy, the two requests cannot race.
       ...depths.slice(1).map((depth) => this.#candidate("objects", depth, kept, customer)),
     ];
   }
@@ -155,8 +156,8 @@ class Setups {
   }
 
   /**
-   * Lists the ways in which the same customer can create a second object, such as an order, and send the request for
-   * it. The first way reuses the objects that existed before, such as the products. The second creates those again too.
+   * Lists two ways for the same customer to create a second object, such as an order, and send the request for it.
+   * The first way reuses older objects that the order needs, such as products. The second way creates new ones.
    */
   #onSecondObject(): readonly Candidate[] {
     const [recording, present] = [this.#recording, this.#present];

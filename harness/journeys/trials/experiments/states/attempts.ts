@@ -39,7 +39,7 @@ export interface Attempt {
   readonly isSpare?: boolean;
 }
 
-/** For how many requests a stock or a balance lasts after the search lowers it on purpose. */
+/** When the search lowers a stock or a balance on purpose, it leaves enough for this many requests. */
 const LITTLE = 3;
 
 export function attemptsIn(situation: Situation): readonly Attempt[] {
@@ -58,8 +58,8 @@ export function attemptsIn(situation: Situation): readonly Attempt[] {
   const tooLittle = field?.recorded === supply.need ? supply.need - field.unit : 0;
   const leaving = (room: number) => withFallback(situation, undefined, [withRoom(supply, level, room)]);
   if (step.way === "short") return leaving(tooLittle);
-  // The request must ask for the whole stock, or for more. If it cannot send so large an amount, it sends the recorded
-  // amount, and the stock is lowered to match.
+  // Here the request should ask for the whole stock, or for more. If it cannot send so large an amount, lower the stock
+  // instead, so that the recorded amount takes all of it or exceeds it.
   const used = level.value - level.room;
   if (step.way === "above") return isCapped || amount === null ? leaving(Math.max(0, tooLittle - used)) : natural;
   return named.isUnderTest ? natural : [...natural, ...leaving(Math.max(0, supply.need - used))];
@@ -70,8 +70,8 @@ function withFallback({ step, reserves, field }: Situation, amount: number | und
     ({ supply, level, isSure, isUnderTest }) =>
       supply.site !== step.site && !isUnderTest && (isSure || level.room < supply.need),
   );
-  // The amount may have been computed as a fraction of the balance, before this attempt refills that balance.
-  // Such an amount may now be too large or too small to work, so send the recorded amount instead.
+  // `amount` may be a fraction of the current balance. After a refill of that balance, such an amount may be too large
+  // or too small to work. So the attempts with a refill send the recorded amount instead.
   const isShare = step.site === "" && free.some(({ supply }) => supply.site === field?.site);
   const usual = isShare && step.way !== "huge" && step.way !== "large" ? undefined : amount;
   const size = Math.max(1, usual && field ? usual / field.recorded : 1);

@@ -19,9 +19,8 @@ import type { Passage } from "./walker.ts";
 import { type Walker, walkerOf } from "./walker.ts";
 
 /**
- * Typical figures for estimating the cost of a search. An action is one kind of request, such as "pay".
- * They say how many requests it takes to measure an action's limits, how many states an action adds, and
- * how many requests an action needs in each state.
+ * Typical figures for estimating how many requests a search of states sends. For one kind of request, such as "pay",
+ * they give the requests needed to measure its limits, the states that it adds, and the requests sent in each state.
  */
 const USUAL = { stepsToMeasure: 8, statesPerAction: 2, stepsPerState: 1.5 };
 
@@ -29,7 +28,7 @@ export interface Explored {
   readonly walker: Walker;
   readonly search: Search;
   readonly check: SavedCheck;
-  /** The requests of this route that the search has sent, ordered by how many requests came before them. */
+  /** The requests that the search has sent to this route. Those closest to the object's first state come first. */
   readonly own: readonly Passage[];
 }
 
@@ -42,7 +41,7 @@ export async function explore(route: JourneyRoute, routes: readonly JourneyRoute
   const books = all.some(({ own }) => own.some(({ outcome }) => outcome === "books"));
   const isSaved = (ownKindOf(route)?.name ?? "") in (settingsOf(route).states ?? {});
   const alone = (books && !isSaved) || request.isScheduled ? undefined : ownKindOf(route);
-  // Two recorded requests of one route may get the same name in the snapshot file. Search only for the first one.
+  // Two recorded requests to one route may share a name in the snapshot file. Explore only the first one's states.
   const isFirst =
     routes.find((one) => one.request.route === request.route && ownKindOf(one)?.name === alone?.name)?.run.name ===
     run.name;

@@ -24,8 +24,9 @@ export async function wasNoGuard(walker: Walker, line: SavedState, name: string,
     const stale = await walker.take(from, variantOf(step, " with the recorded version"));
     if (stale && !hasEffect(stale.outcome)) return true;
   }
-  // The "huge" amount is a multiple of the test's amounts. If the test now uses smaller ones, the service may rightly
-  // accept it. So check whether the balance covers it, or whether ten times as much is still refused.
+  // The snapshot says that a huge amount was refused, but now it is accepted. That amount is a multiple of the test's
+  // amounts, so it shrinks if the test uses smaller ones, and accepting it may be right. So check whether the balance
+  // covers the amount, or whether ten times as much is still refused.
   if (step.way === "huge") {
     const isCovered = sure.some(
       (one) => one.kind === "ledger" && (levelAt(passage.to, step.action, one)?.room ?? -1) >= 0,
@@ -36,8 +37,8 @@ export async function wasNoGuard(walker: Walker, line: SavedState, name: string,
   }
   if (!sure.some(({ place }) => place === step.action.object?.place)) return false;
   const closing = await closingSaleOf(walker, line, passage);
-  // The snapshot has a refused second sale. The cause may have been "sold out", or a rule "may be sold only once".
-  // Assume "sold out" only if selling the last item changes a status, or if the snapshot covers several sales.
+  // The snapshot says that a second sale was refused. Either the item was sold out, or it may be sold only once.
+  // Assume "sold out" only if selling the last item changes a status, or if an old snapshot has several sales.
   const hasFurtherSale =
     from.path.filter((one) => one.step.name === step.name).length > 1 ||
     line.steps[stepOf(step.action, "other").name] !== undefined ||
@@ -54,7 +55,8 @@ export async function mayHaveRunOut(walker: Walker, line: SavedState, passage: P
   const { action } = passage.step;
   const sites = walker.supplies.get(action)?.sure.map(({ site }) => site) ?? [];
   if (sites.length === 0 || savedSuppliesOf(walker, action).length > 0) return false;
-  // If the request also sets a column such as `paid_at`, then that column should stop a repeat, and not the stock.
+  // If the request also sets a column such as `paid_at`, the service should refuse a repeat because of that column.
+  // An empty stock then does not explain the saved refusal.
   const marksObject = ({ transitions }: Passage): boolean =>
     transitions.some(({ place, column }) => !sites.includes(`${place}.${column}`));
   const closing = await closingSaleOf(walker, line, passage);

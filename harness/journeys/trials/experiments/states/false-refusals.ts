@@ -21,7 +21,7 @@ export function falseRefusalsOf(walker: Walker): readonly Passage[] {
   return same.some(({ outcome }) => hasEffect(outcome)) ? [first] : [first, ...same];
 }
 
-/** Goes through the requests that the test sent to this object, and returns the first that the search saw refused. */
+/** Finds the first request on this object that worked in the test, but that the service refused during the search. */
 function contradictedIn({ kind, passages, sender }: Walker): Passage | undefined {
   const { all } = sender.route;
   const own = kind.samples.flatMap(({ object, request }) => (isSameSubject(object, kind.first.object) ? request : []));

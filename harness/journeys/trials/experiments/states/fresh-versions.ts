@@ -38,7 +38,8 @@ export async function freshVersions(client: Client, at: Position, sample: Sample
   for (const version of stored) {
     const { place, id } = version.row;
     const now = rowAt(at, { place, id: idAt(at, sample, id, place) })?.[version.column];
-    // Restoring a checkpoint shifts recent timestamps. Exempt this one, or the version in the request would not match.
+    // This version is a timestamp. Restoring a checkpoint shifts recent timestamps in the database, so exempt this one.
+    // Otherwise the stored version would no longer equal the version in the request.
     if (now && WHOLE_TIME.test(now)) client.route.run.plays.target.origin.namedTimes.add(epochMsOf(now));
     if (now) values.set(version.use.variable, spelled(version, now));
   }

@@ -19,8 +19,8 @@ import { haveOneUser, UNUSED_KEY, withCredentialsOf, withNewKey } from "../reque
 
 interface Reached {
   /**
-   * Describes the state in the form of a recorded request.
-   * Its checkpoints and changes are replaced with those of the last request that this search sent to reach the state.
+   * The object's state, stored as a copy of a recorded request. The copy has the checkpoints and changes of the last
+   * request that this search sent to reach the state.
    */
   readonly state: JourneyRequest;
   readonly steps: readonly string[];
@@ -46,7 +46,7 @@ export async function statesForJobs(
       .filter(({ changes }) => changes.some(({ place }) => tables.has(baseNameOf(place))))
       .flatMap((one) => namedRows(one).map(({ place }) => place)),
   );
-  // Leave out signed webhooks, because a provider sends its events only in certain states.
+  // Leave out signed webhooks. A real provider would not send such an event in every state of the object.
   const actions = [...grouped(writers, ({ shape }) => shape).values()].flatMap(([one]) => (one.isSigned ? [] : one));
   const valuesOf = ({ state, place, id }: Reached): string => valuesIn(state.after, place, id, writers);
   const endOf = (one: Reached): string => `${valuesOf(one)} ${writesIn(one.state.changes)}`;

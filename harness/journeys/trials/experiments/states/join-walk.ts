@@ -73,7 +73,7 @@ function register(
   from: Visit,
   passages: readonly Passage[],
 ): void {
-  // Prefer the checkpoint right before the request, because it includes setup rows, such as a refilled cart.
+  // Prefer the checkpoint right before the request, because it has the data prepared for it, such as a refilled cart.
   plays.checkpoints.set(story, passages.find((one) => one.from === from)?.sent.before ?? from.checkpoint);
   for (const [at, name] of Object.keys(walk.members).entries()) {
     const { step, sent } = passages[at] as Passage;

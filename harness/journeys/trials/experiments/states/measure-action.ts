@@ -19,8 +19,8 @@ export async function measureAction(
   const supplies = await suppliesOf(sender, kind, action, named);
   if (amountFieldOf(sender.route, action) === undefined) return { supplies, limit: undefined };
   const from = recordedPosition(kind, action);
-  // Refill a small stock or balance first, because it would run out before any other limit shows. Skip that if the
-  // snapshot file is from an earlier Idemproof release, which saved its results without a refill.
+  // Refill a small stock or balance first, or it would run out before we reach any other limit. Do not refill if the
+  // snapshot file is from an earlier Idemproof release, because that release measured without a refill.
   const edits = (saved.length > 0 && named.length === 0 ? [] : supplies.sure).flatMap((supply) => {
     const level = levelAt(from, action, supply);
     return level && level.room < PLENTY[0] * supply.need ? withMoreRoom(supply, level, PLENTY[0]) : [];

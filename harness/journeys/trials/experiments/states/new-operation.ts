@@ -1,4 +1,4 @@
-/** Builds a new operation from a recorded request: with a new key, and with the ids of the object being searched. */
+/** Turns a recorded request into a new operation, with a new idempotency key and the ids of the explored object. */
 
 import type { Variable } from "../../../../actions/action.ts";
 import { replyOf, takenText } from "../../../../actions/action.ts";

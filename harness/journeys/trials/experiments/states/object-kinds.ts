@@ -49,17 +49,17 @@ export interface ObjectKind {
   readonly samples: readonly Sample[];
   /** The actions, sorted by name, so that the order of requests in the test does not matter. */
   readonly actions: readonly ObjectAction[];
-  /** The kinds of requests to search, in `cut.kept`. Those beyond `ACTIONS_MAX` are left out, and are in `cut.rest`. */
+  /** The kinds of requests, split into the first `ACTIONS_MAX` to explore (`cut.kept`) and the others (`cut.rest`). */
   readonly cut: Cut<ObjectAction>;
 }
 
 /** If more than this many routes act on a child row, such as a payment, its states are also searched separately. */
 const ROUTES_OF_PART_MAX = 2;
-/** The most similar requests to examine. Further ones would only do the same for other customers and objects. */
+/** Examine at most this many similar requests. More would only repeat the same work for other customers or objects. */
 const ALIKE_MAX = 12;
 /**
- * The most kinds of requests in one search of an object's states, because the work grows with the square of their
- * number. Each further kind is searched on its own.
+ * One search of an object's states uses at most this many kinds of requests, because the work grows with the square of
+ * their number. Each further kind gets a search of its own.
  */
 const ACTIONS_MAX = 16;
 
@@ -78,8 +78,8 @@ export function objectKindsOf(route: JourneyRoute): readonly ObjectKind[] {
  */
 export const ownKindOf = onceFor((route: JourneyRoute): ObjectKind | undefined => {
   const { request, all } = route;
-  // An earlier Idemproof release mistook Unix times for amounts, and so saved some routes without an amount in the
-  // snapshot file. Keep checking those routes.
+  // An earlier Idemproof release mistook Unix times for amounts. So a snapshot file may list a route that moves no
+  // amount, but only sets a time. Keep checking such a route.
   const isSaved = withoutEnvironment(request.route) in (settingsOf(route).states ?? {}) && setsFarTime(request);
   if (!isAction(route, request) || (effectsOf(route, request).moves.length === 0 && !isSaved)) return undefined;
   // Skip a request without an amount, a key, or a stored object. The ordinary repeat trial already covers it.
@@ -178,9 +178,9 @@ function ranksOf(route: JourneyRoute, kind: ObjectKind): readonly number[] {
 }
 
 /**
- * Whether the search of the object `larger` already sends all requests of another object, which then
- * needs no search. One exception is an object such as a coupon, which only one route names: only its own
- * search tries it on a second order.
+ * Whether the search of the object `larger` already sends every request of the other object, so that the other needs no
+ * search of its own. An object that only one route refers to, such as a coupon, is an exception. Only the coupon's own
+ * search tries to use it for a second order.
  */
 function covers(route: JourneyRoute, larger: ObjectKind, { name, actions, samples, first }: ObjectKind): boolean {
   if (actions.length === 1 && first.object?.naming.length) return false;

@@ -58,7 +58,7 @@ function isSavedUnder(route: JourneyRoute, { place }: Subject, use: Use): boolea
 }
 
 /**
- * Whether a column that holds this object's id may really be a foreign key to it.
+ * Whether a column whose value equals this object's id may really be a foreign key to the object.
  * A small id such as 1 may by chance equal a quantity, or an id in another table.
  */
 function mayReferTo({ id, place }: Subject, column: string, { before }: JourneyRequest): boolean {

@@ -80,8 +80,8 @@ export function partAt(position: Position, part: Subject | undefined): Row | und
 }
 
 /**
- * Maps the id of a recorded row to the id of the row that replaces it in this run, such as a newly created order.
- * Without `place`, the id is that of the object whose states are searched.
+ * Returns the id of the row that stands in for a recorded row, such as a new order in place of the recorded one.
+ * `place` is the row's table. It defaults to the table of the object whose states are being explored.
  */
 export function idAt(position: Position, { object, part }: Sample, id: string, place = object?.place ?? ""): string {
   if (object?.place === place && object.id === id) return position.object?.id ?? id;

@@ -94,9 +94,9 @@ async function reach(walker: Walker, names: readonly string[]): Promise<Visit | 
 }
 
 /**
- * Whether a "too large amount" request in the snapshot really changed an id. An earlier Idemproof
- * release mistook some numeric ids for amounts, and sent larger ones. The service refused the unknown
- * id, which proves no check of an amount.
+ * Whether a request that the snapshot lists with too large an amount really had a changed id. An earlier Idemproof
+ * release mistook some numeric ids for amounts, and increased them. The service then refused the request for its
+ * unknown id, which does not show that it checks amounts.
  */
 function raisedAnId({ way, action: { request } }: Step): boolean {
   if (way !== "huge" && way !== "above") return false;
@@ -128,10 +128,10 @@ async function follow(walker: Walker, from: Visit, name: string): Promise<Visit 
 }
 
 /**
- * Checks whether `opening`, a request that used to have no effect, now lets a paid order be paid again.
- * After `opening`, this function repeats the requests that led to the payment, and then the payment
- * itself. It skips any request that inserts an amount or sends one to a provider, such as a refund,
- * because a second payment could then be legitimate.
+ * Checks whether the request `opening`, which used to have no effect, now lets a paid order be paid again.
+ * After `opening`, it repeats the requests that led to the payment, and then the payment itself.
+ * It skips requests that record an amount in a new row or send one to a provider, such as a refund.
+ * After such a request, a second payment could be legitimate.
  */
 async function reopenedBy(walker: Walker, opening: Passage, line: SavedState): Promise<readonly LostGuard[]> {
   const { path } = opening.from;

@@ -60,7 +60,7 @@ class StateSearch {
   readonly #countsText: boolean;
   readonly #states: State[] = [];
   readonly #byFingerprint = new Map<string, State>();
-  /** The names of the requests that have left a state as it was. */
+  /** The names of the requests that had an effect, but led back to the state in which they were sent. */
   readonly #loops = new Set<string>();
   readonly #repeated = new Set<ObjectAction>();
   readonly #probed = new Set<ObjectAction>();
@@ -90,8 +90,8 @@ class StateSearch {
   }
 
   /**
-   * Whether to skip a request in a state whose stock or balance was lowered on purpose.
-   * From there, the search follows only requests that work in no other state, such as closing a repaid loan.
+   * Whether to skip a request that was sent after the search lowered a stock or a balance on purpose. After such an
+   * edit, the search follows only requests that never worked without one, such as closing a fully repaid loan.
    */
   #onlyHasLessRoom({ step, from }: Passage): boolean {
     const isScarce = ({ path }: Visit): boolean => path.some((one) => one.step.room);
@@ -145,8 +145,8 @@ class StateSearch {
   }
 
   /**
-   * Chooses the variants of a request to try next. If the request worked, they send amounts at and above its limit.
-   * If a repeat had no effect, they use another customer or a new setup, such as a new cart.
+   * Chooses the variants of a request to try next. If the request worked, the variants send amounts at and above its
+   * limit. If a repeat had no effect, they send it as another customer, or with newly prepared data such as a new cart.
    */
   async #furtherSteps({ step: { action }, outcome, from }: Passage): Promise<readonly Step[]> {
     const walker = this.#walker;
@@ -162,8 +162,8 @@ class StateSearch {
     const other = stepOf(action, "other");
     if (!this.#servesOthers.has(action)) {
       const theirs = await walker.take(first.from, other);
-      // First check that the other customer can send this request at all, without a refill of stock or funds that the
-      // first customer did not need. Otherwise, a later refusal would say nothing about the object's state.
+      // Check that the other customer could have sent this request in place of the first customer, with no extra refill
+      // of stock or funds. If not, refusing that other customer later would say nothing about the object's state.
       this.#servesOthers.set(action, hasEffect(theirs?.outcome) && (first.isEdited || !theirs?.isEdited));
     }
     const isRepeat = from.path.at(-1)?.step.action === action;
@@ -192,8 +192,8 @@ class StateSearch {
   async #addLimit(state: State, step: Step, room: string, visit: Visit | undefined): Promise<void> {
     if (visit === undefined) return;
     const name = step.name + room + TO_LIMIT;
-    // At the limit, do not try this request with other amounts. Whether a smaller one still fits depends
-    // on the test data.
+    // The request has reached its limit. Do not try it with other amounts here, because the test data decides whether a
+    // smaller amount still fits.
     const others = (await this.#tryAll(visit)).filter((one) => one.step.action !== step.action);
     const passages = [...others, ...[await this.#walker.take(visit, step)].filter((one) => one !== undefined)];
     const end: State = { after: [...state.after, name], visit, parent: state, passages, targets: new Map() };
@@ -207,8 +207,8 @@ class StateSearch {
   }
 
   #behaviourOf({ visit, passages }: State): string {
-    // Compare states only by unmodified requests and by requests with an effect.
-    // Other variants, such as "with a huge amount", are not tried in every state.
+    // To compare two states, use only the outcomes of unmodified requests, and of variants that had an effect.
+    // Ignore the rest, such as a refused "pay with a huge amount", because they are not tried in every state.
     const telling = passages.filter(
       ({ step: { way }, outcome }) => (hasEffect(outcome) && way !== "short") || way === "plain",
     );

@@ -52,9 +52,9 @@ export function secondBookingOf(walker: Walker, search: Search, passage: Passage
     hasEnd || (walker.supplies.get(action)?.sure ?? []).some(({ place }) => place === action.object?.place);
   const repeat = repeatIn(passage);
   const room = repeat ? roomFor(passage, repeat) : 0;
-  // Treat a repeated payment as an instalment if a number of the object, such as its total, is 13 to 60 times the
-  // payment. With a lower ratio, the search would have reached the limit by repeating the payment. With a higher ratio,
-  // the number is probably unrelated, as an order's total is to a small bonus.
+  // A repeated payment may be an instalment. Assume so if a number in the object, such as its total, is 13 to 60 times
+  // the payment. Below 13, the search can repeat the payment often enough to find the limit itself. Above 60, the
+  // number is probably unrelated, as an order's total is unrelated to a small bonus.
   const isInstalment = hasLimit || room === Infinity || (room >= INSTALMENTS.least && room <= INSTALMENTS.most);
   const isPart = isInstalment || (room >= 2 && walker.limits.get(action) !== undefined);
   const again =
@@ -68,8 +68,9 @@ interface Repeat {
 }
 
 /**
- * Finds the earlier request that had the same effect, if no other amount has moved since. An effect without an amount,
- * such as an email, must come from the same action, because two actions may send different emails.
+ * Finds the earlier request that had the same effect as this one, if no other request has moved an amount since.
+ * For an effect without an amount, such as an email, both must be the same kind of request, because "pay" and "ship"
+ * may send different emails.
  */
 function repeatIn({ from, step, moves: all }: Passage): Repeat | undefined {
   const earlier = from.path.findLast((one) => movesAmount(one) || one.step.action === step.action);
@@ -83,9 +84,9 @@ function repeatIn({ from, step, moves: all }: Passage): Repeat | undefined {
 }
 
 /**
- * Lists the unbroken series of similar payments that ends with this request. Two things break a series: another kind of
- * request that moves an amount, and an earlier payment that started from the same status as this one. The latter means
- * that the status was reset in between, so a new payment may be due.
+ * Lists the consecutive payments of the same kind that end with this request. Going backwards, the list stops at
+ * another kind of request that moves an amount. It also stops at a payment that began in the same status as this
+ * request, because the status must have been reset since then, so a new payment may be due.
  */
 export function runOf(passage: Passage, move: Move): readonly Passage[] {
   const isCycle = (one: Passage): boolean =>
@@ -135,8 +136,8 @@ function afterFinish(walker: Walker, passage: Passage, { earlier, moves }: Repea
 }
 
 /**
- * Whether a change marks the object as finished, such as `status = paid`. After a partial payment, it does not.
- * A boolean or a timestamp counts only in a row that the request refers to. In another row, it may describe the user.
+ * Whether a change marks the object as finished, such as `status = paid`. A status set by a partial payment does not.
+ * A boolean or a timestamp counts only in a row that the request refers to, because elsewhere it may describe the user.
  */
 function finishes(passage: Passage, { place, to }: Transition): boolean {
   const { object, part } = passage.step.action;

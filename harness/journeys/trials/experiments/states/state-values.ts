@@ -9,10 +9,10 @@ import type { Transition } from "../bounds/step-effects.ts";
 import type { Passage, Visit } from "./walker.ts";
 
 /**
- * Returns a key that is equal for equal states. For each changed cell, the key has a word such as `paid`, the sign of a
- * sum, or the name of the request that wrote a small number, because that may be a status or a version. The key ignores
- * the stocks and balances in `supplies`, unless a request took all of one on purpose. Otherwise, the test data would
- * decide in which state a stock runs out.
+ * Returns a key that is equal for equal states. For each changed cell, it holds the new word (such as `paid`), or the
+ * sign of a stored total. For a small number, which may be a status or a version, it names the request that wrote it.
+ * The key ignores the stocks and balances in `supplies`, unless a request emptied one on purpose. Otherwise the states
+ * would depend on how much stock the test data has.
  */
 export function fingerprintOf({ path, object }: Visit, supplies: readonly string[], countsText: boolean): string {
   const states = changedStates(path).flatMap(({ site, to, by, isText }) =>

@@ -10,7 +10,8 @@ import type { Step } from "./steps.ts";
 type Numbers = ReadonlyMap<string, number>;
 
 /**
- * If a column was renamed, puts its new name into a request from the snapshot, such as "pay with all of orders.total".
+ * A request in the snapshot may name a column, as in "pay with all of orders.total".
+ * If that column has been renamed, this returns the request with the new column name.
  */
 export function withPresentSite(
   step: Step,
@@ -52,8 +53,8 @@ export function reservesOf(
   return [...sure, ...possible].flatMap((supply) => {
     const level = levelAt(position, action, supply);
     if (level === undefined) return [];
-    // A second customer uses the same stock of the object, but has separate funds.
-    // So a balance that was lowered for the first customer does not count as lowered here.
+    // A second customer shares the object's stock with the first customer, but has a separate balance.
+    // So a balance that the search lowered for the first customer does not count as lowered for the second.
     const site = way !== "other" || supply.place === action.object?.place ? supply.site : undefined;
     const last = path.findLast(({ step }) => (step.room ? step.action === action : step.site === site));
     const isUnderTest = last !== undefined && level.room <= (levelAt(last.to, action, supply)?.room ?? 0);

@@ -11,8 +11,8 @@ import { effectsOf } from "../bounds/step-effects.ts";
 import type { SentOperation } from "./sender.ts";
 
 /**
- * Classifies a request's outcome. A request with an error response still counts as having an effect (`books`), if it
- * called a provider or changed a stored sum as the recorded request did.
+ * Classifies a request's outcome. Even after an error response, the outcome is `books` if the request called a provider
+ * or changed a stored total, such as a balance, as the recorded request did.
  */
 export function outcomeOf(
   route: JourneyRoute,

@@ -42,8 +42,8 @@ export interface Step {
   readonly action: ObjectAction;
   readonly way: keyof typeof WAYS;
   /**
-   * A column, such as `orders.total`. For the variants `whole` and `above`, it gives the amount to send.
-   * For `short`, it is the stock or balance that is set too low.
+   * A column, such as `orders.total`. If `way` is `whole` or `above`, the request sends this column's value, or more.
+   * If `way` is `short`, this column is the stock or balance that is set too low for the request.
    */
   readonly site: string;
   readonly room?: "little" | "last";

@@ -36,7 +36,7 @@ export function swallowedIn(passage: Passage): SwallowedStep | undefined {
     const bound = boundOf([{ place: state.place, column: state.column }], stateInWords(state, state.from));
     return { earlier, bound, byDefault: "question" };
   }
-  // If the provider was told about "resume", it must also be told about the second "pause".
+  // In "pause, resume, pause": if the service told a provider about "resume", it must also report the second "pause".
   const told = undo.moves.flatMap(({ isCall, site }) => (isCall ? routeAt(site).dependency : []));
   const dropped = earlier.moves.filter(
     ({ isCall, site }) =>
@@ -50,7 +50,7 @@ export function swallowedIn(passage: Passage): SwallowedStep | undefined {
     dropped.map(({ site }) => ({ place: site })),
     `its call to ${EFFECT} has the key of the first one, and no effect`,
   );
-  // If the lost call has an amount, ask the user instead of failing the route.
+  // If the call that the provider ignored has an amount, ask the user instead of failing the route.
   // A service may rightly charge only once for each billing period.
   return { earlier, bound, byDefault: dropped.some(({ amount }) => amount !== undefined) ? "question" : "failure" };
 }

@@ -173,8 +173,8 @@ export class Walker {
   }
 
   /**
-   * Returns a request whose credentials to use instead of the recorded ones, or undefined to keep those. If the test
-   * sent this request as the owner of another order, the search must send it as the owner of the explored order.
+   * If the test sent this request as the owner of some other order, the search must send it as the owner of the order
+   * that it explores. Returns a request with that owner's credentials, or undefined to keep the recorded credentials.
    */
   #ownerFor({ request, object }: Sample): JourneyRequest | undefined {
     const [recording, { first, samples }] = [recordingOf(this.sender.route), this.kind];
