@@ -9,8 +9,8 @@ import { warn } from "../core/warning.ts";
 import { linesOf, textOf } from "./lines.ts";
 
 /**
- * Yields each complete line with its end offset. It skips a last line that a kill has cut off, and throws for other
- * damage.
+ * Yields each complete line of the file, parsed, with its end offset. Skips an incomplete last line, which a killed
+ * process may leave. Throws if the file has any other damage.
  */
 export function* progressIn(path: string): Generator<{ readonly entry: unknown; readonly endsAt: number }> {
   const size = existsSync(path) ? statSync(path).size : 0;

@@ -1,7 +1,7 @@
 /**
  * Measures how early a run finds each defect, in seconds and in executed trials. Each argument is the history file of a
- * finished run, or a target file, which first gets a quick run. `--beside` repeats that run with another build of
- * Idemproof, for comparison.
+ * finished run, or a target file. For a target file, this script first makes a quick run. `--beside` repeats that run
+ * with another build of Idemproof, for comparison.
  */
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";

@@ -1,7 +1,7 @@
 /**
- * `npm run docs:outputs -- [guides/jobs…]` runs the commands of the given pages, or of all pages, and prints their output.
- * It rewrites each outdated output line in a page. Review the diff, because the text around a line may be outdated
- * too.
+ * `npm run docs:outputs -- [guides/jobs…]` runs the commands on the given pages of the manual, or on all pages. It
+ * prints their output, and updates the sample output in each page. Review the diff, because the text around a changed
+ * sample may be outdated too.
  */
 import { writeFileSync } from "node:fs";
 import { pageNames, readPage, shownIn } from "./manual.ts";

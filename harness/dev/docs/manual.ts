@@ -14,7 +14,7 @@ const DOCS = join(PROJECT, "docs");
 const FOLDERS = ["start", "guides", "reference"];
 const BLOCK = /^(?:<!-- (save|from): (\S+) -->\n\n?)?```(\w*)\n([\s\S]*?)^```/gm;
 
-/** The manual's page on the scorecard. Other pages are tested as a whole, but here each example is a separate test. */
+/** The manual's page about the scorecard. Each example on it gets its own test. Other pages get one test per page. */
 export const SCORECARD = "start/scorecard";
 
 /**

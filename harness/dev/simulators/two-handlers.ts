@@ -1,7 +1,9 @@
 /**
  * Simulates two request handlers on a database with one row in each table. Transactions read committed rows, and keep
- * their locks until they commit. A `check` is a read that later writes depend on: each write stores what the handler's
- * earlier checks saw. So a write after an outdated check leaves different data.
+ * their locks until they commit.
+ *
+ * A `check` is a read that the handler's later writes depend on. Each write stores what the handler's earlier checks
+ * saw. So a race shows in the final data if the other handler changes a row between a check and a write.
  */
 
 export interface Statement {
@@ -49,7 +51,7 @@ export function finish(pair: Pair, state: State, who: Who): State {
   return next === state ? state : finish(pair, next, who);
 }
 
-/** Whether both handlers have ended, and the rows differ from the result of running them in turn, in either order. */
+/** Whether both handlers have ended with rows that no serial execution gives, whichever handler runs first. */
 export function isWrong(pair: Pair, { handlers, rows }: State): boolean {
   const textOf = (some: Rows): string => JSON.stringify(Object.entries(some).sort());
   const hasEnded = handlers.every(({ at }, who) => at === pair[who]?.length);

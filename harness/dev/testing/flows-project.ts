@@ -1,7 +1,9 @@
 /**
- * A test service that handles one request at a time. Single requests cannot race here, but flows can: sequences of
- * requests, such as "add a coupon, then check out". Unless FIXED is set, four flows trust a check that an earlier
- * request made and that may be outdated. Each needs a different repair. The flow that edits a page is always correct.
+ * A test service that handles one request at a time, so single requests cannot race. But flows can: a flow is a
+ * sequence of requests, such as "add a coupon, then check out".
+ *
+ * Unless FIXED is set, four flows have a defect: a later request relies on an earlier request's check, which may be
+ * outdated by then. Each of these defects needs a different repair. The flow that edits a page is always correct.
  */
 
 const SERVER = `import { createServer } from "node:http";

@@ -24,7 +24,8 @@ const routes: Routes = {
   "PUT /boats/:id/name": edit("name"),
   "PUT /boats/:id/flag": edit("flag"),
   "PUT /boats/:id/colour": edit("colour"),
-  // Without the lock, a boat can both depart and be scrapped. The two routes write no common row.
+  // Without the lock, a boat can both depart and be scrapped. This route and `/scrap` write different rows, so the
+  // database does not make one wait for the other.
   "POST /boats/:id/depart": ({ id }) =>
     transaction(async (sql) => {
       if (!isBroken) await sql("select from boats where id = $1 for update", id);

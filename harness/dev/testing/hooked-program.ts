@@ -1,6 +1,6 @@
 /**
- * Starts a program in the same way as a replica or a worker of a service. It serves the tests of the line hook, the
- * code that Idemproof preloads into such processes.
+ * Starts a program as Idemproof starts a replica or a worker of a service. Tests use this to check the line hook, which
+ * is the code that Idemproof preloads into those processes.
  */
 import { join } from "node:path";
 import type { Reaper } from "../../environment/process/reaper.ts";

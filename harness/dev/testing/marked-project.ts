@@ -51,8 +51,8 @@ export function selectionAfter(project: MarkedProject, edits: Edits): Selection 
 }
 
 /**
- * Lists the code blocks that the edits add, that may write data, and that never ran. To say that the new function calls
- * on a line did run, put the comment `ran` on that line.
+ * Lists the new code blocks in `edits` that may write data, but never ran. A test marks the new function calls on a
+ * line as executed by putting the comment `ran` on that line.
  */
 export function unrunAfter(
   project: MarkedProject,

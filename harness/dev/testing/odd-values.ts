@@ -19,7 +19,9 @@ export interface OddPlaces {
   readonly values: RegExp;
   /** Matches the paths of values that may also become null, which is how JSON stores NaN and Infinity. */
   readonly nulls?: RegExp;
-  /** Matches the paths that hold names, such as table names. A name is always replaced at all of these paths. */
+  /**
+   * Matches the paths that hold names, such as table names. If a name is replaced, it changes at all of these paths.
+   */
   readonly names?: RegExp;
 }
 
@@ -53,7 +55,7 @@ export function oddities(data: unknown, { values, names }: OddPlaces): fc.Arbitr
   });
 }
 
-/** Returns a copy of the data with unusual values and names. It renames in both keys and strings. */
+/** Returns a copy of the data with unusual values and names. A name is replaced in object keys and inside strings. */
 export function withOddity<Data>(data: Data, { edits, renamed }: Oddity, { values, nulls, names }: OddPlaces): Data {
   const rename = (text: string): string =>
     renamed.reduce((rest, [from, to]) => rest.replace(new RegExp(`\\b${from}\\b`, "g"), () => to), text);

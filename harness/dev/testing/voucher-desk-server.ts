@@ -1,7 +1,7 @@
 /**
- * A test service in which most routes have their effect again when a request is repeated. `POST /notes` refuses a
- * reused idempotency key with another payload, but with the status 200: only the body shows the refusal. With `BROKEN`,
- * that response looks like a normal replay.
+ * A test service in which most routes execute a repeated request again. `POST /notes` refuses a request that reuses an
+ * idempotency key with a different payload. It still responds with 200, so only the body shows the refusal. With
+ * `BROKEN`, that response looks like a normal replay of the first response.
  */
 import { query, refusal, serve, transaction } from "./studio-kit.ts";
 

@@ -47,7 +47,7 @@ export class CallWatch {
     return { ran: new Set(this.#ran), watched: new Set(this.#watched) };
   }
 
-  /** Marks these calls as having run. With `--resume`, they come from the interrupted earlier run. */
+  /** Marks these calls as having run. `--resume` uses this for the calls that ran before the interruption. */
   addRan(ids: readonly number[]): void {
     for (const id of ids) this.#ran.add(id);
   }

@@ -15,8 +15,8 @@ import { type CoverageEntry, coverageOf } from "./coverage-entries.ts";
 import type { LineNote } from "./line-notes.ts";
 
 /**
- * How long to wait for a process to confirm that a new time window has begun. If the process confirms later, the
- * functions that it reports count as having run in every window that it has missed.
+ * Coverage is collected in time windows, such as one for each request. This is how long to wait for a process to
+ * confirm that a new window has begun. If it confirms later, its functions count as having run in every missed window.
  */
 const CONFIRMS_WITHIN_MS = 3_000;
 const LOOK_EVERY_MS = 2;
@@ -50,8 +50,8 @@ export class CoverageLog {
   }
 
   /**
-   * Begins a new time window for coverage. After `end()`, it ignores every kind except `start`, and only processes that
-   * start later report their coverage.
+   * Begins a new time window for coverage, such as for one request. After `end()`, only a window of the kind `start`
+   * turns collecting on again, and only for the processes that start from then on.
    */
   async enter(kind: CoverageWindow["kind"]): Promise<CoverageWindow> {
     const window = { kind };

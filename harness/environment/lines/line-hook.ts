@@ -96,7 +96,8 @@ export class LineHook implements Disposable {
 
   /** Makes the processes that start from now on report which functions they run. Call `watchCalls` first. */
   addCoverage(): void {
-    // Record which source line sent each statement only after `watchCalls`. Only the check of added calls needs that.
+    // Record the source line of each statement only if `watchCalls` is watching new function calls. No other user of
+    // the coverage log needs those lines.
     const notes = this.#watchedCalls && this;
     this.coverage = new CoverageLog(join(this.#directory, "coverage"), this.#roots, this.#started, notes);
   }

@@ -1,6 +1,7 @@
 /**
- * Reads the routes that the hook in the service's processes has found in their routers. A process writes one JSON file
- * for each application that gets a request. The paths in that file use the syntax of the application's framework.
+ * Reads the lists of routes that Idemproof's preloaded hook writes from inside the service's processes. A process
+ * writes one JSON file for each application that gets a request. The paths in that file use the syntax of the
+ * application's framework.
  */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -18,7 +18,7 @@ export interface LongTimer {
   readonly name: string;
   /** The name of the one-shot timer whose callback set this timer, as when `setTimeout` delays a `setInterval`. */
   readonly startedBy?: string;
-  /** Whether the interval is so short that a slow run may overlap the next one. */
+  /** Whether the timer's interval is so short that a slow run of its job may overlap the next run. */
   readonly mayOverlap?: boolean;
   /** When the timer was first set, as a `Date.now()` value. */
   readonly sinceMs: number;

@@ -76,7 +76,8 @@ export async function readyRequest(traffic: Traffic, path: string, hints: readon
     // do not need.
     const other = others.find(({ ready }) => ready === "GET /") ?? others[0];
     if (other !== undefined && (!isWarming || round >= PATIENT_ROUNDS)) return other;
-    // Retry for a few rounds after a 500 too, because a service may listen before it has loaded its plug-ins.
+    // Probe again after a 503. After another server error, probe again only for the first few rounds: a service may
+    // accept connections before it has loaded its plug-ins.
     if (!isWarming && round >= PATIENT_ROUNDS) break;
   }
   throw new Failure(

@@ -114,8 +114,8 @@ async function withChanges<Result>(
       ...variableLeads(failure, given, service),
       ...lastLeads(failure, given, service),
     ];
-    // A repeated failure counts as stuck only if it suggests no new fix (`leads`). One failure may need two fixes in
-    // turn, such as adding a secret and then making it longer.
+    // `init` is stuck if the same failure occurs again and `leads` has no new fix for it. A repeat alone is not enough,
+    // because one failure may need two fixes in turn, such as adding a secret and then making it longer.
     const isStuck = open && isSameFailure(failure, open.failure) && leads.every(({ subject }) => subjects.has(subject));
     for (const { subject } of leads) subjects.add(subject);
     const isSolved =

@@ -61,9 +61,9 @@ export function variableLeads(failure: Failure, given: Given, service: Service):
   const isMissing = COMPLAINT.test(error);
   const [words, trace] = [wordsOf(error), wordsOf(errorsOf(failure))];
   /**
-   * Picks the variables that the error is about. An error may name only a kind of variable, such as a missing URL
-   * (`namesKind`). Then take the only variable of that kind, or else each whose provider is in the stack trace, such as
-   * `openai` for `OPENAI_URL`.
+   * Picks the variables that the error is about. `namesKind` means that the error is vague, such as "missing URL". A
+   * single variable in `all` is then picked. Among several, the stack trace decides: `openai` picks `OPENAI_URL`.
+   * Without `namesKind`, the error message itself must name the provider, and say that something is missing.
    */
   const meant = (all: readonly Variable[], namesKind: boolean) =>
     all.filter(({ name }) =>

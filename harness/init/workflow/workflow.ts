@@ -42,11 +42,11 @@ function pullRequestJob(project: CiProject, source: PackageSource) {
   const minutes = BUDGET_MINUTES.pullRequest;
   // `--since` can select only the routes of `journeys`, and not `operations`. So use it only if there are journeys.
   const selects = project.journeys.length > 0;
-  // The name of a branch may contain shell code, so it goes through a variable.
+  // Pass the branch name in an environment variable. Placed directly in the command, it could inject shell code.
   const base = { IDEMPROOF_BASE: "origin/${{ github.base_ref || github.event.repository.default_branch }}" };
   const flags = `--quick${selects ? ' --since "$IDEMPROOF_BASE"' : ""} --budget ${minutes}m`;
   return {
-    // A manual run must not skip this job, because GitHub counts a skipped required check as passed.
+    // Run this job for a manually started workflow too, because GitHub counts a skipped required check as passed.
     if: "github.event_name != 'schedule'",
     ...runnerOf(project, minutes),
     steps: [

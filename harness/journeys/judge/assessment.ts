@@ -65,8 +65,9 @@ function underEachAnswer(group: RouteGroup, trial: RouteTrial): Assessment | und
   // A client that got one success has asked once. A second payment then matters more than what its failed try has left.
   const successes = trial.end.responses.filter(({ reading }) => reading === "success");
   const isRetry = trial.fault !== undefined && successes.length === 1 && ifAllowed.clean.sent.length > 1;
-  // A client that retried expects the effect once, but `ifAllowed` compares with a baseline of several requests. If its
-  // worst finding is a missing write, that is not the real harm, so describe the failure with `ifOnce`.
+  // Choose how to describe the failure. `ifAllowed` assumes that a repeat may take effect again, and `ifOnce` that it
+  // may not. A client that only retried expects one effect. So prefer `ifOnce` if it shows more harm, or if the worst
+  // finding of `ifAllowed` is a missing write, which would mislead.
   const [worst] = byHarm(group, failingIn(ifAllowed));
   const isClearer = worst?.side === "missing" || damageRankOf(group, ifOnce) < damageRankOf(group, ifAllowed);
   return isRetry && isClearer ? { ...ifOnce, ifAllowed } : ifAllowed;

@@ -45,8 +45,8 @@ export function repeatedEffect(group: RouteGroup, again: StateDifference): strin
 }
 
 /**
- * Whether the snapshot file accepts that a repeat of this route has its effect again. It does not count as accepted if
- * the snapshot lists the request as safe to repeat, because that is a regression.
+ * Whether the user has accepted, in the snapshot file, that this route executes a repeated request again. It is false
+ * if the snapshot also says that a repeat used to be safe, because the new behaviour is then a regression.
  */
 function isAccepted({ facts }: RouteGroup): boolean {
   return facts.isAccepted === true && facts.wasSafe === undefined;

@@ -68,7 +68,8 @@ function unsaved({ facts: { isUnsaved, route } }: RouteGroup): readonly string[]
 }
 
 /**
- * Lists the statuses that a kill leaves behind in passed trials. Routes with a key are skipped, because clients retry.
+ * Describes each unfinished status, such as `running`, that a row keeps after a passed trial has killed the service.
+ * Skips routes with an idempotency key, because their clients retry the interrupted request.
  */
 function strandedByKill(group: RouteGroup): readonly string[] {
   const all = [...assessmentsOf(group)].flatMap(([{ fault, end, words }, assessment]) => {

@@ -17,7 +17,7 @@ const UNAFFECTED_READ = implied(
 );
 
 export interface LeaseFacts {
-  /** Whether to pause the background job, and not the request. */
+  /** If true, the trial pauses the request's background job. If false, it pauses the request itself. */
   readonly isLate: boolean;
   readonly pauseMs: number;
   readonly isOnce: boolean;
@@ -38,8 +38,8 @@ export function leaseTrials(handler: Handler, facts: LeaseFacts): readonly Plann
     !point.isLocking &&
     point.tables.every((table) => unchanged.includes(table) && !written.includes(table)) &&
     held.some((next) => next === points[points.indexOf(point) + 1]);
-  // Put the steps that are less likely to show a defect last. A defect is named after the first trial that finds it,
-  // and users' files of known failures depend on that name.
+  // Try the `likely` pause points first, and the others last. This order also keeps the names of defects stable: a
+  // defect is named after the first trial that finds it, and users list these names as known failures.
   const others = held.filter((point) => !likely.includes(point));
   return [
     ...likely.map((point) => leaseTrial(member, point, pauseMs)),

@@ -19,8 +19,8 @@ export function toPlay(plans: readonly PlannedTrial[]): readonly TrialPlan[] {
 }
 
 /**
- * Returns the id under which the scorecard counts this trial. Repeated rounds of the same concurrent duplicates share
- * one id, and so count once.
+ * Returns the id under which the scorecard counts this trial. A trial that sends concurrent duplicates is repeated
+ * several times. All these repetitions get the same id, and so count once.
  */
 export function candidateIdOf({ words, story }: TrialPlan): string {
   const isSaid = story === undefined || words.includes(story.replace(/^after (the setup of )?/, ""));

@@ -8,8 +8,8 @@ import { type PlannedTrial, settled } from "./planned-trial.ts";
 /** If one request sends the same statement more often than this, the statement is treated as part of a loop. */
 const LOOP_TURNS = 5;
 /**
- * Replaces `LOOP_TURNS` where skipping the middle of a loop is risky. For example, equal Redis commands often come from
- * different lines of code, and not from a loop.
+ * Trials skip the middle iterations of a loop. Where that is risky, this higher threshold replaces `LOOP_TURNS`. For
+ * example, equal Redis commands often come from different lines of code, and not from a loop.
  */
 export const LONG_LOOP_TURNS = 25;
 /**
@@ -87,16 +87,16 @@ export function heldTrials(
     !trustsNames &&
     !one.at.isLate &&
     (one.at.kind === "commit" || (one.at.kind === "write" && !followsOpenWrite(one, all)));
-  // A write outside a transaction commits implicitly. Also pause before that commit, because the other request cannot
-  // see the write yet, and may invalidate a check inside it, such as `where not exists (…)`.
+  // A write outside a transaction commits implicitly. Also pause between such a write and its commit. The other request
+  // cannot see the write yet, so it may break a condition that the write checked, such as `where not exists (…)`.
   const endsSeenWrite = (one: ObservedStep, write = all[all.indexOf(one) - 1]): boolean =>
     one.at.isImplicit === true &&
     write !== undefined &&
     (hasQuery(write) || (!one.at.isLate && conflicts(write, other)));
   const replies = isQuick ? sent.filter(({ at }) => !at.isLate).slice(-1) : sent;
   const holdAt = (one: ObservedStep) => settled(holdTrial(members, one), loopRuleOf(one, all));
-  // First come the pauses right after a step that the other request can affect or see. A failure at such a pause shows
-  // which check is wrong.
+  // Start with the trials that pause right after a statement that the other request can affect or see. If such a trial
+  // fails, it points to the check in the code that is not safe against the race.
   return [
     ...seen.map(holdAt),
     ...all
@@ -115,7 +115,8 @@ export function heldTrials(
 export function twoJobTrials(held: Handler, other: Handler): readonly PlannedTrial[] {
   const jobOf = ({ points }: Handler) => points.filter(({ at }) => at.isLate && at.statement);
   const [ours, theirs] = [jobOf(held), { ...other, points: jobOf(other) }];
-  // Whether a step reads data that conflicts with the other job. The commands of a Redis job queue do not count.
+  // Whether a step of the paused job reads data that the other job writes or locks. The commands of a Redis job queue
+  // do not count.
   const isCheck = (one: ObservedStep): boolean =>
     (one.at.kind === "read" || hasQuery(one)) &&
     (one.unnamed !== undefined || !one.tables.includes("*")) &&

@@ -46,7 +46,10 @@ export class CandidateLog {
     this.#redacted = redacted;
   }
 
-  /** Records that a trial is planned. It counts as untested until it is played, or a later entry says why it is not. */
+  /**
+   * Records that a trial is planned. The trial counts as untested until it runs, or until another entry explains why it
+   * did not run.
+   */
   list(name: CandidateName, reason = "it was planned, but not played"): void {
     this.#add(name, "listed", reason);
   }

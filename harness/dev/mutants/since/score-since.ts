@@ -1,6 +1,7 @@
 /**
- * Scores the route selection of `run --since`. The correct service is committed, and each mutant is an uncommitted
- * change. A mutant escapes if a whole run fails, but a run with `--since` does not.
+ * Measures whether `run --since` selects the routes that a change breaks. The correct service is committed to Git, and
+ * each mutant adds a bug as an uncommitted change. A mutant "escapes" if a run of all routes finds its bug, but a run
+ * with `--since` does not.
  */
 import { execFileSync } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
@@ -30,8 +31,8 @@ export const SINCE_SERVICES = [
 const IGNORED = ["node_modules", ".venv", "__pycache__", "reports", ".idemproof"];
 
 /**
- * Lists the names of the mutants whose bug a run should find, in random order. Unlike other mutants, they get no
- * additional harmless edits, because `--since` would select more routes for those edits.
+ * Lists the names of the mutants whose bug a run should find, in random order. Each of these mutants changes only the
+ * code of its bug. Harmless rewrites are left out, because they would make `--since` select more routes.
  */
 export function sinceNames(services: readonly Service[], random: Random): readonly string[] {
   const names = services.flatMap(({ name, mutations, harmless, unrelated, missed }) =>

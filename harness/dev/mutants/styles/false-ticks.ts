@@ -1,6 +1,7 @@
 /**
- * Finds out whether Idemproof misses a known defect after a harmless rewrite of the service. It compares the single
- * cells of the two scorecards, because the run as a whole may still fail for another reason.
+ * Finds out whether Idemproof misses a known defect after a harmless rewrite of the service. It compares the scorecards
+ * from before and after the rewrite, cell by cell. The overall verdict is not enough, because the run may still fail
+ * for another reason.
  */
 import type { CellState } from "../../../model/run/scorecard.ts";
 import type { Report } from "../../../report/report.ts";

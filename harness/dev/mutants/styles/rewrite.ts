@@ -31,8 +31,8 @@ const SHARES = {
 type Rewrite = keyof typeof SHARES;
 
 /**
- * The rewrites that make a defect harder to find. The defect stays, but Idemproof has more to try before it reaches the
- * defect, such as more routes or a larger balance to use up.
+ * The rewrites that keep a defect, but make it harder to find. For example, they add routes that Idemproof must test,
+ * or raise a balance that it must use up before the defect shows.
  */
 const HIDING: readonly string[] = [...SCALES, "other-sql"];
 

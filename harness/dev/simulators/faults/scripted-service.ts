@@ -11,7 +11,10 @@ import { sketchedHandler } from "../../testing/handler-sketch.ts";
  */
 export type Serve = (now: { ageMs: number; nth: number }) => string;
 
-/** Parses a text such as `select a, update a` into statements. It extends `sketchedHandler` by the verb `lookup`. */
+/**
+ * Parses a text such as `select a, update a` into steps, as `sketchedHandler` does. It also accepts the verb `lookup`,
+ * for an outgoing call that has no effect.
+ */
 export function stepsOf(text: string): readonly ObservedStep[] {
   return (text ? sketchedHandler(text).points : []).map((one) =>
     one.at.statement?.name.startsWith("lookup") ? { ...one, at: { ...one.at, kind: "lookup" } } : one,

@@ -168,8 +168,8 @@ export function standInRoute(sketch: Sketch, situation = "") {
 }
 
 /**
- * Runs one phase (one kind of trial) on a simulated route, and lists the trials that ran. A `?` marks a trial that is
- * only a guess, and may miss its breakpoint. Then it lists each trial that did not run, with the reason.
+ * Runs one phase (one kind of trial) on a simulated route. Returns a line for each trial that ran, and then a line with
+ * the reason for each trial that did not. A `?` marks a trial whose breakpoint is a guess, and may never be reached.
  */
 export async function playPhase(title: string, sketch: Sketch) {
   const phase = PHASES.find((one) => one.title === title);

@@ -11,7 +11,7 @@ type Cells = Readonly<Record<string, unknown>>;
 
 export interface Call extends Pick<HttpRequest, "path" | "headers"> {
   readonly body: Cells;
-  /** The user who sent the request. For a token without a session, such as `ann2`, it is the token without digits. */
+  /** The user who sent the request. A test may skip the login and make up a token: `ann2` then means the user `ann`. */
   readonly user: string;
   readonly key: string | undefined;
   has(place: string, cells?: Cells): boolean;

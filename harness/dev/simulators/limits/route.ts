@@ -132,7 +132,7 @@ export function routeIn(world: World) {
     hasFailed: (family: string) => family === world.failedFamily,
     findings: { hasFailedWith: () => false },
   };
-  /** Lists the trials that did not run, because they are still open or because an experiment showed them impossible. */
+  /** Lists the trials that did not run, each with its reason: it was left untested (`open`), or it is impossible. */
   const unplayed = () =>
     gaps
       .filter(({ kind, rule }) => kind !== "listed" && kind !== "implied" && rule !== "never-checked")
@@ -160,7 +160,10 @@ function targetOn(store: Store, world: World) {
   };
 }
 
-/** Runs a phase, and describes each database state in which it plans a race. Then lists the races that it omits. */
+/**
+ * Runs a phase (one kind of trial). Returns a line for each database state in which the phase plans a race, and then a
+ * line for each trial that it leaves out.
+ */
 export async function racesOf(phase: Phase, world: World, extent = QUICK): Promise<readonly string[]> {
   const { route, tried, unplayed } = routeIn(world);
   await phase(route, extent, [route]);

@@ -1,4 +1,4 @@
-/** Requests to a simulated shop. The tests of races combine them into the recorded tests that they need. */
+/** Sample requests to a simulated shop. Tests of the race planner combine them into recordings. */
 import { idIn, type Script, script } from "./scripted-service.ts";
 
 /** Builds a handler that reads the row of a table, and then changes it. */

@@ -26,8 +26,8 @@ export const extentOf = (isQuick: boolean): Extent => ({
 });
 
 /**
- * Builds a simulated route for each scripted request, and returns the route at index `at`. The simulation treats the
- * table `log` as a log.
+ * Builds a simulated route for each scripted request, and returns the route at index `at`. In this simulation, the
+ * table `log` holds only log entries.
  */
 export function standIn(scripts: readonly Script[], at = 0): StandIn {
   const [service, routes] = [new ScriptedService(scripts), [] as StandIn[]];
@@ -65,7 +65,10 @@ export function openOf({ run }: JourneyRoute) {
   );
 }
 
-/** Describes each planned trial in one line, such as `A waits for B`. It omits trials that send requests at once. */
+/**
+ * Describes each planned trial in one line, such as `A waits for B`. It omits the trials of the kind `at-once`, which
+ * send their requests simultaneously and pause none of them.
+ */
 export function racesOf({ played }: StandIn): readonly string[] {
   const lines = played.flatMap(({ kind, words, steps: [step] }) => {
     if (step?.do !== "overtake") return kind === "at-once" ? [] : words;

@@ -12,15 +12,18 @@ import { routeName, type WorldTrial } from "./world.ts";
 
 export type Mistakes = (simulation: Simulation) => readonly string[];
 
-/** Finds trials that never got a successful response, although their scorecard cell reports nothing as untested. */
+/**
+ * Finds trials that the scorecard wrongly counts as tested: the trial never got a successful response, but its
+ * scorecard cell lists nothing as untested.
+ */
 export const falseTicks = ofTrials(
   "has a false tick",
   (all, trial) => playsOf(all, trial) === 0 && gapsOf(all, trial).length === 0,
 );
 
 /**
- * Checks the phases (kinds of trials) that an option such as `--only` excludes. Such a phase must run no trial. The
- * scorecard must list it as untested under its title, and it must not keep the run from passing.
+ * An option such as `--only` can exclude a phase (one kind of trial). Finds each excluded trial that ran anyway, or
+ * whose phase the scorecard does not list as untested. That scorecard entry must still allow the run to pass.
  */
 export const wronglyLeftOut = ofTrials(
   "is not left out as the options say",
@@ -76,8 +79,8 @@ export const tooEarly = ofTrials("ran before a trial that it must follow", (all,
     return [REPEATS, phase.after, simpler].flat().includes(other.title);
   };
   const first = all.log.findIndex((one) => one.trial === trial);
-  // The scheduler may postpone the run that confirms a minor failure. Ignore such runs in this trial's scorecard cell,
-  // because the later trials of the cell need not wait for them.
+  // The scheduler may postpone the repetition that confirms a minor failure. Other trials of the same scorecard cell
+  // need not wait for that repetition, so ignore it when checking their order.
   const later = all.log
     .slice(first)
     .filter((one) => !(isPostponable(one) && one.trial?.phase.situation === phase.situation));
@@ -93,8 +96,8 @@ export const overtaken: Mistakes = ({ log }) => {
   const stageOf = ({ phase, isOfOpening }: WorldTrial): number =>
     phase.title === REPEATS ? 0 : isOfOpening ? 1 : phase.restarts || phase.title.includes("states") ? 3 : 2;
   return plays.flatMap((one, at) => {
-    // A route's most promising races have priority only in their first time slice. Afterwards, they rank like ordinary
-    // trials.
+    // The race trials that are most likely to find a defect have a high priority, but only until the scheduler first
+    // interrupts them. So only a route's first race must run before the ordinary trials.
     const isLaterRace =
       one.phase.situation === "races" &&
       plays.slice(0, at).some(({ phase, route }) => phase === one.phase && route === one.route);
@@ -108,8 +111,8 @@ function isPostponable({ trial, isSecondPlay }: Simulation["log"][number]): bool
 }
 
 /**
- * A trial that injects an error may cause a delayed write, so the scheduler must wait for it. Finds trials without that
- * wait. The next task, or the end of the run, would erase the write before it is seen.
+ * Finds trials after which the scheduler should have waited for delayed writes, but did not. A service may write late
+ * after an injected error. Without the wait, the next task or the end of the run would erase that write unseen.
  */
 export const unawaited: Mistakes = ({ log }) =>
   log.flatMap(({ trial, environment }, at) => {

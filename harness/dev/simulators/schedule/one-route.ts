@@ -56,7 +56,10 @@ async function setUp(simulation: Simulation, open: readonly string[]) {
     for (const { title } of PHASES) if (!open.includes(title)) list.done.add(title);
   };
   finishOthers();
-  /** Runs a phase for one time slice, in the first environment. Pass `copy` as `on` to use the second environment. */
+  /**
+   * Runs a phase (one kind of trial) until it ends or its time slice is over. It runs in the first copy of the service.
+   * To use the second copy, pass `copy` as `on`.
+   */
   const play = (title: string, on = route) =>
     new PhasePlayer(first, [on], false).play({ phase: phaseNamed(title), route: on });
   return { ...simulation, first, environment, route, copy, list, finishOthers, play };

@@ -1,4 +1,4 @@
-/** Runs the real scheduler on the trials of a generated world, in virtual time. */
+/** Runs the real scheduler of trials on generated routes and trials (a `World`), with a simulated clock. */
 
 import { randomOf } from "../../../core/random.ts";
 import type { RouteRun } from "../../../journeys/play/route-run.ts";
@@ -15,16 +15,18 @@ import { type Environment, environmentOf, routeIn, type Stage, standIn } from ".
 import { VirtualTime } from "./virtual-time.ts";
 import { routeName, trialsOf, type World } from "./world.ts";
 
-/** A simulation that runs longer than this counts as hanging, because no generated world has so much work. */
+/** A simulation counts as hanging after this much simulated time. No generated input needs so long. */
 const HANGS_AFTER_MS = 1_500_000;
 
 export interface Simulation extends Stage {
   readonly agenda: Agenda;
-  /** One run for each combination of route, environment, and recording. */
+  /**
+   * The objects that run the trials. Each route gets one in each environment, and a new one if it is recorded again.
+   */
   readonly runs: RouteRun[];
 }
 
-/** `play` replaces the usual course of a run, so that a test can set up one situation by hand. */
+/** Simulates a run of Idemproof. A test can pass its own `play` function to call the scheduler's steps by hand. */
 export async function simulate(world: World, play = playJourney): Promise<Simulation> {
   const simulation: Simulation = {
     world,
@@ -90,7 +92,10 @@ async function playJourney(simulation: Simulation): Promise<void> {
   await Promise.all([playFirst(), ...helpers]);
 }
 
-/** Simulates the first environment. The first recording's token expires after `tokenMs`, and later tokens never do. */
+/**
+ * Simulates the first environment (copy of the service). The login token in the recorded requests expires after
+ * `tokenMs`. If the requests are recorded again, their new token never expires.
+ */
 export function journeyOf(simulation: Simulation, tokenMs: number): JourneyRun {
   const [{ agenda }, target] = [simulation, environmentOf(0)];
   const routes = new Map(recordedIn(simulation, target, tokenMs).map((one) => [one.run.name, one]));

@@ -22,8 +22,8 @@ export interface Stage {
   readonly time: VirtualTime;
   readonly random: Random;
   /**
-   * One entry for each play, in the order in which the plays begin. An entry without a `trial` means that the
-   * environment waited for delayed writes of the service.
+   * One entry for each execution of a trial, in the order in which they begin. An entry without a `trial` means that
+   * the environment waited for delayed writes of the service.
    */
   readonly log: { readonly environment: number; readonly trial?: WorldTrial; readonly isSecondPlay?: boolean }[];
 }

@@ -7,7 +7,7 @@ import type { ScenarioChoice } from "../../../model/run/route-choice.ts";
 
 /**
  * The result of a simulated trial. `right` passes, and `wrong` fails. `minor` fails only by losing a notification.
- * `unreached` never hits its breakpoint. `unlucky` misses its breakpoint in the first play only.
+ * `unreached` never hits its breakpoint. `unlucky` misses its breakpoint only on the first attempt.
  */
 type Outcome = "right" | "wrong" | "minor" | "unreached" | "unlucky";
 
@@ -29,13 +29,13 @@ export interface World {
   readonly isQuick: boolean;
   readonly choice: Omit<ScenarioChoice, "headings"> | undefined;
   readonly budgetMs: number | undefined;
-  /** The random seed, which decides how long each play takes, and whether its request takes effect. */
+  /** The random seed. It decides how long each execution of a trial takes, and whether its request takes effect. */
   readonly seed: number;
 }
 
 /**
- * Maps the title of a phase (one kind of trial) to the number of its trials that run in an early first round. These are
- * the trials that are most likely to find a defect.
+ * The scheduler starts with a round of the trials that are most likely to find a defect. This maps the title of a phase
+ * (one kind of trial) to the number of its trials in that round.
  */
 const OPENINGS: Readonly<Record<string, number>> = { "held duplicates": 5, errors: 2, "races with other requests": 2 };
 

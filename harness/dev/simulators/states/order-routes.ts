@@ -45,7 +45,7 @@ function recording({ shipsOther }: OrderSetting) {
 
 /**
  * Runs one kind of trial (`phase`) on the route `pay`. Returns one line for each distinct trial, with its requests and
- * the requests that lead to its starting state. Then come lines for the candidates that got no trial.
+ * the requests that lead to its starting state. Further lines list the trials that were considered, but left out.
  */
 export async function candidatesInStates(phase: Phase, setting: OrderSetting): Promise<readonly string[]> {
   const [all, lines, { run }] = [recording(setting), new Set<string>(), shopRoute(setting).route];

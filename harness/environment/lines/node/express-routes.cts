@@ -49,7 +49,7 @@ function patchApplication(application: Fields): void {
     "handle",
     (original) =>
       function (...given) {
-        // List the routes only for the top-level application. A mounted one finds `originalUrl` already set.
+        // List the routes only for the top-level application. In a mounted one, the request already has `originalUrl`.
         safely(() => (given[0] as Fields)["originalUrl"] ?? listOnce(this, () => routesOf(this, [])));
         return original.apply(this, given);
       },

@@ -64,7 +64,7 @@ function titleAmong(values: readonly unknown[]): string | undefined {
   return values.flatMap((one) => (typeof one === "function" && /^(?:bound )?(\w+)$/.exec(one.name)?.[1]) || []).pop();
 }
 
-/** Whether a job must not run by itself now, because a trial controls when it runs. */
+/** Whether the job must skip its scheduled runs for now, because a trial decides when the job runs. */
 function isHeld({ name }: Job): boolean {
   return safely(() => fs.readFileSync(`${settings.timers}/held`, "utf8").split("\n").includes(name)) ?? false;
 }

@@ -68,7 +68,10 @@ function plainCalls(
   return found;
 }
 
-/** Finds each call's position in a compiled script: the first token that the source map assigns to its callee. */
+/**
+ * Finds the position of each function call in a compiled script. That is the first token that the source map traces
+ * back to the called expression, such as `db.save` in `db.save(order)`.
+ */
 function mappedCalls(
   calls: readonly Call[],
   lines: readonly string[],

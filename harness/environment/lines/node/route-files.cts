@@ -37,7 +37,7 @@ function listOnce(application: object, routesOf: () => readonly Declared[]): voi
       code: site && safely(() => frameOf(site)[0]),
     }));
     const text = JSON.stringify({ routes });
-    // Name the file after a hash of its content, so that a restart does not add a second copy.
+    // Name the file after a hash of its content, so that a restarted process does not add a second copy of the list.
     const name = require("node:crypto").createHash("sha256").update(text).digest("hex");
     const draft = `${settings.routes}/${name}.${Math.random()}`;
     fs.writeFileSync(draft, text);

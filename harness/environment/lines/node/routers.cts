@@ -41,8 +41,8 @@ const DRIVERS: readonly import("./patch.cts").Driver[] = [
 ];
 
 function start(): void {
-  // Patch these modules right after they are compiled. After `load` is too late: an ES module that imports them would
-  // keep the unpatched export.
+  // Patch `koa-compose` and `koa-mount` right after Node.js compiles them. A patch after `load` would be too late: an
+  // ES module that imports them would keep the unpatched export.
   after(modules.prototype, "_compile", ([, file], _, loaded) => {
     if (/\/koa-(compose|mount)\/index\.js$/.test(String(file))) after(loaded, "exports", noteWrapper);
   });

@@ -57,7 +57,10 @@ const DRIVERS: readonly import("./patch.cts").Driver[] = [
   ],
 ];
 
-/** Finds the jobs of croner and node-cron 4 through their timers, because these ES modules cannot be patched. */
+/**
+ * Finds the jobs of the libraries croner and node-cron 4 by watching the timers that they set. These libraries are ES
+ * modules, so their exports cannot be patched.
+ */
 function noteTimer(callback: () => unknown, timer: unknown): void {
   const isOfCroner = callback.name === "" && String(callback).includes("this._checkTrigger(");
   if (!isOfCroner && callback.name !== "heartBeat") return;

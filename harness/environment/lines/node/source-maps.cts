@@ -7,7 +7,10 @@ type SourceMap = InstanceType<typeof modules.SourceMap>;
 
 const MAP_URL = /\/[/*]# sourceMappingURL=(\S+)\s*(\*\/\s*)?$/;
 
-/** Reads a script's source map, and resolves its sources to URLs. Throws if the map is missing or damaged. */
+/**
+ * Reads a script's source map, and resolves its sources to URLs. Returns undefined if the script names no map. Throws
+ * if the named map is missing or damaged.
+ */
 function readMap(path: string, code: string): SourceMap | undefined {
   const [, given] = MAP_URL.exec(code.slice(code.lastIndexOf("# sourceMappingURL=") - 2)) ?? [];
   if (given === undefined) return undefined;

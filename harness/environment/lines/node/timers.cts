@@ -13,7 +13,8 @@ type Callback = (...values: unknown[]) => unknown;
 interface Loop {
   readonly job: import("./job-list.cts").Job;
   /**
-   * The source lines that set the timer. A later timer from the same lines or with the same callback is the same job.
+   * The source lines that set the timer. Once this timer has fired or is cleared, a new timer from the same lines, or
+   * with the same callback, counts as the same job.
    */
   readonly site: string;
   readonly callback: Callback;
@@ -30,9 +31,7 @@ const OVERLAPS_MS_MAX = 60_000;
 const DEADLINE = /^(?!.*\b(await|catch|then)\b)(?=.{0,200}$).*\b(exit|kill|abort|reject)\(/s;
 
 const loops: Loop[] = [];
-/**
- * The job whose `setTimeout` callback is running now. A new timer that this callback sets is marked as started by it.
- */
+/** The job whose `setTimeout` callback is running now. A job that this callback creates names it in `startedBy`. */
 let starter: Loop["job"] | undefined;
 
 function keepTimers(): void {
@@ -52,8 +51,8 @@ function keepTimers(): void {
     const own = (original as Callback)(ms, value, options);
     if (!(Number(ms) >= LONG_MS)) return own;
     let timer: NodeJS.Timeout | undefined;
-    // Keep the real timer (`own`) beside our copy, which a trial can fire early. The real one rejects when the caller's
-    // signal aborts, and it decides whether the process stays alive.
+    // A trial cannot fire the caller's timer (`own`) early, so set a second timer that it can fire. Keep `own` too: it
+    // rejects when the caller's signal aborts, and it decides whether the process stays alive.
     return new Promise((resolve, reject) => {
       timer = setTimeout(resolve, Number(ms), value).unref();
       (own as Promise<unknown>).then(() => timer?.ref(), reject);
@@ -84,8 +83,8 @@ function arm(loop: Loop, set: (run: unknown) => NodeJS.Timeout, isOnce: boolean,
       await result;
       return result instanceof Promise;
     } catch (error) {
-      // If the job threw before it set its next timer, it will never run again. Raise the error as an unhandled
-      // rejection, as without this hook. If the process then crashes, its restart sets the timer again.
+      // A job that throws before it sets its next timer will never run again. Raise the error as an unhandled
+      // rejection, as would happen without Idemproof. If the process then crashes, its restart sets the timer again.
       if (!job.isSet()) void Promise.reject(error);
       throw error;
     }

@@ -10,7 +10,7 @@ export function raisedLimit(name: string, usual: string): string | undefined {
   return SIZE.test(name) && /^\d*$/.test(usual) ? "1000000" : undefined;
 }
 
-/** Returns the value that switches a rate limiter off, in the same style as the variable's usual value. */
+/** Returns the value that switches a rate limiter off, in the notation of `usual`, such as `0`, `False`, or `false`. */
 export function limiterOff(name: string, usual: string): string | undefined {
   const [on, off] = /^[01]$/.test(usual)
     ? ["1", "0"]

@@ -4,7 +4,10 @@ import type { SqlKind } from "./stack.ts";
 
 const ENGINES = { postgres: "postgresql", mysql: "mysql", sqlite: "sqlite3" };
 const PARTS = { NAME: "database", USER: "user", PASSWORD: "password", HOST: "host", PORT: "port" };
-/** Python code that loops over the main database and its read replicas, so that none keeps the developer's address. */
+/**
+ * Python code that loops over the settings of the main database and its read replicas. All of them must be redirected
+ * to the test database, or a replica would still point to the developer's database.
+ */
 const EACH_REPLICA =
   'for db in [one for one in DATABASES.values() if one.get("NAME") == DATABASES["default"].get("NAME")]: db';
 

@@ -10,7 +10,10 @@ import { keyUseIn, plainRequests } from "../../../model/run/key-use.ts";
 import type { ReadResponse } from "../../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
 
-/** Whether the response to a reused key differs from every replay and first success, and so may be a refusal. */
+/**
+ * Whether a success response to a request with a reused idempotency key may really be a refusal. That is so if its body
+ * differs from the route's usual responses, both to first requests and to their repeats.
+ */
 export function mayRefuseInside(group: RouteGroup, trial: RouteTrial): boolean {
   const [{ differentRequest = "runs" }, last] = [group.facts, trial.end.responses.at(-1)];
   const isOfOwnUser = (keyUseIn(group, trial)?.by ?? "user") !== "user";
@@ -33,12 +36,12 @@ export function reusedKeyQuestion({ facts }: RouteGroup, { words, end }: RouteTr
 function usualResponses(group: RouteGroup, trial: RouteTrial, last: ReadResponse): readonly ReadResponse[] {
   const { responses, earlier = [], repeat = [], otherRepeats = [] } = trial.end;
   const own = [responses, earlier, repeat, otherRepeats].flat().filter(({ member }) => member !== last.member);
-  // Use only baselines that send nothing but the route's request and the trial's other requests. Any other baseline may
-  // reuse a key too, and its refusal would then count as a usual response.
+  // Collect the usual responses only from baselines that send the route's own request or the trial's other requests. A
+  // baseline with any further request may reuse a key too, and its refusal would then count as a usual response.
   const owners = [group.name, ...own.map(({ member }) => member)];
   const baselines = group.trials.filter(({ kind }) => kind === "clean");
-  // Also compare with the response that the last request gets when its key is new. A replay may echo the payload of the
-  // last request, and would then resemble only that response.
+  // Also count as usual the response that the trial's last request gets with an unused key. Some services echo the new
+  // payload when they replay a response, and such a replay resembles no other usual response.
   const withUnusedKey = baselines.filter(
     ({ sent, story }) => responses.length > 1 && story === trial.story && sent[0] === last.member,
   );

@@ -20,7 +20,7 @@ export function strandedStatusAt(
   difference: StateDifference,
 ): StrandedStatus | undefined {
   const { change, column } = difference;
-  // Consider only writes that the trial made. If the difference is a missing write, `change` is the baseline's write.
+  // Consider only writes that the trial made. For a write that the trial lacks, `change` comes from the baseline.
   if (trial.fault === undefined || !trial.end.changes.includes(change)) return undefined;
   return strandedStatusIn(group, change, column === undefined ? undefined : [column]);
 }

@@ -1,7 +1,7 @@
 /**
- * Finds the attempt counter among the columns that change when a worker claims a job. The other columns are its lease,
- * such as `locked_at`. A cleanup task that frees abandoned jobs resets only the lease, so when Idemproof frees a job,
- * it must keep the counter too.
+ * Finds the attempt counter among the columns that change when a worker claims a job. The other columns, such as
+ * `locked_at`, form the worker's lease on the job. When a service frees an abandoned job, it resets the lease and keeps
+ * the counter. Idemproof must do the same when it frees a job.
  */
 
 import type { JobClaim } from "./job-claims.ts";

@@ -20,7 +20,7 @@ export interface TimedStep {
 
 interface TimedPlay {
   readonly timeline: readonly TimedStep[];
-  /** Whether a worker that polls for jobs picked one up during this play. */
+  /** Whether a polling worker picked up a job during this execution of the request. */
   readonly isPolled: boolean;
   /** The longest idle time before a write that Idemproof's proxies cannot see, such as a write to a file. */
   readonly unobservedMs: number;
@@ -36,9 +36,9 @@ export function kindOf({ namesKeys, text, kind, reads, writes }: Statement): str
 }
 
 /**
- * Measures how long a route's background work stays idle before it continues. Each trial must wait that long. A rare
- * poll can look like work after a long pause, which would slow down all trials. So if only one of the two plays has a
- * long pause, a third play (`playAgain`) decides whether the pause is real.
+ * Measures the longest idle time in a route's background work, from two executions of its request. Each trial must wait
+ * that long for more work. An infrequent polling statement can look like such late work, and would slow down all
+ * trials. So if only one execution has a long idle time, a third (`playAgain`) decides whether it is real.
  */
 export async function usualPauseMs(
   first: TimedPlay,
@@ -54,7 +54,8 @@ export async function usualPauseMs(
 
 function pauseMsOf({ timeline, isPolled, unobservedMs }: TimedPlay, other: TimedPlay): number {
   const observedMs = longestPauseMs(timeline, other.timeline);
-  // Count only the pauses before the job begins. Trials already wait through short pauses inside a job (see `JobPace`).
+  // If a polling worker ran the job and all pauses were short, count only the pauses before the job began. Trials
+  // already wait through short pauses inside a job (see `JobPace`).
   return isPolled && observedMs < SHORT_PAUSE_MS
     ? longestPauseMs(beforeJob(timeline), other.timeline)
     : Math.max(observedMs, unobservedMs);

@@ -61,8 +61,9 @@ interface Poll extends Pace {
 export class Polls {
   readonly heartbeats = new Heartbeats();
   /**
-   * True while timed jobs run only when a trial starts them. A statement with an interval above `POLL_MS_MAX` then does
-   * not count as polling, unless it reads a queue. It may belong to such a job, which also ran at startup.
+   * True while Idemproof suspends the service's timed jobs, so that only trials start them. A statement that repeats
+   * less often than every `POLL_MS_MAX` may belong to one of these jobs, even if it also ran at startup. So it then
+   * does not count as polling, unless it reads a queue.
    */
   skipsSlowOnes = false;
   readonly #polls = new Map<string, Poll>();

@@ -1,6 +1,6 @@
 /**
- * Some services run a job each time that a process starts. This file tells the statements of that job from earlier
- * startup work, such as migrations. Trials pause or fail only the statements of the job.
+ * Some services run a job each time that a process starts. This file distinguishes the statements of that job from
+ * earlier startup work, such as migrations. Trials pause statements, or make them fail, only inside the job.
  */
 
 import type { Process } from "./job-pace.ts";
@@ -10,8 +10,8 @@ export interface Startup {
   /** The job begins with one of these statements. */
   readonly statements: readonly string[];
   /**
-   * The database sessions that were open before the new process started. They belong to the replica whose database
-   * proxy the new process shares.
+   * The database sessions that were open before the new process started. The new process shares a database proxy with a
+   * running replica, and these sessions belong to that replica.
    */
   readonly olderSessions: ReadonlySet<unknown>;
   hasBegun: boolean;

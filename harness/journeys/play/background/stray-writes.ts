@@ -48,8 +48,8 @@ export class StrayWrites {
   }
 
   /**
-   * Runs `work`, and does not count its duration toward the age of earlier trials. Only a trial that ended recently
-   * (`SUSPECT_MS`) is considered as the cause of a delayed write.
+   * An unexplained write is blamed only on trials that ended within the last `SUSPECT_MS`. This method runs `work`, and
+   * then moves the end times of those trials forward by its duration, so that they can still be blamed.
    */
   async keepingSuspects<Result>(work: () => Promise<Result>): Promise<Result> {
     const fromMs = Date.now();
