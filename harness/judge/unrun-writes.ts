@@ -4,13 +4,14 @@ import { joinedSelection } from "../model/target/selection.ts";
 import type { UnrunWrite } from "../model/target/unrun-write.ts";
 
 /**
- * Lists the new code blocks that may write, never ran, and need a question to the user. The history of a single shard
- * gives an empty list, because another shard may have run those blocks.
+ * Lists the new code blocks that the report must ask the user about, because they may write data and never ran. For a
+ * single shard the list is empty, because another shard may have run those blocks.
  */
 export function askedWrites({ selections = [], run, routeList }: RunHistory): readonly UnrunWrite[] {
   if (run?.shard) return [];
   const { unrunWrites = [] } = joinedSelection(selections.map(({ selection }) => selection)) ?? {};
-  // Skip a block if each route that leads to it is either new, and so has its own question, or marked `untested`.
+  // Do not ask about a code block if all routes that lead to it are new or marked `untested`. The report already asks
+  // about each new route.
   const isCovered = (route: string): boolean =>
     routeList?.unreached.some((one) => one.route === route && (one.isNew || one.isMarked)) === true;
   return unrunWrites.filter(({ isAccepted, routes }) => !isAccepted && !routes?.every(isCovered));

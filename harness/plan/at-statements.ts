@@ -52,9 +52,9 @@ export function atStatements(
   places: readonly NumberedPlace[],
   { word = fault, clientsOf = withTwin }: Trials = {},
 ): readonly During[] {
-  // If neither a statement nor its transaction identifies the request (`isOwn` is false), it may come from a background
-  // job, so a fault at it need not fire. If all statements are of that kind, the fault at the first one must fire.
-  // Otherwise the scenario could pass without any fault.
+  // Choose the statements at which the fault must fire. If a statement cannot be traced to the request (`isOwn` is
+  // false), it may come from a background job, so its fault is optional. If no statement can be traced, require the
+  // fault at the first one, so that the scenario cannot pass without any fault.
   const required = places.some(({ isOwn }) => isOwn) ? places.filter(({ isOwn }) => isOwn) : places.slice(0, 1);
   return places.flatMap((place) =>
     clientsOf({ operation: `${endpoint}: ${word} at statement ${place.number}`, endpoint, caller }).map(

@@ -33,9 +33,9 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
   const unknown = wrong.filter(
     (one) => !covering.some((entry) => (isHeld ? entry.wrong?.includes(one) : covers(entry, one))),
   );
-  // Either route of a race may play it, and the harm can differ. For example, an order is paid by wallet and by card at
-  // once: one route reports an extra debit, and the other an extra charge. So if the failure was saved under the other
-  // route, different harm can still count as known.
+  // A race of two routes can be reported under either route, with different harm. For example, if an order is paid by
+  // wallet and by card at once, one route reports an extra debit and the other an extra charge. So if the known failure
+  // was saved under the other route, different harm can still count as known.
   const isOfPartner = own.length > 0 && !own.some((entry) => ofRoute.includes(entry));
   const hasAllKnownHarm = own.every((entry) => entry.wrong?.every((one) => wrong.includes(one)));
   return isOfPartner && !hasAllKnownHarm
@@ -44,8 +44,8 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
 }
 
 /**
- * Whether `place` is a table that neither route of the race wrote in the run that saved the known failures. It is false
- * for outgoing calls, because those files do not list them.
+ * Whether `place` is a table that neither of the two racing routes wrote when the known failures were saved. It is
+ * false for an outgoing call, because the files of known failures do not list calls.
  */
 function isNewTable(place: string, { route, partner = route }: PlayedTrial, files: readonly KnownFile[]): boolean {
   const saved = files.flatMap(({ routes }) => [route, partner].flatMap((one) => routes?.[one] ?? []));
@@ -123,9 +123,9 @@ export function triedIn(report: Report, failures: readonly KnownFailure[]): NonN
 }
 
 /**
- * Lists the trials that this run has played for the route, whose results replace those of an earlier run. A race that
- * was played under the other route counts only if it passed. Each route builds its own competing request, so the two
- * routes may show different harm for the same race.
+ * Lists the trials that this run has played for `route`. Their results replace those of an earlier run. A race with
+ * `route` that was played as a trial of the other route counts only if it passed, because the same race can show
+ * different harm for each of its two routes.
  */
 export function retestedIn(report: Report, route: string | undefined): readonly string[] {
   const played = playedIn(report);

@@ -10,8 +10,8 @@ import type { Report } from "./report.ts";
 const OF_WRONG_ANSWERS: readonly SituationId[] = ["payload", "user"];
 
 /**
- * Scenarios that reuse an idempotency key with another URL, with their words for the report. The report names each one
- * that was skipped, because the scorecard column `payload` can pass without them.
+ * Maps each scenario that reuses an idempotency key with another URL to its wording in the report. The report names
+ * each skipped one, because the scorecard column `payload` can pass without these scenarios.
  */
 const OTHER_URLS = new Map([
   ["same-key-other-query", "another query"],
@@ -43,7 +43,7 @@ export function noneFound(open: readonly string[], where?: string): string {
   return where === undefined ? "none found" : `none found ${where}`;
 }
 
-/** Whether the run has skipped trials that would show a route replaying its response for another user or payload. */
+/** Whether the run has skipped trials that check if a route replays its response for another user or payload. */
 export function mayHideWrongAnswers(report: Report): boolean {
   return openColumns(report, OF_WRONG_ANSWERS).length > 0;
 }

@@ -74,9 +74,9 @@ function olderUnreachedIn(groups: readonly RouteGroup[]): RouteList["unreached"]
 }
 
 /**
- * A route may have several rows, one for each operation or group. If a cell has no trials, but the same column passed
- * in another row of the route, this marks the cell as passed with the note "tested with only some". A cell that lists
- * an untested trial stays untested, because the other row has sent different requests.
+ * A route may have several rows in the scorecard, one for each operation or group. If a cell has no trials, but its
+ * column passed in another row of the route, this marks the cell as passed with the note "tested with only some". A
+ * cell that still needs a trial of its own stays untested, because the other row sent different requests.
  */
 export function withSharedTicks(rows: readonly ReportedRoute[]): readonly ReportedRoute[] {
   return rows.map((row) => {

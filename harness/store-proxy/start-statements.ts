@@ -2,7 +2,9 @@
 
 import type { Statement } from "./statement.ts";
 
-/** The most statements to keep. The oldest are dropped, because startup jobs run after a possibly long migration. */
+/**
+ * The most statements to keep. The newest are kept, because startup jobs run after the migrations, which can be long.
+ */
 const STATEMENTS_MAX = 2_000;
 const QUERY = /^[( ]*(select|with|insert|update|delete|merge)\b/;
 

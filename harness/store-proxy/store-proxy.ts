@@ -84,8 +84,8 @@ export class StoreProxy implements AsyncDisposable {
   }
 
   /**
-   * Forwards connections that open during `work` without parsing them, because a migration may use any protocol
-   * feature.
+   * Runs `work`. The proxy forwards connections that open meanwhile without parsing their traffic, because a migration
+   * may use any protocol feature.
    */
   async withoutReading(work: () => Promise<void>): Promise<void> {
     this.#isReading = false;

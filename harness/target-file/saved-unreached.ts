@@ -24,8 +24,9 @@ export function readUnreached(value: unknown): SavedUnreached | string {
 }
 
 /**
- * Updates the section `unreached` in the text of a snapshot file, and edits only the lines that change. It does not add
- * new routes, which must keep raising a question, or routes that the user has already marked `untested`.
+ * Updates the section `unreached` (the routes without a test) in a snapshot file's text. It edits only the lines that
+ * change. It does not add a new route, because the report must keep asking about it. It also does not add a route that
+ * the user has marked `untested`.
  */
 export function withUnreached(old: string, { from, unreached }: RouteList): string {
   const text = withoutHiddenMarks(old).replaceAll("\r\n", "\n");

@@ -1,7 +1,7 @@
 /**
- * Distinguishes a table that a timer writes from a request log. On a slow machine, a timer may write during every
- * sampled request, so that its table looks like a log. But over the whole run, only a real log also grows with each
- * retry that gets a replayed response.
+ * Tells a request log from a table that a timer of the service writes. On a slow machine, the timer may write during
+ * every sampled request, so its table looks like a log. But a real log also grows when the service answers a retry with
+ * a stored response, and the timer's table does not.
  */
 import { LOGGED_REPLAYS_MAX, LOGGED_SHARE } from "../../model/run/tolerances.ts";
 import { type Write, writeOf } from "../../model/run/writes.ts";
@@ -34,8 +34,9 @@ export function isSkippedByReplays(measures: ReadonlyMap<string, Measure>, all: 
 }
 
 /**
- * Estimates how many requests caused a write. `unit` is the change that one request makes. A log may write the rows of
- * several requests in one commit. If a sum changed by an amount that is not a multiple of `unit`, the result is 0.
+ * Estimates how many requests caused an observed change, by dividing it by `unit`, the change of one request. Counting
+ * commits is not enough, because a log may write the rows of several requests in one commit. Returns 0 if a stored
+ * total changed by an amount that is not a multiple of `unit`.
  */
 function requestsBehind({ kind, net, deleted = 0, commits }: Write, { unit }: Measure): number {
   if (unit === null) return commits;

@@ -32,7 +32,10 @@ export function relatedVerdict(history: History, kind: GroupKind, hasEqualTimes 
   return lasting ?? verdictOf(entries.length, violations, "no trial was run");
 }
 
-/** Explains a journey without trials, if each route may run again on a repeat. Another try would plan no trial either. */
+/**
+ * Returns a `skip` verdict for a journey that has no trials because all its routes are allowed to execute a repeated
+ * request again. The verdict is final (`isLasting`), because running the journey again would give no trials either.
+ */
 function onlyAllowedRepeats(history: History): Verdict | undefined {
   const routes = routeGroupsIn([history]).filter(({ facts }) => facts.answer !== "untested");
   const mayRunAgain = routes.every(({ name, facts }) => facts.repeat?.effect === "runs-again" && !facts.onceBy[name]);

@@ -11,11 +11,14 @@ import { User } from "./user.ts";
 
 /** The size of a burst. Each client acts as several users one after another, so that different requests overlap. */
 const BURST = { clients: 8, usersEach: 3 };
-/** Up to `most` bursts run. A sum must go wrong in `needed` of them, because a timer may fire in one by chance. */
+/**
+ * At most `most` bursts run. A stored total counts as losing updates only if it goes wrong in `needed` bursts, because
+ * a timer of the service may change it during one burst by chance.
+ */
 const BURSTS = { needed: 3, most: 5 };
 
 export interface BurstTools {
-  /** Runs one burst, and resolves to what it should have added to each sum. Undefined if a user could not finish. */
+  /** Runs one burst. Resolves to the expected change of each stored total, or undefined if a user could not finish. */
   readonly burst: () => Promise<Sums | undefined>;
   readonly read: () => Promise<Sums>;
   readonly leftMs: () => number;
@@ -24,8 +27,8 @@ export interface BurstTools {
 }
 
 /**
- * Resolves to the sums among `names` that lose updates under concurrent requests. `rows` names the row counts of
- * tables. A burst counts only if these are correct after it.
+ * Resolves to the stored totals among `names` that lose updates under concurrent requests. `rows` names the tables
+ * whose rows are counted. A burst is ignored if it adds a wrong number of rows to one of these tables.
  */
 export async function lostInBursts(
   names: readonly string[],
@@ -38,8 +41,8 @@ export async function lostInBursts(
     const [before, from] = [await read(), performance.now()];
     const due = await burst();
     const after = await read();
-    // Each pause is at least as long as its burst, and the factor grows with each round. So a periodic timer cannot
-    // fire during every burst and miss every pause.
+    // Pause for at least as long as the burst took, and multiply that time by more in each round. A periodic timer of
+    // the service then cannot fire during every burst but miss every pause.
     const restMs = Math.max(quietMs, performance.now() - from) * (1 + round / 2);
     if (due === undefined || restMs > leftMs()) break;
     await sleep(restMs);
@@ -51,7 +54,7 @@ export async function lostInBursts(
   return [...hits].flatMap(([name, count]) => (count >= BURSTS.needed ? name : []));
 }
 
-/** Plays one burst without duplicates and retries. */
+/** Plays one burst of concurrent users, who send no duplicates and no retries. */
 export async function playBurst(journeys: readonly Journey[], transport: Transport): Promise<Sums | undefined> {
   const due = new Map<string, number>();
   const playClient = async (_: unknown, client: number): Promise<boolean> => {

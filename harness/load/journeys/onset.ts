@@ -1,6 +1,6 @@
 /**
- * Says at which request rate the stored totals (sums) of a load test first went wrong. The sums are read between two
- * rates, while no user is active.
+ * Says at which request rate the stored totals of a load test, such as balances, first went wrong. The test reads the
+ * totals before each change of rate, while no user is active.
  */
 import { rateText } from "../report/load-words.ts";
 

@@ -18,7 +18,7 @@ export interface Counted {
   readonly sites: readonly Site[];
   readonly late: ReadonlySet<string>;
   readonly hasFaults: boolean;
-  /** The names of the totals that lost updates again when short bursts of concurrent users ran after the load test. */
+  /** The stored totals whose lost updates were confirmed by short bursts of concurrent users after the load test. */
   readonly raced?: readonly string[];
 }
 
@@ -50,7 +50,9 @@ export function sumFindings(counted: Counted, grown: Sums): readonly SumFinding[
   }));
 }
 
-/** Whether a wrong sum suggests lost updates: no fault was injected, and the requests' row counts are right. */
+/**
+ * Whether a wrong stored total suggests lost updates. It does if no fault was injected and the row counts are right.
+ */
 function hasLostUpdates({ site, harm, steps }: SumFinding, all: readonly SumFinding[], counted: Counted): boolean {
   if (site.kind !== "amount" || harm === "twice" || steps.length === 0 || counted.hasFaults) return false;
   const addsRow = ({ unit }: JourneyStep): boolean =>

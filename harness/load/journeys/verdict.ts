@@ -21,7 +21,7 @@ import { growth, type Site, type Sums } from "./sums.ts";
 
 /** The default wait for late work after faults. A job that a fault hit may wait for its lease to expire. */
 const AFTER_FAULT_MS = 65_000;
-/** When a load test tries several rates, it waits at most this long between two for the totals to stop changing. */
+/** After each request rate, a load test waits at most this long for the stored totals to stop changing. */
 const BETWEEN_STEPS_MS = 10_000;
 const SHOWN_MAX = 4;
 
@@ -56,8 +56,8 @@ export async function surplusSoFar(ready: ReadyJourneys, counts: Counts): Promis
 }
 
 /**
- * Returns the names of all totals that are wrong so far. If a wrong total is not in `known`, it first waits for the
- * totals to stop changing. Returns undefined if they keep changing.
+ * Returns the names of the stored totals that are wrong so far. `known` lists those that were wrong before. If another
+ * total looks wrong, this waits for the totals to stop changing, and returns undefined if they do not stop.
  */
 export async function wrongSoFar(
   ready: ReadyJourneys,

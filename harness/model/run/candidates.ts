@@ -12,12 +12,12 @@ export const CANDIDATE_STATES = ["failed", "open", "passed", "implied", "impossi
 export const RANKS = { failedRival: 2, failedSetup: 1, onlyListed: -1 } as const;
 
 export interface Candidate {
-  /** Describes what would be tried. The id is the same in each run of one test on one service. */
+  /** Describes the trial or experiment. The id stays the same between runs of the same test and service. */
   readonly id: string;
   readonly state: (typeof CANDIDATE_STATES)[number];
   /** The id of the `CandidateRule` that makes this trial unnecessary. Absent in older histories. */
   readonly rule?: string | undefined;
-  /** Why the candidate is untested, or why its rule applies. */
+  /** Why the candidate is untested, or why `rule` makes it unnecessary. */
   readonly reason?: string | undefined;
   /** Set if the run is inconclusive because this candidate is untested (`open`). */
   readonly blocksPass?: true | undefined;
@@ -25,19 +25,21 @@ export interface Candidate {
   readonly rank?: number | undefined;
 }
 
-/** A rule by which a candidate needs no trial. Each rule must have a test with the rule's id in its title. */
+/**
+ * A rule that makes a trial unnecessary. Each rule needs a test in Idemproof's suite with the rule's id in its title.
+ */
 export interface CandidateRule {
   readonly id: string;
   readonly state: "implied" | "impossible";
   readonly because: string;
 }
 
-/** Declares a rule that skips a candidate, because another candidate would show the same defects. */
+/** Declares a rule that skips a trial, because another trial would show the same defects. */
 export function implied(id: string, because: string): CandidateRule {
   return { id, state: "implied", because };
 }
 
-/** Declares a rule that skips a candidate, because its situation cannot occur. */
+/** Declares a rule that skips a trial, because the situation that it tests cannot occur. */
 export function impossible(id: string, because: string): CandidateRule {
   return { id, state: "impossible", because };
 }

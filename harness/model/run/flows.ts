@@ -7,8 +7,8 @@
 import type { StoredEdit } from "./rivals.ts";
 
 /**
- * Describes the customer who sends the second of two interleaved flows. It refers to recorded requests by name, so it
- * stays valid when the test is recorded again.
+ * Describes the second customer in a trial that interleaves the requests of two customers. It refers to recorded
+ * requests by name, so it stays valid when the test is recorded again.
  */
 export interface SecondCustomer {
   /** The earlier requests that this customer repeats, such as a sign-up, or the creation of an invoice. */
@@ -18,26 +18,28 @@ export interface SecondCustomer {
    * person (such as an email address), or all texts that the service stores.
    */
   readonly renews: "nothing" | "person" | "texts";
-  /** The request whose credentials this customer uses. */
+  /** The name of a recorded request. This customer sends the same credentials as that request. */
   readonly customerOf?: string;
 }
 
 export interface FlowPlan {
   readonly steps: readonly string[];
   readonly second: SecondCustomer;
-  /** How many steps of the first flow run before the whole second flow. */
+  /** How many of its `steps` the first customer sends before the second customer sends all of its requests. */
   readonly split: number;
   readonly edit?: StoredEdit;
 }
 
-/** The result of two interleaved flows, compared with running them one after the other. */
+/** The result of interleaving the requests of two customers, compared with serving one customer after the other. */
 export interface FlowEnd {
   /**
-   * How many of the two flows had their full effect, such as a booked seat. `inTurn` is the count when they ran one
-   * after the other.
+   * How many of the two customers got their full effect, such as a booked seat. `inTurn` is the count when the second
+   * customer started after the first had finished.
    */
   readonly booked: { readonly interleaved: number; readonly inTurn: number };
-  /** The columns in which the interleaved flows stored the same value, while sequential flows store different ones. */
+  /**
+   * The columns in which both customers got the same value, although they get different values without interleaving.
+   */
   readonly doubled: readonly string[];
   /**
    * Describes a possible defect that rests on weak evidence, such as an equal value in a column whose name does not
@@ -45,15 +47,15 @@ export interface FlowEnd {
    */
   readonly doubt?: string;
   /**
-   * Set if a later request of one flow was refused after both flows seemed to succeed. It holds that request's route.
-   * The service has then caught the conflict, so the trial does not fail.
+   * Set if both customers seemed to succeed, but the service refused a later request of one of them. It holds that
+   * request's route. The service has then caught the conflict, so the trial does not fail.
    */
   readonly refusedLaterBy?: string;
-  /** The route of the flow's earlier request that reads what its last request writes, such as a check of the stock. */
+  /** The route that reads the data which the customer's last request later writes, such as a check of the stock. */
   readonly early: string;
 }
 
-/** Describes what is wrong with two interleaved flows. Returns undefined if they ended correctly. */
+/** Describes the defect that interleaving two customers' requests has shown. Returns undefined if there is none. */
 export function breachOfFlows({ booked, doubled, refusedLaterBy, early }: FlowEnd): string | undefined {
   if (refusedLaterBy !== undefined) return undefined;
   if (booked.interleaved > booked.inTurn)

@@ -12,7 +12,7 @@ export function isMail(place: string): boolean {
   return routeAt(place).route === "DATA";
 }
 
-/** Names a place in a sentence, such as `orders` or `mails via smtp`. */
+/** Returns the wording for a place that the service writes to, such as `orders` (a table) or `mails via smtp`. */
 export function placeInWords(place: string): string {
   return isMail(place) ? plainPlaces(`calls to DATA at ${routeAt(place).dependency}`) : place;
 }

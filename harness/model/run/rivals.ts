@@ -12,8 +12,8 @@ export interface RowAt {
  */
 export interface StoredEdit {
   /**
-   * How far to change each stored number, in the units of the search for limits. 0 keeps the recorded value. A key
-   * names the number, such as `falling products.stock` or `rows of seats`.
+   * How far the edit moves each stored number from its recorded value, where 0 means no change. The experiment that
+   * searches for limits defines the unit. A key names the number, such as `falling products.stock` or `rows of seats`.
    */
   readonly positions: Readonly<Record<string, number>>;
   /** Describes the edit for the report, such as `with products.stock set to 2`. */
@@ -40,7 +40,10 @@ export interface RivalSetup {
   readonly hasOtherValues?: true;
   /** The rival and its prerequisites send the amount `to` in place of `from`, so that it uses up a limit. */
   readonly amount?: { readonly field: string; readonly from: number; readonly to: number };
-  /** A direct change to the database before the race. It is used if no amount in a request can use up the limit. */
+  /**
+   * A direct change to the database before the race, such as lowering a stock. It is used if sending a larger amount in
+   * a request cannot reach the limit.
+   */
   readonly edit?: StoredEdit;
   /** Only in plans that release 0.10.0 saved: the one database value to set. Later releases use `edit`. */
   readonly cell?: RowAt & { readonly column: string; readonly value: number };

@@ -89,7 +89,9 @@ export interface RouteFacts {
    * field as a retry. `open` means that it is not set. Absent in older histories, which are judged as `runs`.
    */
   readonly differentRequest?: "open" | "runs" | "refused" | "ignored";
-  /** If the target file says `once per :id`, this holds the `:id`: for what the request must take effect only once. */
+  /**
+   * Set if the target file says, for example, `once per :id`. The request must then take effect once for each `:id`.
+   */
   readonly scope?: Scope;
   /**
    * What sending the request twice does, if it was tested.
@@ -313,7 +315,7 @@ export interface TrialEnd {
   readonly expects?: readonly (readonly string[])[];
   /** Copied from the plan: judges the trial in place of a baseline. */
   readonly bound?: EffectBound;
-  /** Set if the trial interleaved the request sequences of two customers. The judge then uses it instead of `bound`. */
+  /** Set if the trial interleaved the requests of two customers. The judge then checks this result, and not `bound`. */
   readonly flows?: FlowEnd;
   /** For a trial with a bound: the service has made more lookups at providers than in its baseline. */
   readonly hasLookedUp?: true;

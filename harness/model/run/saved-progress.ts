@@ -12,20 +12,18 @@ import type { CellGap } from "./scorecard.ts";
 export interface Milestone {
   /** The title of the phase that produced these results. Absent if they come from the search for delayed writes. */
   readonly phase?: string | undefined;
-  /** The id of the part of the phase to which the milestone belongs, if any. */
+  /** If the phase is split into parts: the id of the part that produced these results. */
   readonly part?: string | undefined;
-  /** What the milestone finishes: the id of a candidate or a part, or the title of a phase. */
+  /** The work that is finished with these results: the id of a trial or of a part of a phase, or a phase's title. */
   readonly finishes?: string | undefined;
-  /** The saved result of the finished candidate, which its phase needs in a resumed run. */
+  /** The result of the finished trial. A resumed run returns it to the phase instead of playing the trial again. */
   readonly result?: unknown;
   /**
    * If this milestone finishes a phase: the ids of the phase's parts. The phase counts as finished only if all of them
    * are saved too, because other environments may have played some of them.
    */
   readonly needs?: readonly string[];
-  /**
-   * True if the milestone holds a confirmed failure. A resumed run keeps it even if the work around it was unfinished.
-   */
+  /** True if these results include a confirmed failure. A resumed run keeps them even if their phase was unfinished. */
   readonly isFailure?: true;
   readonly trials: readonly RouteTrial[];
   readonly gaps: readonly CellGap[];
@@ -33,8 +31,8 @@ export interface Milestone {
 }
 
 /**
- * The saved checks of a route's idempotency key. To judge a check again, a resumed run uses the saved requests that
- * were sent between its `from` and `until`.
+ * The saved checks of a route's idempotency key. Each check has a time span (`from`, `until`). A resumed run judges the
+ * check again from the saved requests of that span.
  */
 export interface SavedKeyChecks {
   readonly route: string;
@@ -43,7 +41,7 @@ export interface SavedKeyChecks {
   readonly skipped: readonly (readonly [KeySituation, string])[];
 }
 
-/** What the finished phases of a route have learned, and later phases need. */
+/** The facts that a route's finished phases have learned, and that its later phases need. */
 export interface RouteLessons {
   readonly stops: readonly number[];
   readonly wrongStops: readonly number[];
@@ -55,18 +53,19 @@ export interface RouteLessons {
   readonly keyChecks?: SavedKeyChecks | undefined;
 }
 
-/** An entry of the progress file. It extends what one environment has recorded about a route. */
+/** An entry of the progress file. It adds to the results that one environment has saved for a route. */
 export interface RouteEntry {
   readonly type: "route";
   readonly name: string;
-  /** Identifies the record (one environment's results for one route) that this entry extends. Unique within one run. */
+  /** Entries with the same number hold the results of one environment for one route. It is unique within one run. */
   readonly record: number;
   /**
    * A hash of how the route behaves without faults. If it differs in a resumed run, the saved passes are not reused.
    */
   readonly behaviour: string;
   /**
-   * The route's data. `group` and `facts` contain only the fields that have changed since the record's previous entry.
+   * The route's data. `group` and `facts` hold only the fields that changed since the last entry with the same
+   * `record`.
    */
   readonly group: Partial<RouteGroup>;
   readonly facts: Partial<RouteFacts>;
@@ -88,7 +87,7 @@ export interface EarlierRecord {
   readonly behaviour: string;
   readonly group: RouteGroup;
   readonly hasFailure: boolean;
-  /** The results of the finished candidates, parts, and phases. */
+  /** The finished work (single trials, parts of a phase, or whole phases), each with its result. */
   readonly finished: ReadonlyMap<string, unknown>;
 }
 
@@ -103,7 +102,7 @@ export interface EarlierRoute {
 export interface EarlierRuns {
   readonly count: number;
   readonly routes: readonly EarlierRoute[];
-  /** The requests and faults of the trials in those runs. */
+  /** The requests and faults of the trials in the earlier runs. */
   readonly events: readonly Event[];
   /**
    * The time of the last saved event. The resumed run's clock continues from here, so one history can hold all runs.
@@ -116,16 +115,14 @@ export interface EarlierRuns {
 
 export interface ProgressLog {
   readonly earlier: EarlierRuns;
-  /** Appends entries to the progress file. It returns once they are handed to the operating system. */
+  /** Appends entries to the progress file. It returns once the operating system has received them. */
   append(entries: readonly ProgressEntry[]): void;
 }
 
 export interface Resumption {
-  /** The command that continues this run. Absent for a target without a file. */
+  /** The command that continues this run. Absent if the run was not started from a target file. */
   readonly command: string | undefined;
   readonly notes: readonly string[];
-  /**
-   * Opens the progress file. If this run starts over and calls it again, it discards what this run has saved so far.
-   */
+  /** Opens the progress file. A second call, made when the run starts over, discards what this run has saved so far. */
   open(): ProgressLog;
 }

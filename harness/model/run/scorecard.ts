@@ -56,8 +56,8 @@ export interface ScoreCell {
 }
 
 /**
- * The history's entry for a trial that a scorecard cell needs (a candidate), and that was not played. A cell with
- * neither a played trial nor such an entry is undecided.
+ * Records in the history that a scorecard cell needs a trial that was not played. A cell is undecided if it has neither
+ * a played trial nor a `CellGap`.
  */
 export interface CellGap {
   readonly situation: SituationId;
@@ -70,7 +70,7 @@ export interface CellGap {
    */
   readonly kind: "implied" | "impossible" | "listed" | "partial" | "limit" | "undecided";
   readonly reason: string;
-  /** The id of the candidate. Absent in older histories. */
+  /** The id of the `Candidate` (the needed trial) that was not played. Absent in older histories. */
   readonly candidate?: string;
   readonly rule?: string;
   /** For a race between two routes: the other route. Its scorecard cell lists this untested race too. */
@@ -101,7 +101,10 @@ export function markOf(candidates: readonly Candidate[]): Pick<ScoreCell, "state
   return impossible ? { state: "impossible", reason: impossible.reason } : { state: "undecided", reason: NO_TRIAL };
 }
 
-/** Adds candidates to a cell, and recomputes its mark. Of several entries with one id, the worst one is kept. */
+/**
+ * Adds candidates (needed trials) to a scorecard cell, and recomputes the cell's state. If several candidates have the
+ * same id, the one with the worst result is kept.
+ */
 export function withCandidates(cell: Omit<ScoreCell, "state">, more: readonly Candidate[]): ScoreCell {
   const { reason: _, candidates: own = [], ...rest } = cell;
   const ranksOf = ({ state, blocksPass, rank = 0 }: Candidate) => [

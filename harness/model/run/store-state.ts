@@ -56,8 +56,8 @@ export interface StoreState {
   /** The next value of each sequence or automatic id. */
   readonly counters: ReadonlyMap<string, bigint>;
   /**
-   * Maps the name of a counter in `counters` to the table whose primary keys it issues. It lists only counters that can
-   * hold values in the millions, because Idemproof raises them to give each table its own range of ids.
+   * Maps a name in `counters` to the table whose primary keys that counter issues. Idemproof raises these counters to
+   * give each table its own range of ids. So the map lists only counters that can hold values in the millions.
    */
   readonly idTables?: ReadonlyMap<string, string>;
   /** The most urgent state among the queued jobs. Absent if the store has no known kind of queue. */

@@ -9,7 +9,7 @@ export interface TimedJob {
   readonly ofStart?: JobOfStart;
   /** The job's name. For a command, that is its command line. */
   readonly name: string;
-  /** If the service starts this job after a delay: the name of the one-shot timer that sets the job's own timer. */
+  /** Some services start a job's schedule after a delay. This names the one-shot timer that causes that delay. */
   readonly startedBy?: string | undefined;
   /** True if the job cannot run twice at once, because only one process has its timer. */
   readonly isAlone?: boolean;
@@ -25,7 +25,10 @@ export interface JobOfStart {
   /** The SQL statements at startup that may search for work, such as expired orders. `tables` lists their tables. */
   readonly statements: readonly string[];
   readonly tables: readonly string[];
-  /** True if none of the `statements` compares values. They may then only fill a cache, and not be a job at all. */
+  /**
+   * True if none of the `statements` has a range condition, such as `expires_at < now()`. They may then only fill a
+   * cache, and not be a job at all.
+   */
   readonly isGuess: boolean;
   /** True if the job runs at the startup of the service's only replica, so that no request can run at the same time. */
   readonly precedesRequests: boolean;

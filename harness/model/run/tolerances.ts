@@ -377,9 +377,11 @@ export const FIT_ATTEMPTS_MAX = 100_000;
 // Request logs
 
 /**
- * A table counts as a request log only if it also records replayed retries. At most this many replays of one operation
- * are expected in it, because a log that is a counter may lose updates in a larger burst.
+ * A table counts as a request log only if it also logs the retries that get a replayed response. The check expects at
+ * most this many of them per operation, because a log that is only a counter may lose updates in a larger burst.
  */
 export const LOGGED_REPLAYS_MAX = 2;
-/** The fraction of replays that a request log must show. It is below 1, because a fault may lose entries. */
+/**
+ * The fraction of replayed retries that a request log must contain. It is below 1, because a fault may lose entries.
+ */
 export const LOGGED_SHARE = 0.5;

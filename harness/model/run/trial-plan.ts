@@ -206,7 +206,8 @@ export interface AfterRepeats {
   readonly repeats: number;
   readonly raised?: RaisedAmount;
   /**
-   * A direct change to the database that replaces the `repeats` requests, if reaching the limit would take too many.
+   * Set if reaching a limit would take too many requests. The trial then changes the database directly instead of
+   * sending the `repeats` requests.
    */
   readonly edit?: StoredEdit;
   /** The number of objects to create, one for each request. `raised` then applies to the request that creates them. */

@@ -5,7 +5,7 @@
 import { snakeCased } from "../target/secret-names.ts";
 import { baseNameOf, FILE_TABLE, isFile } from "./writes.ts";
 
-/** Builds a pattern for snake_case names that contain one of `alternatives`, such as `lock|cache`, or its plural. */
+/** Builds a pattern for snake_case names that contain a given word or its plural. List the words as in `lock|cache`. */
 export const words = (alternatives: string): RegExp => new RegExp(`(^|_)(${alternatives})(s|es)?($|_)`);
 
 const KEY_TABLE = /idempot|dedup|(^|_)inbox|(^|_)processed_(message|event|webhook|request)|^(keys|claims)$/;

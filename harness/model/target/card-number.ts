@@ -1,4 +1,4 @@
-/** Recognises a payment card number by its digits, for fields whose name does not reveal it. */
+/** Recognises a payment card number by its digits, for fields with a vague name such as `number`. */
 import { snakeCased } from "./secret-names.ts";
 
 const NUMBER_FIELD = /(^|_)(number|num|no|nr|pan|card|cc)$/;

@@ -1,11 +1,11 @@
-/** Finds the route that serves a request. Both are a method and a path, such as `POST /orders/7/pay`. */
+/** Finds the route that serves a request, such as `POST /orders/:id/pay` for `POST /orders/7/pay`. */
 import { orElse } from "../../core/or-else.ts";
 import type { ServiceRoute } from "./service-routes.ts";
 
 /**
- * How closely a request's path must match a route. `exact`: the whole path must match. `prefixed`: the path may have an
- * extra prefix such as `/api`, unless the route consists only of parameters and wildcards, as `/:id` does. `any`: the
- * path may have an extra prefix for every route.
+ * How closely a request's path must match a route. `exact`: the whole path must match. `any`: the path may have an
+ * extra prefix, such as `/api`. `prefixed`: like `any`, except that a route with only parameters and wildcards, such as
+ * `/:id`, must match exactly.
  */
 export type Fit = "exact" | "prefixed" | "any";
 

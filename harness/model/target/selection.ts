@@ -34,8 +34,8 @@ export interface JourneySelection {
 }
 
 /**
- * A time span of the recording, for which the service reports which functions ran. A `request` span lasts until the
- * response. The `job` span after it covers background work, and lasts until the next request.
+ * A time span of the recording. For each span, the service reports which functions ran. A `request` span lasts from a
+ * request to its response. A `job` span covers the background work from that response to the next request.
  */
 export interface CoverageWindow {
   readonly kind: "start" | "idle" | "request" | "job";
@@ -78,9 +78,9 @@ export interface CoveredRequest {
 
 /** A database statement or an outgoing call that the service sent during the recording. */
 export interface SentStep {
-  /** The project's source lines that sent this step, innermost first. */
+  /** The stack of the project's source lines that sent this statement or call, innermost first. */
   readonly source: Source;
-  /** The step's effect, such as `writes wallets`. It is absent for a read, and for a write to a log. */
+  /** What the statement or call changes, such as `writes wallets`. Absent for a read, and for a write to a log. */
   readonly effect?: string | undefined;
 }
 
@@ -90,13 +90,14 @@ export interface CoveredRecording {
   readonly sent: readonly SentStep[];
   readonly isLog: (table: string) => boolean;
   readonly tables: readonly string[];
-  /** The code coverage. Undefined if the service runs without the hook that Idemproof loads into it to trace lines. */
+  /** The code coverage. Undefined if Idemproof has not loaded its tracing code into the service. */
   readonly coverage: Coverage | undefined;
 }
 
 /**
- * Returns the selection for the report, and in `routes` all routes that the code changes affect. `routes` includes
- * routes that wrote nothing in the recording, because they may write when they are sent again later.
+ * Selects the routes for `--since`. `selection` is for the report. `routes` has all routes that the code changes
+ * affect. It includes routes that wrote nothing in the recording, because they may write when they are sent again
+ * later.
  */
 export type SelectRoutes = (recording: CoveredRecording) => {
   readonly selection: Selection;
@@ -118,10 +119,10 @@ export interface WatchedCall {
   readonly start: string;
 }
 
-/** What Idemproof's hooks inside the service have reported about the newly added function calls, by call id. */
+/** Which newly added function calls have run, by call id. Idemproof's tracing code inside the service reports this. */
 export interface CallRuns {
   readonly ran: ReadonlySet<number>;
-  /** The calls in code that the service has loaded with a hook. Only for these can Idemproof see whether they run. */
+  /** The calls that Idemproof has instrumented in the running service. It cannot see whether any other call runs. */
   readonly watched: ReadonlySet<number>;
 }
 
@@ -150,7 +151,8 @@ export interface Since extends Pick<Selection, "ref" | "base"> {
   readonly selectRoutes: SelectRoutes | undefined;
   readonly newCalls: NewCalls | undefined;
   /**
-   * The routes that the changes add to the section `unreached` of a snapshot file, which lists routes without a test.
+   * The routes that the diff adds to the section `unreached` of a snapshot file. That section lists routes without a
+   * test.
    */
   readonly newlyListed: readonly string[];
 }
@@ -161,7 +163,7 @@ export function joinedSelection(all: readonly Selection[]): Selection | undefine
   const changed = new Map(all.flatMap((one) => one.changed).map((one) => [one.route, one]));
   const unchanged = [...new Set(all.flatMap((one) => one.unchanged))].filter((route) => !changed.has(route));
   const unreached = first?.unreached.filter((text) => all.every((one) => one.unreached.includes(text))) ?? [];
-  // A block of new code counts as never run only if all selections that list such blocks contain it.
+  // Count a block of new code as never run only if every journey or shard says so. Ignore those without such a list.
   const unrunWrites = first?.unrunWrites?.filter(({ name }) =>
     all.every((one) => one.unrunWrites?.some((other) => other.name === name) ?? true),
   );

@@ -32,13 +32,13 @@ export interface ServiceRoute {
   readonly code?: Line | undefined;
 }
 
-/** A route that a search has found in the source. Its path may lack a prefix. */
+/** A route that was found by searching the source code. Its path may lack a prefix, such as `/api`. */
 export interface DeclaredRoute {
   readonly route: string;
   readonly code: Line;
   /**
-   * The subfolder that declares the route, if it has its own Dockerfile. The route may then belong to another program
-   * than the service under test, such as a separate UI.
+   * The subfolder that declares the route, if that folder has its own Dockerfile. The route may then belong to a
+   * separate program, such as a UI, and not to the service under test.
    */
   readonly program: string | undefined;
 }

@@ -230,9 +230,7 @@ export interface Target {
    * lack a test.
    */
   readonly routesInCode?: () => RoutesInCode;
-  /**
-   * For journeys: the method and path of each request that the target file tests in another way, such as `operations`.
-   */
+  /** For journeys: the method and path of each request that is tested outside them, for example under `operations`. */
   readonly otherRequests?: readonly string[];
   /**
    * For journeys: the routes that appear in the files of known failures. The run does not rename or split these routes,

@@ -5,7 +5,7 @@
 import type { RunHistory } from "../../model/run/history.ts";
 import type { Finding } from "../advice/finding.ts";
 
-/** Other traffic counts only from this many requests, because fewer do not exhaust a typical connection pool. */
+/** The fewest concurrent requests that may explain a failure. Fewer do not exhaust a typical connection pool. */
 const OTHER_REQUESTS_MIN = 5;
 
 /** Returns the peak number of other requests in flight during a failure, or undefined if there were only a few. */

@@ -1,7 +1,7 @@
 /**
- * Orders and merges the questions that a report asks the user. Questions about likely defects come first. Then come the
- * questions about tables and other topics, one for each, merged into at most five. The last question covers all other
- * routes that execute a repeated request again.
+ * Sorts and merges the questions that a report asks the user. Questions about likely defects come first. At most five
+ * questions about tables and other topics follow; if there are more topics, some share a question. The last question
+ * covers all remaining routes that execute a repeated request again.
  */
 import { grouped } from "../../core/grouped.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";

@@ -9,8 +9,8 @@ const ORIGINS = {
 };
 
 /**
- * Says how many of the service's writing routes the tests reach. If they reach all, only the full report (`isWhole`)
- * says so.
+ * Says how many of the service's writing routes the tests reach. If the tests reach every route, this line appears only
+ * in the full report (`isWhole`).
  */
 export function routeListLines({ routeList }: Pick<Report, "routeList">, isWhole = false): readonly string[] {
   if (routeList === undefined) return [];

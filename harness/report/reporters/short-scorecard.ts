@@ -5,7 +5,9 @@ import type { Scorecard, ScoreRow } from "./scorecard.ts";
 
 export const SUMMARY_LINES_MAX = 40;
 
-/** Drops scorecard rows until the output has at most `room` lines. Rows in which everything passed go first. */
+/**
+ * Drops scorecard rows until the output has at most `room` lines. Rows in which everything passed are dropped first.
+ */
 export function fittedLines(
   card: Scorecard,
   room: number,

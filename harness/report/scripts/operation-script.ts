@@ -88,8 +88,8 @@ function draftFor(violation: ReportedViolation, history: History): ScriptDraft |
     plan,
     checks: [...checks, ...(requests.reads.length > 0 ? [listedTwice] : [])],
   };
-  // With `--url`, Idemproof cannot run the script to check that its few duplicates reproduce the failure. So the script
-  // gets the option `--burst`, which sends as many concurrent duplicates as the run did.
+  // The script sends only a few duplicates. With `--url`, Idemproof cannot run it to check that these reproduce the
+  // failure. So give the script a `--burst` option, which sends as many concurrent duplicates as the run did.
   return history.run.outlivesRun ? withWholeBurst(draft, own) : draft;
 }
 

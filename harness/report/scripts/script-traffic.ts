@@ -2,13 +2,14 @@
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { ScriptDraft } from "./draft.ts";
 
-/** The most extra requests. One Node.js process can open this many connections within the usual limit of open files. */
+/** The most extra requests that a script sends at once. This many connections fit in the usual limit of open files. */
 export const TRAFFIC_MAX = 200;
 const ROUNDS = 3;
 
 /**
- * Adds requests with other idempotency keys to each step of a script. `seen` is how many were in flight during the
- * failure. The script sends up to twice as many, because some end early, but no more than the run's peak concurrency.
+ * Adds requests with other idempotency keys to each step of a script. `seen` is how many such requests were in flight
+ * during the failure. The script sends up to twice as many, because some end early, but never more than the run's peak
+ * concurrency.
  */
 export function withOtherTraffic(draft: ScriptDraft, seen: number, histories: Iterable<History>): ScriptDraft {
   const { burst: _, ...plan } = draft.plan;
@@ -17,7 +18,7 @@ export function withOtherTraffic(draft: ScriptDraft, seen: number, histories: It
   return { ...draft, plan: { ...plan, others, rounds: ROUNDS, requestsMax } };
 }
 
-/** Offers `--burst` if the run had more concurrent duplicates than the script sends. */
+/** Adds the option `--burst` to a script if the run sent more concurrent duplicates than the script does. */
 export function withWholeBurst(draft: ScriptDraft, attempts: readonly Recorded[]): ScriptDraft {
   const { plan } = draft;
   const size = Math.min(TRAFFIC_MAX, mostInFlight(attempts));

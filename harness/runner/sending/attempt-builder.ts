@@ -20,7 +20,7 @@ import { namesFor, type OperationNames, uniqueText } from "./operation-names.ts"
 import { SentNames } from "./sent-names.ts";
 
 export interface BuiltAttempt {
-  /** If set, the sender calls this instead of connecting to a replica. For example, it starts a timed job. */
+  /** If set, this is called instead of sending the request to a replica, for example to start a timed job. */
   readonly open?: () => Exchange;
   /** The attempt as the history records it, without secrets. */
   readonly attempt: Attempt;

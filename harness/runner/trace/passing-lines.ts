@@ -8,7 +8,7 @@ import type { Source, SourceLine } from "../../core/source-line.ts";
 const MIDDLEWARE = /(?<![\w.])next(\.handle)?\(\)|\b(get_response|call_next)\(|\bapp\((scope|environ)\b/;
 /** Matches the line with which a decorator calls the function that it wraps, in Python or JavaScript. */
 const DECORATOR = /(?<![\w.])\w+\((\w+, )?\*args, \*\*kwargs\)|\(\.\.\.args\)(?! *(=>|\{))|\.apply\(this, arg/;
-/** Matches the line with which a model's own `save` or `delete` calls that of the ORM. */
+/** Matches the line with which an overridden `save` or `delete` of a model calls the ORM's method. */
 const MODEL_METHOD = /\bsuper\(.*\)\.a?(save|delete)\(.*\*\*kwargs\)/;
 
 /**

@@ -57,7 +57,8 @@ export class SentLines {
   /** Removes the stack frames that only forward a call, such as those of middleware and decorators. */
   #called({ source, ...sent }: Sent): Sent {
     const frames = source.filter(({ subclass }) => !subclass);
-    // Keep the innermost frame if its line contains the statement's text. An empty text matches no forwarding pattern.
+    // Keep the innermost frame if its source line contains the statement itself. Returning "" for that frame keeps it,
+    // because "" never looks like a line that only forwards a call.
     const textOf = (one: SourceLine): string =>
       one === frames[0] && this.#quotes(one, sent.text) ? "" : (this.#linesOf(one.file)[one.line - 1] ?? "");
     return { ...sent, source: withoutPassingLines(frames, textOf) };
@@ -97,8 +98,9 @@ export class SentLines {
   }
 
   /**
-   * Removes the stack frames of a wrapper in another file that only runs a callback, such as `transaction(work)`. A
-   * subclass's handler has the same pattern, as it lies between two frames of its base class, but it is kept.
+   * Removes the stack frames of a wrapper that only runs a callback, such as `transaction(work)`. A wrapper's frame
+   * lies between two frames of another file. So does a subclass's handler that its base class calls, but that frame is
+   * kept.
    */
   #withoutDetours(source: Source): Source {
     const at = source.findIndex((inner, index) => {
@@ -117,8 +119,9 @@ export class SentLines {
   }
 
   /**
-   * A report shows only the innermost frames of a stack. The frame that the fewest statements share is probably the
-   * route's own code. If it is too far out to be shown, this drops the shared helper frames before it.
+   * Makes sure that the route's own code is among the innermost stack frames, because a report shows only those. It
+   * assumes that the frame shared by the fewest statements is the route's own. If that frame is too far out, it drops
+   * the helper frames between that frame and the innermost one.
    */
   #withOwnFrame(source: Source): Source {
     const uses = source.map((one) => this.#uses.get(lineText(one)) ?? 0);

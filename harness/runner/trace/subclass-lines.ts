@@ -42,7 +42,9 @@ export function withSubclass(frames: readonly Frame[], find: (name: string) => D
   return lines.toSpliced(frames.findIndex(({ receiver }) => receiver === own.subclass) + 1, 0, own);
 }
 
-/** Adds the subclass's line from the full `stack` to `shown`, the lines that were chosen for the report. */
+/**
+ * `shown` has the lines of `stack` that the report shows. Adds the line that declares the subclass, if `stack` has one.
+ */
 export function withShownSubclass(shown: Source, stack: Source): Source {
   const at = stack.findIndex(({ subclass }) => subclass);
   const [own, base] = [stack[at], stack[at - 1]];

@@ -19,8 +19,8 @@ export class OneDatabase {
   readonly #dialect: Dialect;
   readonly #filled = new Set<string>();
   /**
-   * The databases that a file created after other statements had already written to the default database. They cannot
-   * be the default database under another name.
+   * The databases that a file created after the default database had already been written to. So none of them can be
+   * the default database, and a write to one of them is a write to a second database.
    */
   readonly #further = new Set<string>();
   #current = UNNAMED;

@@ -84,8 +84,8 @@ function scan(script: string, from: number, dialect: Dialect, delimiter: string)
 }
 
 /**
- * Whether the semicolon at `at` is inside a MySQL routine whose body has no `begin`. Such a semicolon does not end the
- * statement. Only the migration tool's next marker does, such as `--> statement-breakpoint`.
+ * Whether the semicolon at `at` is inside a MySQL routine whose body has no `begin`. Such a routine does not end at a
+ * semicolon, but at the migration tool's next marker, such as `--> statement-breakpoint`.
  */
 function isInBareBody(code: string, script: string, at: number): boolean {
   if (!ROUTINE.test(code.replaceAll(/ +/g, " "))) return false;

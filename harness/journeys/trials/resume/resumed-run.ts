@@ -15,12 +15,12 @@ import { EarlierRoutes } from "./earlier-routes.ts";
 import { withCurrentScripts } from "./earlier-scripts.ts";
 import { JourneyProgress } from "./journey-progress.ts";
 
-/** Saves the final progress of a journey. Returns `own`, the routes of this run, plus the trials of earlier runs. */
+/** Saves the final progress of a journey. Returns this run's routes (`own`), with the trials of earlier runs added. */
 type EndJourney = (own: readonly RouteGroup[], isDone: boolean) => readonly RouteGroup[];
 
 /**
- * The progress files that this process has already used. If a run plays its journeys a second time, it ignores such a
- * file, because it must play all trials again.
+ * The progress files that this process has already used. A run that starts its journeys over must play all trials
+ * again, so it ignores these files.
  */
 const usedLogs = new WeakSet<ProgressLog>();
 

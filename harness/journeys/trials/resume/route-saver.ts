@@ -8,8 +8,8 @@ import type { Milestones } from "./milestones.ts";
 import type { Describe } from "./progress-notes.ts";
 
 /**
- * The fields of `RouteFacts` that an entry's `facts` omit. Either the entry has them in its `milestones` or `lessons`,
- * or they only describe how far this run has come.
+ * The fields of `RouteFacts` that are not saved in the `facts` of a progress file entry. Some are saved in the entry's
+ * `milestones` or `lessons` instead. The others only describe how far this run has come.
  */
 const UNSAVED_FACTS = [
   "gaps",
@@ -50,14 +50,14 @@ export class RouteSaver {
   }
 
   /**
-   * Builds the next entry of the progress file. Returns undefined if there is no new milestone, except that a route
-   * with earlier entries always gets a final one (`isLast`).
+   * Builds the next entry of the progress file. Returns undefined if the route has no new results (milestones) to save.
+   * The exception is the final call (`isLast`), which always returns an entry if the route has earlier entries.
    */
   nextEntry(isLast: boolean): Omit<RouteEntry, "record" | "lessons"> | undefined {
     const { run } = this.#route;
     const milestones = [...this.milestones.ready.splice(0), ...this.#newFailures()];
     if (milestones.length === 0 && !(isLast && this.#fields.size > 0)) return undefined;
-    // Save the latest version of each trial. Since its milestone, the run may have added an explanation of its result.
+    // Save the latest version of each trial, because the run may have added an explanation after the trial ended.
     const current = new Map(run.trials.map((one) => [one.reference, one]));
     const wanted = milestones.flatMap((one) => one.trials.map((trial) => current.get(trial.reference) ?? trial));
     const { facts, trials, ...group } = this.#describe(this.#route, wanted);
@@ -79,8 +79,9 @@ export class RouteSaver {
   }
 
   /**
-   * Returns a milestone for each newly confirmed failure. Unlike a passed trial, a failure is saved at once, because a
-   * control run before its confirmation has already shown that the recorded request still works.
+   * Returns a milestone (results to save) for each newly confirmed failure. A passed trial is saved only after a
+   * control run shows that the recorded request still works. A failure need not wait, because confirming it included
+   * that check.
    */
   #newFailures(): readonly Milestone[] {
     const { run } = this.#route;

@@ -24,17 +24,15 @@ export const TURN_MS = 15_000;
 /** Other environments can do the rest, so the first one prefers the work that only it can do. This counts for each of them. */
 const ONLY_FIRST_TIMES = 5;
 /**
- * A long run first plays the openings: the trials of each route that are most likely to find a defect. A run with less
- * estimated work than this skips that round, because it would only add control runs and waits.
+ * A long run starts with an extra round, which plays only the trials most likely to find a defect on each route. If the
+ * run's estimated time is below this limit, it skips that round, which would only add control runs and waits.
  */
 const SHORT_RUN_MS = 2 * TURN_MS;
-/**
- * A search of an object's states takes a time that is hard to predict, so its estimate is multiplied by this factor.
- */
+/** A safety factor for the estimated time to explore an object's states, because that time is hard to predict. */
 const SEARCH_MARGIN = 2;
 
 const STAGES = {
-  /** Phases that have no trial to play on a route. They only record the reason. */
+  /** Phases that have no trial to play on a route. They only record why they have none. */
   reasons: 0,
   repeats: 1,
   /**
@@ -52,13 +50,13 @@ const STAGES = {
   help: 5,
 };
 /**
- * The order of the scorecard columns in the `openings` stage, cheapest first. Sign-up routes, and phases that need a
- * second time slice, wait until all other phases of that stage have had their first slice.
+ * The order of the scorecard columns in the `openings` stage, cheapest first. Low-priority routes (such as sign-ups),
+ * and phases that need a second time slice, wait until the other phases of that stage have had their first slice.
  */
 const OPENINGS: readonly SituationId[] = ["at-once", "errors", "races"];
 const SEARCHES = PHASES.filter(({ searches }) => searches);
 
-/** Lists the scorecard columns that contain the phases in `follows`. This cell must wait for those phases. */
+/** Lists the scorecard columns that a cell must wait for. These contain the phases that the cell's `follows` names. */
 const earlierCellsOf = onceFor(({ follows = [] }: (typeof CELLS)[SituationId]): readonly SituationId[] => [
   ...new Set(PHASES.flatMap((one) => (follows.includes(one.title) ? one.situation : []))),
 ]);
@@ -195,16 +193,16 @@ export class Agenda {
     if (isHelp) return STAGES.help;
     if (list.sizes.get(phase) === 0) return STAGES.reasons;
     if (phase.title === REPEATS && !isPage(request)) return STAGES.repeats;
-    // Check all unfinished phases of the scorecard cell, and not only this one. They run in a fixed order, so an urgent
-    // phase, such as a burst of duplicates, can start only after the phases before it.
+    // If any unfinished phase of this scorecard cell is urgent, treat this phase as urgent too. A cell's phases run in
+    // a fixed order, so this phase may be blocking the urgent one.
     if (list.openIn(phase.situation).some((one) => isUrgent(list, one))) return STAGES.openings;
     if (list.isLast || phase.restarts || list.workOn(phase).isParked) return STAGES.last;
     return phase.searches ? searchStage : STAGES.rest;
   }
 
   /**
-   * The stage in which the searches of objects' states run. Only the first environment can run them. So they move to an
-   * earlier stage if the other environments would otherwise finish all other work and wait for them.
+   * The stage in which the run explores the states of objects. Normally that is the last stage. But only the first
+   * environment can explore, so it starts earlier if the other environments would otherwise sit idle at the end.
    */
   get #searchStage(): number {
     if (this.helpers === 0) return STAGES.last;
@@ -236,8 +234,8 @@ export class Agenda {
 }
 
 /**
- * Whether a phase goes first, because its opening (the trials most likely to find a defect) has not run yet. Races go
- * first for only one time slice, because they could use up the whole time budget.
+ * Whether a phase goes first, because its opening (the trials most likely to find a defect) has not run yet. A phase of
+ * races has this priority for only one time slice, because it could use up the whole time budget.
  */
 function isUrgent(list: RouteList, phase: ListedPhase): boolean {
   return list.openings.has(phase) && (phase.situation !== "races" || list.workOn(phase).turns === 0);

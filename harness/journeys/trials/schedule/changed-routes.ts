@@ -1,4 +1,4 @@
-/** Applies `--since` to one journey, and writes its selection to the history. */
+/** Selects the routes of one journey that `--since` tests, and writes that selection to the history. */
 import { isDeepStrictEqual } from "node:util";
 import type { Selection } from "../../../model/target/selection.ts";
 import { coveredRecording } from "../../record/covered-recording.ts";
@@ -19,8 +19,8 @@ export class ChangedRoutes {
   }
 
   /**
-   * Whether the journey may end without a route to test, because `--since` can explain that. False if no request of the
-   * journey writes at all, because the cause is then the test and not `--since`.
+   * Whether the journey may end without testing any route, because `--since` can skip them all. False if none of the
+   * journey's requests writes data, because the test itself then offers nothing to check.
    */
   get mayLeaveNoRoute(): boolean {
     return Boolean(this.#selection?.unchanged.length || this.#selection?.changed.length);
@@ -28,7 +28,7 @@ export class ChangedRoutes {
 
   /** Selects the recorded routes that the code changes affect. It does nothing without `--since`. */
   selectAmong(withJobs: readonly JourneyRequest[]): void {
-    // `--since` never skips timed jobs, because they may race with the changed routes. So select only among requests.
+    // Leave timed jobs out of the selection. `--since` always tests them, because they may race with a changed route.
     const all = withoutJobs(withJobs);
     const { file, tools } = this.#journey;
     const { selectRoutes } = tools.stage.target.since ?? {};
@@ -49,8 +49,8 @@ export class ChangedRoutes {
   }
 
   /**
-   * Writes the selection to the history again, because it lists the new code that never ran, and trials may have run
-   * some of that code. Call this whenever the trials end.
+   * Updates the `--since` selection in the history. Call this whenever the trials end. The selection lists the new code
+   * that never ran, and the trials may have run some of that code.
    */
   update(): void {
     this.#record();

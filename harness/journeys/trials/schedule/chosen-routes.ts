@@ -21,9 +21,9 @@ export class ChosenRoutes {
   }
 
   /**
-   * Divides the routes of a journey's first recording among the shards. Returns undefined without `--shard`. `--since`
-   * does not change which shard gets a route, but the result lists only the routes that `--since` selects. So `merge`
-   * notices if two shards have selected different routes.
+   * Divides a journey's routes among the shards, based on its first recording. Returns undefined without `--shard`.
+   * `--since` does not change which shard gets a route. But the result lists only the routes that `--since` selects, so
+   * that the `merge` command can detect shards whose selections differ.
    */
   deal(
     journey: string,

@@ -42,7 +42,7 @@ export async function deriveList({ agenda, routes }: Listing, route: JourneyRout
     hasKey: hasOwnKey(route),
     calls: own.filter(({ at }) => at.kind === "call").length,
   };
-  // Whether the route gets all phases. Compute this once, because `gets` runs the judge, which is slow.
+  // Whether all phases run on this route. Compute this once, because `gets` judges the route's trials, which is slow.
   const getsAll = gets(route, {}, isQuick);
   const sizeOf = (phase: ListedPhase): number => {
     if (!isPhaseChosen(phase, agenda.choice) || !(getsAll || gets(route, phase, isQuick))) return 0;
@@ -78,8 +78,8 @@ function earlierRoutes(route: JourneyRoute, all: readonly JourneyRoute[]): reado
 }
 
 /**
- * Whether this route may test a background job for all routes that start it. It may not if its own repeat trial has
- * failed, because that failure could hide the job's failures.
+ * Whether this route may test a shared background job on behalf of the other routes that start the job. A route that
+ * has failed its repeat trial may not, because that failure could hide the job's failures.
  */
 function mayOwnJob(route: JourneyRoute): boolean {
   return !route.run.facts.notTested && !route.run.hasFailed("repeat") && gets(route, {}, true);

@@ -11,21 +11,21 @@ import type { ChangedRow } from "../../play/state/checkpoint.ts";
 import { cellsOf, RANDOM_ID } from "../../play/state/row-cells.ts";
 
 export interface JobRun {
-  /** The statements and calls of the job. */
+  /** The database statements and outgoing calls of the job. */
   readonly steps: readonly ObservedStep[];
   /** What the request had written before the job began. */
   readonly written: readonly ChangedRow[];
-  /** The values in the job's calls. */
+  /** The values that the job sent in its outgoing calls. */
   readonly sent: readonly (string | null)[];
-  /** The idempotency key of each call. */
+  /** The idempotency key of each outgoing call. */
   readonly keys: readonly (string | null)[];
   /** Whether the stores had this value before the request. */
   isOld(value: string): boolean;
 }
 
 /**
- * Matches a value such as `express`, `true`, or `1`. The job may branch on such a value, so the summary keeps it, even
- * if the job also passes it to an outgoing call.
+ * Matches a value on which a job may branch, such as `express`, `true`, or `1`. When two jobs are compared, such a
+ * value must be equal in both. Other values are ignored if the job passes them to an outgoing call.
  */
 const CHOICE = /^([\p{L}_.:-]*|[01])$/u;
 

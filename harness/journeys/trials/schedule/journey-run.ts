@@ -75,7 +75,7 @@ export class JourneyRun {
   #roles: JourneyRoles | undefined;
   #jobs: Pick<FoundJobs, "known" | "unwoken"> = { known: [], unwoken: [] };
   #pauses: Pauses = "short";
-  /** Whether the test needs ids that start at 1. The first recording decides that for all later ones. */
+  /** Whether the test needs database ids that start at 1. The first recording finds out, and later ones reuse that. */
   #fixedIds: boolean | undefined;
   #adopted: RecordedTest | undefined;
 
@@ -201,7 +201,8 @@ export class JourneyRun {
     await stage.running.lineHook?.coverage?.end();
     const prefix = Object.keys(stage.target.file.journeys ?? {})[0] === this.name ? "" : `${this.name}: `;
     const named = requestsOf(recorded, this.file, this.target, prefix, this.#contract);
-    // List the timers before the experiments, because a restart would make them look newer than the requests.
+    // List the service's timers now, because the experiments below may restart it. Only timers that were set before the
+    // first request count as jobs, and a restart sets them all again.
     const ofStart = await timersOf(this, named[0]?.before.atMs ?? 0);
     for (const one of named) this.target.aliases.learn(one);
     this.target.signIns.learn(named);
@@ -295,7 +296,8 @@ export class JourneyRun {
       this.obstacles.add(`the snapshot ${snapshot} is missing: restore it, or write it with --update-routes`);
     const known = [...new Set(all.map(({ route }) => route))];
     const sent = [...known, ...all.map((one) => one.formerRoute)].map(plainRoute);
-    // If the snapshot lists unreached routes, `untested` may name a route that the test never sends.
+    // An entry in `routes` normally needs a request in the test. `once` does not. Neither does `untested`, if the
+    // snapshot file lists the routes that no test sends (`unreached`).
     const needsNoRequest = ["once", ...(this.file.unreached ? ["untested"] : [])];
     for (const [route, answer] of Object.entries(this.file.routes ?? {}))
       if (

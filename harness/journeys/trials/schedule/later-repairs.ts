@@ -7,8 +7,8 @@ import { type JourneyRoute, laterThan } from "../journey-route.ts";
 
 /**
  * Lists the test's later requests that may repair wrong data after a fault, such as a webhook or a scheduled task. The
- * list has no limit, because a missed repair would fail a correct service. If it is unknown whether a provider or a
- * scheduler really sends a request, its repair raises a question for the user, so such requests come last.
+ * list has no limit, because a missed repair would fail a correct service. Requests that only look like a webhook or a
+ * task come last, because the report must ask the user about a repair by such a request.
  */
 export function laterRepairsOf(route: JourneyRoute): readonly Healer[] {
   const { request, all } = route;

@@ -45,8 +45,8 @@ export class PhasePlayer {
     const milestones = this.#agenda.progress?.of(route);
     milestones?.beginTurn(phase);
     let isDone = true;
-    // If `--only` or `--except` skips the phase, `list` records that with a low priority. The scorecard cell then
-    // prefers to show any other reason why it is untested.
+    // If `--only` or `--except` skips the phase, record that reason with a low priority. If the scorecard cell is also
+    // untested for another reason, it shows the other reason.
     if (!isPhaseChosen(phase, choice)) run.candidates.list(candidateOf(phase), whyUnchosen(phase, choice));
     else if (!gets(route, phase, this.#isQuick)) run.candidates.leaveOpen(candidateOf(phase), LEFT_BY_QUICK);
     else isDone = await this.#playTurn(task);
@@ -123,8 +123,8 @@ export class PhasePlayer {
     this.#shareFacts(route);
     stopClock();
     const hasOpened = wasOpening && !list.openings.has(phase);
-    // A phase belongs to the environment that began it. If the phase consists of independent parts, release it after
-    // its opening (its first, likeliest trials), because any environment can play the remaining parts.
+    // Only the environment that began a phase may continue it. Lift that restriction when the phase is done. If it has
+    // independent parts, lift it already after the first round of trials, because any environment can play the rest.
     if (isDone || (hasOpened && phase.hasParts && begun.postponed.length === 0)) begun.by = undefined;
     Object.assign(begun, { since: undefined, turns: hasOpened ? 0 : begun.turns + 1 });
     if (isDone && hasTrials) costs.noteFinished(list, phase);
@@ -220,7 +220,7 @@ export class PhasePlayer {
   }
 }
 
-/** Names one scorecard entry that stands for a whole skipped phase, because that phase never lists its own trials. */
+/** Returns the name under which the scorecard lists a skipped phase. One entry stands for all of the phase's trials. */
 function candidateOf({ situation, title }: Task["phase"]): CandidateName {
   return { situation, id: title };
 }

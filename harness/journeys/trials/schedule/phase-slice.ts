@@ -7,7 +7,7 @@ import type { Extent, Part } from "../journey-route.ts";
 import { type Agenda, type Task, TURN_MS } from "./agenda.ts";
 import type { Listing } from "./derive-list.ts";
 
-/** The rerun that confirms a failure may be postponed, but only if a service restart takes longer than this. */
+/** If restarting the service takes longer than this, the rerun that confirms a failure may be postponed. */
 const SLOW_RESTART_MS = 5_000;
 
 /** Plays one turn (time slice) of a phase, and returns whether the route has finished that phase. */
@@ -24,11 +24,11 @@ export async function playSlice(
     return true;
   }
   const opening = list.openings.has(phase) ? agenda.opening : undefined;
-  // Never interrupt the first trials of concurrent duplicates. They are slow only when they are about to find a
-  // failure.
+  // Do not interrupt the first round of trials that send concurrent duplicates. If those trials are slow, they are
+  // about to find a failure.
   const yields = mayYield(agenda, task) && !(opening && phase.situation === "at-once");
-  // Each turn is longer than the one before, because each turn must first repeat the experiments that prepare the
-  // phase's trials.
+  // Give each time slice more time than the one before, because an interrupted phase must first repeat the experiments
+  // that prepare its trials.
   const endsAt = performance.now() + TURN_MS * (1 + begun.turns);
   const mayPostpone = yields && phase.mayPostpone && agenda.costs.restartMs > SLOW_RESTART_MS;
   const slice = {
@@ -43,8 +43,8 @@ export async function playSlice(
     await phase.play(route, { ...extent, opening, share }, [...routes.values()]);
     if (opening === undefined) return;
     list.openings.delete(phase);
-    // The opening has ended, but the phase has more trials. If the phase has parts, clear their list. Otherwise, end
-    // the turn with `yield`, which keeps the results so far for the next turn.
+    // The phase's first round of trials has ended, and the other trials run later. If the phase is split into parts,
+    // clear this round's list of parts. Otherwise interrupt the phase with `yield`, which keeps its results so far.
     if (phase.hasParts) await share([]);
     else turn.yield();
   });

@@ -18,8 +18,8 @@ export function survivesRestarts(routes: readonly JourneyRoute[]): boolean {
 }
 
 /**
- * Call this before the first trial that kills the service. It checks whether users must sign in again after a restart.
- * Returns false if its own test restart has ended their sessions, and signing in again did not help.
+ * Checks whether users must sign in again after a restart of the service. Call this before the first trial that kills
+ * the service. The check may restart the service, and returns false if the users then cannot get a working session.
  */
 export async function keepsSessions(routes: readonly JourneyRoute[]): Promise<boolean> {
   if (survivesRestarts(routes)) return true;

@@ -34,7 +34,7 @@ export interface Begun {
 export class RouteList {
   /** The titles of the finished phases. */
   readonly done = new Set<string>();
-  /** The results of the candidates, parts, and phases that earlier runs have finished. */
+  /** What earlier runs have finished (single trials, parts of a phase, or whole phases), each with its result. */
   readonly finishedEarlier = new Map<string, unknown>();
   /** The titles of the phases whose opening (the trials most likely to find a defect) an earlier run has played. */
   openedEarlier: readonly string[] = [];

@@ -22,8 +22,8 @@ const CACHED =
   "the service seems to cache sessions or objects in memory, so some routes got new tokens or ids for each play";
 
 /**
- * Builds a route's record with its coverage gaps and its trials, or only the trials in `only`. `isWhole` is false if
- * the command runs only selected trials.
+ * Builds the history's record of a route, with its untested cases and its trials. If `only` is given, the record has
+ * only those trials. `isWhole` is false if the command runs a selection of trials and not all of them.
  */
 export function recordOf(
   journey: JourneyRun,

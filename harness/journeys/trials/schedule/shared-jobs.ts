@@ -15,14 +15,12 @@ import { sendBeforeJob } from "../../play/steps/delayed-job.ts";
 import type { Extent } from "../journey-route.ts";
 import { type JobRun, shapeOf } from "./job-shape.ts";
 
-/**
- * A summary of each route's job, by which equal jobs are recognised. Undefined if the route must test its job itself.
- */
+/** A summary of each route's background job, for comparing jobs. Undefined if the route must test its job itself. */
 const shapes = new WeakMap<RouteRun, string | undefined>();
 
 export const SHARED_JOB = implied("shared-job", "another route tests the same job with data of the same shape");
 
-/** Marks the trials inside a job as unnecessary if another route tests that job. */
+/** If another route tests this route's background job, marks the trials that disturb the job as unnecessary. */
 export function withoutTriedJobs(
   plans: readonly PlannedTrial[],
   { triesJob }: Pick<Extent, "triesJob">,
@@ -42,8 +40,8 @@ export async function learnJob(run: RouteRun): Promise<void> {
 }
 
 /**
- * Pauses a route's background job before its first step to read its input rows, because the job may delete them.
- * Returns undefined if the route has no job, or if the paused job behaves differently from a normal run.
+ * Observes one run of a route's background job. It pauses the job at the start to read the job's input rows, because
+ * the job may delete them. Returns undefined if the route has no job, or if the pause changes what the job does.
  */
 async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> {
   const { target, tools } = plays;
@@ -53,13 +51,13 @@ async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> 
   const play = await plays.begin(sequenceTrial("clean", [name]));
   let [queued, callCount] = [play.base, calls.length];
   const beforeJob = async (): Promise<void> => {
-    // If the job has locked a whole table, its input cannot be read, so assume that it has no input.
+    // Reading the database fails if the job has locked a whole table. In that case, assume that the job has no input.
     queued = await target.checkpoint().catch(() => play.base);
     callCount = calls.length - Number([...target.gate.open.held].some((one) => "key" in one));
   };
   await sendBeforeJob(play, [name], { at: steps[0]?.at, beforeJob });
-  // Wait until each known step of the job has run. The job starts in a database poll that we have delayed, so the usual
-  // wait for background work may end too early.
+  // Wait until the job has sent each of its known statements and calls. We have delayed the database poll that starts
+  // the job, so the usual wait for background work may end too early.
   const hasRun = ({ at }: ObservedStep): boolean => target.gate.observed.some((one) => isSamePoint(one.at, at));
   await target.drain(plays.quietMs);
   await until(() => steps.every(hasRun), POLL_MS_MAX);

@@ -8,8 +8,8 @@ import type { Stage } from "../../../runner/stage.ts";
 import type { RouteCensus } from "../../record/routes/route-census.ts";
 
 /**
- * How often the list of executed new calls is saved. If Idemproof is killed, the latest entries are lost, so a resumed
- * run may report that those calls never ran.
+ * How often to save which of the newly added function calls have run. If Idemproof is killed between two saves, a
+ * resumed run may wrongly report that the latest calls never ran.
  */
 const SAVE_EVERY_MS = 500;
 
@@ -37,10 +37,11 @@ export class UnrunWrites implements Disposable {
   add(recording: CoveredRecording): void {
     const [watch, earlier] = [this.#watch, this.#recording];
     if (watch === undefined) return;
-    // For the first recording, keep the object itself and not a copy, because its analysis is cached for that object.
+    // Do not copy the first recording, because a cache uses that object as the key for its analysis.
     this.#recording = earlier ? joined(earlier, recording) : recording;
     this.#journeysLeft -= 1;
-    // Decide only after the last journey. Any journey may still run the new code, or show that a new call writes data.
+    // Wait for the last journey before listing the new code that may write and never ran. Any journey may still run
+    // that code, or show that it writes data.
     if (this.#journeysLeft > 0) return;
     this.#writes = this.#stage.target.since?.newCalls?.writesAfter(this.#recording, watch.runs);
     watch.keepOnly(this.#writes?.ids ?? []);

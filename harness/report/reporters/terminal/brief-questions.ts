@@ -25,8 +25,8 @@ export function briefQuestions(report: Report, room: number, hasFailure: boolean
         )
       : [];
   const blocks = all.filter((one) => one !== table).map((one) => askedLines(report, one, []));
-  // Reserve lines for the table of repeats, because the `--accept-repeats` command below it answers most questions.
-  // Only the first question has priority over that table.
+  // Reserve lines for the table of routes that execute a repeated request again, because the `--accept-repeats` command
+  // below that table answers most questions. Only the first question has priority over the table.
   const left = room - tableIn(TABLE_LINES.least).length;
   const spare = left - (blocks[0]?.length ?? 0) - 1;
   if (table && spare < 0) return wholeBlocks([...blocks, tableIn(TABLE_LINES.least)], room, "question");
