@@ -159,8 +159,8 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
     if (wantsAllRoutes && journey.routes.size === 0) throw noWriter(name, target);
   };
   for (const one of journeys) if (!only || groups.length === 0) await runOne(one);
-  // Store the final selections of `--since` only after all journeys have run. The time budget can end the run between
-  // two journeys, and the history must not then say that no route needed a test.
+  // Store which routes `--since` selected only after all journeys have run. If the time budget ends the run between two
+  // journeys, a partial selection in the history could wrongly say that no route needed a test.
   for (const one of selections) one.end();
   choice.check(since ? undefined : groups.map(({ facts }) => facts.route));
   // A history without a trial proves nothing, so a shard that got no route tests one of another shard.

@@ -49,8 +49,8 @@ export interface FixedRequest extends MemberFacts, Caller {
   /** Set if this is one run of a timed job, and not an HTTP request. */
   readonly job?: TimedJob;
   /**
-   * Other timed jobs that use this job's tables, but find no work after it has succeeded. They may repair what it
-   * leaves after a failure, so they run whenever a trial simulates elapsed time.
+   * Other timed jobs that use this job's tables, but have no work after this job has succeeded. If this job fails, they
+   * may repair its unfinished work. So they run whenever a trial simulates elapsed time.
    */
   readonly rescuers?: readonly TimedJob[];
   /** Extra fields to store in the history with each attempt. Used only by the checks of an idempotency contract. */
@@ -81,8 +81,8 @@ export interface PlaySetting {
   /** The timestamp columns that must not be backdated, because the service derives keys or signatures from them. */
   readonly keptTimes: ReadonlySet<string>;
   /**
-   * True if the service responded with 429 after Idemproof had edited rows, even after a restart. A 429 on edited rows
-   * then means a used-up quota in the database, and not a rate limit in memory.
+   * True if the service still responded with 429 after a restart, in a trial for which Idemproof had edited rows.
+   * A restart resets a rate limit in memory, so a 429 in such trials means that a quota in the database is used up.
    */
   readonly hasQuota?: boolean;
   requestOf(member: string): FixedRequest;
@@ -108,9 +108,7 @@ export class Play {
   readonly stalls: Stall[] = [];
   /** The minimum time for which the first request stays paused if the competing request seems to make no progress. */
   rivalPatienceMs = 0;
-  /**
-   * Whether to wait longer than the next poll for a job to reach its breakpoint. The job may be queued with a delay.
-   */
+  /** Whether to wait extra long for a background job to reach its breakpoint, as the job may be queued with a delay. */
   awaitsDelayedJob = false;
   /** Whether so much time was simulated after a success that the idempotency key may have expired. */
   hasAgedSuccess = false;
@@ -136,7 +134,7 @@ export class Play {
   readonly sitesOnTheWay = new Set<string>();
   /** The rows that had changed at the latest call of `look`. */
   rows: readonly ChangedRow[] = [];
-  /** Called with each snapshot of the stores that `look` takes, and the time at which it began. */
+  /** Called each time that `look` takes a snapshot of the stores. `at` is the time at which the snapshot began. */
   onLook: ((at: number, checkpoint: Checkpoint) => void) | undefined;
   /** True if the trial could not start a timed job. If the job's effects are then missing, that is not a defect. */
   #hasMissedJob = false;

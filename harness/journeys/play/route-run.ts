@@ -41,7 +41,7 @@ import { type Facts, groupOf, trialsApart } from "./recorded-group.ts";
 import { type Played, TrialPlayer } from "./trial-player.ts";
 import { Turn } from "./turn.ts";
 
-/** The scorecard columns that cannot pass if the trials have to ignore a call to a provider in their comparisons. */
+/** The scorecard columns that cannot pass if trials ignore a call to a provider when they compare their results. */
 const COMPARING = ["retry", "at-once", "races", "errors", "crash"] as const;
 
 interface Controlling {
@@ -180,7 +180,7 @@ export class RouteRun {
 
   /**
    * Some baseline runs look wrong without any fault: they made an outgoing call twice, or seemed to break one of the
-   * target file's `rules`. Plays each such run as a trial, to confirm it.
+   * target file's `rules`. This repeats each such run as a trial, to confirm the defect.
    */
   async tryCleanBreaches(): Promise<void> {
     const { plays } = this;

@@ -65,7 +65,7 @@ export class TrialPlayer {
    */
   #refusesWith429 = false;
   #lastPlay: Play | undefined;
-  /** The descriptions (`plan.words`) of the trials that have missed their breakpoint in an earlier run. */
+  /** The descriptions (`plan.words`) of the trials that did not reach their breakpoint in an earlier attempt. */
   readonly #missed = new Set<string>();
 
   constructor(route: PlayedRoute) {
@@ -109,8 +109,8 @@ export class TrialPlayer {
       play: (rivalPatienceMs) => this.#play(plan, isSecond, { ...options, rivalPatienceMs }),
       stallsOf: async (one) => {
         if (!one?.play.stalls.length) return [];
-        // Report no stalls for a confirmed failure.
-        // A stall makes the trial run again, and that run would overwrite the state that explains the failure.
+        // If the trial has a confirmed failure, do not report that the competing request was too slow.
+        // The trial would then run again, and overwrite the state that explains the failure.
         const hasFailed = isWrong(one.review) && (isSecond || isWrong(await this.reviewInFull(one)));
         return hasFailed ? [] : one.play.stalls;
       },

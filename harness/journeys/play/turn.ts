@@ -8,7 +8,10 @@ interface Slice {
   readonly title: string;
   isOver(): boolean;
   onTrial?(): void;
-  /** The phase adds slow work to this list, to run it at the end of the run. Without the list, it may not postpone. */
+  /**
+   * A phase adds slow work to this list, and that work is done at the end of the run.
+   * If the list is undefined, the phase must do the work at once.
+   */
   readonly postponed?: (() => Promise<unknown>)[] | undefined;
 }
 

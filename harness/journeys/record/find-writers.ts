@@ -81,7 +81,8 @@ export async function findWriters(
     }
     const { writer, first } = await playWriter(tools, target, request, {}, open?.end);
     if (request.job) {
-      // Drop a guessed startup job that writes nothing. On a busy machine, its recorded work may be a late poll's.
+      // Drop a suspected startup job if it writes nothing now.
+      // On a busy machine, the writes that were recorded for the job may have come from a delayed polling loop.
       if (first.result !== "writes-nothing" || !request.job.ofStart?.isGuess) writers.push(writer);
       continue;
     }

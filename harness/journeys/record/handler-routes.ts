@@ -23,7 +23,10 @@ interface Use extends Selector {
   readonly merged: string;
   /** The route's new name if `word` turns out to select a handler, such as `POST /json save` for the word `save`. */
   readonly split: string;
-  /** Groups the requests whose words are compared. `/json?func=save` and `/json?func=load` get the same value. */
+  /**
+   * A grouping key. Only requests with the same key are compared to see whether they run different handlers.
+   * `/json?func=save` and `/json?func=load` get the same key.
+   */
   readonly choice: string;
 }
 
@@ -52,7 +55,7 @@ function possibleSelectorsOf(exchange: RoutedRequest): readonly Selector[] {
   const [, path = "", operation] = route.split(" ");
   if (operation !== undefined) return namespacedMutationIn(request);
   // Do not split a webhook route by event type.
-  // Events of all types share one set of ids, and are tested for their order of arrival together.
+  // Events of all types share one set of ids, and the trials that change their order of arrival need them in one route.
   const isEvent = EVENT_ROUTE.test(route) || onceEvidenceOf(exchange, route).onceBy === "event";
   const query = new URLSearchParams(request.path.split("?")[1]);
   return selectorsIn(request).filter(({ slot, word, hint }) => {
@@ -63,8 +66,9 @@ function possibleSelectorsOf(exchange: RoutedRequest): readonly Selector[] {
 }
 
 /**
- * Ranks the parts of a request by how likely they select the handler: path segments, then fields with a hint, then
- * other fields. Otherwise a field that only happens to differ between the handlers could name the route.
+ * Ranks the parts of a request by how likely they select the handler: first path segments, then fields whose name or
+ * value suggests a handler, then other fields.
+ * Without this order, the route could be named after a field that differs between the handlers only by chance.
  */
 function rankOf({ slot, hint }: Selector): number {
   return typeof slot === "number" ? 0 : hint ? 1 : 2;
@@ -89,8 +93,9 @@ function usesToSplit(uses: readonly Use[], kept: readonly string[]): readonly Us
   if (open.length === 0 || isMerged) return [];
   const accepted = uses.filter(({ exchange: { outcome } }) => outcome?.kind === "responded" && outcome.status < 400);
   if (selectsHandlers(accepted)) return open.filter(({ word }) => accepted.some((one) => one.word === word));
-  // The requests show no separate handlers, so keep only the splits that the user's files name. Leave out a path
-  // segment without a hint: in an older file it may be an object's name, which `formerRoute` already matches.
+  // The requests seem to run the same handler, so split the route only where the user's files already use the split
+  // name. Even then, a path segment must look like a handler's name (`hint`). Any other segment in an older file may be
+  // an object's name, and `formerRoute` already matches such names.
   return saved.filter(({ slot, hint }) => typeof slot === "string" || hint);
 }
 
@@ -111,7 +116,7 @@ function selectsHandlers(uses: readonly Use[]): boolean {
     byWord.some(([{ word, exchange }]) => [word, word.toLowerCase()].some((one) => holds(exchange[when], `"${one}"`)));
   const areAlike = new Set(works.map(({ statements }) => String(statements.toSorted()))).size === 1;
   if (isUsualSlot) return !areAlike && (haveOwn("written") || !byWord.every(isData));
-  // A word that was stored before the request names a user or an object, not a handler.
+  // If the database already held the word before the request, the word names a user or an object, not a handler.
   if (!haveOwn("statements") || isStored("before")) return false;
   const areFunctions = byWord.filter(([{ hint }]) => hint).length > 1;
   if (areFunctions && !isStored("settled")) return true;
@@ -129,8 +134,8 @@ function isData(uses: readonly Use[]): boolean {
 }
 
 /**
- * Lists the statements of the requests, and the tables that they use. It removes `words` from all names, because a word
- * may be a tenant: `acme.orders` and `globex.orders` must not look like the work of two handlers.
+ * Lists the statements of the requests, and the tables that they use. It removes `words` from the names of both,
+ * because a word may name a tenant. `acme.orders` and `globex.orders` must not look like the work of two handlers.
  */
 function workOf(uses: readonly Use[], words: readonly string[]): Work {
   const steps = uses.flatMap(({ exchange }) => stepsOf(exchange));
@@ -145,7 +150,9 @@ function workOf(uses: readonly Use[], words: readonly string[]): Work {
   };
 }
 
-/** Lists a request's steps. For a store without a proxy, such as SQLite, it uses the changed rows instead. */
+/**
+ * Lists a request's statements and calls. If no proxy saw a write, as with SQLite, the changed rows count as writes.
+ */
 function stepsOf({ steps, before, settled }: RoutedRequest) {
   const own = steps.filter(({ at }) => !at.isLate && at.kind !== "commit");
   const rows = steps.some(({ at }) => at.kind === "write") ? [] : changedRows(before, settled);

@@ -204,8 +204,8 @@ export function withCheckpoints(
   /** The routes that did no work after their response. The recorder skips the pause for their later requests. */
   const prompt = new Set<string>();
   /**
-   * The latest GET requests after which the recorder did not wait, although they may still write in the background.
-   * Each has the checkpoint at its response. Any request with another method empties the list.
+   * The latest GET requests. The recorder did not wait for their background work, so they may still write. Each entry
+   * has the checkpoint at the time of the response. A request with any method but GET empties the list.
    */
   const unpaused: { readonly route: string; readonly responded: Checkpoint }[] = [];
   return async (request, send) => {

@@ -43,7 +43,7 @@ export function withNames<One extends Exchange & Pick<Exchanged, "outcome" | "st
 
 /**
  * Names a request's route, such as `PUT /cart/items/:id`.
- * `withItem` is the same name with the word that selects the row left in place, such as `PUT /cart/items/mug`.
+ * In the result, `withItem` keeps the word that selects the row, as in `PUT /cart/items/mug`.
  */
 export function namesOf(one: Exchange, all: readonly Exchange[], file: Settings): RouteNames & { withItem: string } {
   const { request, pathTokens, inSuite } = one;
@@ -64,8 +64,8 @@ export function namesOf(one: Exchange, all: readonly Exchange[], file: Settings)
     formerRoute: withoutEnvironment(withFormerIds(route === withItem ? routeOf(request, wasId) : withItem)),
     formerName: withFormerIds(routeOf(request, wasId, pathTokens)),
   };
-  // Keep the name from earlier releases if the user's files use it.
-  // The snapshot also lists the requests that lead to each state by that name, and they would no longer match.
+  // Keep the route's name from earlier releases if the user's files use it. The snapshot describes each state by the
+  // names of the routes that lead to it. With a new name, the saved states would no longer match.
   const staysOlder = !isNamedIn(file, route) && (isNamedIn(file, older.route) || isNamedIn(file, older.formerRoute));
   if (older.route === route || staysOlder) return older;
   return { route, withItem, formerRoute: withoutEnvironment(older.route), formerName: older.route };

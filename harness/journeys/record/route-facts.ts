@@ -94,8 +94,8 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     ...((valueFor(name, file?.accepted) ?? valueFor(request.formerRoute, file?.accepted)) && {
       isAccepted: true as const,
     }),
-    // The key was found by experiment, and the target file has a rule such as `once per key` for this route.
-    // Then the first request wins, so the service must ignore a different request with the same key.
+    // If an experiment found the route's key, and the target file has a rule such as `once per key` for the route, the
+    // first request with a key wins. The service must then ignore a different request with the same key.
     differentRequest: ofKey && request.scope ? ("ignored" as const) : differentRequest,
     ...(request.scope && { scope: request.scope }),
     ...(isScheduled && { isScheduled }),

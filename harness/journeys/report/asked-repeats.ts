@@ -1,4 +1,7 @@
-/** Adds a table row to each question about a repeat. For a likely defect, it also adds a trace and a repair. */
+/**
+ * The report may ask the user whether a repeated request may take effect again. This file adds a table row to each such
+ * question. For a likely defect, it also adds a trace and a suggested fix.
+ */
 
 import { extended } from "../../judge/extended.ts";
 import type { Judgement } from "../../judge/judge.ts";
@@ -20,7 +23,7 @@ import { markRepair } from "./repairs/marks.ts";
 export function withAskedRepeats({ history }: Judgement, warnings: readonly Warning[]): readonly Warning[] {
   const all = history.scenarios.flatMap((one) => routeGroupsIn([one]).flatMap((group) => askedRepeats(group, one)));
   return warnings.map((warning) => {
-    // Collect all requests of the route, because they share one question.
+    // All recorded requests of a route share one question. If any of them shows a likely defect, report that one.
     const own = all.filter(({ name }) => name === warning.name);
     const same = own.find(({ message }) => message === warning.message);
     return same ? { ...(own.find(({ repeat }) => repeat?.likely) ?? same), harms: warning.harms } : warning;
@@ -42,7 +45,10 @@ function askedRepeats(group: RouteGroup, history: History): readonly Warning[] {
   }));
 }
 
-/** Reduces the history to the requests of the traced repeat. The result has no requests if no repeat was traced. */
+/**
+ * Reduces the history to the one trial that repeated the request to get a trace for the report.
+ * If there is no such trial, the result has no requests.
+ */
 function tracedRepeatIn({ trials }: RouteGroup, history: History): History {
   const trial: ConfirmedTrial | undefined = trials.find(({ kind, end }) => kind === "clean" && end.isSecondPlay);
   const attempts = history.attempts.filter(({ attempt }) => attempt.reference === trial?.reference);

@@ -13,8 +13,8 @@ import { isFurtherStep, type Listed } from "./same-cause.ts";
 type Members = readonly [Listed, ...Listed[]];
 
 /**
- * Puts a group's worst failure first, because the report takes its headline, harm, trace, and script from the first.
- * The caller must start `members` with the failure whose suggested fix covers the most.
+ * Moves a group's worst failure to the front. The report takes its headline, harm, trace, and script from the first
+ * failure. `members` must start with the failure that has the most complete suggested fix.
  */
 export function ledByWorst(members: Members): Members {
   const byRepair = ledByRepair(members);
@@ -45,8 +45,8 @@ function ledByRepair(members: Members): Members {
 }
 
 /**
- * If the first failure's fix rewrites the code for idempotency keys, adds the steps that the group's other failures
- * need. One piece of advice then fixes the whole group.
+ * If the suggested fix for the first failure rewrites the handling of idempotency keys, this extends that fix with the
+ * steps that the group's other failures need. One piece of advice then covers the whole group.
  */
 function withFurtherSteps([lead, ...others]: Members, shown: Listed): Listed {
   const { repair } = lead;

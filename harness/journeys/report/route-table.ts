@@ -47,8 +47,8 @@ function hasPassedTrial({ trials }: ScoreCell): boolean {
 }
 
 /**
- * A race between two routes is stored under only one of them. This adds such races to the `races` cell of the other
- * route. A failed race counts as untested there, so that it fails only the route that stores it.
+ * A race between two routes is stored under only one of them. This adds the races that other routes store to this
+ * route's `races` cell. A failed race counts as untested in this cell, so that only one of the two routes fails.
  */
 function asPartner(cell: ScoreCell, { facts }: RouteGroup, all: readonly RouteGroup[]): ScoreCell {
   // Up to 0.9.0, no route left a race to its partner.

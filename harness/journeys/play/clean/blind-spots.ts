@@ -51,9 +51,9 @@ export async function unseenWritesIn(
 }
 
 /**
- * Returns the writes that bypassed the proxies in two plays. If the first two plays disagree, a third one decides. One
- * play can mislead: the database's own scheduled task may write during it by chance, or a fast worker may write before
- * its first snapshot of the stores.
+ * Returns the writes that bypassed the proxies in two runs of a request. If the first two runs disagree, a third one
+ * decides. A single run can mislead: a scheduled task of the database may write during it by chance, or a fast worker
+ * may write before we first read the tables.
  */
 export async function confirmedWrites(
   first: readonly UnseenWrite[],

@@ -90,7 +90,10 @@ export class CleanPlays implements PlaySetting {
   delaysPolls = false;
   /** The writes of the request or its job that bypass the store proxies. */
   unseenWrites: readonly UnseenWrite[] = [];
-  /** True if the route has a background job, and we cannot tell which replica runs it because they share one proxy. */
+  /**
+   * True if the route has a background job, but we cannot tell which replica runs it, because the replicas connect
+   * through the same database proxy.
+   */
   hasUnknownWorker = false;
   hasQuota = false;
   lastControl: Play | undefined;
@@ -205,8 +208,8 @@ export class CleanPlays implements PlaySetting {
     if (this.#hasTriedStart) return false;
     this.#hasTriedStart = true;
     const play = await this.begin(sequenceTrial("clean", []));
-    // If this route is a timed job, let the job do its work before the restart. It may also run at startup, and its
-    // writes would then be mistaken for routine startup writes.
+    // If this route is a timed job, run the job before the restart, so that it has no work left.
+    // The job may also run at startup, and its writes would then be mistaken for writes that every startup makes.
     if (this.main.job) await play.send([this.main.name], 0).then(() => this.target.settle(this.quietMs, POLL_MS_MAX));
     const base = this.main.job ? await this.target.checkpoint() : play.base;
     await this.target.restartSpare(true);

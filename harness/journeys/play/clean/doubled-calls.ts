@@ -51,8 +51,8 @@ export async function learnDoubledCalls(plays: Plays, one: Changes, other: Chang
     const { place } = call;
     const earlier = known.get(place);
     if (target.noise.isIgnored(place) || earlier?.recurs) continue;
-    // For a call that was doubled before, skip the extra plays. It counts as recurring only with `isLastResort`,
-    // because the run then ignores what differs between baselines, and the doubled call would go unreported.
+    // If this call was doubled before, do not try again to reproduce that. Assume that it recurs only in the mode
+    // `isLastResort`. That mode ignores all differences between baseline runs, so nothing else would report the call.
     const recurs = earlier
       ? target.isLastResort
       : await target.strays.keepingSuspects(() => comesAgain(plays, call, usual));
@@ -71,7 +71,8 @@ async function comesAgain(plays: Plays, call: StateChange, usual: number): Promi
   const counts = new Set<number>();
   for await (const changes of seriesOf(plays, SERIES.confirming, POLL_MS_MAX)) {
     const count = countOf(call, changes, plays.varying);
-    // Give up if a play has too few calls: the missing call may arrive late, and look doubled in the next play.
+    // Give up if a run makes fewer calls than usual.
+    // The missing call may arrive late, during the next run, which would then seem to make an extra call.
     if (count < usual) return false;
     if (counts.add(count).size > 1) return true;
   }

@@ -58,7 +58,8 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs, steps }: Reco
   if (second.play.open.length > 0) return refused(second);
   plays.learnNoise(second.play.end.changes, changes);
   await learnDoubledCalls(plays, second.play.end.changes, changes);
-  // Compare with the recording, whose end may also contain a late call of an earlier request.
+  // Also look for doubled calls by comparing this run with the recording.
+  // An extra call in the recording may be a late call of an earlier request.
   await learnDoubledCalls(plays, whole, changes, !plays.isEqual(ends[0] ?? [], whole));
   plays.learnCounters(changes, whole);
   target.noise.leaveOutFilled(main, plays.differences(changes, whole), changes);
@@ -150,7 +151,10 @@ async function playUntil(
 
 type FirstPlay = Awaited<ReturnType<typeof playUntil>>;
 
-/** Plays the request once more, and waits long enough for a pause of `pauseMs`. Undefined if the result differs. */
+/**
+ * Runs the request again, and waits long enough to see writes that the service makes after `pauseMs` of idle time.
+ * Returns undefined if the request does not succeed, or if its changes differ from those of `first`.
+ */
 async function playAgain(plays: CleanPlays, first: FirstPlay, pauseMs: number): Promise<FirstPlay | undefined> {
   const { changes } = first.play.end;
   const again = await playUntil(plays, [plays.main.name], changes, 0, { quietMs: withMargin(pauseMs) });

@@ -43,8 +43,8 @@ export class Noise {
   readonly doubts = new Doubts();
   readonly guesses = new GuessedReplies();
   /**
-   * The endpoints of dependencies for which the service's timeout is longer than a trial can wait. Each maps to the
-   * first request that showed this.
+   * The provider endpoints for which a trial delayed the reply as long as it could, and the service did not time out.
+   * Maps each endpoint to the first request for which this happened.
    */
   readonly outwaited = new Map<string, string>();
   /** Each route with the places that it has left wrong in a race. Plain races have shown how likely that is. */

@@ -1,4 +1,7 @@
-/** Reports a call that clean plays sometimes make twice. It fails if it has an amount, and is a question otherwise. */
+/**
+ * Reports a call to a provider that the service sometimes makes twice without any fault. By default, the route fails if
+ * the call has an amount and the doubling recurs. Otherwise the report may ask the user whether it is a defect.
+ */
 
 import { type AskedGap, BOUND_NAMES, EFFECT, type EffectBound } from "../../../model/run/effect-bound.ts";
 import { plainPlaces } from "../../../model/run/plain-places.ts";
@@ -13,7 +16,10 @@ import type { Played, TrialPlayer } from "../trial-player.ts";
 /** How many plays may try to reproduce the doubled call, to get its trace for the report. */
 const PLAYS_MAX = 30;
 
-/** Returns a failed play or a question for a doubled call, or undefined if the call may be harmless noise. */
+/**
+ * Judges a call that the service sometimes makes twice. Returns a failed run that shows the extra call, or an entry for
+ * the report that leaves the case open. Returns undefined if the call is allowed, or may be harmless.
+ */
 export async function judgeDoubledCall(
   player: TrialPlayer,
   doubled: DoubledCall,

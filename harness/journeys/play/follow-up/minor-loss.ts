@@ -8,9 +8,9 @@ import type { TrialReview } from "../../../model/run/route-facts.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 
 /**
- * Whether a failed trial did its main work, and lacks only outgoing calls or new rows that carry no amount, such as a
- * notification. `clean` lists the changes of a baseline run. `bookings` lists those of its effects that call a provider
- * or move an amount.
+ * Whether a failed trial did its main work, and lacks only calls or new rows without an amount, such as a notification.
+ * `clean` lists the changes of a baseline run.
+ * `bookings` lists the changes in `clean` that call a provider or move an amount.
  */
 export function isMinorLoss(
   { level, sites, places }: Pick<TrialReview, "level" | "sites" | "places">,

@@ -17,7 +17,7 @@ export interface Flight {
   readonly statement: Numbered | undefined;
   readonly outline: Numbered | undefined;
   readonly timed: TimedStep | undefined;
-  /** True if a starting process sent this statement before its job began, as in a migration. */
+  /** True if a new process sent this statement before its startup job began, for example in a migration. */
   readonly precedesJob?: true;
 }
 

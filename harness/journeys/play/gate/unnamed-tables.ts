@@ -11,8 +11,8 @@ import { ANY_TABLE } from "../background/polls.ts";
 const LOCKS = /^(pg_(try_)?advisory_\w+|(get|release)_lock|hashtext(extended)?)$/;
 
 /**
- * Lists the tables that a statement uses through views, triggers, and cascades. `*` means unknown tables, as in a
- * function.
+ * Lists the tables that a statement uses through views, triggers, and cascades.
+ * The list contains `*` if the statement may use unknown tables, for example because it calls a stored function.
  */
 export function unnamedTablesOf(statement: Statement, catalogue: Catalogue): readonly string[] {
   const { reads, writes, namesKeys, touchesAll, calls = [] } = statement;

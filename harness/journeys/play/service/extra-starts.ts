@@ -45,7 +45,8 @@ export class ExtraStarts {
     const olderSessions = new Set(proxy?.sessions);
     const startup: Startup = { process: replica, statements: job.statements, olderSessions, hasBegun: false };
     startups.all.add(startup);
-    // Do not trace statements before the job, because a migration's lock would be mistaken for the job's lock.
+    // Do not trace the statements that the new process sends before its startup job begins.
+    // Otherwise a lock that a migration takes would be mistaken for a lock of the job.
     if (proxy)
       proxy.isUntraced = (session) => startups.all.has(startup) && !startup.hasBegun && !olderSessions.has(session);
     const stop = new AbortController();

@@ -23,9 +23,9 @@ const SILENT_MS = 150;
 const UNTIL_SET_MS = 5_000;
 /** A job may repeat by setting a new timer after each run. This is how long to wait for that timer after a run. */
 const SET_AGAIN_MS = 1_000;
-/** The longest time for which polling statements stay paused. A crashed process may need one to succeed to restart. */
+/** Polling statements stay paused for at most this long, because a restarting process may wait for one to finish. */
 const POLLS_HELD_MS_MAX = 10_000;
-/** The timeout for `runAside`. Such a job has no baseline run from whose duration we could derive a timeout. */
+/** The timeout for a job outside the trial's plan. Such a job has no measured duration to derive a timeout from. */
 const ASIDE_MS_MAX = 10_000;
 const LOOK_EVERY_MS = 10;
 
@@ -113,7 +113,8 @@ export class JobClock {
     if (job.ofStart) return this.starts.run(job.ofStart, replica, signal, this.#silenceOf(replica));
     const timer = await this.#timerOf(job, replica, signal);
     if (timer === undefined) return { kind: "refused", reason: "its timer is not set" };
-    // Do not start a job with a long interval twice in one process. In production, a run would end before the next.
+    // Do not start a job with a long interval while it still runs in the same process.
+    // In production, each of its runs would end before the next one begins.
     if (!timer.mayOverlap && [...this.#awake].some((one) => isSame(one, timer))) return DONE;
     const { length } = this.#gate.observed;
     this.#lastWoken = { ...timer, name: job.name };
@@ -135,8 +136,8 @@ export class JobClock {
   }
 
   /**
-   * Returns a function that tells whether a job has ended. It assumes so when the service is idle, and no new statement
-   * or call of the job's process is in progress. Call this before the job starts.
+   * Returns a function that tells whether a job has ended. Call `#silenceOf` before the job starts. The job counts as
+   * ended when the service is idle, and all statements and calls that `process` has sent since then have finished.
    */
   #silenceOf(process: LongTimer["process"]): () => boolean {
     const { flights } = this.#gate.open;

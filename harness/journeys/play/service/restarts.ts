@@ -73,8 +73,7 @@ export class Restarts {
   }
 
   async #starting(work: () => Promise<void>): Promise<void> {
-    // Resume any paused polling statements, because a starting process may wait for such a statement before it is
-    // ready.
+    // Resume any paused polling statements, because a starting process may not become ready until one has finished.
     this.#gate.releasePolls();
     await this.#rights.setStarting(true);
     await this.#gate.asking(work);

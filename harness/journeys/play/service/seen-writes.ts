@@ -18,7 +18,7 @@ export interface TableChange {
 }
 
 export class SeenWrites {
-  /** For each store and table: when the latest transaction that wrote it was last active. */
+  /** For each store and table: the time of the latest statement of a transaction that has written to the table. */
   readonly #times = new Map<string, Map<string, number>>();
   readonly #uncommitted = new WeakMap<Session, ReadonlySet<string>>();
 

@@ -21,7 +21,7 @@ const CREDENTIAL_HEADER = /auth|cookie|token|session|[cx]srf/i;
 const CREDENTIAL_CHARACTERS_MIN = 16;
 /**
  * The maximum number of sign-ins to repeat, because each costs a request after every restart. If a route needs a
- * further sign-in, the service keeps refusing it, and the report names that route.
+ * sign-in beyond this limit, the service keeps refusing the route's requests, and the report names that route.
  */
 const SIGN_INS_MAX = 8;
 
@@ -48,7 +48,9 @@ export class SignIns {
     this.#send = send;
   }
 
-  /** Takes a new recording, in which sign-ins are searched later. Its sessions are valid until the next restart. */
+  /**
+   * Stores a new recording, to search it for sign-ins later. The recorded sessions are valid until the next restart.
+   */
   learn(recorded: readonly Exchange[]): void {
     [this.#recorded, this.#found, this.#lost] = [recorded, undefined, []];
     this.#renewed.clear();
@@ -63,14 +65,16 @@ export class SignIns {
   }
 
   /**
-   * Whether switching this feature on may help the request: it is still off, and the request uses a sign-in's token.
+   * Whether signing in again may help a refused request.
+   * That is so if sign-ins are not repeated yet, and the request uses a token from a recorded sign-in.
    */
   mayHelp(request: HttpRequest): boolean {
     return !this.#isOn && this.#all.some((one) => uses(request, one));
   }
 
   /**
-   * Like `mayHelp`, for a retry after a crash. Each sign-in that the request needs must be safe to repeat in a trial.
+   * Whether signing in again may help a retry after a crash. In addition to the conditions of `mayHelp`, each sign-in
+   * that the request needs must be safe to repeat in the middle of a trial.
    */
   mayHelpRetry(request: HttpRequest): boolean {
     return this.mayHelp(request) && this.#all.every((one) => !uses(request, one) || fitsIntoPlay(one));
@@ -87,8 +91,8 @@ export class SignIns {
   }
 
   /**
-   * Repeats each sign-in that was recorded before this checkpoint, and whose session a restart has ended. Before each,
-   * it restores the stores to their state at that sign-in. Returns whether it has changed the stores in this way.
+   * Repeats each sign-in that was recorded before this checkpoint, if a restart has ended its session. Before each
+   * sign-in, it restores the stores to their recorded state at that time. Returns true if it has restored any state.
    */
   async renewUpTo({ atMs }: Checkpoint, restore: (checkpoint: Checkpoint) => Promise<unknown>): Promise<boolean> {
     const due = this.#due.filter(({ before }) => before.atMs < atMs);

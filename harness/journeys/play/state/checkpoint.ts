@@ -7,7 +7,7 @@ import type { TimedJob } from "../../../model/run/timed-job.ts";
 
 /** Describes how `spread-ids.ts` has raised the auto-increment counters, to give each table its own range of ids. */
 export interface IdSpread {
-  /** All new ids are above this number, and no seeded id is. */
+  /** The ids of all new rows are above this number. The ids of seeded rows are not. */
   readonly floor: number;
   /** For each table: the id that its first new row would have had if its counter had not been raised. */
   readonly usualFirsts: ReadonlyMap<string, number>;

@@ -22,8 +22,8 @@ const STATE = /(status|state)=[a-z_ -]{1,32}$/i;
 /** Timestamps are rounded to days. This odd fraction keeps the rounding boundary away from usual periods and simulated delays. */
 const DAY_OFFSET = 0.31;
 /**
- * A number counts as a Unix time if, read as one, it is within this many days of now. A number outside that range
- * counts as a time only if its column suggests so, as `expires_at` does.
+ * A number counts as a Unix time if the date that it would represent is within this many days of now.
+ * Any other number counts as a time only if its column suggests so, as `expires_at` does.
  */
 const DAYS_MAX = 400;
 

@@ -5,15 +5,15 @@
  */
 import type { Checkpoint, IdSpread } from "./checkpoint.ts";
 
-/** The new id ranges begin above a multiple of this number, so that ids differ from usual counts, codes, and years. */
+/** The id ranges begin above a multiple of this number, so that no id equals a typical count, code, or year. */
 const FLOOR_STEP = 10_000;
 /** The size of each table's range of ids. Some baseline runs advance each counter by 1,000, and must stay in range. */
 const IDS_PER_TABLE = 2_000;
 /** Added to the first id of each range, so that an id does not equal a round amount such as 10000. */
 const OFFSET = 713;
 /**
- * Id counters at or above this value stay unchanged. Their ids are already easy to tell from other numbers, and raising
- * the other tables' counters above them could overflow a column.
+ * An id counter at or above this value stays unchanged, because its ids are already easy to tell from other numbers.
+ * The other tables' counters are not raised above such a counter, because their columns could overflow.
  */
 const COUNTER_MAX = 1_000_000;
 

@@ -18,7 +18,9 @@ export interface TimeShift {
   readonly since: StoreState | undefined;
   /** Whether timestamps inside JSON values are shifted too. */
   readonly isDeep: boolean;
-  /** Whether to also shift dates without a time, such as a bill's due date, and round times such as 09:00:00. */
+  /**
+   * Whether to also shift plain dates, such as a bill's due date, and timestamps with a round time such as 09:00:00.
+   */
   readonly movesDates?: boolean;
   /** Decides whether to shift a timestamp. `site` is its column, such as `jobs.run_at`, or `jobs.data/until` inside JSON. */
   moves(epochMs: number, site: string): boolean;

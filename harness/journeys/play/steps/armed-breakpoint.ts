@@ -32,8 +32,8 @@ export class ArmedBreakpoint {
   async untilHit(): Promise<boolean> {
     const { target, quietMs } = this.#play.setting;
     const dueAt = performance.now() + (this.#at.isLate && this.#play.awaitsDelayedJob ? POLL_MS_MAX : 0);
-    // Add `LATE_MS` even if the breakpoint does not seem to be in background work. On a busy machine, the baseline run
-    // may have mistaken background work for a part of the request.
+    // Always wait `LATE_MS` longer, even if the breakpoint seems to be in the request and not in background work.
+    // If the machine was busy during the baseline run, we may have mistaken background work for a part of the request.
     const isOver = () =>
       target.isSettled(quietMs + LATE_MS, this.#at.isLate ? POLL_MS_MAX : 0) && performance.now() >= dueAt;
     await until(() => this.#hit !== undefined || isOver(), 3 * (quietMs + POLL_MS_MAX));

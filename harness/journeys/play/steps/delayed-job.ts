@@ -11,7 +11,7 @@ interface Options {
   /** The first step of the job. A job that no poll starts waits there. */
   readonly at?: HandlerPoint | undefined;
   readonly replica?: number;
-  /** Runs after the last request, while the job still waits. */
+  /** Called after the last request has been sent, while the background job is still kept from starting. */
   beforeJob?(): Promise<void>;
 }
 

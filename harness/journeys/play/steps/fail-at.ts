@@ -83,7 +83,7 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
     await target.gate.asking(() => tools.faults.around({ fault: "kill-worker" }, names, untilStart, kill));
     await target.afterStart();
   }
-  // An interrupted job may be picked up again, so the trial must wait for every poll.
+  // Any worker may take over an interrupted job, so the trial must wait until each polling loop has run again.
   if (at.isLate) target.polls.wrote([ANY_TABLE]);
   if (isReached && form === "decline") await retryAfterDecline(play, member);
   if (isReached && form === "outage") await outlastJob(play, member, at.place);
@@ -91,8 +91,8 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
 }
 
 function noteCallsInDoubt({ end, setting, trial }: Play, id: HandlerFault["id"], at: HandlerPoint): void {
-  // `callsInDoubt` limits which outgoing calls count as having an unknown outcome. Set no such limit in a fuzzed trial,
-  // because its other faults may leave the outcome of further calls unknown.
+  // `callsInDoubt` lists the only calls whose outcome the service may not know after this fault. Leave the list unset
+  // in a fuzzed trial, because that trial has more faults, and they may leave the outcome of other calls unknown too.
   if (isGenerated(trial.plan)) return;
   end.callsInDoubt = [...(end.callsInDoubt ?? []), ...callsInDoubtOf(id, at, setting.target.gate.begunCalls)];
 }

@@ -15,7 +15,10 @@ export class RivalJob {
     this.#endsAt = now + Math.max(HOLD_MS.most, periodMs + HOLD_MS.least);
   }
 
-  /** Whether the job has stopped. `steps` counts distinct statements, so a loop that retries a lock is not progress. */
+  /**
+   * Whether the job has stopped making progress. `steps` is the number of distinct statements so far, so a loop that
+   * keeps retrying a lock does not count as progress.
+   */
   hasStopped(now: number, steps: number, silenceMs: number): boolean {
     if (steps > this.#steps) this.#endsAt = Math.max(this.#endsAt, now + Math.max(HOLD_MS.most, silenceMs));
     this.#steps = steps;

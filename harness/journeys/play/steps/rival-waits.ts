@@ -7,16 +7,17 @@
  */
 
 /**
- * How long a request stays paused at a breakpoint: normally between `least` and `most`. A longer pause could trigger a
- * timeout in the service, so `atWork` applies only if the competing request may still be making progress.
+ * How long a request stays paused at a breakpoint.
+ * The pause normally lasts between `least` and `most`, because a longer one could trigger a timeout in the service.
+ * It may last up to `atWork` if the competing request may still be making progress.
  */
 export const HOLD_MS = { least: 250, most: 1_300, atWork: 4_000 };
 /**
- * The length of the pause in the second play, as a multiple of the time that the competing request took in the first.
- * We aim for `wanted`. If that request is still unfinished after `enough`, it is waiting for the paused one.
+ * If the competing request was slow, the trial runs again with a pause of `wanted` times that request's duration. If
+ * the request is still unfinished after `enough` times that duration, we conclude that it waits for the paused request.
  */
 const LONGER = { wanted: 2, enough: 1.5 };
-/** How often to try the test with a longer pause. A busy machine may distort one measurement. */
+/** How many times to try a trial with a longer pause. One try is not enough, as a busy machine may distort it. */
 const TRIES = 2;
 
 /** A pause that ended before the competing request finished, although that request was not seen waiting for a lock. */
@@ -41,8 +42,8 @@ interface Race<Played> {
 
 export class RivalWaits {
   /**
-   * For each point (`Stall.place`) at which a competing request is known to wait for the paused one: how long that
-   * request needs to finish after the pause ends.
+   * Has an entry for each point (`Stall.place`) at which a competing request is known to wait for the paused request.
+   * The value is the time that the competing request needs to finish after the pause ends.
    */
   readonly #restMs = new Map<string, number>();
 

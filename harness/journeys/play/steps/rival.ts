@@ -16,7 +16,10 @@ import { OTHER_REPLICA } from "./step-choices.ts";
 /** The job of a competing request counts as finished after it has been idle for this long. */
 const OTHER_JOB_MS = 80;
 
-/** What runs while a handler is paused: the request `member`, or, without one, the service's next poll for jobs. */
+/**
+ * The work that competes with a paused handler.
+ * It is the request `member` if that is given, and otherwise the service's next poll for jobs.
+ */
 export class Rival {
   ended: Promise<unknown> | undefined;
   hasWaited = false;
@@ -55,8 +58,8 @@ export class Rival {
     const sentAt = performance.now();
     let stall: Stall | undefined;
     const { length } = target.gate.observed;
-    // If the competing request has committed, wait for polling:
-    // it may have enqueued a job that must race with the paused job.
+    // If the paused work is a job and the competing request has committed, wait until the workers have polled.
+    // That request may have enqueued a second job, which must get the chance to race with the paused job.
     const needsPolls = (): boolean =>
       member === undefined ||
       (play.end.isInJob === true && target.gate.observed.slice(length).some((one) => one.isDurable));

@@ -13,8 +13,8 @@ export type StepOf<Kind> = Extract<ObjectStep, { do: Kind }>;
 export const OTHER_REPLICA = 1;
 
 /**
- * Chooses the replica for the competing request. A pause after a statement (`isAfter`) looks for races on in-memory
- * state, so the competing request must then go to the same process as the paused one.
+ * Chooses the replica for the competing request. A trial that pauses after a statement (`isAfter`) looks for races on
+ * in-memory state. In such a trial, the competing request must go to the process of the paused request.
  */
 export function replicaOfRival(paused: Process, isAfter = false): number {
   return isAfter ? Number(paused) || 0 : OTHER_REPLICA;
@@ -26,16 +26,17 @@ export function replicaOfDelivery(kind: TrialPlan["kind"], stepIndex: number): n
 }
 
 /**
- * Whether to wait for the previous request's background job before this step injects its fault. That job may send a
- * similar statement, and the fault would then hit the job and not the request.
+ * Whether to wait for the previous request's background job before this step injects a fault into its own request.
+ * That job may send a similar statement, and the fault would then hit the job by mistake.
  */
 export function awaitsEarlierJob(step: ObjectStep, previous: ObjectStep | undefined): boolean {
   return step.do === "fail" && !step.fault.at.isLate && previous?.do === "deliver";
 }
 
 /**
- * Lists the calls whose outcome the service cannot know after a fault. For a failed call, that is only the call itself,
- * if it took effect. After a kill or a failed statement, it is every call made so far.
+ * Lists the calls whose outcome the service cannot know after a fault. If the fault drops the reply to a call, the list
+ * has only that call. If it makes a call fail, the list is empty. After a kill or a fault at a statement, the list has
+ * every call made so far.
  */
 export function callsInDoubtOf(id: HandlerFault["id"], at: HandlerPoint, begun: readonly string[]): readonly string[] {
   if (at.kind !== "call" || id === "kill") return begun;

@@ -47,8 +47,9 @@ export function signOfFixedIds(all: readonly Sent[]): string | undefined {
 }
 
 /**
- * Whether the request seems to send a hard-coded id of `table`. That is an id, such as 1, which one of the `count` new
- * rows would have had if Idemproof had not changed the table's first id. The ids of seeded rows do not count.
+ * Whether the request seems to send a hard-coded id of `table`. The test has created `count` rows there. A number is
+ * suspect if one of those rows would normally have it as its id, such as 1 or 2 in an empty table. The ids of seeded
+ * rows are not suspect.
  */
 function sendsUsualId(one: Sent, table: string, count: number): boolean {
   const { request, before, settled, steps } = one;

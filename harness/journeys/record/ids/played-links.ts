@@ -73,8 +73,9 @@ async function tableNamedBy(service: Service, one: JourneyRequest, slot: Slot, p
   };
   const without = await play(one.before);
   if (without.work === prompt.length) {
-    // The request made all its writes with the unused id too. If it stored that id, the field may still refer to a row,
-    // because the service may store a reference without checking that the row exists.
+    // The request made all its writes even with the unused id, which suggests that the field refers to no row.
+    // But if the service stored that id, we cannot tell, because it may store a reference without checking that the row
+    // exists.
     const isStored = changedRows(one.before, without.end).some(({ after }) =>
       Object.values(after ?? {}).includes(spare),
     );

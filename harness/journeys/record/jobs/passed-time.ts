@@ -5,7 +5,7 @@ import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import { withShiftedTimes } from "../../play/state/stored-times.ts";
 
 const HOUR_MS = 3_600_000;
-/** Timestamps move back by this much more, so that a job for rows "older than one hour" finds them after an hour. */
+/** Timestamps move back by this extra time, so that a job for rows "older than one hour" has work after one hour. */
 const MARGIN_MS = 120_000;
 /** A ten-digit number does not count as a Unix time if it is further than this from now. */
 const TIME_MS_MAX = 800 * DAY_MS;

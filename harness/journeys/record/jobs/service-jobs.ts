@@ -31,8 +31,8 @@ export async function jobsOf(service: Service, file: JourneyFile, first: Journey
     if (valueFor(route, file.routes) === "untested") gaps.push({ route, reason: LEFT_OUT });
     else if (job.kind !== "timer") jobs.push(job);
     else {
-      // Fire an unknown timer in the last replica.
-      // The timer may shut its process down, and the first replica may keep the users' sessions in memory.
+      // Fire an unknown timer in the last replica, because the timer may shut its process down.
+      // The first replica must keep running, because it may hold the users' sessions in memory.
       const spare = service.tools.stage.running.urls.length - 1;
       const { steps } = await runJob(service, job, { ...first.before, waitingJobs: [...timers] }, spare);
       const started = (await timersOf(service, Infinity)).filter(
@@ -40,7 +40,7 @@ export async function jobsOf(service: Service, file: JourneyFile, first: Journey
       );
       for (const list of [timers, queue])
         list.push(...started.map((one) => ({ ...job, name: one.name, startedBy: job.name })));
-      // Assume that the timer uses the store if that is SQLite, because no proxy sees its reads.
+      // No proxy sees the reads of SQLite. So if the service has a SQLite database, assume that the timer uses it.
       const mayUseStore = steps.length > 0 || (await target.sqliteFiles()).length > 0;
       if (await target.jobClock.isSetAgain()) jobs.push(...(mayUseStore ? [job] : []));
       else if (started.length === 0) {

@@ -20,7 +20,10 @@ export interface TableFacts {
   /** `written` has the tables that the test writes, and `timed` those in which it stores a timestamp. */
   readonly written: ReadonlySet<string>;
   readonly timed: () => ReadonlySet<string>;
-  /** The tables into which the service inserts at startup. It reads them only to check that its default rows exist. */
+  /**
+   * The tables into which the service inserts default rows at startup.
+   * A read of such a table at startup only checks that those rows exist, and is not a sign of a job.
+   */
   readonly seeded: ReadonlySet<string>;
 }
 

@@ -29,7 +29,7 @@ export interface FoundJobs {
   }[];
   /** The jobs that get no trials. */
   readonly untested: readonly RouteGap[];
-  /** The untested jobs that have never run. Any of them may be the cleanup of idempotency keys. */
+  /** The untested jobs that have never run. Any of them may be the job that deletes old idempotency keys. */
   readonly unwoken: readonly string[];
   /** Notes for the report about what the tests of jobs leave out, such as columns that are not compared. */
   readonly omitted: readonly string[];
@@ -80,8 +80,8 @@ export async function findTimedJobs(
   for (const one of searches)
     for (const [at, run] of one.runs.entries())
       runs.push({ ...(await one.beside(woken, run)), name: `${prefix}${run.route}${at > 0 ? ` #${at + 1}` : ""}` });
-  // Restore the state at the end of the test. From now on the jobs run on their own schedule again, and they must not
-  // find the rows whose timestamps the search has moved back.
+  // Restore the state at the end of the test. The search for jobs has moved timestamps into the past. From now on the
+  // jobs run on their own schedule again, and would otherwise process those rows.
   if (searches.length > 0 || service.target.jobClock.held)
     await service.target.restore((all.at(-1) as JourneyRequest).after);
   return {

@@ -22,8 +22,8 @@ const PERIODS_MAX = 6;
 
 export interface ObjectState {
   /**
-   * The recorded request that leads to this state. If `steps` names further requests that were sent after it, its
-   * checkpoints and changes are replaced by those of the last one.
+   * The recorded request that leads to this state. `steps` names any further requests that were sent after it. If there
+   * are some, `state` has the checkpoints and changes of the last request in `steps`.
    */
   readonly state: JourneyRequest;
   readonly steps: readonly string[];
@@ -71,13 +71,13 @@ export class WorkSearch {
   }
 
   /**
-   * Lists the job's tables in which to try more states of a row, such as a cancelled order that the test never has.
-   * The job may do different work in such a state.
+   * Lists the job's tables whose rows are worth bringing into more states.
+   * For example, the test may never cancel an order, and the job may do different work for a cancelled order.
    */
   tablesWithStates(all: readonly JourneyRequest[]): readonly string[] {
     if (this.failure || (this.runs.length === 0 && (this.#cleansUp || this.job.ofStart?.isGuess))) return [];
-    // For polls, keep only tables that requests update. Most polls serve an outbox, whose rows have no states to
-    // explore.
+    // For a polling job, keep only the tables that requests update.
+    // Most polling jobs read an outbox table, whose rows have no states to explore.
     const updated = all.flatMap(({ changes }) => changes.flatMap((one) => (one.was ? baseNameOf(one.place) : [])));
     return [...this.tables].filter((table) => this.job.kind !== "polls" || updated.includes(table));
   }
@@ -99,8 +99,9 @@ export class WorkSearch {
   }
 
   /**
-   * Records `run` again after the other timed jobs have done their work, except those that would take this job's work.
-   * A trial may start the other jobs too, for example by a restart, and they then have nothing left to change.
+   * Lets the other timed jobs do their work first, and then records this job's `run` again.
+   * A trial may also start those jobs, for example by a restart, and they must then have nothing left to change.
+   * A job does not run first if that would change what this job writes.
    */
   async beside(all: readonly WorkSearch[], run: JourneyRequest): Promise<JourneyRequest> {
     const rescuers: TimedJob[] = [];

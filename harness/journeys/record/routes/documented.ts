@@ -16,8 +16,8 @@ const TIMEOUT_MS = 20_000;
 const PREFIX_SEGMENTS_MAX = 3;
 
 /**
- * Fetches the OpenAPI document, and undoes any writes of that request. Do not call this during a trial. `sent` has the
- * method and path of each recorded request. They show under which prefix, such as `/api`, the document may be.
+ * Fetches the OpenAPI document, and undoes any writes that the fetch causes. Do not call this during a trial. `sent`
+ * has the method and path of each recorded request. Those paths suggest where to look, such as under `/api`.
  */
 export async function documentedRoutes(
   { running, signal, target: { routesInCode } }: Stage,
@@ -67,8 +67,8 @@ function prefixesOf(sent: readonly string[]): readonly string[] {
 }
 
 /**
- * Lists the document's routes, under the base path with which they match the most recorded requests.
- * The base path in the document's `servers` is only one option, because it may be that of a reverse proxy.
+ * Lists the document's routes. It tries several base paths, and keeps the one that matches the most recorded requests.
+ * The base path in the document's `servers` may be wrong here, because it may belong to a reverse proxy.
  */
 function routesOf(root: Written, prefixes: readonly string[], sent: readonly string[]): readonly ServiceRoute[] {
   const bases = [...listOf(root["servers"]).map((one) => pathIn(mapOf(one)["url"])), ...prefixes];

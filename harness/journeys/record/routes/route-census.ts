@@ -1,7 +1,6 @@
 /**
- * Lists the service's writing routes once all journeys are recorded, and stores those that no test sends in the
- * history.
- * It takes the routes from the web framework's router, or else from the OpenAPI document, or else from the source code.
+ * Lists the service's writing routes once all journeys are recorded. The history stores the routes that no test sends.
+ * The list comes from the web framework's router, or else from the OpenAPI document, or else from the source code.
  */
 import { grouped } from "../../../core/grouped.ts";
 import type { RouteList } from "../../../model/run/route-list.ts";
@@ -89,7 +88,10 @@ export class RouteCensus {
     };
   }
 
-  /** Takes the routes from the router, or else from OpenAPI, if `origins` allows them. The source is the fallback. */
+  /**
+   * Takes the routes from the web framework's router, or else from the OpenAPI document, or else from the source code.
+   * It tries the first two only if `origins` lists them.
+   */
   async #firstOf(origins: readonly RouteOrigin[], sent: readonly Recorded[]): Promise<Listed> {
     const { running, target } = this.#stage;
     const ofRouter = origins.includes("router") ? running.lineHook?.routers.read() : undefined;
@@ -112,7 +114,7 @@ export class RouteCensus {
     return { ...listed, routes: routes.sort((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1)) };
   }
 
-  /** Adds the source line to a route that lacks one, if exactly one declaration in the source matches. */
+  /** Adds the file and line to a route that lacks them, if exactly one declaration in the source code matches. */
   #withCode<One extends ServiceRoute>(one: One): One {
     if (one.code) return one;
     const similar = this.#stage.target.routesInCode?.().routes.filter(({ route }) => differInPrefix(route, one.route));

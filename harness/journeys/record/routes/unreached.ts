@@ -21,29 +21,29 @@ export interface SentRequest {
 
 export interface Knowledge {
   readonly sent: readonly SentRequest[];
-  /** The routes with the answer `untested`. */
+  /** The routes that the user has marked as `untested`. */
   readonly marked: readonly string[];
   /**
-   * The routes that the test is expected to send.
-   * They are never reported as new here, because a separate check already prevents a pass if the test omits one.
+   * The routes that the test is expected to send. If the test omits one, a separate check prevents a pass. So this file
+   * does not report that route as new too.
    */
   readonly expected: readonly string[];
   /** The routes that the snapshot lists as unreached. */
   readonly saved: readonly string[];
-  /** With `--since`: the routes that the changes since that commit have added to the snapshot's `unreached` list. */
+  /** With `--since`: the routes that were added to the snapshot's `unreached` list after the given commit. */
   readonly newlyListed?: readonly string[] | undefined;
 }
 
 /**
- * These statuses may mean that no route has the request's path. So a request with such a status counts as a test of a
- * route only if their paths match exactly, without an extra prefix.
+ * These statuses may mean that the request matched no route. So a request with such a status tests a route only if its
+ * path matches exactly. Other requests may differ from their route by a prefix such as `/api`.
  */
 const NO_ROUTE = [404, 405];
 
 /**
- * Lists the routes that no test sends, and marks those that the snapshot does not have as new.
- * The router, OpenAPI, and the source each find different routes.
- * So only routes in `basis` can be new: it is the current list from the same one of these three as the snapshot's list.
+ * Lists the routes that no test sends. A route is marked as new if the snapshot does not have it. Routes come from the
+ * router, from OpenAPI, or from the source code, and each origin gives a different list. So only routes in `basis` can
+ * be new: `basis` is the current list from the origin that the snapshot used.
  */
 export function unreachedIn(listed: Listed, basis: Listed | undefined, known: Knowledge): RouteList["unreached"] {
   const added = basis ? addedTo(basis, known) : [];
@@ -69,8 +69,8 @@ export function unlistedAmong<One extends SentRequest>(sent: readonly One[], { r
 }
 
 /**
- * Lists the routes found in the source. If the project has several programs, it omits each one whose routes match fewer
- * of the recorded requests than those of another program.
+ * Lists the routes found in the source code.
+ * If the project has several programs, it keeps only the programs whose routes match the most recorded requests.
  */
 export function listOfSource(all: readonly DeclaredRoute[], sent: readonly SentRequest[]): Listed {
   const programs = [...grouped(all, ({ program }) => program)].map(([folder, routes]) => {

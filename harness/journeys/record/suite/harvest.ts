@@ -7,7 +7,7 @@ export interface NamedRequest extends SentRequest {
   readonly route: string;
   /** The name that earlier releases gave the route. A snapshot may still have it. */
   readonly formerRoute: string;
-  /** The route's name with fixed path segments such as `ship-v2` or `café` kept. In `route`, they become `:id`. */
+  /** Like `route`, but it keeps path segments such as `ship-v2` or `café`, which `route` replaces with `:id`. */
   readonly wordedRoute?: string;
   /**
    * The words in the request that may select a handler, such as `save` in `/json?func=save`.

@@ -115,8 +115,8 @@ export function severalTransactions(seen: Seen): Repair | undefined {
     (at.kind === "write" || at.kind === "commit") && (id === "write-refused" || (id === "kill" && !isAfter));
   const errorAt = first.find((one) => one.step.hasFailed)?.step.at ?? Infinity;
   const committed = first.filter((one) => isLasting(one) && (one.end?.at ?? Infinity) < errorAt);
-  // Name a committed write to the table whose final data is wrong, if there is one.
-  // The last write before the fault is only the fallback, because it may be a mere log entry.
+  // For the advice, prefer a committed write to the table whose final data is wrong.
+  // Use the last committed write before the fault only as a fallback, because that write may be a mere log entry.
   const kept = committed.findLast((one) => isAt(one, route.places.slice(0, 1))) ?? committed.at(-1);
   // A failed read also prevents the writes after it. Find those among the statements that only the retry ran.
   const isSkipped = (one: Statement): boolean =>

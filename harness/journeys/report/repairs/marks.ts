@@ -17,8 +17,8 @@ export function markRepair(
   const updates = writesOf(marked, deeds);
   const first = updates.find(isLasting);
   const unchanged = updates.find((one) => isLate(one) && !isChange(one));
-  // An update that changed no row is a check only if its `where` names the column.
-  // MySQL also reports zero rows for an update without such a condition, if the new value equals the old one.
+  // An update that changed no row counts as a status check only if its `where` clause names the status column.
+  // The row count alone proves nothing, because MySQL also reports zero rows if the new value equals the old one.
   const guard = unchanged && mentions(unchanged, marked.column, /^.*?( where |$)/) ? unchanged : undefined;
   const effect = writesOf(again, deeds).findLast((one) => isLate(one) && isLasting(one));
   const notes = [

@@ -112,7 +112,7 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
     update.step.writes.includes(baseNameOf(worst.change.place));
   const isInserted = missed.step.text.startsWith("insert");
   const check = { ...stale, write: update ?? own[0] };
-  // Detect a deleted row that comes back, because an ORM inserts a row again if its update finds none.
+  // Detect a row that one request deletes and the other inserts again. An ORM may do so if its update finds no row.
   const isRevived = missed.step.text.startsWith("delete") && rowsOf(read.step) === 1 && isAt(missed, worstPlaces);
   if (isRevived && own.some((one) => one.step.text.startsWith("insert") && isAt(one, missed.step.writes)))
     return { ...check, kind: "overwrite" };
@@ -121,8 +121,9 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
   // In a race for a limit, a plain select may be a count too, because the service can count the rows in its own code.
   const isCount = AGGREGATE.test(read.step.text) || (isLimit && Boolean(rowsOf(read.step)));
   if (isInserted && isWrong("extra") && isCount) return { ...check, kind: "sum" };
-  // Two kinds of reads can check that a row is missing: one that finds nothing, and one that loads a list, such as a
-  // post's tags, to add what it lacks. The second kind counts only if all wrong rows are in the table of that insert.
+  // A read checks that a row is missing if it finds nothing. A read that loads a list, such as a post's tags, may also
+  // be such a check, because the service then inserts the missing items. It counts only if all wrong rows are in the
+  // table into which the competing request inserted.
   const lacksRow =
     rowsOf(read.step) === 0 || (loadsRelation(read) && wrong.every(({ change }) => isAt(missed, [change.place])));
   if (isInserted && isWrong("extra") && lacksRow) return { ...check, kind: "absence" };

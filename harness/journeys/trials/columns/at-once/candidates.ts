@@ -17,9 +17,9 @@ import {
 const SAME_CLAIM = implied("job-keeps-its-claim", "the job has committed nothing since an earlier pause");
 
 /**
- * Finds the pause that most likely shows a check-then-act race: after the last read of a table that the request writes,
- * and before it writes, locks, or calls. It ignores `records` (logs, caches, and keys). Without such a read, it returns
- * the first pause.
+ * Finds the pause that most likely shows a check-then-act race. The check is a read of a table that the request writes,
+ * except the tables in `records` (logs, caches, and keys). The pause comes after the last check before the request goes
+ * on to write, lock, or call. If the request has no check, the result is the first pause.
  */
 export function likeliestHold(plans: readonly PlannedTrial[], handler: Handler, records: readonly string[]) {
   const { points } = handler;

@@ -8,17 +8,20 @@ import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
 import { handlerOf, tryAll, tryHolds } from "../try-plans.ts";
 import { jobRaces, likeliestHold } from "./candidates.ts";
 
-/** How many bursts of concurrent duplicates `--quick` sends to a route that needs a service restart before each. */
+/**
+ * The number of bursts of concurrent duplicates with `--quick`, if each burst is costly, as when it needs a restart.
+ */
 const BURSTS_WITH_RESTARTS = 2;
 /**
- * If a route has at most this many race trials in the first round over all routes, they run in their usual order.
- * With more, the trial that is most likely to fail runs first.
+ * A run begins with a first round that plays a few trials of each route. If a route has more than this many race trials
+ * in that round, the trial that is most likely to fail runs first. Otherwise they run in their usual order.
  */
 const IN_ORDER_MAX = 2;
 
 export async function tryDuplicates(run: RouteRun, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
-  // Test the job against itself first. Otherwise a race between two workers would be blamed on the duplicate request.
+  // First race the background job against a second worker, without a duplicate request.
+  // Otherwise a race between two workers would be blamed on the duplicate.
   const ofJob = run.plays.target.polls.size > 0 ? withoutTriedJobs(jobRaces(handler, extent.isQuick), extent) : [];
   const all = withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), extent);
   const holds = extent.opening ? upToLikeliest(run, all, handler) : all;
@@ -33,8 +36,9 @@ function upToLikeliest(run: RouteRun, plans: readonly PlannedTrial[], handler: H
 }
 
 /**
- * Plays the last trial first, and returns whether it passed.
- * If it fails, the caller plays all trials in order, because the earliest failing pause shows best where the defect is.
+ * Plays only the last trial, which is the most likely to fail. Returns true if it passed, and false at once if the list
+ * is short. After false, the caller plays all trials in order, because the earliest pause that fails shows best where
+ * the defect is.
  */
 async function passesLast(run: RouteRun, plans: readonly PlannedTrial[]): Promise<boolean> {
   const last = plans.at(-1);

@@ -26,7 +26,8 @@ export const AT_ONCE: CellList["phases"] = [
     title: "bursts",
     play: ({ run }, extent) => tryBursts(run, extent),
     size: ({ handler }) => burstTrials(handler).length,
-    // Run the bursts in the first round over all routes if no proxy can pause the request's writes, as with SQLite.
+    // If no proxy can pause the request's writes, as with SQLite, only bursts of concurrent requests can find a race.
+    // So the bursts then run early, in the first round of trials over all routes.
     hasOpening: ({ handler }) => !handler.points.some(({ at }) => at.statement && at.kind === "write"),
     scenarios: ["duplicates-at-once", "double-click", "scheduled-run"],
     isBasic: true,

@@ -26,7 +26,7 @@ export async function tryThirdCopy(
   const hasClaim = afterFirstEffect(points).some(({ at }) => at === step.at);
   if (!play.hasRivalEnded || !(isTurnedAway || hasClaim)) return;
   // `--quick` pauses the first request right before its next write or call.
-  // It has passed its checks by then, so it does the most harm there.
+  // The request has passed its checks by then, so a race at that point does the most harm.
   const rest = points.slice(points.findIndex(({ at }) => at === step.at)).map(({ at }) => at);
   const effect = rest.find(({ kind, isLate }) => (kind === "write" || kind === "call") && !isLate);
   const plan = trialOf("interleaving", [

@@ -21,7 +21,10 @@ interface KillFacts {
    * If a commit writes only these tables, a kill before it and a kill after it leave the same business data.
    */
   readonly records: readonly string[];
-  /** Whether the request writes to a store. With SQLite, no proxy sees the commits, so any call may follow one. */
+  /**
+   * Whether the request writes to a store.
+   * If so, and no proxy sees its commits, as with SQLite, we must assume that a commit precedes each call.
+   */
   readonly hasRows?: boolean;
 }
 
@@ -42,7 +45,8 @@ export function killTrials(
   const isTried = (effect: ObservedStep): boolean =>
     stops.has(points.filter(({ isDurable }) => isDurable).indexOf(effect));
   const isCall = (one: ObservedStep | undefined): boolean => one?.at.kind === "call";
-  // Always kill between a commit and a call. An error cannot replace that kill, because a restart may recover the work.
+  // Always kill between a commit and a call, even if an injected error has stopped the request there.
+  // The results may differ, because only a kill restarts the service, and the restart may recover the unfinished work.
   const isBesideCall = (one: ObservedStep, index: number): boolean =>
     effects.every(isCall) ? hasRows : index > 0 && isCall(one) !== isCall(effects[index - 1]);
   const ruleOf = (one: ObservedStep): CandidateRule | false => {

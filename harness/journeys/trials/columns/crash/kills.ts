@@ -1,4 +1,4 @@
-/** Kills the service between the effects of a request. */
+/** Kills the service before, between, and after the commits and calls of a request. */
 
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { toPlay } from "../../../plans/planned-trial.ts";

@@ -30,8 +30,9 @@ export function errorTrials({ member, points }: Handler): readonly PlannedTrial[
     .filter(({ at }) => !at.isImplicit)
     .flatMap((one) => {
       const { at } = one;
-      // In a loop, only the first two iterations and the last one normally get an error. If the loop follows an
-      // uncommitted write, all do, unless it is very long: one ignored error there may roll back that write unnoticed.
+      // In a loop, normally only the first two iterations and the last one get an error. If an uncommitted write
+      // precedes the loop, every iteration gets one, because an error that the service ignores may roll back that write
+      // unnoticed. Very long loops are still shortened.
       const inLoop = loopRuleOf(one, points, followsOpenWrite(one, points) ? LONG_LOOP_TURNS : undefined);
       const rule = at.isLate && at.statement?.name === "eval" ? OF_QUEUE : inLoop;
       const faults: readonly HandlerFault[] =

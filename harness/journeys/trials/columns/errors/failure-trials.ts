@@ -51,9 +51,9 @@ export const tryDeclines: Phase = async (route, extent) => {
   const isMessage = ({ place }: HandlerPoint): boolean => run.facts.evidence?.messages?.includes(place) === true;
   const effects = awaited.filter((call) => changes.some(({ place }) => place === call.place));
   const candidates = effects.filter((call) => hasAmount(call) || !isMessage(call));
-  // Find the call that takes the payment, by its name or by its amount. If the service mishandles a decline of that
-  // call, the route can fail. The other calls may not be payments. So a mishandled decline of those only makes the run
-  // ask the user, unless the target file lists the call as `required`.
+  // Find the call that takes the payment, by its name or by its amount. The route can fail if the service mishandles a
+  // decline of that call. The other calls may not be payments. So if the service mishandles a decline of one of them,
+  // the run only asks the user, unless the target file lists that call as `required`.
   const at =
     awaited.find(({ place }) => changes.some((one) => one.place === place && isPayment(one))) ??
     candidates.filter(hasAmount).find(({ place }) => required.includes(place));

@@ -41,8 +41,9 @@ export const tryRetryRaces: Phase = async ({ request, run }) => {
   });
   const takeovers = takeoverWrites(observed, await handlerOf(run, name));
   const race = { do: "overtake", members: [name, name], ...aged } as const;
-  // Resume the paused retry at two moments: after the other retry has finished, and while it still runs.
-  // A faulty takeover may respect a completed key, but steal one that is in progress.
+  // Two retries race to take over the idempotency key of a failed request.
+  // Resume the paused retry after the other retry has finished, and in a second trial while it still runs.
+  // Faulty code may respect a completed key, but take over a key whose request is still running.
   const atTakeover = takeovers.flatMap((one) => [
     { ...race, at: one.at },
     { ...race, at: one.at, untilPassed: true as const },

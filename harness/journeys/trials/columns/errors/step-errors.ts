@@ -18,7 +18,10 @@ import {
   lostResponseTrial,
 } from "./candidates.ts";
 
-/** If a request has at most this many error trials, all of them run in the first round, in statement order. */
+/**
+ * A run begins with a first round that plays a few trials of each route.
+ * If a request has at most this many plain error trials, that round plays all of them, in statement order.
+ */
 const FEW_ERRORS = 8;
 
 const AS_REPEAT = implied("lost-response-as-repeat", "without Toxiproxy, the plain repeat stands for a lost response");
@@ -29,10 +32,10 @@ export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
   const mayBeEarly = run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled;
   const plain = withoutTriedJobs(errorTrials(handler), extent);
   const early = withoutTriedJobs(mayBeEarly ? earlySuccessTrials(handler) : [], extent);
-  // Lost commit replies come last, because a plain error explains the same defect better.
+  // Trials that lose the reply to a commit run last. If a plain error finds the same defect, it is easier to explain.
   const plans = [...plain, ...early, ...withoutTriedJobs(lostCommitTrials(handler), extent)];
-  // Keep the trials that combine an error with a duplicate (`early`) out of the first round over all routes.
-  // The plain races of duplicates must run first: if one of those fails, it is the simpler explanation.
+  // The trials in `early` combine an error with a duplicate request. The first round over all routes skips them, so
+  // that races without an error run before them. If such a race fails, it explains the defect more simply.
   const inOrder = toPlay(toPlay(early).length > 0 ? plain : plans);
   const first = toPlay(plain).length > FEW_ERRORS ? errorsAfterCommits(toPlay(plans), handler) : inOrder;
   const unobserved: Part = {
@@ -110,8 +113,9 @@ async function noteUntriedWrites(run: RouteRun, { member, points }: Handler): Pr
 }
 
 /**
- * Tells whether an injected error can reach the writes to a table. Returns "named" if a statement names the table. If a
- * trigger or a cascade writes it, returns the rule that such a write fails with its statement. Otherwise undefined.
+ * Tells whether an injected error can reach the writes to a table. Returns "named" if a statement names the table.
+ * Returns `WITH_STATEMENT` if a trigger or a cascade writes it, because that write fails together with the statement
+ * that caused it. Otherwise returns undefined.
  */
 export function fateOfWrite(place: string, points: readonly ObservedStep[]): "named" | CandidateRule | undefined {
   if (isFile(place)) return undefined;

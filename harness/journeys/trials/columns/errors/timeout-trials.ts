@@ -37,9 +37,9 @@ export const tryTimeouts: Phase = async (route, extent) => {
 };
 
 /**
- * Plans a timeout trial for each call, because each route handles timeouts with its own code. The mock delays its reply
- * in real time, which is slow. So the delay is shorter if another route has already waited for the same endpoint
- * without timing out. `outwaited` maps each such endpoint to that route.
+ * Plans a timeout trial for each call, even if another route calls the same endpoint, because routes handle timeouts
+ * with their own code. These trials are slow, because the mock delays its reply in real time. So they use a shorter
+ * delay for an endpoint in `outwaited` at which another route has already waited without timing out.
  */
 export function timeoutTrials(
   { member, points: calls }: Handler,

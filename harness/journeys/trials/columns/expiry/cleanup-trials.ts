@@ -55,8 +55,8 @@ export async function cleanupPlans(route: JourneyRoute): Promise<readonly TrialP
       ...during([name, cleanup], cleanup, more),
     ];
   });
-  // If the cleanup is a polling loop, pause the request and send nothing else.
-  // The pause lasts until each frequent polling loop has run once.
+  // If the cleanup is a polling loop, only pause the request, because the loop starts by itself.
+  // The pause lasts until each loop with a short interval has run once.
   const ofPolls = during([name], "the cleanup of keys", { cleanup: routeOfJob(POLLS), expects: [[name]] });
   return [...ofJobs, ...((await deletingSweepsOf(route)).quick ? ofPolls : [])];
 }
@@ -68,8 +68,8 @@ async function pausesOf({ run: { plays, name } }: JourneyRoute): Promise<readonl
 }
 
 /**
- * Tells whether the service has polling loops that delete idempotency keys.
- * `quick`: one runs so often that it will run while a request is paused. `slow`: one runs too seldom for that.
+ * Tells whether the service has polling loops that delete idempotency keys. `quick` is true if such a loop runs often
+ * enough to run while a request is paused. `slow` is true if such a loop has a longer interval.
  */
 async function deletingSweepsOf(route: JourneyRoute): Promise<{ readonly quick: boolean; readonly slow: boolean }> {
   const sweeps = (await sweepsOf(route)).filter(({ deletes }) => deletes);

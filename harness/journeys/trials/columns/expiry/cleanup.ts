@@ -13,9 +13,9 @@ const NO_CLEANUP = impossible(
 export interface CleanupSigns {
   /** Whether a background statement deletes from a table of keys. */
   readonly isPolled: boolean;
-  /** The name of a timed job that did not run, and so may be the cleanup. */
+  /** The name of a timed job that did not run. We cannot rule out that this job deletes old keys. */
   readonly unwokenJob?: string | undefined;
-  /** Whether the source code deletes old keys. Experiments miss that if an external scheduler runs the code. */
+  /** Whether the source code deletes old keys. If an external scheduler starts that code, no trial sees it run. */
   readonly isInSource: boolean;
   /** Whether the service executed a repeated request again after its idempotency key was made old. */
   readonly forgetsKeys: boolean;

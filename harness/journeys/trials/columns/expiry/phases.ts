@@ -3,7 +3,10 @@
 import type { CellList } from "../listed-phase.ts";
 import { tryRetention } from "./retention-trials.ts";
 
-/** These trials use the first copy of the service, because there was the most time to observe its cleanup job. */
+/**
+ * Several copies of the service may run trials in parallel.
+ * These trials use the first copy, because it has run the longest, so its cleanup job has most likely been observed.
+ */
 export const EXPIRY: CellList["phases"] = [
   {
     title: "old keys",
