@@ -20,13 +20,15 @@ export interface StoredRow {
   readonly createdIn: number | undefined;
   /** Whether the request that names the row also changes it. */
   readonly isChanged: boolean;
-  /** True if only this row's table can have issued the id, so the request cannot contain the id by chance. */
+  /**
+   * True if the id's value shows that this row's table issued it. The id in the request then certainly means this row.
+   */
   readonly isCertain?: boolean;
 }
 
 /**
- * The results of experiments on a request. Maps the name of each value in the request, such as a body field, to the
- * table whose row that value refers to. Null means that the value refers to no row.
+ * Says which table each value in a request refers to, as experiments have shown. For example, it maps the body field
+ * `order` to the table `orders`. Null means that the value refers to no row.
  */
 export type PlayedLinks = ReadonlyMap<string, string | null | undefined>;
 

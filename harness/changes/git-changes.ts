@@ -37,7 +37,10 @@ const LEFTOVERS = [
 ];
 const DEEPEN = "Run `git fetch --unshallow`. In GitHub Actions, give actions/checkout `fetch-depth: 0`";
 
-/** Finds the files that differ from the merge base of `ref` and `HEAD`. Throws a `usage` failure if there is none. */
+/**
+ * Finds the files that differ from the merge base of `ref` and `HEAD`. Throws a `usage` failure if Git cannot find that
+ * merge base.
+ */
 export function changesSince(ref: string, directory: string): GitChanges {
   const root = rootOf(directory);
   const base = mergeBaseOf(ref, root);

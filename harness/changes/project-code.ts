@@ -36,7 +36,7 @@ export class ProjectCode {
     return !this.treeOf(file).hasErrors && !this.oldTreeOf(file).hasErrors;
   }
 
-  /** Whether the changes add this piece of code. A piece that has only moved is not new. */
+  /** Whether this code was added since the Git merge base. Code that has only moved does not count as new. */
   isNew(piece: Piece): boolean {
     const [edits, around] = [this.editsOf(piece.file), piecesAround(piece)];
     const hasMoved = edits.some(

@@ -4,7 +4,7 @@ import { orElse } from "../core/or-else.ts";
 import type { ProjectCode } from "./project-code.ts";
 import { isCode } from "./syntax/languages.ts";
 
-/** All paths are relative to the root of the repository. */
+/** The commands and files of a run that `--since` needs to know. All paths are relative to the repository's root. */
 export interface RunSetup {
   /** The folder in which the commands run. */
   readonly directory: string;
@@ -16,7 +16,7 @@ export interface RunSetup {
   readonly answers: readonly string[];
   /** The folders into which runs write their reports. */
   readonly outputs: readonly string[];
-  /** The names of the code blocks that may stay untested, from `untestedCode` in the target file. */
+  /** The target file's `untestedCode`: the names of the code blocks that the user allows to stay untested. */
   readonly accepted: readonly string[];
 }
 
@@ -75,7 +75,8 @@ export function runFilesOf(
     const text = expanded([test]);
     const [own, all] = [named(text), code.files.filter(looksLikeTest)];
     const hasRunner = /\b(pytest|unittest|jest|vitest|mocha|playwright|ava|tap)\b|--test\b|manage\.py test/.test(text);
-    // Add all files that a test runner would discover, unless its command names particular test files.
+    // If the test command names test files, add only setup files such as `conftest.py`. Otherwise, a test runner may
+    // discover any test file, so add them all.
     return [
       ...own,
       ...all.filter((file) =>

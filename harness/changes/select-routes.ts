@@ -36,7 +36,10 @@ const NO_COVERAGE: Coverage = {
   silentProcesses: ["service"],
 };
 
-/** `selectRoutes` and `newCalls` of the result are undefined if no change can affect any route. */
+/**
+ * Prepares the route selection for `--since`. If no changed file can affect a route, the result's `selectRoutes` and
+ * `newCalls` are undefined.
+ */
 export function routeSelector(since: Compared, changes: Changes, setup: RunSetup): Since {
   const code = new ProjectCode(changes);
   const run = runFilesOf(setup, code);
@@ -82,7 +85,7 @@ function concernsOf(file: string, evidence: Evidence, run: RunFiles, tests: Read
   if (isMigration(file)) return [concernOfMigration(file, evidence)];
   if (isCode(file) && (runs.loadedFiles.has(file) || startScripts.has(file))) return concernsOfCode(file, evidence);
   if (tests.has(file)) {
-    // A test may import code that the service loads only on an error path.
+    // A file that the test imports may also be service code, which the service loads only after an error, for example.
     const isShared = isCode(file) && evidence.references.usersOfFile(file).some((one) => !tests.has(one.file));
     return [...concernsOfTest(file, tests, code, evidence), ...(isShared ? concernsOfCode(file, evidence) : [])];
   }

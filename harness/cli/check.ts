@@ -78,8 +78,8 @@ async function check(given: string, options: Options): Promise<void> {
 }
 
 /**
- * Returns a loader of histories for `--accept-repeats`. If the run asked whether a repeated request may take effect
- * twice, the loader saves the answer yes in the snapshot file, and then judges the history again.
+ * Returns a function that loads a stored run for `--accept-repeats`. If that run asked whether a repeated request may
+ * take effect twice, the function saves the answer "yes" in the snapshot file, and then judges the run again.
  */
 function accepting({ acceptAllRepeats }: Options, endProgress: () => void): typeof storedRun {
   return async (path, progress) => {

@@ -1,7 +1,8 @@
 import { randomInt } from "node:crypto";
 
 /**
- * Replaces each digit and letter with a random one of the same kind. Hex stays hex, and no number gets a leading zero.
+ * Replaces each digit with another random digit, and each letter with another random letter of the same case. It uses
+ * only 1-9 and a-f, so that hexadecimal text stays valid and no number gets a leading zero.
  */
 export function scrambled(text: string): string {
   return text.replace(/[a-z\d]/gi, (one) => {

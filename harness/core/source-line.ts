@@ -4,16 +4,16 @@ export interface SourceLine {
   /** The path relative to the root of the user's repository, or else of the project. */
   readonly file: string;
   readonly line: number;
-  /** True if this is the line of the route's handler, because the line that sent the statement is unknown. */
+  /** True if the line that sent the SQL statement or the call is unknown, so that this is the route handler's line. */
   readonly isHandler?: true | undefined;
-  /** Set if this line declares a class that has inherited the code that ran. It holds the name of that class. */
+  /** The name of a subclass, if the code that ran was inherited by that subclass. `line` is then its declaration. */
   readonly subclass?: string | undefined;
 }
 
 /** The line that sent the statement or call, followed by its callers. */
 export type Source = readonly SourceLine[];
 
-/** How many callers a report shows. */
+/** The maximum number of callers from a stack trace that a report shows. */
 export const CALLERS_MAX = 3;
 
 export function lineText({ file, line }: SourceLine): string {
@@ -21,8 +21,8 @@ export function lineText({ file, line }: SourceLine): string {
 }
 
 /**
- * Picks one line of a stack trace, for output that shows only one. It prefers the declaration of a subclass, because
- * the inherited code is shared with other routes. Otherwise it picks the innermost line.
+ * Picks one line of a stack trace, for output that has no space for more. If a subclass inherited the code that ran,
+ * picks the subclass's declaration, because other routes share the inherited code. Otherwise picks the innermost line.
  */
 export function ownLineOf(source: Source): Source {
   return [source.find(({ subclass }) => subclass) ?? source[0] ?? []].flat();

@@ -90,9 +90,9 @@ async function withRecipes(judgement: Judgement, minimising: Minimising): Promis
 }
 
 /**
- * Repeats the requests of each failure without the run's other requests, to see whether the failure still occurs. A
- * search for the smallest steps would be too slow here, because each try must fetch the service's whole list of effects
- * (`--effects`).
+ * Repeats the requests of each failure without other traffic, to see whether the failure still occurs. It does not
+ * search for a minimal reproduction. That would be too slow with `--effects`, where each try must fetch the service's
+ * whole list of effects.
  */
 async function repeatedAlone(judgement: Judgement, minimising: Minimising): Promise<Judgement> {
   const { stages, progress } = minimising;

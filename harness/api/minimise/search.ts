@@ -68,8 +68,8 @@ export class Search {
   }
 
   /**
-   * Repeats only the requests that caused the failure, without other traffic. If every trial passes, it returns the
-   * reason why no reproduction was found. If a trial fails, or if no trial ran, it returns undefined.
+   * Repeats only the requests that caused the failure, without other traffic. If the failure never occurs again,
+   * returns the reason why no reproduction was found. Returns undefined if the failure does occur, or if no trial ran.
    */
   async passesAlone(): Promise<Found | undefined> {
     const [own] = this.#first.slices;

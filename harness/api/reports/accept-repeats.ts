@@ -33,9 +33,9 @@ interface Accepted {
 }
 
 /**
- * Marks each route as `accepted` for which the run asked whether a repeated request may take effect twice. It skips
- * routes that the snapshot lists as safe to repeat, because those are regressions. With `plain`, it also skips likely
- * defects, such as a second payment of an order that is already marked as paid.
+ * Marks a route as `accepted` if the run asked the user whether a repeat of its request may take effect twice. Skips a
+ * route that the snapshot lists as safe to repeat, because a second effect there is a regression. If `which` is
+ * `plain`, also skips likely defects, such as a second payment of an order that is already marked as paid.
  */
 export async function acceptRepeats({ report, judgement }: StoredRun, which: "plain" | "all"): Promise<Accepted> {
   const journeys = grouped(judgement ? routeGroupsOf(judgement) : [], ({ facts }) => facts.journey);
@@ -71,8 +71,8 @@ function isAsked(groups: readonly RouteGroup[]): boolean {
 }
 
 /**
- * Finds the path of a journey's snapshot file. It reads the target file first, because the run's history names the
- * snapshot only if that file existed during the run.
+ * Finds the path of a journey's snapshot file. The path in the target file takes priority, because the run's history
+ * has the path only if the snapshot file already existed during the run.
  */
 async function snapshotPathOf({ path, directory }: FoundTarget, { facts: { journey, snapshot } }: RouteGroup) {
   const keys = keysIn(await textIn(path));
@@ -91,8 +91,8 @@ async function acceptIn(path: string, groups: Ways, which: "plain" | "all"): Pro
     ...seenRouteOf(line, ways),
     ...(isWanted(ways) && { isAccepted: true, remark: undefined }),
   }));
-  // A new snapshot file must list under `logs` the tables that count as logs. Without that list, later runs would
-  // tolerate duplicate rows in every table that looks like a log.
+  // When creating a snapshot file, list the log tables (such as an audit log) under `logs`. Without that list, later
+  // runs would tolerate duplicate rows in every table that looks like a log.
   const text = updatedSnapshot(old, seen, false, old === undefined ? logsIn(groups) : undefined);
   if (text !== old) await writeSnapshot(path, text);
   const { accepted = {}, answers } = parseSnapshot(text);

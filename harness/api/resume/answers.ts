@@ -33,8 +33,9 @@ export function isAnswer(change: SettingChange): boolean {
 }
 
 /**
- * Removes the saved results of each route that the changed settings affect, so that the route is tested again. From the
- * other routes, it removes the trials that involve an affected route. Returns the names of the removed routes.
+ * Removes the saved results of each route that the changed settings affect, so that the route is tested again. Other
+ * routes lose their saved trials that involve an affected route, such as a race against it. Returns the names of the
+ * routes that must be tested again in full.
  */
 export function applyAnswers(routes: Map<string, SavedRoute>, changes: readonly SettingChange[]): readonly string[] {
   if (changes.length === 0) return [];
@@ -67,13 +68,13 @@ function reachOf({ path, was, now }: SettingChange): Reach | undefined {
   const [section, owner = "", setting = "", name = ""] = path;
   if (["updatesSnapshots", "untested", "untestedCode"].includes(section ?? "") || setting === "unreached")
     return () => false;
-  // If the user has removed a table from a list such as `ignore`, return undefined, so that all trials run again. The
-  // saved trials may not have recorded the writes to that table.
+  // If the user has removed a table from a list such as `ignore`, the saved trials may lack the writes to that table.
+  // Return undefined in that case, which makes `--resume` run all trials again.
   if (section === "tables") return ANSWERS.ofTables.includes(owner) && now ? writing(setting) : undefined;
   if (section === "dependencies" && ANSWERS.ofMock.includes(setting))
     return withChange(({ kind, place }) => kind === "call" && routeAt(place).dependency === owner);
-  // If the user no longer marks a route as `untested`, return undefined, so that all trials run again. The saved trials
-  // do not show which other routes must now be raced against that route.
+  // If the user no longer marks a route as `untested`, other routes may now need a race against it. The saved trials do
+  // not show which routes those are. So return undefined, which makes `--resume` run all trials again.
   if (section !== "journeys" || was === "untested") return undefined;
   if (setting === "logs") return writing(name);
   if (setting === "states" || setting === "notReplayed") return () => false;
@@ -94,9 +95,9 @@ function withChange(isMeant: (change: StateChange) => boolean): Reach {
 }
 
 /**
- * Removes those saved results of a route that involve another route whose settings have changed, such as a race of the
- * two. Returns false if the whole route must run again. That is needed if a removed result was a failure, because the
- * last run may have skipped other trials after that failure.
+ * Removes a route's saved trials that involve a second route whose settings have changed, such as a race between the
+ * two routes. Returns false if the first route must be tested again in full. That happens if a removed trial had
+ * failed, because the last run may have skipped other trials after that failure.
  */
 function reopenShared(
   records: readonly SavedRecord[],
@@ -123,8 +124,9 @@ function reopenShared(
     record.group = { ...record.group, facts: { ...facts, onceBy: Object.fromEntries(onceBy) } };
     record.milestones = record.milestones.filter((one) => !isStale(one));
   }
-  // A failure is saved at once, without its phase (its kind of trial). If the failed trial had a bound on its effects,
-  // it may depend on the changed settings, and we cannot check that. The whole route must then run again.
+  // Some trials check a limit (`bound`) on the number of effects, and that limit may depend on the changed settings. If
+  // such a trial failed, test the whole route again. We cannot tell whether the failure is still valid, because a
+  // failure is saved without the kind of trial that found it.
   const hasOpenFailure =
     sharesObject && all.some(({ isFailure, trials }) => isFailure && trials.some(({ end }) => end.bound));
   return !hasOpenFailure && !all.some((one) => isStale(one) && one.trials.some(({ end }) => end.isSecondPlay));

@@ -64,7 +64,7 @@ export function keptOf(choices: { readonly [Name in keyof typeof KEPT]?: unknown
   return Object.fromEntries(NAMES.flatMap((name) => (choices[name] === undefined ? [] : [[name, choices[name]]])));
 }
 
-/** Formats the options that a resumed run keeps, such as `--quick --seed 7`. */
+/** Formats the options that `--resume` reuses from the last run, such as `--quick --seed 7`. */
 export function keptInWords(choices: ResumeChoices): string {
   return NAMES.flatMap((name) => wordsOf(KEPT[name], choices[name])).join(" ");
 }

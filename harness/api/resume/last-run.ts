@@ -25,7 +25,7 @@ export interface RunEntry {
 export interface LastRun {
   readonly entry: RunEntry;
   readonly routes: SavedRoutes;
-  /** The length of the progress file, without an incomplete last line. */
+  /** The length of the progress file in bytes. If the last line is incomplete, it is not counted. */
   readonly bytes: number;
 }
 

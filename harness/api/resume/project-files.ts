@@ -38,7 +38,7 @@ export interface ProjectFiles {
 
 interface Reading {
   readonly salt: string;
-  /** The paths that the fingerprint leaves out: the target file and the report folder. */
+  /** The paths that are not hashed, such as the target file and the report folder. */
   readonly ownPaths: readonly string[];
   onText(text: string): void;
 }
@@ -55,8 +55,8 @@ export function projectFilesOf(target: Target, { salt, ownPaths, onText }: Readi
     if (isRead) bytesLeft -= facts.size;
     const bytes = isRead ? orElse(() => readFileSync(path), undefined) : undefined;
     if (bytes && !isPackage && !bytes.includes(0)) onText(bytes.toString("latin1"));
-    // The folder of an installed package gets an empty content. An upgrade is still noticed: a Python package has its
-    // version in its folder's name, and npm lists the versions of all packages in one file.
+    // For the folder of an installed package, hash an empty string. We still notice an upgrade: a Python package has
+    // its version in its folder's name, and npm lists the versions of all packages in one file that we hash.
     const content = bytes ?? (facts.isFile() ? `${facts.size} ${facts.mtimeMs}` : "");
     const digest = createHash("sha256").update(salt).update(content).digest("base64url").slice(0, 12);
     found[isPackage ? "packages" : "files"].set(relative(base, path), digest);
@@ -76,8 +76,8 @@ function pathsOf(target: Target, ownPaths: readonly string[]): ReadonlyMap<strin
   const snapshots = journeys.map(([name, one]) => resolve(target.directory, snapshotNameOf(name, one)));
   const reports = inside.flatMap(({ kind, path }) => (kind === "folder" && isRunFolder(path) ? path : []));
   const own = [...ownPaths, ...snapshots, ...reports].map(withoutLinks);
-  // The report folder may be the project's folder itself. Leaving it out would hide the whole project, so in that case
-  // leave out only the files that a run writes.
+  // The report folder is normally not hashed. But if it contains the project, that would skip all project files. In
+  // that case, skip only the files that a run writes.
   const leftOut = own.flatMap((path) =>
     isWithin(extent.directory, [path]) ? OF_RUNS.map((name) => resolve(path, name)) : path,
   );

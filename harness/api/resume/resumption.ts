@@ -25,7 +25,9 @@ interface Setting {
   readonly directory: string;
   /** The path of the target file, as the user typed it. */
   readonly path: string | undefined;
-  /** Values besides the options that must not have changed since the last run, such as the Git merge base, by name. */
+  /**
+   * Named values, such as the Git merge base, that `--resume` compares with the last run in addition to the options.
+   */
   readonly compared: Readonly<Record<string, unknown>>;
 }
 

@@ -22,8 +22,8 @@ export interface RunInputs extends ProjectFiles {
 }
 
 /**
- * A setting that differs between two runs. Each name in a list of tables counts as a setting of its own, with a path
- * such as `["tables", "ignore", "audit"]`.
+ * A setting that differs between two runs. Each entry in a list of tables counts as a separate setting. For example,
+ * the entry `audit` in `tables.ignore` has the path `["tables", "ignore", "audit"]`.
  */
 export interface SettingChange {
   readonly path: readonly string[];
@@ -48,7 +48,7 @@ export function inputsOf(target: DescribedTarget, { options, ownPaths, salt }: S
   const written = JSON.stringify(target.written);
   const names = Object.keys(process.env).filter((name) => /^\w+$/.test(name));
   const read = new Set(names.filter((name) => OF_RUNTIMES.test(name) || written.includes(`\${env:${name}}`)));
-  // The service inherits our environment variables. So treat a variable as an input if any project file has its name.
+  // The service inherits our environment variables. So a variable may affect the results if a project file mentions it.
   const anyName = new RegExp(`\\b(?:${names.filter((name) => !OF_SESSIONS.test(name)).join("|") || "$^"})\\b`, "g");
   const onText = (text: string): void => {
     for (const name of text.match(anyName) ?? []) read.add(name);

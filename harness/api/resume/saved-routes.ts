@@ -15,7 +15,7 @@ import { eventsOf, lastAttemptIn } from "./earlier-events.ts";
 
 export interface SavedRecord {
   readonly behaviour: string;
-  /** The saved data of the route. Here, `trials` has only the baselines, which are runs without a disturbance. */
+  /** The route's saved data. Its `trials` list holds only the baselines: the runs without a repeat, race, or fault. */
   group: RouteGroup;
   readonly discarded: readonly number[];
   milestones: readonly Milestone[];

@@ -1,8 +1,14 @@
-/** Limits the time for trying scripts, and shares it among the failures. */
+/**
+ * A run writes scripts that reproduce its failures, and tests each script against the service. This file limits the
+ * time for those tests, and shares that time among the failures.
+ */
 import { messageOf } from "../../core/fail.ts";
 import { excerpt } from "../../model/target/operation.ts";
 
-/** A usual try takes a second or two. These limits are for slow services, and for requests that hang. */
+/**
+ * Time limits for testing reproduction scripts: for one script, for all scripts, and (with `--quick`) for all failed
+ * attempts. A script usually takes a second or two, so the limits matter only if the service is slow or hangs.
+ */
 const TIME_MAX_MS = { draft: 40_000, all: 120_000, inVain: 30_000 };
 const DRAFTS_MAX = 5;
 const NO_TIME: Flaw = { text: "the run had no time left to try one", isFinal: true };
@@ -11,16 +17,19 @@ const GAVE_UP: Flaw = {
   isFinal: true,
 };
 
-/** Why a script does not show its failure. */
+/** The reason why a generated script did not reproduce the failure for which it was written. */
 export interface Flaw {
   readonly text: string;
-  /** A limit is reached, so the failure gets no further try. */
+  /** True if a time limit was reached, so that no other script is tested for this failure. */
   readonly isFinal?: true;
 }
 
 class OutOfTime extends Error {}
 
-/** Tries the drafts of each failure until one works. Each failure gets its best draft before any gets its second. */
+/**
+ * Each failure has several draft scripts that may reproduce it, sorted best first. Tests those drafts until one works.
+ * The first round tests the best draft of every failure, the second round tests the second best, and so on.
+ */
 export async function tryInRounds<Draft>(
   drafts: readonly (readonly Draft[])[],
   flawOf: (draft: Draft, failure: number) => Promise<Flaw | undefined>,
@@ -35,10 +44,10 @@ export async function tryInRounds<Draft>(
 
 export class ScriptLimits {
   readonly #endsAt: number;
-  /** The time that is left for tries that fail. */
+  /** How much more time may be spent on scripts that do not reproduce their failure. Only `--quick` limits this. */
   #patienceMs: number;
 
-  /** `until` is the latest end of the tries, as a `performance.now()` value. */
+  /** `until` is the deadline for testing all reproduction scripts, as a `performance.now()` value. */
   constructor(until: number, isQuick: boolean) {
     this.#endsAt = Math.min(until, performance.now() + TIME_MAX_MS.all);
     this.#patienceMs = isQuick ? TIME_MAX_MS.inVain : Infinity;
@@ -48,7 +57,10 @@ export class ScriptLimits {
     return performance.now() < this.#endsAt;
   }
 
-  /** Runs one try with a timeout, unless the time is used up. An error of the try becomes its flaw. */
+  /**
+   * Tests one reproduction script with a timeout. Returns undefined if the script works. Otherwise returns the reason,
+   * such as an error that `attempt` threw, or that no time was left.
+   */
   async flawOf(
     attempt: (signal: AbortSignal) => Promise<string | undefined>,
     stop: AbortSignal,
@@ -67,7 +79,10 @@ export class ScriptLimits {
     return flaw && signal.aborted && leftMs < TIME_MAX_MS.draft ? NO_TIME : flaw;
   }
 
-  /** Ends the current try if a restart of this length would end too late, because a restart cannot be interrupted. */
+  /**
+   * Call this before restarting the service, because a restart cannot be interrupted. Throws if a restart that takes
+   * `startMs` would end after the deadline.
+   */
   checkRestart(startMs: number): void {
     if (performance.now() + startMs > this.#endsAt) throw new OutOfTime(NO_TIME.text);
   }

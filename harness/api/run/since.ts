@@ -13,8 +13,8 @@ interface SinceChoices {
 }
 
 /**
- * Adds the route selection of `--since` to each part of the target, such as its journeys. If Git cannot tell what has
- * changed, it throws a `usage` failure before the service starts.
+ * Gives each part of the target, such as its journeys, a function that selects the changed routes for `--since`. If Git
+ * cannot list the changes, this throws a `usage` failure before the service starts.
  */
 export async function partsSince(
   parts: TargetParts,

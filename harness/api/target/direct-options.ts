@@ -14,7 +14,7 @@ export interface DirectOptions {
   readonly request?: string;
   readonly body?: string;
   readonly header?: readonly string[];
-  /** The headers that differ for a second user. */
+  /** The headers from `--other-user`, such as another `Authorization`, for sending requests as a second user. */
   readonly otherUser?: readonly string[];
   readonly otherQuery?: string;
   readonly success?: readonly string[];

@@ -20,7 +20,8 @@ export function concernOfAnswers(file: string, changes: Changes, recording: Cove
     if (/^untestedCode[ .]/.test(line)) return [];
     const [, table = ""] = /^states (\S+)/.exec(line) ?? [];
     if (recording.tables.includes(table)) return requestsUsing([table], recording);
-    // Skip routes under `dependencies` and `start`: they belong to a mock or to the readiness check.
+    // Ignore routes in the target file's sections `dependencies` and `start`. They describe a mock or the readiness
+    // check, and not a route under test.
     const routes = /^(dependencies|start) /.test(line) ? null : line.match(ROUTE);
     return routes && recording.requests.filter(({ route }) => routes.some((text) => namesRoute(text, route)));
   });
@@ -29,7 +30,7 @@ export function concernOfAnswers(file: string, changes: Changes, recording: Cove
     : { change: file, requests: named.flatMap((all) => all ?? []) };
 }
 
-/** Lists the routes that the changes add to the part `unreached` of a snapshot. */
+/** Lists the routes that were added to a snapshot file's `unreached` section since the Git merge base. */
 export function newlyListedIn(file: string, changes: Changes): readonly string[] {
   const routesIn = (text = ""): readonly string[] => {
     const parts = parsed(text);
@@ -44,7 +45,10 @@ function parsed(text: string): unknown {
   return orElse(() => parse(text, { logLevel: "error" }), text);
 }
 
-/** Flattens parsed YAML into one line for each value, prefixed with its keys. Each list entry counts as one value. */
+/**
+ * Flattens parsed YAML into lines that can be compared: `{ a: { b: 1 } }` becomes `a b 1`. A list of plain values stays
+ * on one line. Any other list gets one line for each entry.
+ */
 function linesOf(value: unknown): readonly string[] {
   if (Array.isArray(value) && value.some(isContainer)) return value.map((one) => JSON.stringify(one));
   if (Array.isArray(value) || !isContainer(value)) return [JSON.stringify(value)];

@@ -12,7 +12,7 @@ import { type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
 /** The tables that each changed statement of a migration alters. An empty list means that they are unknown. */
 type Touched = readonly { readonly statement: string; readonly tables: readonly string[] }[];
 
-/** How many characters of a statement the report shows. That is enough to find it in its file. */
+/** The report shows at most this many characters of a migration's statement. That is enough to find the statement. */
 const SHOWN_LENGTH = 60;
 const FOLDER = /(^|\/)(migrations?|alembic\/versions|db\/migrate)\//;
 const IS_SQL = /^\s*(create|alter|drop|insert|update|delete|truncate|do|set|select|call)\s/i;
@@ -99,8 +99,8 @@ function touchedBy(file: string, code: ProjectCode, tables: readonly string[]): 
 }
 
 function touchedBySql(old: string, now: string, tables: readonly string[]): Touched | undefined {
-  // Ignore the table that a foreign key references. The key affects that table only in a cascading delete, and a
-  // request with such a delete also uses the table that has the key. So that request is selected anyway.
+  // In `references orders`, do not count `orders` as changed. A foreign key affects `orders` only in a cascading
+  // delete. A request with such a delete also uses the table that has the foreign key, so it is selected anyway.
   const own = (sql: string): string => sql.replace(/\breferences\s+\S+/gi, "");
   return changedStatements(old, now)
     ?.filter((sql) => !HARMLESS.test(sql))

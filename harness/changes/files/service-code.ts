@@ -44,8 +44,9 @@ function doubtAbout(file: string, evidence: Evidence): string | undefined {
 }
 
 /**
- * Whether the service may load this file by a computed name. That is assumed if the service loads other files from the
- * same folder and this file is not new, or if the service's code builds a path into that folder.
+ * Whether the service may load this file dynamically, as in `require("./jobs/" + name)`. We assume so if the file is
+ * not new and the service loads other files from its folder. We also assume so if the service's code builds a path into
+ * that folder.
  */
 function mayLoadByName(file: string, { code, runs }: Evidence): boolean {
   const folder = posix.dirname(file);
@@ -84,7 +85,8 @@ function placeOf(piece: Piece): string {
     around.find((one) => one.defines !== undefined || declaredRoutesOf(one)) ??
     around.findLast(({ kind }) => kind === "definition");
   const routes = inner && declaredRoutesOf(inner);
-  // Name an anonymous handler by its HTTP method, as in `POST handler`. Omit its path, which may lack a prefix.
+  // Name an anonymous handler by its HTTP method, as in `POST handler`. Omit the route's path, because the code here
+  // may show only a part of it: a router can add a prefix.
   const name = inner?.names[0] ?? (routes && `${routes.methods.join(", ") || "route"} handler`);
   return `${piece.file}:${piece.line}${name ? ` (${name})` : ""}`;
 }

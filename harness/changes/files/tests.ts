@@ -1,6 +1,6 @@
 /**
- * Selects routes after a test file has changed: the routes to which the edited test code sends requests, and the routes
- * whose later requests read the data that those requests write.
+ * Selects routes after a test file has changed. It selects each route to which the edited test code sends a request. If
+ * that request writes a table, it also selects the routes that read the table later in the test.
  */
 
 import type { CoveredRecording, CoveredRequest } from "../../model/target/selection.ts";
@@ -49,8 +49,8 @@ function affectedBy(piece: Piece, sends: boolean, references: References): reado
     const users = references.usersOf(piece);
     const isHarmless =
       sends || (kind === "import" ? piece.names.length > 0 : piecesIn(piece).every(({ calls }) => calls.length === 0));
-    // A definition such as `const user = await createUser()` may also write to the database. It may then affect more
-    // than the code that uses `user`, so the result is unknown.
+    // A definition such as `const user = await createUser()` may also write to the database. A change there may affect
+    // any later code, and not only the code that uses `user`. Return undefined (unknown) for such a definition.
     return isHarmless || (!piece.awaits && (users.length > 0 || isRemoved(piece))) ? users : undefined;
   }
   if (kind === "statement" && (onlyChecks(piece) || (sends && !/Assign/.test(piece.code)))) return [];

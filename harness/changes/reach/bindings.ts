@@ -5,7 +5,9 @@ import { isName, type Path } from "../syntax/values.ts";
 import type { Evidence } from "./evidence.ts";
 
 export interface Binding {
-  /** The code that introduces the name: a definition, a loop, a function (for its parameter), or a library's import. */
+  /**
+   * The code that declares the name: a definition, a loop, a function with that parameter, or an import of a library.
+   */
   readonly piece: Piece;
   readonly name: string;
   /** The members that follow the name, such as `policy` and `keyless` in `config.policy.keyless`. */
@@ -14,7 +16,7 @@ export interface Binding {
 
 export const SELF = /^(this|self|cls)$/;
 
-/** Finds where the first name of an expression is defined. Returns an empty list for a global name. */
+/** Finds the definition of an expression's first name, such as `config` in `config.fee`. Empty for a global name. */
 export function bindingsOf(
   [name = "", ...rest]: Path,
   user: Piece,

@@ -16,9 +16,9 @@ export function callersOf({ parent }: Piece, { references }: Evidence): readonly
 }
 
 /**
- * Finds calls that could lead to the function `ran` through other functions, but may not have run in the recording. For
- * example, `ran` is `refund`, `undo` calls `refund`, and another route has `catch { undo() }`. The result has that call
- * of `undo`, because a change of `refund` affects that route too.
+ * Finds calls that lead indirectly to the function `ran`, but that the test may not have executed. For example,
+ * `refund` has changed, `undo` calls `refund`, and a route has `catch { undo() }`. The result includes that call of
+ * `undo`, because the change affects that route even if the test never caused the error.
  */
 export function untakenCallsAbove(ran: Piece, evidence: Evidence): readonly Piece[] {
   const { runs } = evidence;
@@ -61,8 +61,8 @@ export function isDispatch(
     .flatMap((one) => runs.requestsOf(one));
   const seen = own.filter((one) => ofCaller.includes(one) && !ofOthers.includes(one));
   const isAlways = seen.some(({ route }) => requests.every((one) => one.route !== route || own.includes(one)));
-  // If only the caller's first request ran the function, the function may lazily create a cache or a pool that all
-  // routes use. So such a call does not count as routing.
+  // A function that ran only in the first request through `caller` may be lazy initialisation, such as creating a
+  // connection pool. All routes depend on such a function, so do not treat the call as specific to one route.
   const isLazy = own.length === 1 && own[0] === ofCaller[0] && !runs.ranIn(caller, "start");
   return (
     isAlways &&
@@ -90,7 +90,10 @@ function mayRoute(caller: Piece, routes: readonly string[]): boolean {
   );
 }
 
-/** Whether the recorded coverage shows that `call` does not run `member`, but another function of the same name. */
+/**
+ * Two classes may have a method of the same name. Returns true if the recorded coverage shows that `call` runs another
+ * function of that name, and not the method `member`.
+ */
 export function callsNamesake(call: Piece, member: Piece, { runs }: Evidence): boolean {
   const caller = scopeOf(call);
   const ofCaller = runs.requestsOf(caller);

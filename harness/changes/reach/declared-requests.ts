@@ -17,7 +17,8 @@ export function declaredRequests(
   if (declared.paths.length > 1) return [...own, ...matching];
   if (own.length > 0) return own;
   if (isRemoved(piece) || declared.paths.some(hasWord)) return matching;
-  // The path has no fixed word, as in `/:id`, so it matches too many requests. Use the requests that ran the handler.
+  // Here the path has only parameters, as in `/:id`, so it would also match requests to other routes. Prefer the
+  // requests that ran the route's handler.
   if (piece.children.at(-1)?.kind === "function") return [];
   const handler =
     piecesRunWith(piece)

@@ -8,7 +8,7 @@ export interface Evidence extends CoveredRecording {
   readonly code: ProjectCode;
   readonly runs: FunctionRuns;
   readonly references: References;
-  /** The scripts that install, migrate, or seed before the service starts, and all that they import. */
+  /** The install, migration, and seed scripts that run before the service starts, and all files that they import. */
   readonly startScripts: ReadonlySet<string>;
 }
 

@@ -7,8 +7,8 @@ import { moduleNameOf, type ProjectCode } from "../project-code.ts";
 import { functionsIn, type Piece } from "../syntax/piece.ts";
 
 /**
- * Files with these extensions are never the output of a bundler. If such a file is loaded but is not in Git, it is
- * generated source code, such as `version.py`.
+ * Files with these extensions are never the output of a bundler. If the service loads such a file and Git does not know
+ * it, we take it for generated source code, such as `version.py`.
  */
 const NEVER_BUNDLE = /\.([cm]?ts|tsx|py)$/;
 
@@ -16,7 +16,7 @@ export class FunctionRuns {
   readonly loadedFiles: ReadonlySet<string>;
   /** Loaded files that are not in the repository, such as compiler output without source maps. */
   readonly #unknownFiles: readonly string[];
-  /** A loaded file whose functions ran, but whose source we cannot find. It may be a bundle of any source files. */
+  /** A file that the service ran, but that we cannot map to a source file. It may be a bundle of many source files. */
   readonly #bundle: string | undefined;
   readonly #code: ProjectCode;
   readonly #requests: readonly CoveredRequest[];
@@ -63,7 +63,7 @@ export class FunctionRuns {
     return this.#requests.filter((one) => one.windows.some((window) => windows.has(window)));
   }
 
-  /** The functions with this name that ran. */
+  /** Lists the functions that have this name and that ran while the test was recorded. */
   readonly named = onceForText((name): readonly Piece[] => {
     const files = [...this.loadedFiles].filter(
       (file) => this.#byFile.has(file) && this.#code.textOf(file).includes(name),
@@ -73,7 +73,7 @@ export class FunctionRuns {
       .filter(({ parent }) => parent?.names.includes(name));
   });
 
-  /** The requests during which no function of the repository ran. Coverage says nothing about them. */
+  /** The requests during which no function of the repository ran, so that we cannot tell which code they depend on. */
   get unseenRequests(): readonly CoveredRequest[] {
     const seen = new Set([...this.#byFile].flatMap(([file, all]) => (file ? all.map(({ window }) => window) : [])));
     return this.#requests.filter(({ windows }) => !windows.some((one) => seen.has(one)));

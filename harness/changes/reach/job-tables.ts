@@ -34,7 +34,8 @@ export function tablesOfJob(job: Piece, evidence: Evidence): readonly string[] |
       return undefined;
     for (const one of own) tables.add(one);
   }
-  // If the job has no SQL text, report no tables. A list guessed from ORM calls alone could be incomplete.
+  // If no SQL in the job names a table, return an empty list, which the caller treats as unknown. A list guessed from
+  // ORM calls alone could miss tables.
   return tables.size === 0 ? [] : [...tables, ...[...pieces].flatMap((one) => tablesInCallsOf(one, evidence.tables))];
 }
 

@@ -12,8 +12,9 @@ import { requestsUsing, stringsIn, tablesInQueries } from "./tables.ts";
 const TIMER = /interval|cron|schedul|every|periodic|^setTimeout$/i;
 
 /**
- * Lists the requests that ran the function `ran`. If it is a background job, the list also has the requests that may
- * create work for it, by using its tables. Returns undefined if any request may create such work.
+ * Lists the requests that ran the function `ran`. If `ran` is a background job, also lists the requests that use the
+ * job's tables, because they may create work for the job. Returns undefined if `ran` runs without a request, as on a
+ * timer, and we cannot tell which requests create its work.
  */
 export function requestsWithJobs(ran: Piece, evidence: Evidence): readonly CoveredRequest[] | undefined {
   const { runs, requests, tables } = evidence;
@@ -23,8 +24,8 @@ export function requestsWithJobs(ran: Piece, evidence: Evidence): readonly Cover
     return feeding.length > 0 ? [...feeding, ...own.filter(({ hasJob }) => hasJob)] : undefined;
   }
   if (!runs.ranIn(ran, "job")) return own;
-  // If a job ran after a request, also select the last writing request before that request. The earlier request may
-  // have started the job, and the job may have been slow.
+  // A slow job may run later than expected: request A starts it, but it runs only after request B. So if a job ran
+  // after B, also select A, which we take to be the last request before B that wrote data.
   const earlier = own
     .filter(({ hasJob }) => hasJob)
     .flatMap((one) => requests.slice(0, requests.indexOf(one)).findLast(({ writes }) => writes.length > 0) ?? []);

@@ -25,8 +25,9 @@ export function followListener(piece: Piece, search: Search): void {
   if (PLAIN_EVENT.test(event ?? "")) return;
   const callOf = (verbs: RegExp) =>
     piece.passes.find(({ callee, given }) => verbs.test(callee.at(-1) ?? "") && (given.length > 0 || piece.defines));
-  // Skip a function with a decorator such as `@app.task`: code starts it through the function's name, and the search
-  // for callers finds that. Do not skip it if code can also start it by a string, such as `"orders.undo"`.
+  // A task with a decorator such as `@app.task` is started through its function's name, as in `undo.delay()`. The
+  // search for callers already finds that code, so skip the task here. The exception is a task with a string name, such
+  // as `"orders.undo"`, because code can also start the task by that string.
   const call = callOf(LISTENS) ?? (piece.defines && !/[.:]/.test(event ?? "") ? undefined : callOf(TAKES_JOBS));
   const firing = [...readersAfterCalls([piece], evidence)];
   const given = call ? piece.passes.flatMap((one) => one.given.flat()) : [];

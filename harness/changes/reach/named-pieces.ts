@@ -23,7 +23,7 @@ export function followImport(piece: Piece, { step }: Trail, search: Search): voi
   if (step === "further") return;
   const [name] = piece.names;
   const trees = code.importsOf(piece).files.map(code.treeOf);
-  // If the imported file is new, stop here. Each statement of that file is analysed as an edit of its own.
+  // If the imported file is entirely new, stop here, because each of its statements is analysed as a separate edit.
   if (trees.length > 0 && trees.every(({ children }) => children.every((one) => code.isNew(one)))) return;
   const wasUsed = piecesIn(code.oldTreeOf(piece.file)).some(({ uses }) => uses.some(([root]) => root === name));
   const hasEffects = trees.some(({ children }) =>
@@ -81,7 +81,7 @@ function followMethod(method: Piece, owner: Piece, step: Trail["step"], search: 
   const users = isImplicit ? [] : evidence.references.usersOfMember(method, step === "edit" ? "anywhere" : "near");
   for (const one of isOnlyAdded(method, owner, search) ? [] : users)
     if (!callsNamesake(one, method, evidence)) search.follow(one, { step: afterUse(step) });
-  // If an overriding method is removed, the subclass runs the method of its parent class instead.
+  // After an overriding method is removed, the subclass runs the inherited method. So check who uses the subclass.
   if (isRemoved(method) && owner.defines === "subclass" && evidence.runs.named(name).length > 0)
     search.follow(owner, { step: "further" });
   if (isImplicit) search.follow(owner, { step });
@@ -99,8 +99,8 @@ function followMethod(method: Piece, owner: Piece, step: Trail["step"], search: 
 }
 
 /**
- * Whether a class member is new and overrides nothing, so that it cannot affect existing code. Any code that calls it
- * has changed too, and is analysed as an edit of its own.
+ * Whether a class member is new and overrides nothing, so that it cannot affect existing code. Any code that calls the
+ * member must have changed too, and is analysed as a separate edit.
  */
 function isOnlyAdded(member: Piece, owner: Piece, { evidence }: Search): boolean {
   const isPlain = owner.defines === "class" && owner.kind === "definition" && !isRegistered(member);

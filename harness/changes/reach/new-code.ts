@@ -1,6 +1,6 @@
 /**
- * Recognises the lines that only register a new route in existing code.
- * Such lines affect no other route, and coverage shows which requests run the new code.
+ * Recognises new lines that only register a new route, such as `app.use("/gifts", gifts)`. Such lines do not affect
+ * existing routes. The requests to the new route are still selected, because they run new code.
  */
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
 import { isClass, type Piece, piecesIn, piecesRunWith } from "../syntax/piece.ts";
@@ -38,8 +38,8 @@ export function onlyAddsNewCode(piece: Piece, evidence: Evidence): boolean {
     (all) => all.length > 0 && all.every(isAddition),
   );
   if (piecesIn(piece).some(({ kind }) => kind === "function")) return false;
-  // A call such as `addGifts(app)` runs a new function that declares routes. The call itself is harmless, because each
-  // statement in that function is analysed as an edit of its own.
+  // A call such as `addGifts(app)` runs a new function that declares routes. The call itself selects no route, because
+  // each statement in that function is analysed as a separate edit.
   if (receiver?.defines === "function" && hasOnlyNewRoutes(receiver, evidence)) return true;
   return passed.includes(true) && (!passed.includes(false) || hasNewPrefix(piece, evidence));
 }

@@ -32,7 +32,10 @@ function callsOf(piece: Piece): Piece["calls"] {
   return piece.defines ? [] : piecesRunWith(piece).flatMap(({ calls }) => calls);
 }
 
-/** Whether a definition calls existing code for its side effect, as in an unused `const x = app.configure()`. */
+/**
+ * Whether a definition calls code that is not new, and so may have a side effect on it. For example,
+ * `const x = app.configure()` may change `app`, even if no code uses `x`.
+ */
 function callsOldValue(piece: Piece, evidence: Evidence): boolean {
   const called = callsOf(piece)
     .flatMap((chain) => bindingsOf(chain, piece, evidence))

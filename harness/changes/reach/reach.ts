@@ -53,7 +53,7 @@ export class Reach implements Search {
     else if (!hasRun) this.follow(scope.parent, { step: trail.step });
   }
 
-  /** Selects the requests that ran any function inside this code, and continues the search at the callers. */
+  /** Selects the requests that ran any function inside `piece`. Then searches the callers of those functions. */
   followFunctionsIn(piece: Piece, trail: Trail): void {
     for (const one of functionsIn(piece)) if (this.#hasRunAfterStart(one)) this.#addRuns(one, trail);
   }
@@ -63,8 +63,9 @@ export class Reach implements Search {
   }
 
   /**
-   * Whether a function may be startup code, because it never ran between a request and its response. It may still have
-   * run after an early response, because a slow replica or worker can still be starting then.
+   * Whether a function may be startup code: it never ran while the service was answering a request. A run in the
+   * background, between two requests, does not rule that out. A slow replica or worker may still be starting after the
+   * test has begun.
    */
   #mayBeSetup(scope: Piece): boolean {
     return !this.evidence.runs.ranIn(scope, "request");
@@ -86,8 +87,8 @@ export class Reach implements Search {
       const isAtStart =
         caller.kind === "file" || (evidence.runs.ranIn(caller, "start") && !this.#hasRunAfterStart(caller));
       if (isAtStart) followStored(call, ran, isCalledByName, this);
-      // A method named like `onError` may be an error handler that a framework calls. Skip that check if the project's
-      // own code calls the method by name, because it is then an ordinary method.
+      // `#addRegistered` would take a method named like `onError` for a framework's error handler, and select all
+      // routes. Skip that if the project's own code calls the method by name, because it is then an ordinary method.
       if (isAtStart && call === ran.parent && isClass(ownerOf(call)) && isCalledByName && call.names[0] !== "catch")
         continue;
       if (isAtStart) this.#addRegistered(call);
@@ -101,8 +102,8 @@ export class Reach implements Search {
   }
 
   /**
-   * Selects the routes that may run a function that is registered with a framework, such as a listener. For an error
-   * handler, it selects all routes, even if the handler ran for only one route in the test.
+   * Handles a function that is registered with a framework, such as an event listener: selects the routes that may
+   * trigger it. For an error handler, selects all routes, even if only one route triggered the handler in the test.
    */
   #addRegistered(piece: Piece): void {
     // The name `catch` usually suggests an error handler for all routes. But in `settle().catch(…)`, it handles only

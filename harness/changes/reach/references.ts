@@ -11,7 +11,7 @@ export class References {
   readonly #code: ProjectCode;
   readonly #importers: Importers;
 
-  /** `importers` limits the search to the files that the service may run. */
+  /** Only the files in `importers.files` are searched, such as the files that the service may run. */
   constructor(code: ProjectCode, importers: Importers) {
     this.#code = code;
     this.#importers = importers;
@@ -41,8 +41,9 @@ export class References {
   }
 
   /**
-   * Lists the code that reads a property with the name of `member`, such as `.total`. Several classes may have a member
-   * of that name. In that case, `near` keeps only the code in files that mention the class or the file of `member`.
+   * Lists the code that reads a class or object member, such as `.total`. It matches by name only, so it may also find
+   * the `.total` of another class. If several members share the name, `near` reduces such false matches: it keeps only
+   * the member's own file, and the files that mention its class or its file.
    */
   usersOfMember(member: Piece, where: "near" | "anywhere"): readonly Piece[] {
     return this.#memberUsers(member)[where];
@@ -79,7 +80,10 @@ export class References {
     return this.#importers.of(file).filter((one) => this.#importers.mayRun(one.file));
   }
 
-  /** Finds the definition or the imported file that `name` refers to in the code `user`. Empty for a library's name. */
+  /**
+   * Finds the definition or the imported file that `name` refers to in the code `user`. Returns an empty list if the
+   * name comes from a library.
+   */
   meaningsOf(name: string, user: Piece): readonly Piece[] {
     const scopes = piecesAround(user).filter((one) => one === scopeOf(one));
     const found = scopes.map((scope) => definitionsIn(scope, name)).find((all) => all.length > 0) ?? [];
@@ -100,7 +104,8 @@ export class References {
         : [];
     });
     if (name === "default" || definition.kind === "import") return direct;
-    // Also search other files, because the name may be imported through `export *` or through an unknown alias.
+    // Also search all other files that contain the name. They may import it through `export *` or an unknown path
+    // alias.
     const others = this.#filesWith(name, file).filter((one) => one !== file);
     return [...direct, ...others.flatMap((one) => this.#indirectUsers(one, name, member))];
   }

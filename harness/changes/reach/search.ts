@@ -6,13 +6,13 @@ import type { CoveredRequest } from "../../model/target/selection.ts";
 import type { Piece } from "../syntax/piece.ts";
 import type { Evidence } from "./evidence.ts";
 
-/** Says how the search has reached a piece of code. */
+/** Says why the search for affected routes has arrived at a piece of code. */
 export interface Trail {
   /**
    * `edit`: the code contains the edit.
    * `user`: the code uses other code that has changed.
-   * `further`: coverage has already shown some affected routes, and the search only looks for more. If the users of
-   * some code are unknown, this step selects no route, while the other steps select all routes.
+   * `further`: some affected routes are already known, and the search only looks for more.
+   * If we cannot tell which routes use the code, `edit` and `user` select all routes, but `further` adds none.
    */
   readonly step: "edit" | "user" | "further";
   /** If set, only this property of the value has changed, such as `fee` in the object `config`. */
@@ -22,7 +22,7 @@ export interface Trail {
 export interface Search {
   readonly evidence: Evidence;
   add(requests: readonly CoveredRequest[]): void;
-  /** Selects all routes, and records the reason. Does nothing if `piece` is in a file that has not run. */
+  /** Selects all routes, and stores the reason. Does nothing if `piece` is in a file that never ran. */
   addAll(piece: Piece, because: string): void;
   follow(piece: Piece | undefined, trail: Trail): void;
   followFunctionsIn(piece: Piece, trail: Trail): void;

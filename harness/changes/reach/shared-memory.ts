@@ -13,8 +13,8 @@ import { SharedValues } from "./shared-values.ts";
 const CALLS_MAX = 2;
 
 /**
- * Continues the search at the code that reads what the edited code writes to memory.
- * `isReached` is false if no request can run the edited code.
+ * The edited code may write a value in memory that other routes read. Continues the search for affected routes at the
+ * code that reads such a value. `isReached` is false if no request can run the edited code.
  */
 export function followEditedWrites(edited: Piece, isReached: boolean, search: Search): void {
   const { runs, references } = search.evidence;
@@ -38,16 +38,16 @@ export function followWrites(writer: Piece, step: Trail["step"], search: Search)
   for (const write of writer.writes) {
     const { readers, isGlobal } = new SharedValues(write, writer, [], search.evidence);
     if (isGlobal && step !== "further") search.addAll(writer, "changes a global value");
-    // New code that reads the value is analysed as an edit of its own. So follow it with the step `further`, which does
-    // not select all routes when in doubt.
+    // If the code that reads the value is new, it is also analysed as a separate edit. So use the mode `further` for
+    // that code: this mode adds the routes that it finds, but never falls back to selecting all routes.
     for (const one of readers)
       if (one !== writer) search.follow(one, { step: search.evidence.code.isNew(one) ? "further" : step });
   }
 }
 
 /**
- * Finds the in-memory values that a called function writes, and returns the code that reads them. `calls` is a chain of
- * nested calls, and its last entry calls that function.
+ * Finds the in-memory values that a call writes, and returns the code that reads those values. The call to examine is
+ * the last entry of `calls`. The earlier entries are the outer calls that led to it.
  */
 export function readersAfterCalls(calls: readonly Piece[], evidence: Evidence): readonly Piece[] {
   const call = calls.at(-1);
@@ -62,8 +62,8 @@ export function readersAfterCalls(calls: readonly Piece[], evidence: Evidence): 
             .flatMap((write) => [...new SharedValues(write, one, calls, evidence).readers]),
           ...readersAfterCalls([...calls, one], evidence),
         ])
-        // Skip reads inside the function that writes the value.
-        // Such a function manages a cache or a pool, and one more call of it changes nothing for other routes.
+        // Skip reads inside the function that writes the value. A function that both writes and reads a value usually
+        // manages a cache or a pool. One more call of such a function does not affect other routes.
         .filter((reader) => reader !== call && !piecesAround(reader).includes(called)),
     );
 }

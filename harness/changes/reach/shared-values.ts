@@ -28,7 +28,7 @@ const OF_REQUEST = /^(g|request|session|current_user)$/;
 
 export class SharedValues {
   readonly readers = new Set<Piece>();
-  /** True if the value belongs to a library or to the runtime, so that its readers are unknown. */
+  /** True if the written value belongs to a library or the runtime, as `process.env` does. Its readers are unknown. */
   isGlobal = false;
   readonly #evidence: Evidence;
   readonly #needsCollection: boolean;
@@ -36,8 +36,9 @@ export class SharedValues {
   readonly #traced = new Map<Piece, Set<string>>();
 
   /**
-   * `writer` is the code that writes the value, and `calls` is the chain of calls that leads to it. If `calls` is not
-   * empty, a parameter is traced only to the arguments of these calls, and not to those of other callers.
+   * `writer` is the code that writes the value, and `calls` is the chain of calls that leads to `writer`. A write to a
+   * parameter changes the argument that a caller has passed. If `calls` is not empty, only the arguments of those calls
+   * are traced, and other callers are ignored.
    */
   constructor({ path, needsCollection = false }: Write, writer: Piece, calls: readonly Piece[], evidence: Evidence) {
     this.#evidence = evidence;

@@ -22,8 +22,8 @@ export function followStored(entry: Piece, ran: Piece, isCalledByName: boolean, 
     member === undefined || uses.some((chain) => chain.includes(member) || holder.names.includes(chain.at(-1) ?? ""));
   for (const user of references.usersOf(holder, member).filter(mayRead)) {
     const ofUser = runs.requestsOf(scopeOf(user));
-    // Detect a router that picks one handler from an object, as in `HANDLERS[name]`. All routes run such a router, so
-    // following it would select them all. Follow only the code that mentions the changed handler's key.
+    // Detect a router that picks one handler from an object, as in `HANDLERS[name]`. Every route runs that router, so
+    // searching from there would select all routes. Instead, search from the code that mentions the handler's key.
     const picks =
       holder !== entry && !isCalledByName && !isOnErrorPath(user) && own.every((one) => ofUser.includes(one));
     const keyed = picks && member ? piecesNaming(member, entry, search.evidence) : [];

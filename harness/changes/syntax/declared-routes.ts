@@ -13,7 +13,7 @@ const METHOD = /^(get|post|put|patch|delete|head|options)$/i;
 const METHOD_AND_PATH = /^([A-Z]+) (\/\S*)$/;
 const ROUTE_DECORATOR = /^(all|route|api_route|api_view|action|websocket|sse|query|mutation|subscription)$/i;
 const ROUTE_CALL = /^(path|re_path|url|add_url_rule|add_api_route|add_route|Route)$/;
-/** Calls that take a path but declare no single route: they add middleware, or send a request. */
+/** Calls that take a URL path but do not declare a route: they add middleware, or send a request. */
 const WIDER_CALL = /^(use|include|addHook|onError|fetch|inject)$/;
 
 export const declaredRoutesOf = onceFor((piece: Piece): DeclaredRoutes | undefined => {
@@ -31,8 +31,8 @@ export const declaredRoutesOf = onceFor((piece: Piece): DeclaredRoutes | undefin
   if (parts.slice(1).some((one) => one.kind === "statement" || one.kind === "return")) return undefined;
   if (ROUTE_CALL.test(called[0] ?? "") && piece.strings.length > 0)
     return { methods: [], paths: piece.strings.slice(0, 1) };
-  // A project may wrap the methods of its router, as in `api.postInTransaction("/orders", …)`. So if the last argument
-  // is a function, keep only the first word of the method's name, here `post`.
+  // A project may wrap the methods of its router, as in `api.postInTransaction("/orders", handler)`. So if the last
+  // argument is a function, take the first word of the called name as the HTTP method, here `post`.
   const verbs = called.map((name) =>
     piece.children.at(-1)?.kind === "function" ? name.replace(/(?<=[a-z])[A-Z_].*/, "") : name,
   );

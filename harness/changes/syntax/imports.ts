@@ -4,7 +4,7 @@ import { addPiece, type Piece, type Span } from "./piece.ts";
 interface Imported {
   readonly module: string;
   readonly imported: string;
-  /** The local name of the import, or `*` for all names of the module. Absent for an import without names. */
+  /** The local name of the import. It is `*` for `from a import *`, and absent for `import "./setup.js"`. */
   readonly name?: string;
 }
 

@@ -187,8 +187,8 @@ function readDecorator(decorator: BabelNode, piece: Piece): void {
 }
 
 function addFunction(node: BabelNode, parent: Piece): void {
-  // Let the function's range start where its whole declaration starts. Coverage reports a position for each function,
-  // and a source map may put that position at the `export` keyword or at the function's name.
+  // Start the function's range at the start of its whole declaration, including `export` and the name. A source map may
+  // place the function's coverage data at either of those words, and that position must be inside the range.
   const piece = addPiece(parent, "function", {
     ...spanOf(node),
     ...(parent.defines === "function" && node.type !== "ArrowFunctionExpression" && { from: parent.from }),

@@ -6,8 +6,8 @@ import { onceFor } from "../../core/once-for.ts";
 import type { ValueFacts } from "./values.ts";
 
 /**
- * A `list` is a block, an array, an object, or the body of a class. A `member` is a named entry of one, and an `item`
- * has no name. A `definition` gives a name to a value, a function, or a class.
+ * A `list` is a block, an array, an object, or the body of a class. A `member` is an entry of a `list` that has a name,
+ * and an `item` is an entry without a name. A `definition` gives a name to a value, a function, or a class.
  */
 export type PieceKind =
   | "file"
@@ -71,7 +71,7 @@ export interface Piece extends Span, ValueFacts {
   readonly decorators: string[];
   /** The modules that this code imports. */
   readonly modules: string[];
-  /** For an import: the name that the module exports, or `*` for the whole module. */
+  /** For an import: the name under which the other module exports the value, or `*` for the whole module. */
   imported?: string;
   defines?: "function" | "class" | "subclass";
   /** Whether this node is a `catch`, `except`, or `finally` block. */

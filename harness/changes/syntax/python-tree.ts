@@ -10,7 +10,10 @@ export interface PythonNode {
   readonly children: readonly PythonNode[];
 }
 
-/** Replacements for valid Python that the parser rejects. Each has the same length, so that offsets stay correct. */
+/**
+ * The parser rejects some valid Python, so these patterns replace it before parsing. Each replacement is as long as the
+ * text that it replaces, so that offsets stay correct.
+ */
 const STAND_INS: readonly (readonly [RegExp, string])[] = [
   [/\byield(?=[ \t]*([)#]|$))/gm, "YIELD"],
   [/(?<=^\s*case .*)\(\)/gm, "  "],

@@ -18,12 +18,12 @@ export interface Write {
 export interface Held {
   /** The name of the variable or member that holds the value, or `RESULT` for a return value. */
   readonly name: string;
-  /** The expressions that may refer to the same value as this name. For `const a = b ?? c`, they are `b` and `c`. */
+  /** The expressions from which the variable may get its value. For `const a = b ?? c`, they are `b` and `c`. */
   readonly paths: readonly Path[];
   /** The expressions from which the value was shallowly copied. For `const a = { ...b }`, that is `b`. */
   readonly copied?: readonly Path[];
   readonly isCollection?: boolean;
-  /** Whether the statement declares this variable although it is not a definition, as in `for (const a of list)`. */
+  /** True if a statement such as a loop declares the variable, as `for (const a of list)` declares `a`. */
   readonly isDeclared?: boolean;
 }
 

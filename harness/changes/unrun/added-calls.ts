@@ -19,7 +19,7 @@ const START_CHARACTERS = 3;
 const TEXT_OR_VARIABLE = /(["'`])(?:\\.|(?!\1)[^\\])*\1|(?<![.\w$])[a-z_$][\w$]*(?![\w$]|\s*(?::|=(?![=>])))/g;
 
 export class AddedCalls {
-  /** Each call in new or edited code. Its position in the list is its id. */
+  /** All function calls in new or edited code. A call's index in this list is its id. */
   readonly edited: readonly CallSite[];
   readonly #removed: readonly CallSite[];
   readonly #code: ProjectCode;
@@ -44,9 +44,9 @@ export class AddedCalls {
   }
 
   /**
-   * Lists the calls in edited code that never ran, and that match no call in the old code. Calls that ran are matched
-   * with old calls first. So if an edit copies a call into a new branch that never ran, the copy counts as added. Old
-   * and new calls in the `ignored` files are left out.
+   * Lists the added calls that never ran, except in the `ignored` files. A call is added if it has no match in the old
+   * code. Each old call can be matched only once, and calls that ran are matched first. So if an edit copies a call
+   * into a new branch that never ran, the original takes the match, and the copy counts as added.
    */
   without(hasRun: (site: CallSite) => boolean, ignored: ReadonlySet<string>): readonly CallSite[] {
     const oldTextOf = onceForFile((file) => this.#code.changes.oldTextOf(file) ?? "");
@@ -70,7 +70,7 @@ function sitesIn(piece: Piece, isWhole: boolean): readonly CallSite[] {
   return (isWhole ? piecesIn(piece) : [piece]).flatMap(({ sites }) => sites).filter(({ chain }) => !isLogger(chain));
 }
 
-/** A key that stays equal when a call moves, or when its whitespace or quotes change. */
+/** Returns a key for matching an old call with a new call. The key ignores the position, whitespace, and quotes. */
 function movedKeyOf({ from, to }: CallSite, text: string): string {
   return text.slice(from, to).replace(/[\s"'`,;]/g, "");
 }
@@ -84,8 +84,8 @@ function editedKeyOf({ piece, chain, from, to }: CallSite, text: string): string
 }
 
 /**
- * Returns a key that stays equal when a call moves to another function, where its variables have other names. If the
- * first argument is a URL or an SQL statement, the key has only that argument and the called method.
+ * Returns a key for matching a call that has moved to another function, where its variables have other names. If the
+ * first argument is a URL or an SQL statement, the key consists only of that argument and the called method.
  */
 function renamedKeyOf({ chain, from, calleeTo, to }: CallSite, text: string): string {
   const [, , first = ""] = /^\s*\(\s*\w?(["'`])(.*?)\1\s*[,)]/.exec(text.slice(calleeTo, to)) ?? [];

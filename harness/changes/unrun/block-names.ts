@@ -5,7 +5,10 @@
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
 import { type Branch, type CallSite, isClass, type Piece, piecesAround } from "../syntax/piece.ts";
 
-/** The most words of a condition that go into a code block's name. Users read these names in the target file. */
+/**
+ * A code block is named after its condition, such as `if amount`. This limits the number of words in that name, because
+ * users read such names in the target file.
+ */
 const WORDS_MAX = 6;
 const CONDITION_CHARACTERS_MAX = 100;
 
@@ -37,7 +40,7 @@ export function conditionOf({ keyword, test }: Branch, text: string): string {
   return whole.length > CONDITION_CHARACTERS_MAX ? `${whole.slice(0, CONDITION_CHARACTERS_MAX)}…` : whole;
 }
 
-/** Returns only the words of a branch's condition, such as `if amount` or `if status not paid`. */
+/** Returns a branch's condition without numbers and symbols. For example, `if (amount > 100)` gives `if amount`. */
 export function conditionNameOf({ keyword, test }: Branch, text: string): string {
   const condition = text.slice(test?.from ?? 0, test?.to ?? 0).replace(/!==?|(?<![\w)\]!])!(?!!)/g, " not ");
   const words = condition.replaceAll("?.", ".").match(/(?<![\p{L}\d_$])[\p{L}_$][\p{L}\d_$]*(\.[\p{L}\d_$]+)*/gu);

@@ -19,8 +19,8 @@ import { hasWritingName, methodOf, receiversOf, type SeenCall, seenCallsOf } fro
 import { sqlIn } from "./sql-texts.ts";
 
 /**
- * Method names that database clients share with collections, hashes, responses, and routers. Two calls of such a method
- * count as similar only if they are also made on an object of the same name.
+ * Method names that are too common to identify a database call: `seen.add(…)` on a set is not like `session.add(…)`.
+ * Two calls of such a method count as similar only if their objects also have the same name.
  */
 const COMMON_METHOD =
   /^(add|set|get|delete|update|insert|remove|push|pop|append|clear|send|post|put|patch|run|write|end|json)$/;
@@ -84,8 +84,8 @@ export class CallEffects {
       methodOf(one.site) === method &&
       (sharesReceiver(one) || !COMMON_METHOD.test(method) || site.chain.join() === one.site.chain.join());
     const alike = this.#seen.filter(isAlike);
-    // Copy the effect from a similar recorded call, but not from a call such as `query("update …")`. The effect of that
-    // call came from its SQL, and this call may pass different SQL.
+    // Assume that this call has the same effect as a similar call that ran during the test. Do not compare it with a
+    // call such as `query("update …")`, because that call's effect came from its SQL, and this call may pass other SQL.
     const writing = alike.find((one) => one.effect && this.#sqlOf(one.site) === undefined);
     const onlyWrites = hasWritingName(site) || !alike.some(({ hasRead }) => hasRead);
     if (writing && onlyWrites) return writing.effect?.startsWith("writes") ? "may write" : writing.effect;

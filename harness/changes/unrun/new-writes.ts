@@ -66,8 +66,8 @@ export function newWritesOf(added: AddedCalls, evidence: Evidence, given: Watche
 }
 
 /**
- * If a write is in a function that never ran, and another call in `all` leads to that function, keeps only that outer
- * call. The user then gets one question about the untested code instead of two.
+ * Avoids reporting the same untested write twice. If a new call `book()` never ran, and neither did the function
+ * `book`, this keeps the call and drops the writes inside `book`.
  */
 function outermost(all: readonly Write[], effects: CallEffects, hasRun: (scope: Piece) => boolean): readonly Write[] {
   const below = new Map(all.map((one) => [one, effects.functionsBelow(one.site)]));
@@ -89,8 +89,8 @@ function blockOf(
   const hasRun = (one: Piece): boolean => one.kind === "function" && evidence.runs.windowsOf(one).size > 0;
   const isEntered = piecesAround(piece).some((one) => hasRun(one) && functionNameOf(one) === within);
   const calls = chain[0] === "" ? (chain.at(-1) ?? "") : text.slice(from, calleeTo).replace(/\s+/g, "");
-  // If the whole function never ran, leave the branch out of the name. All writes in the function then share one name,
-  // and the user gets one question about them.
+  // If the whole function never ran, name the untested block after the function alone, without a condition. All writes
+  // in the function then share one name, and the user gets one question about them.
   const part = isEntered || within === undefined ? (branch ? conditionNameOf(branch, text) : calls) : undefined;
   const name = [piece.file, within, part].filter(Boolean).join(" > ");
   const nearestRequest = nearestRequestOf(piece, evidence);

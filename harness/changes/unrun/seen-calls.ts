@@ -12,8 +12,8 @@ import { isCode } from "../syntax/languages.ts";
 import type { CallSite } from "../syntax/piece.ts";
 
 /**
- * Method names that suggest a write, such as `save`. A name alone is weak evidence, so it counts only on an object that
- * reached a database or a provider while the test was recorded.
+ * Method names that suggest a write, such as `save`. A name alone is weak evidence. So such a call counts as a write
+ * only if the same object accessed a database or an external API while the test was recorded.
  */
 const WRITING_METHOD =
   /^(a?(save|create|update|delete)|insert|upsert|destroy|remove|persist|add|set|incr|increment|decr|decrement|send|post|put|patch|publish|enqueue|flush|commit|(bulk|(get|find)_?or)_?\w+)([A-Z_]|$)/;
@@ -49,8 +49,8 @@ function seenCallOf(site: CallSite, steps: readonly SentStep[]): SeenCall {
 }
 
 /**
- * A stack trace gives only the line that sent a statement. This picks the calls on that line that probably sent it. In
- * `res.json(await Order.create(body))`, it picks `Order.create`, and not `res.json`.
+ * A stack trace gives only the source line that sent an SQL statement, and that line may have several calls. Picks the
+ * calls that probably sent the SQL. In `res.json(await Order.create(body))`, that is `Order.create`.
  */
 function sendersAmong(sites: readonly CallSite[], code: ProjectCode): readonly CallSite[] {
   const innermost = (all: readonly CallSite[]) => all.filter((one) => !all.some((other) => isInArguments(other, one)));

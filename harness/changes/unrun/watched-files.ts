@@ -14,13 +14,16 @@ export interface WatchedFiles {
   readonly files: ReadonlySet<string>;
   /** The changed files that the service may run, but whose new writes are not checked. */
   readonly unwatched: readonly string[];
-  /** The changed tests, seed scripts, and migrations. A call that moves from such a file into the service is new. */
+  /**
+   * The changed tests, seed scripts, and migrations. If a call moves from such a file into the service's code, it
+   * counts as a new call.
+   */
   readonly supportFiles: ReadonlySet<string>;
 }
 
 /** Source files in languages that we cannot instrument, so we cannot see which of their calls run. */
 const OTHER_CODE = /\.(go|java|kt|scala|cs|fs|rb|php|rs|exs?|swift|clj)$/;
-/** Matches a file whose own name marks it as a test, a tool's settings, or a numbered migration, in any folder. */
+/** Matches a file name that indicates a test, a tool's configuration, or a numbered migration, in any folder. */
 const SUPPORT_NAME = /([._-](test|spec|config)|Tests?|(^|\/)(test_\w+|conftest|tests|V?\d[\w.-]*))\.\w+$/;
 /** The names by which migration tools find the code of a migration. */
 const MIGRATION_ENTRY = /^(up|upgrade|Migration)$/;
@@ -51,8 +54,8 @@ export function watchedFilesAmong(changed: readonly string[], evidence: Evidence
     runs.loadedFiles.has(file) ||
     (!SUPPORT_NAME.test(file) && (isHidden(file) || (isCode(file) && usersInService(file).length > 0)));
   const unwatched = own.filter((file) => (supportFiles.has(file) ? mayRunUnseen(file) : isHidden(file)));
-  // A file that the service has not loaded still belongs to it if the service can import the file. It also belongs to
-  // the service if it imports the service's code, as a nightly script does.
+  // Even if the service has not loaded a file, count it as service code in two cases: the service can import the file,
+  // or the file imports the service's code, as a nightly script does.
   const importsService = (file: string) => [...code.withImports([file])].some((one) => runs.loadedFiles.has(one));
   const isOfService = (file: string): boolean =>
     runs.loadedFiles.has(file) ||
@@ -67,8 +70,8 @@ function looksLikeSupport(file: string): boolean {
 }
 
 /**
- * Whether an import is relative, or its path itself looks like a test or a seed script. This rules out false matches:
- * `import "stripe"` loads a package, and not the file `tests/stripe.js`.
+ * Whether an import may really load a test file or a seed script. Its path must be relative, or must itself look like
+ * such a file. For example, `import "stripe"` loads a package, and not the file `tests/stripe.js`.
  */
 function importsSupport({ modules, file }: Piece): boolean {
   const paths = modules.map((one) => (isPython(file) ? one.replaceAll(/(?<=\w)\./g, "/") : one));

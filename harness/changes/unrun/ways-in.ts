@@ -6,8 +6,9 @@ import type { Evidence } from "../reach/evidence.ts";
 import { functionsIn, type Piece, piecesAround, scopeOf } from "../syntax/piece.ts";
 
 /**
- * Returns the route of a recorded request that came close to this code: a request that ran the enclosing function. If
- * there is none, it tries the function's callers, and then the nearest functions in the same file.
+ * Suggests a route through which a test could reach code that never ran. Prefers the route of a recorded request that
+ * ran the enclosing function. If no request did, tries that function's callers, and then the nearest functions in the
+ * same file.
  */
 export function nearestRequestOf(piece: Piece, evidence: Evidence): string | undefined {
   const distanceOf = ({ line }: Piece): number => Math.abs(line - piece.line);
@@ -41,7 +42,10 @@ export function routesTo(piece: Piece, routes: readonly ServiceRoute[], evidence
   return routes.filter(isOnWay).map(({ route }) => route);
 }
 
-/** Lists `piece`, its function's callers, their callers, and so on, nearest first. Stops at functions that have run. */
+/**
+ * Lists `piece`, the calls of the function that contains it, the calls of those callers, and so on, nearest first. It
+ * does not look for the callers of a function that ran during the test.
+ */
 function callsAbove(piece: Piece, evidence: Evidence): readonly Piece[] {
   const calls = new Set([piece]);
   for (const call of calls) {
