@@ -26,9 +26,9 @@ import { RETRY } from "./retry/phases.ts";
 import { USER } from "./user/phases.ts";
 
 /**
- * The scorecard's columns with their priority. Repeats and races rank highest, because they have found most failures in
- * real products. Error trials run before kills, because their results show which kills would add nothing, and which
- * timestamps must not be moved back.
+ * The scorecard's columns with their priority. Concurrent duplicates and races rank highest, because they have found
+ * most failures in real products. Trials that inject errors run before those that kill the service. Their results show
+ * which kills would add nothing, and which timestamps must not be backdated to simulate a wait.
  */
 export const CELLS: Readonly<Record<SituationId, CellList>> = {
   retry: { worth: 3, phases: RETRY },

@@ -8,7 +8,7 @@ import type { JourneyRoute, Phase } from "../journey-route.ts";
 export interface CleanFacts {
   readonly route: JourneyRoute;
   readonly isQuick: boolean;
-  /** The request's statements and calls. Those of its background job are left out if another route tests that job. */
+  /** The request's statements and calls, and those of its background job unless another route tests that job. */
   readonly handler: Handler;
   readonly isOnce: boolean;
   readonly hasKey: boolean;
@@ -21,8 +21,8 @@ export interface ListedPhase {
   readonly situation: SituationId;
   readonly play: Phase;
   /**
-   * Estimates how many trials this phase runs on a route. A fraction such as 0.1 means that about one route in ten gets
-   * a trial. If the size is 0, the phase runs before all others, and only records why it has no trials.
+   * Estimates how many trials this phase runs on a route. 0.1 means that about one route in ten gets a trial.
+   * A phase of size 0 runs before all other phases, and only records why it has no trials.
    */
   readonly size: (clean: CleanFacts) => number;
   /**
@@ -40,42 +40,43 @@ export interface ListedPhase {
   readonly scenarios?: readonly string[];
   /**
    * Runs the phase on every route. Without this flag, `--quick` skips the phase for routes that write only logs or
-   * caches, and for installers and sign-ins that need slow restarts.
+   * caches, and for installer and sign-in routes whose trials need slow restarts of the service.
    */
   readonly isBasic?: true;
   /** Says for which routes the phase counts as `isBasic`. */
   readonly isBasicFor?: (route: JourneyRoute) => boolean;
   /**
    * Runs the phase only on the first copy of the service, and not on the parallel copies. Only the first copy has
-   * Toxiproxy, and only its results are used when the run checks that it would notice a planted defect.
+   * Toxiproxy. Also, Idemproof's self-check with a planted defect uses only that copy's results.
    */
   readonly needsFirstEnvironment?: true;
   /** The phase hands its trials to `extent.share`, so that parallel copies of the service can each run some. */
   readonly hasParts?: true;
   /**
-   * True if the phase does not use its trials' results. A trial that needs a slow restart may then wait until the end.
+   * True if the phase's code does not read the results of its trials.
+   * The scheduler may then postpone the rerun that confirms a failure, if it needs a slow restart of the service.
    */
   readonly mayPostpone?: true;
   /** The phase divides its work among the routes, so it starts only when all routes are known. */
   readonly needsAllRoutes?: true;
-  /** Before other work follows this phase, the run waits for delayed writes that its trials may have caused. */
+  /** After this phase, the scheduler waits for delayed writes that the phase's trials may have caused. */
   readonly awaitsLateWrites?: true;
   /**
-   * The phase also tests the route's background job.
-   * If several routes start the same job, `--quick` tests it on only one of them, and the others wait for that result.
+   * The phase also tests the route's background job. If several routes start the same job, `--quick` tests the job
+   * through only one route. The other routes wait for that route's result.
    */
   readonly testsJob?: true;
-  /** The phase restarts the service, so it runs late. If a restart may end user sessions, it runs after all others. */
+  /** The phase restarts the service, so it is scheduled late, or last if a restart may sign the users out. */
   readonly restarts?: true;
 }
 
 /** The kinds of trials ("phases") in one column of the scorecard, and their priority. */
 export interface CellList {
-  /** How likely its trials find a defect that is worth fixing, compared with the other columns. */
+  /** How likely this column's trials are to find a defect that is worth fixing, compared with other columns. */
   readonly worth: number;
   /**
-   * The titles of simpler phases that run before this column, because their failure would also explain a failure here.
-   * Until each of them has ended or failed, only this column's likeliest trials may run.
+   * The titles of simpler phases that run first, because their failure would also explain a failure in this column.
+   * Until each of those phases has ended or failed, this column runs only its trials that most often find a defect.
    */
   readonly follows?: readonly string[];
   readonly phases: readonly Omit<ListedPhase, "situation">[];

@@ -2,7 +2,7 @@
 
 import type { CleanFacts, ListedPhase } from "./listed-phase.ts";
 
-/** The estimated number of trials for a phase that applies to few routes, when we cannot tell in advance to which. */
+/** The estimated trials per route for a phase that applies to few routes, if we cannot predict which routes. */
 export const RARE = 0.1;
 export const rare = (): number => RARE;
 export const always = (): boolean => true;
@@ -20,8 +20,8 @@ export const OF_STATES = { searches: true, needsAllRoutes: true, needsFirstEnvir
 
 /**
  * Creates the phase that checks an idempotency key against its contract.
- * It lists no `scenarios`, because the checks filter by `--only` themselves.
- * They run on one copy of the service, because the history may list each scenario only once.
+ * The phase lists no `scenarios`, because the checks apply the option `--only` themselves.
+ * All checks run on one copy of the service, because the run's history may list each check only once.
  */
 export function keyChecks(withFaults: boolean): Omit<ListedPhase, "title" | "situation"> {
   return {

@@ -60,8 +60,8 @@ export async function tryHolds(
       return { wasBlocked: played?.play.wasBlocked, rivalCommits: played?.play.rivalCommits };
     });
     if (!isQuick || !wasBlocked || index < 0) continue;
-    // The other request waited for a lock here, so it would also wait at the next pauses.
-    // Skip those, up to the next commit or the next statement that uses a table which the other request has committed.
+    // The competing request waited for a lock during this pause, so it would also wait during the next pauses. Skip
+    // them until the paused request commits, or uses a table in which the competing request has committed changes.
     const end = points.findIndex(
       (one, later) => later >= index && (one.at.kind === "commit" || rivalCommits.some((table) => mayUse(one, table))),
     );

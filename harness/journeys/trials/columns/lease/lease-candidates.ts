@@ -19,7 +19,10 @@ const NO_PAUSE = "no lease expired while its owner was held, because pauseMs is 
 const IN_QUEUE = "no lease of a job expired while its worker was held, because a queue in Redis keeps those leases";
 
 interface Facts extends Omit<LeaseFacts, "isLate"> {
-  /** The longest pause after which the service still knows the key. Undefined if even `shortestMs` is too long. */
+  /**
+   * The longest pause after which the service still knows the idempotency key.
+   * Undefined if the service forgets the key even within `shortestMs`.
+   */
   readonly safeMs: number | undefined;
   readonly shortestMs: number;
   readonly hasQueue: boolean;
@@ -53,8 +56,8 @@ export function countLeaseTrials(handler: Handler): number {
 }
 
 /**
- * Lists how long a request may be paused to let its lease expire, longest first. A pause must not exceed `keptMs`, the
- * time for which the service keeps a key. The exception is the pause for a lease that the contract declares.
+ * Lists how long a request may be paused to let its lease expire, longest first. It omits pauses longer than `keptMs`,
+ * after which the service forgets an idempotency key, except for the pause that outlasts the declared `leaseMs`.
  */
 export function pausesOf(pauseMs: number, leaseMs: number | undefined, keptMs = Infinity): readonly number[] {
   const promised = leaseMs === undefined ? [] : [leaseMs + AFTER_LEASE_MS];

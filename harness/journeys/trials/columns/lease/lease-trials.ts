@@ -48,8 +48,8 @@ async function tryLateTakeover(run: RouteRun, point: ObservedStep, pauseMs: numb
   const baseline = await handlerOf(run, name);
   await plays.send({ ...leaseTrial(name, point, pauseMs), kind: "clean" }, (play) => takeSteps(play, 0));
   const writes = takeoverWrites(plays.target.gate.observed, baseline);
-  // The trial may never reach this write, so mark it as a guess.
-  // The write may have come from the original request or from a background job, and not from the duplicate.
+  // Mark each trial as a guess, because the duplicate may never make this write.
+  // The write that we observed may have come from the original request or from a background job.
   for (const takeover of writes) await run.try(lateTakeoverTrial(name, point, pauseMs, takeover), { isGuess: true });
 }
 
@@ -68,7 +68,7 @@ async function longestSafePause(run: RouteRun, pauses: readonly number[]): Promi
       await one.send([name], 0);
     });
     await plays.lookBeforeJobs(play);
-    // Wait for queued jobs. The repeat may have queued a job, and only its end shows whether it did the work again.
+    // The repeat may have queued a job. Wait until the job ends, to see whether it does the work a second time.
     if (facts.queues?.length) await plays.target.settle(plays.quietMs, POLL_MS_MAX).then(() => play.look());
     const twice = (await plays.of([name, name])).trial.end;
     const hasSameReading = play.end.responses[1]?.reading === twice.responses[1]?.reading;

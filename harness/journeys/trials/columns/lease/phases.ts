@@ -1,4 +1,4 @@
-/** The kinds of trials in the column `lease`, in their order. */
+/** The kinds of trials in the scorecard's column `lease`, in running order. */
 
 import type { CellList } from "../listed-phase.ts";
 import { ifKey } from "../phase-sizes.ts";

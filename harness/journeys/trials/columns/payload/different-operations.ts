@@ -37,7 +37,7 @@ export async function differentOperationPlans(route: JourneyRoute): Promise<read
 
 /**
  * Plans to send two different requests, both without their optional idempotency key. Both should take effect.
- * A second request that has no effect counts as lost only if it does take effect with a new key.
+ * If the second has no effect, it counts as lost only if the same request does take effect when it has a new key.
  */
 async function withoutKeyPlans(route: JourneyRoute, probe: Probe): Promise<readonly TrialPlan[]> {
   const { request } = route;
@@ -63,9 +63,10 @@ async function withoutKeyPlans(route: JourneyRoute, probe: Probe): Promise<reado
       lost.push({ other: bare(other), isSuccess: result.isSuccess });
   }
   const ignored = lost.flatMap(({ other, isSuccess }) => (isSuccess ? other : []));
-  // Some changed requests ran, so the service builds its own key from some fields. Ask the user if those are enough.
+  // The service executed some of the changed requests, so it detects duplicates by comparing only certain fields.
+  // The target file or the user must say whether the service may ignore the other changed requests.
   if (hasRun) return asAnswered(route, bare(request), ignored);
-  // A refused request is only a remark. The client sees the refusal, so no operation is silently lost.
+  // A refusal gets only a note in the report. The client sees the refusal, so no operation is silently lost.
   if (ignored.length < lost.length)
     noteRemark(route, "only the first request without a key runs, and the next one is refused");
   return ignored.slice(0, 1).map((other) => planOf(route, bare(request), other));
@@ -78,8 +79,8 @@ async function withoutKeyPlans(route: JourneyRoute, probe: Probe): Promise<reado
 async function keylessPlans(route: JourneyRoute, probe: Probe): Promise<readonly TrialPlan[]> {
   const { request } = route;
   const { requests } = await otherFieldsOf(route);
-  // Also try a new value for each id that the client has generated. `otherFieldsOf` misses such fields: it looks for
-  // values that change the effect, and the comparison of effects ignores random ids.
+  // Also try a new value for each id that the client has generated. `otherFieldsOf` misses those ids, because it keeps
+  // only fields that change the request's effect, and effects that differ only in a random id count as equal.
   const withNewIds = clientIdsOf(request)
     .filter((id) => id.place === "field" && suggestsKey(id))
     .filter((id) => requests.every(({ otherField }) => otherField !== id.name))
@@ -106,8 +107,8 @@ async function getsFirstObject(route: JourneyRoute, other: FixedRequest): Promis
 }
 
 /**
- * Handles requests that the service has ignored although they differ from `first`. If the target file says that one
- * must take effect, this plans a trial for it. If the target file does not say either way, it asks the user.
+ * Handles requests that the service has ignored as duplicates of `first`, although they differ from it. Plans a trial
+ * if the target file says that such a request must take effect. Asks the user if the target file does not say.
  */
 function asAnswered(route: JourneyRoute, first: FixedRequest, ignored: readonly FixedRequest[]): readonly TrialPlan[] {
   if (ignored.length === 0) return [];

@@ -1,7 +1,7 @@
 /**
- * Sends a different request with an idempotency key that is already used. If only an experiment has identified the key,
- * it may be the id of an event or an object, and the service may be right to keep the first version. So a success
- * without an effect does not fail the route then, and the run asks the user instead.
+ * Sends a different request with an idempotency key that is already used. Sometimes only an experiment suggests that a
+ * field is such a key. The field may then be the id of an event or an object, of which the service rightly keeps the
+ * first version. In that case, a success without an effect leads to a question for the user, and not to a failure.
  */
 
 import { answerLine } from "../../../../model/run/answer-line.ts";

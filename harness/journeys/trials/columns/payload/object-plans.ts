@@ -1,6 +1,6 @@
 /**
- * Plans the trials that send the same body and key to another id in the path.
- * That id comes from the recording, from incrementing the original, or from a new object.
+ * Plans the trials that send the same body and idempotency key with a different id in the path, such as `/orders/8/pay`
+ * after `/orders/7/pay`. That id comes from the recording, from incrementing the original id, or from a new object.
  */
 
 import { unescape as percentDecoded } from "node:querystring";
@@ -84,16 +84,16 @@ async function plansAt(route: JourneyRoute, place: IdPlace): Promise<readonly Tr
   if (later.length > 0) return later;
   const why = ruleOfParent(recordingOf(route), request, place) ?? unplayed ?? ONE_OBJECT;
   noteUnplayed(route, "payload", `its key for another ${place.name} that accepts the request`, why);
-  // Play the trial even if the second object refuses the request.
-  // A success would then be a wrong replay of the first object's response.
+  // Run the trial even if the service normally refuses this request for the second object.
+  // If the service then answers with a success, it has wrongly replayed the first object's response.
   return atSecond();
 }
 
 async function namesOtherObject(route: JourneyRoute, id: string, words: string, guess: HttpRequest): Promise<boolean> {
   const copy = copyOf(route.request, words, guess);
   const effect = await effectAlone(route, copy);
-  // The requests for the two ids may seem to have the same effect only because the comparison ignores random ids.
-  // If the request stores the id, it is enough that the request for the other id has any effect.
+  // Requests for two different objects can seem to have the same effect, because the comparison ignores random ids.
+  // So if the recorded request stores its id, assume that `guess` names a different object if it has any effect.
   if (effect !== "same" || !writesValue(route.request, id, route.run.records)) return effect === "other";
   return Boolean((await effectsOf(route, [join(route, copy)]))?.length);
 }

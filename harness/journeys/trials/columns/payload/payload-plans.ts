@@ -19,10 +19,10 @@ import { noteUnplayed, unsettled } from "../../keys/unplayed.ts";
 import { donorsIn, inPlaceOf, keyOwners, otherBodies, ruleOfBody } from "./recorded-payloads.ts";
 import { secondObject } from "./second-object.ts";
 
-/** Limits the recorded bodies and keys to try, because a large test suite sends hundreds. */
+/** The most recorded bodies or idempotency keys to try, because a large test suite sends hundreds. */
 const RECORDED = { situation: "payload", most: 40 } as const;
 
-/** Plans a trial for each field, and for each other body that was recorded for the route. */
+/** Plans trials that reuse the idempotency key with one field changed, or with another recorded body of the route. */
 export async function payloadPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
   const { requests, unvaried, inner } = await otherFieldsOf(route);
   const plans = requests.map((one) => planOf(route, join(route, one)));
@@ -54,8 +54,8 @@ function planOf(
   start: Partial<TrialPlan> = {},
 ): TrialPlan {
   const sent = [...first, other];
-  // A key in the body may be unique only together with other fields.
-  // So the service may also execute both requests, unless the key is in a header.
+  // An idempotency key in the body may be unique only together with other fields, like an order number per shop.
+  // So the service may rightly execute both requests. With a key in a header, it must execute only the first.
   const expects = request.onceBy === "header" ? [first] : [first, sent];
   return sequenceTrial(contract?.fingerprint === "none" ? "repeat" : "variation", sent, { ...start, expects });
 }
@@ -86,8 +86,8 @@ async function bodyPlans(route: JourneyRoute, varied: readonly string[]): Promis
 }
 
 /**
- * Plans trials for a field in which no guessed value changed the effect.
- * The field may hold an object's id, so this function creates a second object to get another valid id.
+ * Plans trials for a field in which no guessed value changed the request's effect.
+ * The field may hold an object's id, so this function creates a second object to get a second valid id.
  */
 async function secondIdPlans(route: JourneyRoute, field: UnvariedField): Promise<readonly TrialPlan[]> {
   const [{ request, run }, { name }] = [route, field];
@@ -105,7 +105,7 @@ async function secondIdPlans(route: JourneyRoute, field: UnvariedField): Promise
     const other = second.joinCopy({ ...second.other, name: `${request.name} with another ${name}`, otherField: name });
     return [planOf(route, other, second.first, second.start)];
   }
-  // If the field names a stored row, do not conclude that its value has no effect.
+  // If the field holds the id of a stored row, do not conclude from guessed values that the field has no effect.
   // A service may accept an unknown id and do nothing, but treat a valid id differently.
   const namesRow = recordingOf(route)
     .rowsOf(request)

@@ -1,4 +1,4 @@
-/** The kinds of trials in the column `payload`, in their order. */
+/** The kinds of trials in the scorecard's column `payload`, in running order. */
 
 import { isWorthMeasuring, measureIdentity } from "../../experiments/identity/route-identity.ts";
 import type { CellList } from "../listed-phase.ts";

@@ -13,8 +13,8 @@ import { type JourneyRoute, join, laterThan } from "../../journey-route.ts";
 import { effectsIn } from "../../keys/second-request.ts";
 
 /**
- * How many recorded bodies and keys always get a trial, even if a rule says that other trials cover them.
- * A saved failure may refer to one of these trials, so they must still exist.
+ * How many recorded bodies and idempotency keys always get a trial, even if other trials make it unnecessary.
+ * A failure that an earlier run has saved may refer to such a trial, so the trial must still exist.
  */
 const ALWAYS = { bodies: 3, keys: 2 };
 
@@ -30,8 +30,8 @@ export function donorsIn(route: JourneyRoute): readonly JourneyRequest[] {
 }
 
 /**
- * Copies the request with other recorded bodies, one for each set of differing fields.
- * `varied` lists the fields that already have their own trials.
+ * Copies the request with the bodies of other recorded requests (`donors`). If several bodies differ from the request's
+ * in the same fields, only one is used. `varied` lists the fields that already have their own trials.
  */
 export function otherBodies(request: JourneyRequest, donors: readonly JourneyRequest[], varied: readonly unknown[]) {
   const own = fieldsOf(request.request);
@@ -59,7 +59,7 @@ export function ruleOfBody(effect: Effect): CandidateRule | undefined {
   return effect === "same" ? SAME_EFFECT : INVALID_BODY;
 }
 
-/** Lists the earlier requests that have used a key on another URL or for another user. */
+/** Lists the earlier requests that have used a different idempotency key, on another URL or for another user. */
 export function keyOwners(request: JourneyRequest, all: readonly JourneyRequest[]) {
   const { path, body } = request.request;
   const owners = all
@@ -76,13 +76,12 @@ export function keyOwners(request: JourneyRequest, all: readonly JourneyRequest[
 }
 
 /**
- * Plans to send the request `other` at the point of the test at which `donor` was recorded.
- * `other` has its body or path from `donor`, and the service may refuse that body or path at any earlier point.
+ * Plans to send the request `other` from the state that the test had just before the recorded request `donor`.
+ * `other` has copied its body or path from `donor`, so the service may refuse it in an earlier state.
  */
 export function inPlaceOf(route: JourneyRoute, donor: JourneyRequest, other: FixedRequest): readonly TrialPlan[] {
   const { request, run } = route;
-  // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state
-  // back.
+  // Skip a service that keeps state in memory, because a checkpoint from later in the test cannot restore that state.
   if (run.plays.losesMemory || !laterThan(route).includes(donor) || !haveOneUser(donor, request)) return [];
   const story = `before ${donor.name}`;
   run.plays.checkpoints.set(story, donor.before);

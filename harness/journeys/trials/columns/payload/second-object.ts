@@ -26,15 +26,18 @@ export interface IdPlace {
 }
 
 export interface SecondObject extends SecondRequest {
-  /** The request for the second object, with the idempotency key of the first request. The caller must name it. */
+  /** The request for the second object, with the first request's idempotency key. The caller must set its `name`. */
   readonly other: FixedRequest;
-  /** The requests that the trial sends first, to use the key. Empty if a request that prepares the trial uses it. */
+  /**
+   * The requests that the trial sends before `other`, so that the idempotency key is already used.
+   * Empty if the key is already used while the second object is prepared.
+   */
   readonly first: readonly string[];
 }
 
 /**
- * The result of a search for a second object.
- * Both fields are set if the object exists but the service refuses the request for it, as for an empty wallet.
+ * The result of a search for a second object. `unplayed` says why a trial is missing.
+ * Both fields are set if the object exists but the service refuses the request, such as a payment from an empty wallet.
  */
 export interface ObjectSearch {
   readonly second?: SecondObject;
@@ -44,8 +47,8 @@ export interface ObjectSearch {
 const OF_USER = implied("id-of-user", "this id comes with the user's sign-in, and the column user tries another user");
 
 /**
- * Call this after the service has refused a request with a second id. If the original id comes from the user's sign-in,
- * it returns the rule that skips this id, because the trials with another user cover it.
+ * Call this after the service has refused a request in which `id` was replaced. If `id` comes from the user's sign-in,
+ * like an account id, this returns a rule that skips the trial, because the trials with a second user cover that case.
  */
 export function ruleOfRefusedId(recording: Recording, request: JourneyRequest, id: string): CandidateRule | undefined {
   const signIn = recording.signInOf(request);
@@ -88,8 +91,8 @@ async function objectIn(
   if (ours === undefined || used?.route !== request.route)
     return { unplayed: unbuilt(place, "the request is refused after that setup") };
   const withUsedKey = (one: JourneyRequest): FixedRequest => withKey(one, "", used.key ?? "");
-  // First change only this id, because changing more could cause a refusal.
-  // Then change all ids, because they may have to match, like an order and its item.
+  // First replace only this id, because further changes could make the service refuse the request.
+  // If that fails, replace all ids, because they may have to match, like those of an order and its item.
   const alone = { ...request, request: place.set(id) };
   const whole = { ...rival, request: withCredentialsOf(request, rival.request) };
   for (const copy of [alone, whole]) {

@@ -12,8 +12,8 @@ const ALWAYS_NEW = impossible("always-new", "each request is a new operation");
 const NO_KEY = impossible("no-client-key", "the client chooses no key");
 
 /**
- * Explains why a route gets no trials that reuse a key. It says that such trials cannot occur only if there is evidence
- * for that. If a field may still be a key, it reports them as untested.
+ * Explains why a route gets no trials that reuse an idempotency key. Reports those trials as impossible only if there
+ * is evidence for that. If a field of the request may still be such a key, reports the trials as untested.
  */
 export function whyNoKey({ request, run }: JourneyRoute): Unplayed {
   const mayBeOfClient = isSealed(request) && request.key === undefined && !EVENT_ROUTE.test(request.route);

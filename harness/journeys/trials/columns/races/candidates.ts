@@ -28,8 +28,8 @@ interface PairFacts {
 }
 
 /**
- * Plans the races of two requests. If neither affects the other's stored data, `--quick` plays only the last pause.
- * That pause can still show a race for a variable in the service's memory.
+ * Plans races that pause `held` at several points while `other` runs. If neither request affects the other's stored
+ * data, `--quick` uses only the last point, which can still reveal a race for a variable in the service's memory.
  */
 export function pairTrials(held: Handler, other: Handler, facts: PairFacts, isQuick: boolean): readonly PlannedTrial[] {
   const ofEffects = other.points.filter(
@@ -53,7 +53,7 @@ export function plainRaces(one: Handler, other: Handler, { orders }: PairFacts):
 
 /**
  * Plans to pause the request `held` between its commits, and to send `other` during the pause.
- * The service may accept `other` in that half-done state, even if it refuses `other` before `held`.
+ * The service may accept `other` while `held` is half done, even if it refuses `other` before `held` has started.
  */
 export function betweenCommitTrials(held: Handler, other: Handler, isQuick: boolean): readonly PlannedTrial[] {
   const ours = withoutJob(held);

@@ -1,13 +1,13 @@
-/** Chooses the first races of a run: one for each column that two operations change. */
+/** Chooses the races that run first: one for each database column that two operations both change. */
 
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { UsedRow } from "../../experiments/rivals/recording.ts";
 import type { Pair } from "./pairs.ts";
 
 /**
- * Lists the database columns that both requests change. If they change different columns of one row, it lists the
- * table. If a route races with itself, the entries also name the route. Two restocks and two checkouts both change the
- * stock, but a safe race of the restocks says nothing about the checkouts.
+ * Lists the database columns that both requests change, or the table if they change different columns of one row.
+ * If a route races with itself, each entry also names the route. The reason is that two routes may change the same
+ * column, such as a stock, and a safe race of two restocks says nothing about a race of two checkouts.
  */
 export function contestedColumns(request: JourneyRequest, { other, conflicts }: Pair): readonly string[] {
   const columns = conflicts.flatMap(({ kind, sides: [ours, theirs] }) => {

@@ -112,8 +112,8 @@ export function isAboutCall(request: JourneyRequest, event: JourneyRequest): boo
 }
 
 /**
- * Whether `event` looks like a provider's webhook about this request's call. It must have an event id, or mention a new
- * id that is not a primary key. A client would use the primary key of the row.
+ * Whether `event` looks like a provider's webhook about an outgoing call of `request`. It must mention an id that
+ * `request` has stored. If that id is a primary key, which clients use too, the webhook must also have an event id.
  */
 function reportsCall(request: JourneyRequest, event: JourneyRequest): boolean {
   const isRowId = (value: string): boolean => [...tablesIn(request.after).values()].some(({ rows }) => rows.has(value));

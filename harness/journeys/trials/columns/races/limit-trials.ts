@@ -67,7 +67,10 @@ async function raceAfterSetup(route: JourneyRoute, extent: Extent): Promise<void
   }
 }
 
-/** Whether the request may sum or count the rows that it writes. Races for a single row are tested elsewhere. */
+/**
+ * Whether the request may compute a sum or a count over a table that it also writes.
+ * A total that is stored in a single row does not count, because other trials test the races for one row.
+ */
 function computesTotal({ steps, changes }: JourneyRequest): boolean {
   const written = changes.map(({ place }) => baseNameOf(place));
   return steps.some((one) => {
@@ -81,8 +84,8 @@ function leaveOpen({ run }: JourneyRoute, problem: string): void {
 }
 
 /**
- * For each limit, such as a stock, races two requests in a state in which only one more is allowed.
- * If `maker` is given, that request is sent beforehand to create a separate object, such as an order, for each of them.
+ * For each limit, such as a stock, races two requests in a state in which the service may accept only one of them.
+ * If each request needs its own object, such as an order, `maker` is the request that creates that object.
  */
 async function raceForLast(route: JourneyRoute, extent: Extent, maker?: JourneyRequest): Promise<void> {
   const limits = await seriesLimits(route, {
@@ -105,7 +108,7 @@ async function readsWhatItWrites({ run }: JourneyRoute, isWanted: (place: string
   const { records } = run;
   const places = trial.end.changes.map(({ place }) => place).filter((one) => isWanted(one) && !records.includes(one));
   const reads = points.flatMap((one) => (one.at.kind === "read" || hasQuery(one) ? one.tables : []));
-  // Assume a read if reads cannot be attributed: SQLite statements are not observed, and Redis commands name no table.
+  // Assume that the request reads the table if we cannot see its reads, as with SQLite or with Redis commands.
   const isUnknown =
     !points.some(({ at }) => at.kind === "commit") || reads.includes(ANY_TABLE) || points.some(hidesReads);
   return places.some((place) => isUnknown || reads.includes(baseNameOf(place)));

@@ -74,9 +74,9 @@ export function outcomeOf(ends: readonly ConflictEnd[]): Outcome {
 }
 
 /**
- * Sorts the conflicts so that the two requests share as little as possible in the first race.
- * Older rows go first: two different customers can share a product, but not a cart.
- * Among seeded rows, the one whose race needs the fewest preparing requests goes first.
+ * Sorts the conflicts so that the two requests share as little data as possible in the first race. Conflicts on older
+ * rows go first: a product is older than a cart, and two different customers can share only the product.
+ * Among rows that existed before the test, the one whose race needs the fewest preparatory requests goes first.
  */
 async function mostDistantFirst(route: JourneyRoute, conflicts: readonly Conflict[]): Promise<readonly Conflict[]> {
   const { all } = recordingOf(route);
@@ -96,15 +96,15 @@ export function lackOf(
   hasRaced: boolean,
 ): string | undefined {
   if (ready && !hasRaced) return "one of them ends the session that both use";
-  // No race is missing if one request creates the row, because the other can write that row only afterwards.
+  // If one request creates the row, the other can write it only afterwards. They cannot race, so nothing is untested.
   if (kind === "row" && sides.some(({ row }) => !row?.before)) return undefined;
   return problemOfCustomer ?? (ready || isApart ? undefined : (problem ?? "no setup made both ready"));
 }
 
 /**
- * Returns why two requests to the same route could not race, or undefined if no race is missing.
- * If the request names the row, or its customer owns it, a duplicate may be the only possible competitor, so nothing is
- * missing. A row that customers share, such as a stock, needs a race with a second, separate operation.
+ * Returns why two requests to the same route could not race for a row, or undefined if that leaves nothing untested.
+ * A row that customers share, such as a stock, needs a race between two separate operations. A row that the request
+ * names or its customer owns does not, because a duplicate of the request may be the only possible competitor.
  */
 function lackBesideItself(
   route: JourneyRoute,
@@ -161,8 +161,8 @@ class Races {
     return this.#raced.some(({ built: { rival }, candidate: { anchor } }) => {
       const { row } = sides.find(({ request }) => request === anchor.request) ?? {};
       const isWritten = rival && writtenRows(rival).some(({ place, id }) => place === row?.place && id === row.id);
-      // A conflict on a seeded row always gets its own race, even if an earlier race wrote that row too. In the earlier
-      // race, a lock on another shared row may have protected it, and other requests may not take that lock.
+      // A row that existed before the test always gets its own race, even if an earlier race wrote it too. The requests
+      // in that race may have locked a second shared row, which protected this row. Other requests may lack that lock.
       return isWritten && row?.creator !== undefined && row.place !== anchor.row?.place;
     });
   }

@@ -40,16 +40,16 @@ export const tryPairs: Phase = async (route, extent, routes) => {
     one.answer !== "untested" &&
     !routes.some((other) => other.request.shape === one.shape && other.run.facts.notTested);
   if (!isTested(request)) return leaveOpen("any race", "another request of this route differs from its recording");
-  // Start by recording that no other request conflicts with this one. If a race is possible for this route, but no
-  // competing request is found below, the report still shows `races` as untested.
+  // Start with the result that no request conflicts with this one. If the route could race (`mayRace`) but no competing
+  // request is found below, the report turns this result into "untested".
   run.candidates.settle(
     { situation: "races", id: "a race with any other request" },
     run.facts.mayRace ? NO_CONFLICT : ONLY_INSERTS,
   );
   if (isSealed(request))
     leaveOpen("a race with a second one of its kind", `it did not race a second one of its kind: ${NO_SIGNER}`);
-  // A webhook cannot arrive before the outgoing call that causes it, so such a pair gets no usual race.
-  // Instead, the route that makes the call tests the webhook's arrival before its own request has ended.
+  // A webhook cannot arrive before the outgoing call that causes it, so skip the usual race of these two requests.
+  // Instead, a trial of the calling route delivers the webhook while the calling request is still running.
   const isEarlyEvent = ({ other }: Pair): boolean =>
     triggersWebhook(request, other) ||
     (triggersWebhook(other, request) && routes.some((one) => one.request.shape === other.shape));
@@ -86,8 +86,8 @@ async function tryContested(route: JourneyRoute, pairs: readonly Pair[], extent:
 }
 
 /**
- * Wraps the races of one pair of requests, so that a parallel copy of the service can run them.
- * That copy may also confirm a failure by itself, because one pair's failure does not change the trials of other pairs.
+ * Wraps the races of one pair of requests, so that a parallel copy of the service can run them. If a race fails, that
+ * copy may also rerun it to confirm the failure, because one pair's failure does not change the trials of other pairs.
  */
 function partOf(route: JourneyRoute, pair: Pair, extent: Extent): Part {
   const { name } = pair.other;
@@ -118,8 +118,8 @@ function note(route: JourneyRoute, pair: Pair, { result, reason }: Outcome): voi
     result,
     ...(reason && { reason: redacted(reason, plays.tools.stage.secrets) }),
   };
-  // Store the pair's result, unless `other` is another recorded request of the same kind as the route's own.
-  // The route's race with itself already covers such a pair.
+  // Store the pair's result, except for a pair of two recorded requests of the same kind, such as two checkouts.
+  // The race of the route with itself already covers such a pair.
   if (pair.other === route.request || pair.other.shape !== route.request.shape)
     facts.pairs = [...(facts.pairs ?? []).filter((one) => one.id !== id), entry];
 }
@@ -137,7 +137,10 @@ function obstacleOf({ request }: JourneyRoute, { other }: Pair, isTested: boolea
   return triggersWebhook(other, request) ? "that route causes this webhook, and is no part of the run" : undefined;
 }
 
-/** Whether the other route plays this pair. Each pair is played once, by the tested route that the test sends first. */
+/**
+ * Whether the route of `other` races this pair, so that `route` can skip it.
+ * Normally, a pair belongs to the route whose request comes first in the recorded test.
+ */
 function isLeftToEarlier(
   route: JourneyRoute,
   { other }: Pair,
@@ -146,8 +149,8 @@ function isLeftToEarlier(
 ): boolean {
   const earlier = routes.find(({ request }) => request.shape === other.shape);
   if (earlier === undefined || !comesEarlier(route, other)) return false;
-  // Do not leave the pair to a route that needs restarts or gets few trials.
-  // That route may be tested much later, or may skip the pair.
+  // Do not leave the pair to the earlier route if that route needs restarts of the service or gets few trials.
+  // Such a route may be tested much later, or may skip the pair.
   if (route.run.plays.target.hasMemory || earlier.run.writesOnlyRecords || earlier.run.plays.isCostly) return false;
   return pairsToPlay(earlier).some((pair, at) => pair.other.shape === route.request.shape && at < mostOf(extent));
 }

@@ -1,4 +1,4 @@
-/** Chooses the requests with which a route races. They come from the whole recording, whatever `--route` selects. */
+/** Chooses the requests with which a route races. They come from the whole recording, even if `--route` is set. */
 
 import { grouped } from "../../../../core/grouped.ts";
 import { onceFor } from "../../../../core/once-for.ts";
@@ -68,7 +68,7 @@ export function resultBeforePlays(
 }
 
 /**
- * Whether the request `one` does nothing but create, in a single commit, rows that the request `user` depends on.
+ * Whether the request `one` only creates rows that a second request (`user`) depends on, and does so in one commit.
  * For example, a sign-up creates the account that a checkout needs.
  */
 function onlyCreatesFor(one: JourneyRequest, user: JourneyRequest, recording: Recording): boolean {

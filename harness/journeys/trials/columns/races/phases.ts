@@ -1,4 +1,4 @@
-/** The kinds of trials in the column `races`, in their order. */
+/** The kinds of trials in the scorecard's column `races`, in running order. */
 
 import { toPlay } from "../../../plans/planned-trial.ts";
 import { heldTrials } from "../../../plans/route-plans.ts";

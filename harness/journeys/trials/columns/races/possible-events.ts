@@ -21,7 +21,7 @@ export function mayBeEvent(one: JourneyRequest, all: readonly JourneyRequest[]):
   const { request, onceBy, key, measuredKey, sender, answer, isScheduled, response } = one;
   const isDecided = onceBy === "event" || sender || isScheduled || answer === "allowed" || (key && !measuredKey);
   if (isDecided || response.status >= 300 || fieldsOf(request).size === 0) return false;
-  // A webhook's URL seldom has an object's id. So accept such a URL only if the request also has an event id.
+  // A webhook's URL seldom contains an object's id. So a request to such a URL must also have an event id.
   if (request.method === "POST" && (key !== undefined || !one.route.includes(":id")) && !isOfUser(one, all))
     return true;
   return all.some((other) => areInOrder(one, other) || areInOrder(other, one)) && userOf(one, all) === undefined;
@@ -33,8 +33,9 @@ export function isLikeEvent(one: JourneyRequest, all: readonly JourneyRequest[])
 }
 
 /**
- * Sends a possible webhook out of order, and asks who sends it if the data ends up wrong. A refusal is harmless,
- * because a provider would deliver the event again. `when` describes the order, such as "after POST /ship".
+ * Sends a request that may be a webhook earlier or later than recorded. If it succeeds but leaves wrong data, this asks
+ * the user whether it is a webhook. A refusal is harmless, because a provider would deliver the event again.
+ * `when` says when the request arrives, such as "after POST /ship".
  */
 export async function tryAsEvent(
   route: JourneyRoute,

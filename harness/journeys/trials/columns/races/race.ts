@@ -74,8 +74,8 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
     await tryHolds(run, from({ ...start, ...(start.setup && { contested }) }, plans), held, extent);
   }
   for (const [held, other] of turns) await tryHolds(run, from(start, twoJobTrials(held, other)), held, extent);
-  // If this pair has already failed with a pause, skip sending both requests at once.
-  // That depends on timing, so it could only add a failure that the next run may not reproduce.
+  // If this pair has already failed in a race with a pause, skip the race that sends both requests at once.
+  // Its result depends on timing, so it could only add a failure that the next run may not reproduce.
   const rule = run.findings.hasFailedWith(rival) && HAS_FAILED;
   await tryAll(
     run,
@@ -88,8 +88,8 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
 }
 
 /**
- * Whether two requests are identical, which can happen after one is changed to use the other's object.
- * The service may then rightly answer both with a success but act only once. The trials of duplicates check that case.
+ * Whether two requests are identical. That can happen after we change one request to use the other's object.
+ * The service may then rightly answer both with a success but act only once, so this case is tested as a duplicate.
  */
 function isDuplicate(one: FixedRequest, other: FixedRequest): boolean {
   // Compare the headers too, because any header may identify the user.
@@ -101,8 +101,8 @@ function isDuplicate(one: FixedRequest, other: FixedRequest): boolean {
 }
 
 /**
- * Pauses the request `anchor` between its commits, and sends `rival` during the pause.
- * The service refuses `rival` before `anchor`, but may accept it in that half-done state.
+ * Pauses the request `anchor` between its commits, and sends the request `rival` during the pause.
+ * The service refuses `rival` before `anchor` has started, but may accept it while `anchor` is half done.
  */
 export async function tryBetweenCommits({ run }: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent) {
   const ours = withoutJob(await handlerOf(run, anchor, start));
@@ -126,8 +126,8 @@ export async function tryBesideJob({ run }: JourneyRoute, { anchor, rival, start
 }
 
 /**
- * Runs the baseline in which the second request comes before the first request's background job.
- * It also delays the service's polling, so that later baselines keep that sequence.
+ * Runs a baseline in which the second request arrives before the first request's background job starts.
+ * It also delays the service's polling for jobs, so that the job starts after the second request in later baselines.
  */
 export async function playBeforeJob(run: RouteRun, members: readonly string[], start: Start): Promise<void> {
   run.plays.delaysPolls = true;

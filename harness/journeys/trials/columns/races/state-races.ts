@@ -1,4 +1,6 @@
-/** Races each pair of requests whose result depends on their order, in the object states that the search has found. */
+/**
+ * Races pairs of requests whose result depends on which comes first, in each known state of an object, such as paid.
+ */
 
 import { grouped } from "../../../../core/grouped.ts";
 import { implied } from "../../../../model/run/candidates.ts";
@@ -36,7 +38,7 @@ export const tryRacesInStates: Phase = async (route, extent, routes) => {
   );
   for (const { walker, search, own } of all)
     for (const [one, other] of orderedPairsIn(search)) {
-      // The first request's route plays the race for both routes, unless this run does not test that route.
+      // Race each pair only once: under the first request's route, or under the second's if the first is not tested.
       const isFirstTested = tested.some((some) => actionsOf(walker.kind, some).includes(one.step.action));
       if (own.includes(one)) await tryPair(route, walker, [one, other], extent);
       else if (own.includes(other) && !isFirstTested) await tryPair(route, walker, [other, one], extent);
@@ -44,8 +46,8 @@ export const tryRacesInStates: Phase = async (route, extent, routes) => {
 };
 
 /**
- * Whether the races of the recorded requests already cover this pair.
- * Among recorded requests of the same shape, only the first counts, because only that one gets trials.
+ * Whether the races between the recorded requests already cover this pair. If the recording has several requests of one
+ * kind, such as two checkouts, only the first is considered, because only the first gets trials.
  */
 export function isAsRecorded(pair: Pair, facts: RecordedFacts): boolean {
   const [one, other] = pair.map((passage) => {

@@ -32,9 +32,9 @@ export function withoutBooking(moves: readonly Move[], words: string): EffectBou
 }
 
 /**
- * Checks a request that the search of states has sent against the target file's rule, such as `once per code`.
- * If the request had an effect that the rule forbids, returns a bound that allows no such effect.
- * A second effect is allowed if another request has undone the first.
+ * Checks a rule from the target file, such as `once per code`, on a request that was sent to explore an object's
+ * states. If the request had an effect that the rule forbids, returns a limit of zero such effects.
+ * Repeating an effect is allowed if a request in between has undone it, as a refund undoes a payment.
  */
 export function forbiddenBooking(route: JourneyRoute, walker: Walker, passage: Passage): EffectBound | undefined {
   const { upTo, parts } = route.request.scope ?? {};
@@ -90,8 +90,8 @@ export async function tryAnswer(route: JourneyRoute, explored: readonly Explored
 }
 
 /**
- * Plans to send variants of the request, such as another user's, after the recorded one.
- * It keeps only the variants that have the same kind of effect when sent alone.
+ * Plans to send variants of the request, such as a copy from another user, after the recorded request.
+ * A variant is used only if, when sent alone, it has the same kind of effect as the recorded request.
  */
 export async function answerPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
   const { request, run, all } = route;
@@ -129,8 +129,8 @@ export async function answerPlans(route: JourneyRoute): Promise<readonly BoundPl
       words: `a second request with the same ${named} has an effect on ${EFFECT}`,
     };
     const isSame = agree(parts, request, other);
-    // For a rule such as `once per key`, skip a variant that differs in the rule's fields.
-    // Its trial would require an effect, but a request with a new key may rightly find nothing to do.
+    // Under a rule such as `once per key`, skip a variant that the rule treats as a new operation. Its trial would
+    // require a second effect, but a request with a new idempotency key may rightly find nothing left to do.
     if (!isSame && parts.includes("key")) continue;
     const { play, trial } = await run.plays.of([join(route, other)], {}, { isPatient: true });
     if (play.open.length === 0 && breachOf(runs, trial.end.changes) === undefined)

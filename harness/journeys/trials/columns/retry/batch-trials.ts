@@ -46,7 +46,7 @@ export const tryBatches: Phase = async (route) => {
   }
 };
 
-/** Builds and registers the requests that a saved trial with repeated list items needs, so that it can run again. */
+/** Builds and registers the requests of a saved trial that sends a list item twice, so that the trial can run again. */
 export async function prepareBatch(route: JourneyRoute, { words }: TrialPlan): Promise<void> {
   const lists = await batchLists(route);
   route.run.plays.itemWork = (lists.find(({ plans }) => plans.some((one) => one.words === words)) ?? lists[0])?.work;
@@ -117,7 +117,7 @@ function plansOf(
     sequenceTrial("repeat", [...before, sent].map(nameOf), {
       batch,
       expects: [[...before, fresh].map(nameOf), before.map(nameOf)],
-      // Wait for the job, because the state looks correct for a moment before the job reaches the duplicate item.
+      // Wait for the background job. Until the job reaches the duplicate item, the stored data looks correct.
       ...(hasJob && { waitsMs: POLL_MS_MAX }),
     });
   return [

@@ -39,8 +39,8 @@ export async function noteRepeatLines(run: RouteRun): Promise<void> {
 }
 
 /**
- * Sends the request twice once more, to get a trace for the report.
- * This run is stored as a baseline and not as a trial, so it does not count in the scorecard.
+ * Sends the request and its repeat again, only to get a trace for the report.
+ * The result is stored as a baseline and not as a trial, so it does not count in the scorecard.
  */
 async function traceRepeat(run: RouteRun): Promise<void> {
   const twice = [run.name, run.name];

@@ -18,7 +18,7 @@ export interface LatePoint {
 }
 
 export interface RepeatFacts {
-  /** The tables that a repeat uses. Undefined if it may use any. */
+  /** The tables that the request reads or writes when it is sent again. Undefined if it may use any table. */
   readonly tables: readonly string[] | undefined;
   readonly records: readonly string[];
 }
@@ -43,7 +43,10 @@ export function latePoints(
   return [{ after: request, rule: undefined }, ...writers.map((after, at) => ({ after, rule: ruleOf(after, at) }))];
 }
 
-/** Lists the tables that a repeat uses. Undefined if a view, a job, or an unobserved store may hide some. */
+/**
+ * Lists the tables that the request reads or writes when it is sent again. Returns undefined if the list may be
+ * incomplete because of an SQL view, a background job, or a store whose statements we cannot see.
+ */
 export function tablesOfRepeat(request: JourneyRequest, steps: readonly ObservedStep[]): RepeatFacts["tables"] {
   const used = steps.flatMap(({ at, tables }) => (at.kind === "read" || at.kind === "write" ? tables : []));
   const known = [...tablesIn(request.after).keys()].map(baseNameOf);

@@ -7,7 +7,7 @@ import { noteUnplayed, unsettled } from "../../keys/unplayed.ts";
 import { tryAll } from "../try-plans.ts";
 import { type LatePoint, latePoints, tablesOfRepeat } from "./late-points.ts";
 
-/** A retry is sent after each later request of the test. This limits those retries, because a suite has hundreds. */
+/** The most late retries of one request. One is sent after each later request, and a test suite may have hundreds. */
 const LATE_REPEATS_MAX = { quick: 40, whole: 200 };
 
 /** Retries the request after its background jobs, after later requests, and at the end of the recorded test. */
@@ -20,7 +20,7 @@ export const tryLateRepeats: Phase = async (route, { isQuick }) => {
   const wordsOf = ({ after }: LatePoint): string =>
     `${name} again, ${after === request ? "when its work had ended" : `later than ${after.name}`}`;
   const all = latePoints(request, laterThan(route), { tables, records });
-  // Move the last retry, which follows the whole test, to the front of the list, so that the limit never drops it.
+  // Only the first `most` retries are kept. So move the retry at the end of the test to the front, to always keep it.
   const kept = unsettled(route, [...all.slice(-1), ...all.slice(0, -1)], {
     situation: "retry",
     most: LATE_REPEATS_MAX[isQuick ? "quick" : "whole"],
@@ -31,7 +31,7 @@ export const tryLateRepeats: Phase = async (route, { isQuick }) => {
   const planOf = (point: LatePoint) =>
     sequenceTrial("repeat", [name], { ...startAfterRequest(route, point.after), expects: [[]], words: wordsOf(point) });
   if (!plays.losesMemory) return tryAll(run, points.map(planOf));
-  // Leave these retries untested, because a later checkpoint cannot restore the memory of the process.
+  // Report these retries as untested, because a checkpoint from later in the test cannot restore the service's memory.
   for (const point of points)
     if (point.after !== request || request.steps.some(({ at }) => at.isLate))
       noteUnplayed(route, "retry", wordsOf(point), `no late repeat was sent: ${IN_MEMORY}`);

@@ -9,8 +9,8 @@ import type { Phase } from "../../journey-route.ts";
 const ONE_REPLICA = impossible("bound-to-replica", "the other replica refuses even the first request");
 
 /**
- * Sends the retry to a replica that other trials skip, because that replica behaves differently from the first one.
- * If it accepts the request at all, it must recognize an idempotency key that was used on the first replica.
+ * Sends the retry to a replica that other trials skip because it behaves differently from the first replica.
+ * If that replica accepts the request on its own, it must also recognize an idempotency key used on the first replica.
  */
 export const tryOtherReplica: Phase = async ({ run, request }) => {
   const { plays, name } = run;

@@ -1,4 +1,4 @@
-/** The kinds of trials in the column `retry`, in their order. */
+/** The kinds of trials in the scorecard's column `retry`, in running order. */
 
 import { stepsToSearch } from "../../experiments/states/explore.ts";
 import { hasSavedStates } from "../../experiments/states/open-states.ts";
@@ -16,7 +16,7 @@ import { trySecondOperation } from "./second-operation.ts";
 import { tryRetriesInStates } from "./state-retries.ts";
 import { tryStates } from "./state-trials.ts";
 
-/** The title of the phase that sends a request twice. It runs first, because a failure there explains most others. */
+/** The title of the phase that sends a request twice. It runs first, because its failure explains most later ones. */
 export const REPEATS = "repeats";
 
 export const RETRY: CellList["phases"] = [
@@ -61,7 +61,8 @@ export const RETRY: CellList["phases"] = [
   { title: "related operations in turn", play: tryBounds, size: rare, effort: 5, scenarios: ["same-fact"] },
   { title: "batches", play: tryBatches, size: rare, scenarios: ["equal-spellings"], isBasic: true },
   { title: "finished jobs", play: tryFinishedJob, size: rare, scenarios: ["work-paused"] },
-  // These checks run after the phases in `after`, because a check is ignored if a similar trial has already failed.
+  // The phases in `after` run first. If one of their trials fails, the similar check of the idempotency key is not
+  // judged, so one defect is not reported twice.
   { title: "checks of the key", ...keyChecks(false), after: ["bursts", "other users", "different operations"] },
   {
     title: "the states of objects",

@@ -35,8 +35,8 @@ export async function learnRepeat(run: RouteRun): Promise<void> {
 }
 
 /**
- * Runs the baseline with two requests again, with a longer wait, if it differs from the one with a single request only
- * in words such as a status. A background job may not yet have set the final status.
+ * Sends the request twice again, with a longer wait, if the results `once` and `twice` differ only in text values such
+ * as a status. The difference may come from a background job that had not yet set the final status.
  */
 async function withLateStates({ plays, name }: RouteRun, once: CleanPlay, twice: CleanPlay): Promise<CleanPlay> {
   const differences = plays.differences(twice.trial.end.changes, once.trial.end.changes);
@@ -48,8 +48,8 @@ async function withLateStates({ plays, name }: RouteRun, once: CleanPlay, twice:
 export async function tryRepeat(run: RouteRun): Promise<void> {
   const { name, plays, facts } = run;
   if (facts.repeat?.effect === "runs-again" && !plays.requestOf(name).onceBy && !facts.wasSafe) return;
-  // If a retry has already executed twice in the baseline, one passing trial is not enough: the defect may be
-  // intermittent.
+  // If the service has executed the retry as a new request in the baseline, run this trial several times.
+  // One pass would not be enough, because the defect may be intermittent.
   for (let left = facts.repeat?.effect === "runs-again" ? REPEATS_AFTER_SURPLUS : 1; left > 0; left -= 1) {
     const played = await run.try(sequenceTrial("repeat", [name, name], { expects: [[name]] }));
     if (played?.review.level !== "right") return;
@@ -60,8 +60,8 @@ function effectOf(run: RouteRun, { play, trial }: CleanPlay): RepeatEffect {
   if (trial.end.responses[1]?.reading !== "success") return "refused";
   const [first, second] = play.outcomes;
   const isSame = first?.kind === "responded" && second?.kind === "responded" && sameBody(first.body, second.body);
-  // A login writes only sessions and logs, which the judge ignores.
-  // So twice as many writes also count as a second execution.
+  // The judge ignores sessions and logs, so it would miss a second execution of a login, which writes nothing else.
+  // So also count the repeat as executed if it doubles the number of writes.
   const limiters = run.facts.evidence?.rateLimiters ?? [];
   const [once = 0, twice = 0] = [run.plays.trials[0], trial].map(
     (one) => one?.end.changes.filter(({ place }) => !limiters.includes(place)).length,

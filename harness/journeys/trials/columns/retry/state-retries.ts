@@ -1,4 +1,4 @@
-/** Sends late retries in the object states that the state search has found, and that the test never reached. */
+/** Sends late retries in states of an object, such as a cancelled order, that the recorded test never reached. */
 
 import { grouped } from "../../../../core/grouped.ts";
 import { hasEffect } from "../../../../model/run/object-states.ts";
@@ -11,7 +11,7 @@ import type { Phase } from "../../journey-route.ts";
 import { laterThan } from "../../journey-route.ts";
 import { sharesRow } from "../races/event-trials.ts";
 
-/** Retries a request after each other action on the same object, such as a payment after the order was cancelled. */
+/** Retries a request after each other action on the same object. For example, it pays, cancels, and retries `pay`. */
 export const tryRetriesInStates: Phase = async (route, _, routes) => {
   const { request, run } = route;
   if (request.onceBy === undefined || run.hasFailed("repeat")) return;
@@ -20,7 +20,7 @@ export const tryRetriesInStates: Phase = async (route, _, routes) => {
     walker.passages.flatMap((last) => {
       const first = last.from.path.findLast((one) => own.includes(one));
       const isNew = hasEffect(last.outcome) && !own.includes(last) && !tested.has(last.sent.route);
-      // After the object is deleted, its id may be used again, so a retry may rightly take effect.
+      // The idempotency key may be an object's id. Once that object is deleted, a retry may rightly create it again.
       const isFree = request.mayNameObject && !holds(last.to.checkpoint, first?.sent.key ?? "");
       return first && isNew && !isFree && !isProbe(last.step) ? { walker, first, last } : [];
     }),

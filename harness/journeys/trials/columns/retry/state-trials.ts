@@ -41,7 +41,7 @@ import { forbiddenBooking, tryAnswer, withoutBooking } from "./answer-trials.ts"
 interface Suspect extends Pick<BoundPlan, "bound" | "byDefault" | "answers"> {
   readonly walker: Walker;
   readonly passage: Passage;
-  /** A question to ask the user instead of the usual one about the route's settings. */
+  /** If set, a confirmed problem leads to this question, instead of the usual question about the route's settings. */
   readonly question?: Question;
 }
 
@@ -76,7 +76,7 @@ export const tryStates: Phase = async (route, _, routes) => {
 async function isConfirmed(route: JourneyRoute, { walker, passage, question, ...rest }: Suspect): Promise<boolean> {
   const { members, start } = joinWalk(route, walker, passage.from, [passage]);
   const plan = trialOf("variation", inTurn(members), { ...start, phrases: sequenceInWords(passage.to), expects: [[]] });
-  // First wait without sending anything. An earlier request's slow job may be the real cause of the suspect effect.
+  // First wait without sending the request. The suspicious effect may come from an earlier request's slow job.
   const { changes } = (await route.run.plays.of([], start, { isPatient: true })).trial.end;
   if (rest.bound.most === 0 && breachOf(rest.bound, changes)) {
     const reason = "the job of an earlier step still books in that state, so a suspect booking was not judged";
@@ -108,8 +108,8 @@ function noteMemory(route: JourneyRoute): void {
 }
 
 function lostGuards({ run }: JourneyRoute, { walker, check, own }: Explored): readonly Suspect[] {
-  // Report nothing here if the snapshot lists a plain repeat of this route as safe, but it now takes effect again.
-  // The route already fails for that.
+  // `wasSafe` means that a plain repeat was safe in the snapshot, but now executes a second time.
+  // The route already fails for that regression, so report nothing more here.
   if (run.facts.wasSafe) return [];
   const lost = own.flatMap((passage) => check.lost.filter((one) => one.passage === passage));
   const where = `${linesInWords(lost.map(({ line }) => line))} of ${run.facts.snapshot?.name}`;
@@ -143,11 +143,12 @@ function lostGuards({ run }: JourneyRoute, { walker, check, own }: Explored): re
 
 function secondUses(route: JourneyRoute, { walker, search, check, own }: Explored): readonly Suspect[] {
   const { request, run } = route;
-  // Skip a route that executes even an identical repeat again.
-  // The run already fails it or asks the user about that, unless the target file allows it.
+  // Skip a route that executes even an identical repeat a second time.
+  // Other checks already report that as a failure or a question, unless the target file allows it.
   if (run.facts.repeat?.effect === "runs-again" || answerOf(route, "secondUse") === "allowed") return [];
   return own.flatMap((passage): Suspect | [] => {
-    // Skip a state that was reached through a request which should have been refused. Its numbers are unreliable.
+    // Skip a state that was reached through a request which the service should have refused.
+    // The stored amounts in such a state may already be wrong.
     if (check.lost.some((one) => !one.work && passage.from.path.includes(one.passage))) return [];
     if (!isNatural(passage.to)) return [];
     const forbidden = forbiddenBooking(route, walker, passage);

@@ -17,7 +17,7 @@ import { haveOneUser } from "../../experiments/requests/variants.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { join, laterThan } from "../../journey-route.ts";
 
-/** For each route that reads the duplicated row, at most this many recorded requests are sent to see if it breaks. */
+/** How many recorded requests per route are sent to see whether a duplicated row breaks the routes that read it. */
 const READERS_MAX = 2;
 const NAME_WORDS_MAX = 2;
 const DATE = /^\d{4}-\d\d-\d\d/;
@@ -72,8 +72,8 @@ function signOfUniqueRow(request: JourneyRequest, place: string): string | undef
   if (id) return `both rows have the same ${id.name}`;
   const fields = partsOf(request.request, request.route).filter((one) => one.place === "field");
   const stored = cellsNamedBy(request).map((one) => ({ name: one.column, value: one.cell }));
-  // A future date in two equal rows suggests a double booking. But if the request has free text, it is probably a
-  // comment on an event. Then only the dates that the request itself sends count, and not the stored ones.
+  // Two equal rows with a future date suggest a double booking. But a request with free text may only be a comment on
+  // something like a future concert. For such a request, use only the dates that it sends, and ignore stored dates.
   const hasText = fields.some(({ value }) => String(value).split(" ").length > NAME_WORDS_MAX);
   const slot = [...fields, ...(hasText ? [] : stored)].find(isFuture);
   if (slot) return `both rows book the same ${slot.name}`;

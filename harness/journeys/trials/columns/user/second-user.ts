@@ -43,8 +43,8 @@ export async function secondUser(route: JourneyRoute): Promise<{ second?: Second
 }
 
 /**
- * Returns the rule "only one user may send this request" if the service has forbidden it for every second user.
- * A 404 counts as forbidden only if all requests that prepare that user's data have succeeded.
+ * Returns the rule "only one user may send this request" if the service answered 403 or 404 to every second user tried.
+ * A 404 counts only if all requests that prepare that user's data have succeeded.
  */
 export function ruleOfRefusals(
   failed: readonly Pick<BuiltRival, "setup" | "sent" | "rival">[],

@@ -50,9 +50,9 @@ async function sharesKeys(route: JourneyRoute, header: RequestPart): Promise<boo
 }
 
 /**
- * Lists other recorded values of a header that may identify a user.
- * It returns none if the values are long and new in each request, as trace ids are.
- * A user's id would occur in several requests, in the stores, or in an earlier response.
+ * Lists the other recorded values of a header, if the header may identify a user.
+ * Long values that are new in each request, such as trace ids, do not qualify.
+ * A user's id would also occur in other requests, in the stored data, or in an earlier response.
  */
 function otherValuesOf({ request, all }: JourneyRoute, { name, value }: RequestPart): readonly string[] {
   const values = all.flatMap((one) => one.request.headers[name.toLowerCase()] ?? []);

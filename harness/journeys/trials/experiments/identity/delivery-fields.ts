@@ -15,8 +15,8 @@ import { advanced, movablePartsOf } from "./redelivery.ts";
 import { probeFor } from "./route-identity.ts";
 
 /**
- * At most `most` fields are tried. The first `first` fields are changed in one request each.
- * The rest are changed together in one request, and one by one only if the service reacts to that request.
+ * Limits how many fields of an event are changed to simulate a new delivery: 200 in all, and the first 12 one by one.
+ * The rest are changed together in one request, and then one by one only if that request gets a different result.
  */
 const FIELDS = { first: 12, most: 200 };
 

@@ -41,16 +41,16 @@ const UNITS_MAX = 200;
 /** The largest amount to try. Sums of larger amounts could overflow a 32-bit column. */
 const AMOUNT_MAX = 500_000_000;
 /**
- * The amounts of this many earlier requests are also tried as limits.
- * For example, a deposit limits a withdrawal, but the service may compute the balance and store it in no column.
+ * The amounts of this many earlier requests are also tried as the maximum amount of a request.
+ * For example, a deposit of 80 limits a withdrawal to 80, even if no column stores that balance.
  */
 const EARLIER_MAX = 20;
-/** The fraction of a limit that the search normally sends: for an order of 100, it asks for a refund of 25. */
+/** The fraction of the maximum amount that a request normally sends, such as a refund of 25 for an order of 100. */
 export const SHARE = 1 / 4;
 
 /**
- * Finds the column that limits a request's amount, such as `orders.total`. `savedSite` is the column that the snapshot
- * names. That column is kept even if the service no longer checks it, so that the lost check is noticed.
+ * Finds the column that limits a request's amount, as `orders.total` limits a refund. If the snapshot file names such a
+ * column (`savedSite`), it is used even if the service no longer checks it, so that the missing check is noticed.
  */
 export async function amountLimitOf(
   sender: Sender,
@@ -111,8 +111,8 @@ function decimalsOf({ use, scale }: Pick<AmountLimit, "use" | "scale">): number 
 }
 
 /**
- * Finds the request's amount: the largest field by which the request changes a stored number.
- * Events have none, because an event only reports an amount, and the service cannot refuse it.
+ * Finds the field that holds the request's amount: the largest value by which the request changes a stored number.
+ * Returns undefined for an event, such as a webhook, because the service cannot refuse an amount that is only reported.
  */
 export function amountFieldOf(route: JourneyRoute, { request }: Sample) {
   if (request.onceBy === "event" || isSealed(request)) return undefined;

@@ -23,13 +23,13 @@ export function mayCheck(steps: Steps, move: Move, changes: Changes): boolean {
   }
   const own = on(steps, row.place);
   const lists = own.filter((one) => isQuery(one) && !filtersBy(one, namesOf(row, changes)));
-  // An update may add its row to a query's result: activating a device adds it to the list of active devices.
+  // A query may notice an updated row if it filters by a changed column, as when it lists the active devices.
   if (row.before)
     return lists.some((one) => mayShow(one, move) && conditionOf(one).split(/\W+/).some(isChangedIn(row)));
   if (steps.some(hidesReads)) return true;
   const queries = own.filter(isQuery);
   if (queries.length > 0 && !queries.some((one) => mayShow(one, move))) return false;
-  // A query can make the service refuse only if it comes before the request's last commit or other lasting effect.
+  // A query can lead to a refusal only if it runs before the request's last commit or other permanent effect.
   const end = steps.findLastIndex(({ at, isDurable }) => isDurable && !at.isLate);
   return isOpaque(steps) || (own[0] !== undefined && looks(own[0])) || lists.some((one) => steps.indexOf(one) < end);
 }
@@ -59,8 +59,8 @@ function mayShow(query: ObservedStep, { kind, column }: Move): boolean {
  * row that the same request has inserted.
  */
 function namesOf({ table, place, after = {} }: ChangedRow, { ours, both }: Changes): readonly string[] {
-  // A foreign key to a newly inserted row has a different value in each request. So require that the two requests' rows
-  // differ in this column. Otherwise, a quantity of 3 could be mistaken for a reference to a new row with the id 3.
+  // A quantity of 3 could be mistaken for a foreign key to a new row with the id 3. A real foreign key to a new row has
+  // a different value in each request, so require that the two requests' rows differ in this column.
   const differs = (column: string): boolean =>
     both?.some((one) => one.place === place && one.after?.[column] !== after[column]) ?? true;
   const isNew = (column: string): boolean =>
@@ -90,8 +90,8 @@ export function isTotalled(steps: Steps, { kind, row, column }: Pick<Move, "kind
 }
 
 /**
- * Lists the Redis collections to which the request adds items, if it also counts the items of any collection.
- * Their size may have a limit. That limit stays untested, because the search for limits cannot add items in Redis.
+ * Lists the Redis collections to which the request adds items, if it also runs a counting command such as `SCARD`.
+ * Such a collection may have a maximum size. That stays untested, because the search for limits cannot add Redis items.
  */
 export function countedInRedis(steps: Steps, { ours }: Pick<Changes, "ours">): readonly string[] {
   const counts = steps.some((one) => !one.at.isLate && /^([sz]card|[lhx]len|zcount)$/i.test(textOf(one)));
@@ -107,7 +107,7 @@ function isQuery(step: ObservedStep): boolean {
   return step.at.kind === "read" || hasQuery(step);
 }
 
-/** Whether a statement may check a number. Only a plain insert or delete certainly does not. */
+/** Whether a statement may compare a stored number with a limit. Only a plain insert or delete certainly does not. */
 function looks(step: ObservedStep): boolean {
   return !/^(insert|delete)\b(?!.*\b(select|update)\b)/s.test(textOf(step));
 }

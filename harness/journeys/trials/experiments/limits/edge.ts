@@ -7,29 +7,32 @@
 export type Room = "both" | "one" | "none" | "unknown";
 
 /**
- * The range in which the search changes a number. Position 0 is the recorded value, and `reach` is the last position.
- * Each higher position is closer to a limit, such as a lower balance.
+ * The range in which the search for limits changes a number, such as a balance. A "position" counts the steps from the
+ * recorded value (0) towards a limit, such as an empty balance. `reach` is the highest position.
  */
 export interface Scale {
   readonly reach: number;
-  /** Lists of positions at which a limit is likely, likeliest list first. They only speed up the search. */
+  /** Lists of values at which a limit is likely, as steps from the recorded value, likeliest list first. Only hints. */
   readonly marks?: readonly (readonly number[])[];
   /**
-   * Whether the search can stop: these two positions are so close that the service cannot accept exactly one of the two
-   * requests at any position between them.
+   * Whether the binary search can stop early. `accepted` and `refused` are its current bounds. It can stop if they are
+   * so close that no value between them could make the service accept exactly one of two requests.
    */
   isNarrow?(accepted: number, refused: number): boolean;
 }
 
 export interface Edge {
-  /** The last position at which both requests were accepted. */
+  /** The furthest step from the recorded value at which the service accepted both requests. */
   readonly accepted: number;
-  /** The position at which the search ended. If nothing was refused, that is the scale's last position. */
+  /** The step from the recorded value at which the search ended. If nothing was refused, it is the last step tried. */
   readonly position: number;
   readonly room: Room;
 }
 
-/** Searches for the position at which refusals begin. Both requests must be accepted at position 0. */
+/**
+ * Changes a number, such as a balance, by binary search until the service begins to refuse requests.
+ * A "position" counts the steps from the recorded value. At position 0, the service must accept both requests.
+ */
 export async function edgeOf(scale: Scale, roomAt: (position: number) => Promise<Room>): Promise<Edge> {
   const { reach, marks = [], isNarrow } = scale;
   const far = reach > 0 ? await roomAt(reach) : "both";

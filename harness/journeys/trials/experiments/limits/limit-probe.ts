@@ -10,7 +10,7 @@ export type Positions = StoredEdit["positions"];
 
 /**
  * The name of a flag in `Positions`. To reach a limit, the search adds rows, such as bookings. If the flag is 1, those
- * rows belong to the customer who sends the first request.
+ * rows belong to the customer who sends the first of the two racing requests.
  */
 export const OWN_ROWS = "own rows";
 
@@ -24,8 +24,8 @@ export interface Dial extends Scale {
  */
 export interface Gauge extends Dial {
   /**
-   * The position that tops up this value, such as a balance, so that it covers both requests. It is negative, because
-   * positive positions use the value up. Undefined for a count of rows.
+   * How far to change this value, such as a balance, so that it is enough for both racing requests. The number of steps
+   * is negative, because positive steps use the value up. Undefined for a count of rows.
    */
   readonly refill?: number;
   /** Whether the test has a request that only tops up this number, as a deposit does for a balance. */
@@ -41,9 +41,9 @@ export interface Gauge extends Dial {
   readonly hasOtherOwner?: boolean;
 }
 
-/** A number that the requests only read, such as a quota. Setting it to "position" n lowers it by n. */
+/** A stored maximum that the requests only read, such as a quota. The search for limits lowers it in steps of 1. */
 export interface Ceiling extends Dial {
-  /** Whether about `position` requests would reach this maximum. If so, it explains a refusal after that many. */
+  /** Whether about `position` requests would reach this maximum, which would explain a refusal after that many. */
   isReachedAt(position: number): boolean;
 }
 
@@ -54,7 +54,7 @@ export interface Setting {
 
 /** A state in which the service accepts either of two racing requests but not both, as with a stock of 1. */
 export interface Limit extends Setting {
-  /** How many real requests are sent first, to reach the limit. */
+  /** How many requests are sent before the race, to bring the service to the limit without editing its data. */
   readonly repeats?: number;
 }
 

@@ -23,7 +23,7 @@ export interface Supplies {
   readonly sure: readonly Supply[];
   /**
    * Numbers that may be a stock or a balance, although no experiment has proved it. For example, a request may still
-   * work with a quota of 0, because 0 means "no limit". The search raises these numbers only when they seem used up.
+   * work with a quota of 0, because 0 means "no limit". Idemproof refills these numbers only when they seem used up.
    */
   readonly possible: readonly Supply[];
 }
@@ -33,7 +33,7 @@ type Result = "same" | "other" | "refused" | "unknown";
 /** The most columns to test as a stock or a balance. Further columns are reported as `possible` without a test. */
 const MEASURED_MAX = 8;
 
-/** Caches the results for each request. For example, a checkout is examined both for its order and for its product. */
+/** Caches each request's results, because a checkout, for example, is examined for its order and for its product. */
 const resultsOf = onceFor((_: JourneyRequest) => new Map<string, Result>());
 
 /**
@@ -109,8 +109,8 @@ function guessesOf(route: JourneyRoute, request: JourneyRequest): readonly Suppl
 }
 
 /**
- * Whether a number is the object's own amount, such as an order's total, and not a stock.
- * Idemproof refills a stock so that a request can succeed. Raising an order's total would only cause a higher payment.
+ * Whether a number is an object's own amount, such as an order's total, and not a stock. Idemproof refills stocks so
+ * that requests can succeed. It must not raise an order's total, because that would only make the payment higher.
  */
 function isOwnAmount(route: JourneyRoute, kind: ObjectKind, action: Sample, supply: Supply, { id, value }: Level) {
   const { request, object } = action;

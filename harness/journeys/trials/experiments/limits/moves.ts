@@ -38,15 +38,15 @@ export interface Move {
   readonly theirStep: number;
 }
 
-/** A number that differs from the current Unix time by less than this fraction is treated as a time. */
+/** A number within 2% of the current Unix time is treated as a timestamp, and not as a quantity. */
 const NEAR_NOW = 0.02;
 
 export function movesOf(changes: Changes): readonly Move[] {
   return [...grouped(changes.ours, ({ place }) => place).values()].flatMap((rows) => {
     const cells = rows.flatMap((row) => cellMovesOf(row, changes));
     const added = rows.filter(({ before }) => !before);
-    // If the request inserts no row, consider its updated rows. An update may also raise a sum or a count: approving an
-    // expense raises the sum of approved expenses.
+    // Usually inserted rows raise a sum or a count, but updated rows can too: approving an expense raises the sum of
+    // approved expenses. Use them if the request inserts nothing here, and both requests change no common number.
     const counted = added.length > 0 || cells.some(({ theirStep }) => theirStep !== 0) ? added : rows;
     return [...cells, ...counted.flatMap((row) => rowMovesOf(row, changes))];
   });

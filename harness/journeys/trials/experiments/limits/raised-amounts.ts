@@ -12,14 +12,14 @@ import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { copyOf } from "../requests/variants.ts";
 
 /**
- * Limits the factor by which an amount is raised at first. A request may insert one row for each unit, such as each
- * ticket, so larger factors are used only after a run has ruled that out.
+ * The largest factor by which a request's amount is raised at first. The service may insert one row for each unit, such
+ * as each ticket. Larger factors are used only after an experiment has shown that it does not.
  */
 export const FEW_TIMES = 8;
 /** The largest amount to send. Sums of larger amounts could overflow common column types. */
 export const AMOUNT_MAX = 5_000_000;
 
-/** Lists the amounts in the body that the search may raise. In a list of items, only the first item's are raised. */
+/** Lists the amounts in the body that the search for limits may raise. In a list, it uses only the first item. */
 export function amountDialsOf({ request, key, changes }: Pick<JourneyRequest, "request" | "key" | "changes">) {
   const mustStay = (name: string, text: string): boolean => text === key || isShortSecret(name, text) || isId(name);
   const numbers = bodyFieldsOf(request).filter(

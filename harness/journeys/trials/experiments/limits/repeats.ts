@@ -2,7 +2,7 @@
 
 /**
  * The most requests to send one after another: with `--quick`, in a full run, and to reach a limit that the snapshot
- * file lists (`saved`). `saved` is the highest, because the service may have raised that limit since.
+ * file lists (`saved`). `saved` is the highest, because the service's limit may have grown since the snapshot.
  */
 export const REPEATS_MAX = { quick: 12, whole: 50, saved: 60 };
 

@@ -24,8 +24,8 @@ export async function storedRoom(
   if (first !== "accepted") return "none";
   if (second === "accepted") return "both";
   if (second === "error") {
-    // The second request got a server error, which may be how this service refuses. To check that, edit the data to be
-    // past the limit, and send only the first request. If it gets a server error too, count the error as a refusal.
+    // The second request got a server error, which may be how this service refuses a request over the limit. To check,
+    // edit the data so that even the first request is over the limit. If it gets a server error too, that is a refusal.
     const steps = Math.ceil(2 / stored.numbers.grain);
     const beyond = Object.fromEntries(Object.entries(positions).map(([id, at]) => [id, at > 0 ? at + steps : at]));
     if ((await repliesOf(route, stored, [members[0]], beyond))[0] !== "error") return "none";

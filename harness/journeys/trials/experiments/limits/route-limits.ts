@@ -23,7 +23,9 @@ const memoryOf = onceFor((_: RouteRun) => ({
   searches: new Map<string, Found>(),
   /** For each searched number, such as a balance: the values at which it has reached a limit. */
   levels: new Map<string, number[]>(),
-  /** Each entry names a request and a stored number that never made it fail. Later searches skip that combination. */
+  /**
+   * Pairs of a request and a stored number that never caused its refusal. Later searches for limits skip these pairs.
+   */
   ignored: new Set<string>(),
 }));
 
@@ -40,9 +42,8 @@ export async function limitsOf(
   const { gauges, ceilings, remainders } = dialsOf(route, stored, moves, levels);
   const factsOf = (dial: string): readonly string[] => {
     const own = moves.filter((move) => move.id === dial);
-    // Remember "no limit found" only for a number in one cell that both requests change, such as a stock.
-    // To raise a sum or a count, the search adds rows that are made for these two requests.
-    // So that result says nothing about other pairs of requests.
+    // Let later searches reuse "no limit found" only for a stored number that both requests change, such as a stock.
+    // For a sum or a count, the search adds rows that fit these two requests, so other requests may still hit a limit.
     if (own.some(({ kind, theirStep }) => kind !== "cell" || theirStep === 0)) return [];
     return members.slice(own.length > 0 ? 0 : 1).map((member) => `${member} ${dial} ${own.map(({ row }) => row.id)}`);
   };

@@ -13,9 +13,9 @@ const ITEM_PART = /\d{4}-\d\d-\d\d[\d:.+TZ -]*|(?<!\\)[\w.-]+/g;
 const FRESH_CHARACTERS = 10;
 
 /**
- * Returns a function that makes copies of a row that the first of two racing requests inserts. A copy keeps the values
- * that both requests write, such as the course of two enrolments. If both requests use the same route (`isOneRoute`),
- * each copy gets its own value for each text in which they differ, such as an email address.
+ * Returns a function that copies a row which the first of two racing requests inserts. A copy keeps the values that
+ * both requests write, such as the course of two enrolments. If both requests use the same route (`isOneRoute`), each
+ * copy gets a new value in the text columns in which the two requests differ, such as an email address.
  */
 export function copierOf(row: ChangedRow, changes: Changes, isOneRoute: boolean): (nth: number) => Row {
   const { place, table, after = {} } = row;

@@ -38,10 +38,11 @@ class Search {
   readonly #probe: LimitProbe;
   readonly #rooms = new Map<string, Room>();
   /**
-   * The numbers whose limit is already found, such as a balance. They are reset, so that they cause no more refusals.
+   * The stored numbers whose limit is already found, such as a balance.
+   * They stay at values that allow both requests, so that the search can find the limits of the other numbers.
    */
   #funds: Positions = {};
-  /** How many real requests the service accepts in a row. */
+  /** How many requests the service accepts one after another, without any edit of its data. */
   #accepted = Infinity;
 
   constructor(probe: LimitProbe) {
@@ -52,7 +53,7 @@ class Search {
     const { hasRoom, repeat } = this.#probe;
     this.#accepted = (await repeat?.({})) ?? (hasRoom ? Infinity : 1);
     if (this.#accepted === 0) return;
-    // If only one request fits from the start, add no limit: the ordinary race trials already cover that state.
+    // If the service accepts only one request, the recorded state is at the limit, and the ordinary races cover it.
     if (this.#accepted > 1 && this.#accepted < Infinity) this.limits.push({ repeats: this.#accepted - 1 });
     await this.#advanceGauges();
     if (this.#accepted === Infinity) await this.#preferAmount();
@@ -72,14 +73,15 @@ class Search {
   }
 
   /**
-   * Whether a limit that was just found explains the only number that the search could not edit (`open`).
-   * It does if the limit stays in place when all other numbers are changed.
+   * `this.open` lists the numbers whose limit the search could not reach by editing them. If it has one entry, this
+   * tells whether the given limit, found in another way, belongs to that number. It does if changing all the other
+   * numbers does not move the limit.
    */
   async #isOfOpenGauge({ stored }: Limit): Promise<boolean> {
     const { gauges } = this.#probe;
     if (this.open.length !== 1) return false;
-    // Here a larger amount reached the limit. That adds no rows, so the limit cannot be on a count of rows.
-    // Only counts have no `refill`.
+    // This limit was reached by sending a larger amount, which adds no rows. So it can be a limit on any number except
+    // a count of rows. A count is the only kind of number without a `refill`.
     if (!stored) return gauges.some(({ id, refill }) => this.open.includes(id) && refill !== undefined);
     const further = gauges
       .filter(({ id }) => id in this.stops || this.free.includes(id))
@@ -92,8 +94,8 @@ class Search {
     while (left.length > 0) {
       const gauges = left;
       const { position, room } = await edgeOf(this.#scaleOf(gauges), (to) => this.#roomAt(turnedTo(gauges, to)));
-      // No limit was found, but the added rows refer to customers who do not exist, so a query with a join skips them.
-      // Try again with rows of the first request's customer.
+      // No limit was found, but the rows that the search added refer to customers who do not exist, so a query with a
+      // join may have skipped them. Try again with rows that belong to the first request's customer.
       if (room === "both" && !this.#funds[OWN_ROWS] && gauges.some(({ hasOtherOwner }) => hasOtherOwner)) {
         this.#funds = { ...this.#funds, [OWN_ROWS]: 1 };
         continue;
@@ -103,8 +105,8 @@ class Search {
       if (room === "one") await this.#keep(gauges, stoppers, position);
       if (room === "unknown")
         this.open.push(...stoppers.flatMap(({ id, isTotalled, isRead }) => (isTotalled || isRead ? id : [])));
-      // Several numbers may run out together, such as a balance and the sum of its ledger. Reset them together, because
-      // they may have to stay equal. If a recorded request refills one of them alone, reset only that one.
+      // Several numbers may run out together, such as a balance and the sum of its ledger. Reset all of them, because
+      // the service may need them to be equal. But if a recorded request refills only one of them, reset only that one.
       const refilled = stoppers.filter(({ isRefilled }) => isRefilled);
       const funded = refilled.length > 0 ? refilled : stoppers;
       this.#funds = { ...this.#funds, ...turnedTo(funded, 0) };
@@ -113,8 +115,8 @@ class Search {
   }
 
   /**
-   * Handles a start state in which only one of the two requests succeeds. It tops up numbers such as a balance until
-   * both succeed, and returns the numbers that it left unchanged. Those may have further limits.
+   * Handles a start state in which only one of the two requests succeeds. Tops up numbers such as a balance until both
+   * succeed. Returns the numbers that needed no top-up, because the search must still look for their limits.
    */
   async #fundStart(): Promise<readonly Gauge[]> {
     const { gauges } = this.#probe;
@@ -134,8 +136,8 @@ class Search {
     const lists = Array.from({ length }, (_, at) => gauges.flatMap(({ marks }) => marks?.[at] ?? []));
     const known = this.#isFirst ? [this.#accepted - 1] : [];
     const reaches = gauges.map(({ reach }) => reach);
-    // Also try the values at which each number reaches the end of its range, such as the most rows that may be added.
-    // Beyond that, the search raises the amounts in the added rows instead, which a database constraint may reject.
+    // Also try the end of each number's range, such as the most rows that the search may add. Past that end, the search
+    // simulates more requests by writing larger amounts into those rows, and a database constraint may reject them.
     const ends = reaches.flatMap((reach) => [reach, reach + 2]);
     return { reach: Math.max(...reaches), marks: [known, ...lists, ends] };
   }
@@ -144,7 +146,7 @@ class Search {
     return Object.keys(this.stops).length === 0;
   }
 
-  /** Records a limit with the fewest edits that reach it, unless real requests have already reached it. */
+  /** Saves a limit, with the fewest database edits that reach it. Skips a limit that repeated requests have reached. */
   async #keep(gauges: readonly Gauge[], stoppers: readonly Gauge[], position: number): Promise<void> {
     const isFirst = this.#isFirst;
     Object.assign(this.stops, turnedTo(stoppers, position));
@@ -160,8 +162,8 @@ class Search {
    */
   async #preferAmount(): Promise<void> {
     const [position, next = Infinity] = [...new Set(Object.values(this.stops))].sort((one, other) => one - other);
-    // Give up if two requests with the larger amount would exceed not only the balance, but also the next limit, such
-    // as a daily cap. A lock that protects that cap could then refuse one of them, and hide the race for the balance.
+    // Give up if two requests with the larger amount would exceed both the first limit, such as a balance, and the next
+    // one, such as a daily cap. A safe check of the cap could then refuse one request and hide a race on the balance.
     if (position === undefined || next <= 2 * position) return;
     for (const dial of this.#probe.amounts) {
       if (!(await this.#endsAt(dial, position))) continue;
@@ -171,8 +173,8 @@ class Search {
   }
 
   /**
-   * Whether raising the request's amount reaches a limit after exactly `position` steps, as editing the database did.
-   * If it does not, the larger amount may have hit a different limit, such as a maximum per request.
+   * Editing the database has reached a limit after `position` steps. Tells whether raising the request's amount by as
+   * many steps reaches the same limit. The larger amount may hit a different one, such as a maximum per request.
    */
   async #endsAt({ id, reach }: Dial, position: number): Promise<boolean> {
     const roomAt = (to: number) => this.#probe.room({ amount: { id, position: to } });
@@ -199,8 +201,8 @@ class Search {
       const at = (position: number) => ({ amount: { id: dial.id, position } });
       const { accepted, position, room } = await edgeOf(dial, (to) => roomOf(at(to)));
       if (room === "one") return void this.limits.push(at(position));
-      // A maximum per request may stop the amount before the balance runs out.
-      // So repeat the largest accepted amount until the service refuses it.
+      // The service may have a maximum per request, so that no single amount can use up the balance.
+      // So send the largest accepted amount repeatedly, until the service refuses it.
       const count = (accepted > 0 && (await repeat?.(at(accepted)))) || Infinity;
       if (count < Infinity) return void this.limits.push({ ...at(accepted), repeats: count - 1 });
     }

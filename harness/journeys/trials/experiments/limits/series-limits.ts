@@ -16,8 +16,8 @@ import { unreadMoves } from "./stored-probe.ts";
 
 interface Wanted {
   /**
-   * Set if each request of the series needs its own object, as each payment needs an order.
-   * It is the request that creates such an object. The search then raises the amounts in this request instead.
+   * The request that creates an object for each request of the series, if they need one, as each payment needs an
+   * order. The search for limits then raises the amounts in this creating request, such as the order's total.
    */
   readonly maker?: JourneyRequest;
   /** The maximum number of real requests in a series. */
@@ -34,7 +34,7 @@ export async function seriesLimits(
     ...(amount && { raised: { field: amount.id, times: amount.position + 1 } }),
   });
   const series = await seriesOf(route, kindOf({}, 2));
-  // Skip the route if its request cannot be repeated on its own, as each checkout needs a new cart.
+  // Skip a route whose request cannot be repeated on its own, such as a checkout that needs a new cart each time.
   // `pair-trials.ts` tests the races of such routes.
   if (series === null) return [];
   const recorded = await storedOfSeries(route, series, { ...kindOf({}, 2), repeats: 0 });
@@ -42,8 +42,8 @@ export async function seriesLimits(
   const stored = start.repeats > 0 ? await storedOfSeries(route, series, start) : recorded;
   const members = [join(route, series.nth(start.repeats + 1)), join(route, series.nth(start.repeats + 2))] as const;
   const amounts = amountDialsOf(maker ?? route.request);
-  // If each request needs its own order, the series starts with the recorded order, which has the recorded amount.
-  // Only the two new orders have raised amounts, so one request is sent before those two.
+  // If each request needs its own object, such as an order, the first request uses the recorded order and its amount.
+  // Only the new orders after it have raised amounts, so the two racing requests come after that first request.
   const first = maker ? 1 : 0;
   const rooms = new Map<string, Room>();
   const amountRoom = async (amount: NonNullable<Setting["amount"]>): Promise<Room> => {
@@ -71,8 +71,8 @@ export async function seriesLimits(
 }
 
 /**
- * Sends a series of requests, and counts those before the first refusal. If one of them seems to violate one of the
- * `rules` in the target file, it is sent again on its own to confirm and report the violation.
+ * Sends a series of requests, and counts those before the first refusal. If a request seems to violate one of the
+ * `rules` in the target file, that request is sent again on its own, to confirm and report the violation.
  */
 async function repeat(route: JourneyRoute, kind: SeriesKind, most: number): Promise<number> {
   const series = await seriesOf(route, kind);

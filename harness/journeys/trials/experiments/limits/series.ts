@@ -63,10 +63,10 @@ export async function raceAfter(
   const { responses, changes } = (await plays.of([one, other], start)).trial.end;
   const { reading } = responses.at(-1) ?? {};
   const takesEffect = reading === "success" && !plays.target.isEqual(changes, alone.trial.end.changes);
-  // If the second request takes effect too, there is no limit here, so skip the race. The exception is a limit that was
-  // reached by editing rows, because a background job may still reject the accepted request.
+  // If the second request takes effect too, there is no limit here, so skip the race. But keep the race if the search
+  // reached this limit by editing rows, because a background job may still reject the second request.
   if (!limit.hasRoom && !limit.edit && takesEffect) return;
-  // A server error may mean that the raised amount is too large to handle, which is no limit.
+  // A server error is no sign of a limit, because the raised amount may be too large for the service to handle.
   if (limit.raised && reading !== "refusal") return;
   if (await isRefusedForSession(route, [one, other], { story: start.story })) return;
   const handler = await handlerOf(run, one, start);

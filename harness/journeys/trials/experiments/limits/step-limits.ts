@@ -8,19 +8,19 @@ import { variantOf } from "../states/steps.ts";
 import type { Passage, Visit, Walker } from "../states/walker.ts";
 import { REPEATS_MAX, untilRefused } from "./repeats.ts";
 
-/** One more than the usual 12 repeats, so that a limit of exactly 12, as for monthly instalments, causes a refusal. */
+/** One more than the usual 12 repeats, so that we see the refusal at a limit of 12, such as monthly instalments. */
 const STEPS_MAX = REPEATS_MAX.quick + 1;
 
 /**
- * Repeats a request up to a limit that is not a stock or a balance, such as 12 instalments. Returns the state at that
- * limit, or undefined if there is none. If the snapshot file lists a limit (`isSaved`) that the service no longer
- * enforces, it may return a state in which the request still works, so that the caller can report the missing check.
+ * Repeats a request until it reaches a limit other than a stock or a balance, such as 12 instalments. Returns the state
+ * at that limit, or undefined if there is none. If the snapshot file lists a limit (`isSaved`) that the service no
+ * longer enforces, the request may still work in the returned state. The caller can then report the missing check.
  */
 export async function atLimitOf(walker: Walker, from: Visit, step: Step, isSaved: boolean): Promise<Visit | undefined> {
   const { visit, end } = await repeated(walker, from, step, isSaved ? REPEATS_MAX.saved : STEPS_MAX);
   const supplies = walker.supplies.get(step.action)?.sure.map(({ site }) => site) ?? [];
-  // No further request could be built. If each request comes from another customer, the test has run out of customers.
-  // Treat that as the limit, because a split bill may have exactly one share for each customer.
+  // No further request could be built. If each request needs a new customer, the test has run out of customers. Treat
+  // that as the limit: for example, a bill that is split among these customers accepts one payment from each.
   if (end === "unsent") return step.way === "other" ? visit : undefined;
   // Prefer the state in which the object was used up, such as a fully paid loan.
   // A faulty service may accept more payments after that, until some other limit stops them.

@@ -3,9 +3,9 @@
 import { type Gauge, type Positions, turnedTo } from "./limit-probe.ts";
 
 /**
- * To find which number causes a refusal, the search resets one number, and moves the others this many requests past the
- * limit. The margin is needed because a large sum is simulated with one row in place of many, and so may be off by the
- * amounts of a few requests.
+ * A safety margin, in requests. To find which number causes a refusal, the search resets one number, such as a balance,
+ * and sets the other numbers this far past the point of refusal. It needs the margin because it simulates a large sum
+ * with one row in place of many, and that sum may be off by the amounts of a few requests.
  */
 const SLACK = 3;
 

@@ -20,11 +20,14 @@ const ROUND = Array.from({ length: 10 }, (_, digits) => [1, 2, 2.5, 3, 5].map((o
 /** The maximum values of common column types. */
 const OVERFLOWS = [127, 255, 9_999.99, 32_767, 65_535, 999_999.99, 99_999_999.99, 2 ** 31 - 1];
 /**
- * Up to this size, any row of a table may hold a limit, such as a quota.
- * In a larger table, the search looks only at the rows that the two requests refer to, directly or by foreign keys.
+ * In a table with at most this many rows, the search for limits considers every row as a possible quota or maximum.
+ * In a larger table, it considers only the rows that the two racing requests refer to, directly or by foreign keys.
  */
 const SMALL_TABLE_ROWS = 50;
-/** A stored maximum explains a refusal that comes up to 5% early, because other tables may count towards it too. */
+/**
+ * A stored maximum, such as a quota, also explains a refusal that comes up to 5% before the maximum is reached.
+ * Rows in other tables may use up a part of the same quota.
+ */
 const NEAR = 1.05;
 /**
  * The search lowers a stored maximum, such as `max_seats`, only if it is at least this large.
@@ -62,8 +65,8 @@ export function gaugeOf(
   const end = stored.reduce((most, one) => Math.max(most, 1.1 * one), usual);
   const requests = starts.map(({ move: { step }, level }) => {
     const [size, start] = [Math.abs(step), level * Math.sign(step)];
-    // A 32-bit column would overflow after a few requests of this size, so this column must be wider.
-    // Allow the search to go past its usual maximum.
+    // A few requests with such a large amount would overflow a 32-bit column, so this column must be a wider type.
+    // The search may therefore raise the number beyond its usual maximum.
     const isHuge = size > end / 10;
     return (Math.max(end, 2 * start, isHuge ? REACH.rows * size : 0) - start) / size;
   });

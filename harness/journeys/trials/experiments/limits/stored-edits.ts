@@ -32,8 +32,8 @@ export interface StoredNumbers {
   readonly read: readonly ReadColumn[];
   readonly remainders?: readonly Remainder[];
   /**
-   * The search's step size, as a fraction of the first request's amount.
-   * A larger step could jump over the state in which exactly one request fits.
+   * The step size of the search for limits, as a fraction of the first request's amount.
+   * A larger step could skip the state in which the service accepts exactly one of the two requests.
    */
   readonly grain: number;
   readonly isOneRoute: boolean;
@@ -103,8 +103,8 @@ function rowIn(now: Checkpoint, { place, id }: Pick<ChangedRow, "place" | "id">)
 }
 
 /**
- * Adds copies of a request's row, to simulate earlier requests. If the count of rows and the sum of a column must stand
- * for different numbers of requests, one more row gets the amount that corrects the sum.
+ * Adds copies of the row that a request inserts, to simulate earlier requests. The search may need a count and a sum
+ * that do not match, such as 3 payments with the total of 50 payments. An extra row then holds the difference.
  */
 function rowsEdit(
   numbers: StoredNumbers,
@@ -122,8 +122,8 @@ function rowsEdit(
   const copy = (nth: number): Row => ({ ...renewed(nth), ...owners });
   const others = isShared ? 0 : plain + sums.length - 1;
   const withRest = (cells: Row, move: Move) => withNumber(cells, move.column, timesOf(move, requestsOf(move) - others));
-  // Correct each column's sum with a separate row. A column that looks like an amount may really be a type code.
-  // The service would skip a row with an unknown code, and so miss the other corrections in that row.
+  // If several columns need a different sum, add a separate row for each. A numeric column may really be a type code,
+  // and the service may ignore a row with an unknown code. With one row for all columns, it would ignore all changes.
   const rows = () => [
     ...Array.from({ length: plain }, (_, nth) => copy(nth)),
     ...(isShared ? [sums.reduce(withRest, copy(0))] : sums.map((move, at) => withRest(copy(plain + at), move))),

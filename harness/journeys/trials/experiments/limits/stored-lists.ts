@@ -32,8 +32,8 @@ export function grownLists({ before, after }: ChangedRow): ReadonlyMap<string, r
 }
 
 /**
- * Returns the cell in which the list `name` of `row` has these items. `grown` is the same row after a request has added
- * an item. It shows whether the list is an SQL array or JSON, because in `row` the list may still be null.
+ * Returns the column value of `row` with the list `name` set to `items`. `grown` is the same row after a request has
+ * added an item. `grown` shows whether the list is an SQL array or JSON, because the list may still be null in `row`.
  */
 export function withItems(row: Row, grown: Row, name: string, items: readonly string[]): Row {
   const [column = "", pointer = ""] = name.slice(0, -LENGTH.length).split(/(\/.*)/s);

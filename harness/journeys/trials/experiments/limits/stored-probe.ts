@@ -35,7 +35,7 @@ type Played = Pick<CleanPlay["play"], "base" | "rows"> & Pick<CleanPlay, "points
 
 /**
  * A request may insert into a table that it never reads, and a database trigger may still enforce a limit there.
- * So the search covers such tables too, unless the request has more than this many of them.
+ * So the search for limits covers such tables too, but only if the request inserts into at most this many.
  */
 const UNREAD_TABLES = 2;
 
@@ -157,8 +157,8 @@ function isRefilled({ all }: JourneyRoute, { kind, row, column, step }: Move, { 
 }
 
 /**
- * Writes an edit to the stores, and returns whether that worked. An edit may have to add rows but keep their sum, which
- * it does with one row of a negative amount. If a constraint rejects that row, this function tries again without it.
+ * Writes an edit to the stores, and returns whether that worked. To add rows without changing their sum, an edit adds
+ * an extra row with a negative amount. If a constraint rejects that row, this function tries again without the row.
  */
 export async function writeEdit(
   target: RestorableTarget,
