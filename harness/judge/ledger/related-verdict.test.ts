@@ -6,6 +6,7 @@ import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { RelatedGroup, RelatedTrial } from "../../model/run/related.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
+import { routeEvent } from "../../model/run/stored-route.ts";
 import { invariants } from "../invariants/list.ts";
 import { judge } from "../judge.ts";
 
@@ -69,7 +70,7 @@ function withoutTrials(facts: Partial<RouteFacts>) {
       (event): Event =>
         event.type === "run" ? { ...event, run: { ...event.run, isRelated: true, groupKinds: ["journey"] } } : event,
     )
-    .toSpliced(-2, 0, { type: "related", at: 30_000, scenario: SCENARIO, group });
+    .toSpliced(-2, 0, routeEvent(group, SCENARIO, 30_000));
   return judge(withJourneyJudge(historyOf(events)), invariants).scenarios[0];
 }
 

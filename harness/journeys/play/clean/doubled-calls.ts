@@ -51,8 +51,8 @@ export async function learnDoubledCalls(plays: Plays, one: Changes, other: Chang
     const { place } = call;
     const earlier = known.get(place);
     if (target.noise.isIgnored(place) || earlier?.recurs) continue;
-    // If this call was doubled before, do not try again to reproduce that. Assume that it recurs only in the mode
-    // `isLastResort`. That mode ignores all differences between baseline runs, so nothing else would report the call.
+    // If this call was doubled before, do not try to reproduce the extra call again. In the mode `isLastResort`, mark
+    // it as recurring anyway. That mode ignores all differences between baselines, so nothing else would report it.
     const recurs = earlier
       ? target.isLastResort
       : await target.strays.keepingSuspects(() => comesAgain(plays, call, usual));

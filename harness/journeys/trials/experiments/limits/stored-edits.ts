@@ -122,8 +122,8 @@ function rowsEdit(
   const copy = (nth: number): Row => ({ ...renewed(nth), ...owners });
   const others = isShared ? 0 : plain + sums.length - 1;
   const withRest = (cells: Row, move: Move) => withNumber(cells, move.column, timesOf(move, requestsOf(move) - others));
-  // If several columns need a different sum, add a separate row for each. A numeric column may really be a type code,
-  // and the service may ignore a row with an unknown code. With one row for all columns, it would ignore all changes.
+  // To adjust the sums of several columns, add one row for each column. A number may really be a type code, and the
+  // service may ignore a row in which we change that code. If that row held all adjustments, all would be lost.
   const rows = () => [
     ...Array.from({ length: plain }, (_, nth) => copy(nth)),
     ...(isShared ? [sums.reduce(withRest, copy(0))] : sums.map((move, at) => withRest(copy(plain + at), move))),

@@ -19,8 +19,8 @@ import type { Passage } from "./walker.ts";
 import { type Walker, walkerOf } from "./walker.ts";
 
 /**
- * Typical figures for estimating how many requests a search of states sends. For one kind of request, such as "pay",
- * they give the requests needed to measure its limits, the states that it adds, and the requests sent in each state.
+ * Typical figures for estimating how many requests a search of states sends. One action, such as "pay", needs
+ * about 8 requests to measure its limits, adds about 2 states, and is sent about 1.5 times in each state.
  */
 const USUAL = { stepsToMeasure: 8, statesPerAction: 2, stepsPerState: 1.5 };
 
