@@ -6,6 +6,7 @@ export const reportedScript = z.union([
     text: z.string().describe("The source of the script. The report's folder has it as a file"),
     secrets: z.array(z.string()).describe("The environment variables that it needs"),
     urls: z.int().describe("How many replicas it needs"),
+    flags: z.array(z.string()).optional().describe("The flags with which it sends what the run sent"),
   }),
   z.strictObject({ whyNot: z.string().describe("Why the failure has no script") }),
 ]);

@@ -30,6 +30,7 @@ const reportedFinding = z.object({
       file: z.string().optional().describe("Its path, relative to this summary"),
       variables: z.array(z.string()).optional().describe("The environment variables that it needs"),
       urls: z.int().optional().describe("How many URLs of replicas it needs as arguments"),
+      flags: z.array(z.string()).optional().describe("The flags with which it sends what the run sent"),
       whyNot: z.string().optional().describe("Why the finding has no script. The other fields are then absent"),
     })
     .optional()

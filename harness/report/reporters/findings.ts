@@ -63,7 +63,9 @@ export function findingOf(cause: ToldCause): ReportedFinding {
 }
 
 function scriptOf({ id, script }: ReportedViolation): ReportedFinding["script"] {
-  return script && "text" in script ? { file: scriptNameOf(id), variables: script.secrets, urls: script.urls } : script;
+  if (script === undefined || "whyNot" in script) return script;
+  const { secrets, urls, flags } = script;
+  return { file: scriptNameOf(id), variables: secrets, urls, ...(flags && { flags }) };
 }
 
 function repairOf({ advice, repair }: ReportedViolation): ReportedFinding["repair"] {

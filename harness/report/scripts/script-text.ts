@@ -71,7 +71,12 @@ export function scriptOf({ failure, plan, checks }: ScriptDraft): Extract<Report
     player,
     responseFields,
   ];
-  return { text: `${parts.join("\n\n")}\n`, secrets: [...plan.secrets], urls: plan.urls };
+  return {
+    text: `${parts.join("\n\n")}\n`,
+    secrets: [...plan.secrets],
+    urls: plan.urls,
+    ...(plan.burst && { flags: ["--burst"] }),
+  };
 }
 
 /** Formats one field of the plan as source code, with each request on its own line. */

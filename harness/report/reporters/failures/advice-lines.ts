@@ -71,7 +71,7 @@ export function scriptLines({ id, script }: ReportedViolation, page = ""): reado
   if ("whyNot" in script) return [["script", `none: ${script.whyNot}`]];
   const file = shellWord(page.replace(/[^/\\]*$/, "") + scriptNameOf(id));
   const words = [...script.secrets.map((name) => `${name}=…`), "node", file, script.urls > 1 ? "URL_1 URL_2" : "URL"];
-  return [["script", words.join(" ")]];
+  return [["script", [...words, ...(script.flags ?? [])].join(" ")]];
 }
 
 export function adviceLines({ trigger, advice, repair }: ReportedViolation): readonly Line[] {
