@@ -35,7 +35,11 @@ export function replayCommand(): Command {
     .argument("<report>", "a report.json of an earlier run")
     .argument("<violation>", "the id of a violation in it, such as at-most-one-effect.1");
   return addEnvironmentOptions(command)
-    .option("--times <number>", `how many times to run it (default: ${TIMES}, or 1 for a journey)`, upTo(TIMES_MAX))
+    .option(
+      "--times <number>",
+      `how many times to repeat the failed test (default: ${TIMES}, or 1 for a journey)`,
+      upTo(TIMES_MAX),
+    )
     .option("--report-dir <path>", "the report folder", folderPath, "reports/latest/replay")
     .option("--json", "print the result as JSON")
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)

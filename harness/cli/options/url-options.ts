@@ -28,7 +28,7 @@ export function addUrlOptions(command: Command): Command {
     )
     .option(
       "--outcome <pointer>",
-      "the field to change when reusing a key with another payload, such as /amount; the value none skips these requests (repeatable) (default: detected)",
+      "the field to change when reusing a key with another payload, such as /amount; --outcome none skips this test (repeatable) (default: detected)",
       several,
     )
     .option(

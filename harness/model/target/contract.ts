@@ -96,7 +96,7 @@ const replay = z
     body: z
       .enum(["verbatim", "current-state"])
       .describe(
-        "`verbatim`: a replay has the same bytes as the first response. `current-state`: a replay may show newer data, so the two bodies may differ, except in their ids",
+        "`verbatim`: a replay has the same bytes as the first response. `current-state`: a replay may show newer data, so Idemproof compares at most the ids in the two bodies",
       ),
     statuses: statuses.describe(
       "The statuses that a replay may have, besides the status of the first response. A 4xx can have many causes, so list it together with its error code, as in `{ status: 409, pointer: /code, value: already_done }`",

@@ -64,7 +64,7 @@ export const journey = z.strictObject({
     .max(16)
     .optional()
     .describe(
-      "How many copies of the service run trials in parallel. Default: up to 8, as CPU and memory allow. Only one copy runs if the service has a fixed port, runs directly in your project folder, or has a store that Idemproof cannot restore",
+      "How many copies of the service run trials in parallel. Default: up to 8, as CPU and memory allow. Trials run one by one if the service has a fixed port, runs in your real project folder and not in a sandbox, or has a store that Idemproof cannot restore",
     ),
   pauseMs: z
     .int()

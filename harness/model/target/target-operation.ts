@@ -73,7 +73,7 @@ const operationKeys = z.strictObject({
     ),
   scheduled: z
     .boolean()
-    .meta({ title: "true, not a cron schedule, because Idemproof starts each run itself" })
+    .meta({ title: "true, not a cron schedule, because Idemproof starts the job itself" })
     .optional()
     .describe(
       "`true`: the operation processes all pending items, as a cron job does. Its `setup` must create one pending item",

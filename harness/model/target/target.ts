@@ -181,7 +181,7 @@ export const targetSchema = z
       .max(600_000)
       .optional()
       .describe(
-        "If the contract has no lease: how long a key may block retries after a crash. A longer block fails the run. Default: 10 minutes",
+        "How long an idempotency key may block retries after a crash, unless `contract.leaseMs` is set. A longer block fails the run. Default: 10 minutes",
       ),
     ...groundTruthKeys,
   })

@@ -41,7 +41,7 @@ test.each([
   ["once: invoice", "once: operation", /^8:\d+: .*no \$\{operation\} in the request/],
   ["/invoices/${invoice}/pay", "/pay", /^8:\d+: .*no \$\{invoice\} in the request.*`scheduled: true`/],
   ["once: invoice", "once: invoice\n    scheduled: true", /^8:\d+: .*`scheduled` too/],
-  ["scheduled: true", "scheduled: 0 3 * * *", /^12:\d+: .*expected true.*starts each run itself/],
+  ["scheduled: true", "scheduled: 0 3 * * *", /^12:\d+: .*expected true.*starts the job itself/],
   [/ {4}setup: \{ notice.*\n/, "", /^11:\d+: .*no `setup`, expected the requests that make an item due/],
   ["[early, late]", "[early, late, remind]", /^12:\d+: .*related\.seat.*repeats a scheduled run itself/],
   ["[early, late]", "[early, lat]", /^18:\d+: .*unknown name "lat"/],
