@@ -46,8 +46,8 @@ function askedRepeats(group: RouteGroup, history: History): readonly Warning[] {
 }
 
 /**
- * Reduces the history to the one trial that repeated the request to get a trace for the report.
- * If there is no such trial, the result has no requests.
+ * When a repeat shows a likely defect, Idemproof sends both requests again to trace their statements for the report.
+ * Returns a copy of the history with only these two requests and their trace. If they were not traced, it has neither.
  */
 function tracedRepeatIn({ trials }: RouteGroup, history: History): History {
   const trial: ConfirmedTrial | undefined = trials.find(({ kind, end }) => kind === "clean" && end.isSecondPlay);

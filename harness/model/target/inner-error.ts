@@ -1,6 +1,7 @@
 /**
  * GraphQL and JSON-RPC send errors with status 200. `meantStatus` maps their error code to the equivalent HTTP status,
- * and every rule about statuses uses it. For any other envelope, refusals/ has marked the response with that status.
+ * so that rules about statuses also work for them. Other APIs have their own formats for an error inside a 200. The
+ * code in refusals/ recognises those formats, and stores the equivalent status in the response's field `learned`.
  */
 import { isMap, parseJson } from "../../core/json.ts";
 
@@ -20,11 +21,14 @@ export interface InnerError {
   readonly code: string | null;
 }
 
-/** What experiments have shown a response to mean. */
+/** The meaning of an error response. It comes from the contract, or from experiments such as sending a duplicate. */
 export interface LearnedError extends InnerError {
-  /** `wait`: only a duplicate in flight gets this response. `key`: it is about the key, and not about the operation. */
+  /**
+   * `wait`: the service sends this response only to a duplicate whose original request is still running.
+   * `key`: the error is about the idempotency key, such as a key that was reused with another body.
+   */
   readonly signal?: "wait" | "key";
-  /** The response is no success, but its cause is unknown. So it may be final or not. */
+  /** Set if the response is an error with an unknown cause. `status` is then a guess, and a retry may still succeed. */
   readonly isAssumed?: true;
 }
 
@@ -33,8 +37,8 @@ const THROTTLING: InnerError = { status: 429, code: "throttling" };
 
 /**
  * Maps the error codes of Apollo, Yoga, Spring, Hasura, Shopify, gRPC, and JSON-RPC (section 5.1) to HTTP statuses.
- * Codes are matched in lower case without separators. The JSON-RPC range from -32000 is omitted, because many servers
- * use it for business errors.
+ * Codes are matched in lower case without separators. The JSON-RPC codes from -32000 to -32099 are omitted, because
+ * many servers use them for business errors.
  */
 const CODES: readonly (readonly [status: number, code: RegExp])[] = [
   [500, /^(internal(server)?(error)?|servererror|unexpected(error)?|downstreamserviceerror|32603)$/],
@@ -47,8 +51,8 @@ const CODES: readonly (readonly [status: number, code: RegExp])[] = [
 ];
 
 /**
- * The fields that may hold the error code. Statuses come first, because NestJS reports any status without a code of its
- * own as an internal error.
+ * The fields that may hold the error code. The first match wins. Fields with an HTTP status come first, because NestJS
+ * sends the code `INTERNAL_SERVER_ERROR` for every status for which it has no specific code.
  */
 const PLACES = [
   "extensions.status",
@@ -70,19 +74,28 @@ const PLACES = [
 /** A quick test that avoids parsing the body of a success. */
 const MAY_HAVE_ERROR = /rrors"\s*:\s*\[\s*[^\s\]]|"error(Code)?"\s*:\s*["{1-9]/;
 
-/** Other flags, such as `paid`, may be false in the result of a success. */
+/**
+ * Matches the names of flags that report success, such as `ok`. Other flags, such as `paid`, may be false even though
+ * the request has succeeded.
+ */
 const SUCCESS_FLAG = /^((is|was|has)_?)?(ok|success(ful)?|succeeded)$/i;
 
 export function meantStatus(response: Response): number {
   return innerErrorOf(response)?.status ?? response.status;
 }
 
-/** Like `meantStatus`, but without the guesses about GraphQL and JSON-RPC, whose errors may follow a part of the work. */
+/**
+ * Returns the status that Idemproof has learned for this response, or else its HTTP status. Unlike `meantStatus`, it
+ * does not guess from GraphQL and JSON-RPC errors, because such a request may have had part of its effect.
+ */
 export function learnedStatus(response: Response): number {
   return (response.learned ?? response).status;
 }
 
-/** The error inside a 2xx response. Returns null for other statuses, or if the body has a result. */
+/**
+ * Returns the error that a 2xx response reports in its body. Returns null if the body has a result, or if the status is
+ * not 2xx. As an exception, a response that is marked as coming from a rate limit always counts as a 429.
+ */
 export function innerErrorOf({ status, body, isThrottled, learned }: Response): InnerError | null {
   if (isThrottled) return THROTTLING;
   if (learned && status < 300) return learned;
@@ -105,8 +118,9 @@ function graphqlErrors({ errors, data = null, extensions: _, ...others }: Json, 
 }
 
 /**
- * Finds errors in a mutation's payload. Saleor and Shopify list them in a field, and Vendure returns an error object as
- * the payload. Wiki.js nests both its mutations and that object, as in `users { create { responseResult { … } } }`.
+ * Finds errors in the result (payload) of a GraphQL mutation. Saleor and Shopify list them in a field such as
+ * `userErrors`. Vendure returns an error object as the whole payload. Wiki.js nests the error object more deeply, as in
+ * `users { create { responseResult { … } } }`.
  */
 function payloadErrors(payload: unknown, isNested = false): readonly unknown[] {
   if (!isMap(payload)) return [];
@@ -114,7 +128,8 @@ function payloadErrors(payload: unknown, isNested = false): readonly unknown[] {
   const fields = Object.entries(payload).filter(([name, value]) => value !== null && name !== "__typename");
   const [only, ...others] = fields.map(([, value]) => value);
   if (isMap(only) && others.length === 0) return payloadErrors(only, true);
-  // A success may have a numeric code, or a nested object with errors. Those count only if a flag denies the success.
+  // A successful response may also have a numeric `errorCode`, or a nested object with errors. So both count as errors
+  // only if a flag such as `success` is false.
   const saysNo = fields.some(([name, value]) => value === false && SUCCESS_FLAG.test(name));
   if (isNested && !saysNo) return [];
   // Ignores the errors if the payload also has a result, because part of the mutation may have taken effect.

@@ -26,8 +26,8 @@ export const extentOf = (isQuick: boolean): Extent => ({
 });
 
 /**
- * Builds a simulated route for each scripted request, and returns the route at index `at`. In this simulation, the
- * table `log` holds only log entries.
+ * Creates a fake service that handles the requests in `scripts`, and a fake route for each request. Returns the route
+ * for `scripts[at]`. To simulate a write that is only logging and has no business effect, write to the table `log`.
  */
 export function standIn(scripts: readonly Script[], at = 0): StandIn {
   const [service, routes] = [new ScriptedService(scripts), [] as StandIn[]];

@@ -9,7 +9,10 @@ import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
 import { handlerOf, listed } from "../try-plans.ts";
 import { callsOf } from "./failure-trials.ts";
 
-/** The longest wait for the service's timeout. These limits are slightly above the common timeouts of 5 s and 30 s. */
+/**
+ * How long the mock of a provider delays its response, so that the service's call to it times out. Services often use a
+ * timeout of 5 s or 30 s, so each delay is slightly longer than one of these.
+ */
 const HOLDS_MS = { quick: 6_000, whole: 35_000 };
 
 const REPEATED_CALL = implied(

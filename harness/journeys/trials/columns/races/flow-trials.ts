@@ -1,12 +1,14 @@
 /**
- * Runs a second customer's whole flow between two steps of the first.
+ * Tests races that span several requests. A flow is the sequence of requests that one customer sends for one task.
+ * These trials run a second customer's whole flow between two requests of the first customer.
  *
  * Take a form that fetches the next invoice number, and saves it with a later request. Each request is atomic.
  *
  * 1. flows/flows.ts sees that the first request reads the table that the second one writes.
- * 2. flows/second-customers.ts proposes a second flow with an invoice of its own.
- * 3. flows/two-flows.ts plays both in turn, where they get 100 and 101. Interleaved, both get 100.
- * 4. flows/flow-limits.ts repeats that where the early step has room for only one.
+ * 2. flows/second-customers.ts proposes a second customer, who writes another invoice.
+ * 3. flows/two-flows.ts serves one customer after the other, and they get 100 and 101. Interleaved, both get 100.
+ * 4. If the first request checks a limit, such as a stock, flows/flow-limits.ts changes the data so that only one
+ *    customer can succeed. The trials then run again.
  */
 
 import { Failure } from "../../../../core/fail.ts";
@@ -37,14 +39,17 @@ const HAS_FAILED = implied("shorter-flow-failed", "a shorter flow to this reques
 
 interface FlowResult {
   readonly hasFailed?: true;
-  /** Why no second flow has run. */
+  /** Why the race between the two customers could not be tested. */
   readonly problem?: string | undefined;
   readonly doubt?: string | undefined;
 }
 
 export const flowsOf = onceFor((route: JourneyRoute) => flowsTo(route.request, conflictFactsOf(route)));
 
-/** Caches the prepared flows of each route, because an interrupted phase starts again. */
+/**
+ * Caches the prepared customers and their baselines for each route. If the trials of a route are interrupted and start
+ * again, this preparation need not be repeated.
+ */
 const readyIn = onceFor((_: RouteRun) => new Map<string, ReadyFlows | string>());
 
 export const tryFlows: Phase = async (route, { isQuick }) => {
@@ -62,7 +67,7 @@ export const tryFlows: Phase = async (route, { isQuick }) => {
   }
 };
 
-/** Recreates the clients and the checkpoint of a saved trial. */
+/** Prepares the replay of a saved trial: recreates its two customers, and the checkpoint from which they start. */
 export async function prepareFlows(route: JourneyRoute, { steps, second, edit }: FlowPlan): Promise<void> {
   const facts = conflictFactsOf(route);
   const flow = flowOf(
@@ -88,7 +93,8 @@ async function tryFlow(route: JourneyRoute, flow: Flow): Promise<FlowResult> {
     const result = await trySplits(two);
     if (result === "failed") return { hasFailed: true };
     played.push(two);
-    // If both flows had their effect, they may have shared one cart. So go on to a customer who shares less.
+    // If both customers succeeded when interleaved, we need no second customer who shares less with the first. If both
+    // succeed only one after the other, they may be sharing one cart, so go on to a customer who shares less.
     if (result === "both") whole.push(second);
     else if (bookedInTurn(two) === 2) continue;
     for (const edit of await limitsOfFlows(two)) {
@@ -100,7 +106,10 @@ async function tryFlow(route: JourneyRoute, flow: Flow): Promise<FlowResult> {
   return played.length > 0 ? { doubt: played.flatMap(({ doubts }) => [...doubts])[0] } : { problem: problems.at(-1) };
 }
 
-/** Runs the second flow at two points: right after the first flow's early step, and right before its last step. */
+/**
+ * Pauses the first customer while the second customer sends all requests. One trial pauses before the first customer's
+ * last request. If there are more than two requests, another trial pauses after the first request.
+ */
 async function trySplits(two: ReadyFlows): Promise<"failed" | "both" | "one"> {
   let hasBoth = true;
   for (const split of new Set([two.flow.steps.length - 1, 1])) {

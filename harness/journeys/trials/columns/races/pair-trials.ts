@@ -138,8 +138,8 @@ function obstacleOf({ request }: JourneyRoute, { other }: Pair, isTested: boolea
 }
 
 /**
- * Whether the route of `other` races this pair, so that `route` can skip it.
- * Normally, a pair belongs to the route whose request comes first in the recorded test.
+ * A race between two routes needs to be tested only once. Normally, it is among the trials of the route that the
+ * recorded test calls first. Returns true if `route` can skip the race, because the trials of `other` will include it.
  */
 function isLeftToEarlier(
   route: JourneyRoute,

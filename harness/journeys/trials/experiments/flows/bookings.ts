@@ -1,6 +1,7 @@
 /**
- * Compares what the last steps of two flows have written. A difference fails only in a column with a fitting name. The
- * comparison can also ignore names, so that an unusual name leaves the cell untested instead of passed.
+ * Compares the rows that two customers have written with their last requests, such as two checkouts. Column names help
+ * to recognise a defect: two equal values are wrong in `seat`, but normal in `price`. A second comparison ignores the
+ * names. If only that comparison finds a problem, the scorecard shows the race as untested instead of passed.
  */
 
 import { isId } from "../../../../actions/origins.ts";
@@ -15,33 +16,34 @@ import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";
 import { stepIn } from "../limits/moves.ts";
 
-/** The result of one flow: what it has written, sent, and received. */
+/** What one customer has sent, received, and written during one task, such as choosing a seat and booking it. */
 export interface Booking {
-  /** The rows that the flow's last step has written, without logs and idempotency keys. */
+  /** The rows that the customer's last request has written, without logs and idempotency keys. */
   readonly rows: readonly ChangedRow[];
-  /** The values in the flow's requests. */
+  /** The values in all of the customer's requests. */
   readonly sent: readonly Slot[];
-  /** Whether the flow's client took this value from a response. */
+  /** Whether the customer's last request copied this value from an earlier response. */
   wasGiven(value: string): boolean;
-  /** One entry for each value in the flow's last request, in the same order for all flows. */
+  /** One entry for each value in the customer's last request. An index means the same field for both customers. */
   readonly choices: readonly Choice[];
-  /** Returns any stored row, as it was after the flow's last step. */
+  /** Returns any stored row, as it was after the customer's last request. */
   rowAt(at: Pick<ChangedRow, "place" | "id">): Row | undefined;
 }
 
 export interface Choice {
   readonly chosen: string;
-  /** The values in the list from which the client chose. Empty if there was no list. */
+  /** The values that earlier responses listed for this field, such as the free seats. Empty if there was no list. */
   readonly offered: readonly string[];
 }
 
 export interface Leeway {
-  /** Whether the column's value differs even between identical plays. */
+  /** Whether the column's value differs even between two identical runs of the same requests. */
   varies(place: string, column: string): boolean;
-  /** Accept different amounts, as long as the flow writes all of its usual rows. */
+  /** Accept different amounts, such as a higher price, if none of the expected rows is missing. */
   readonly hasOtherPrice?: boolean;
   /**
-   * Ignore column names: treat any number as a possible serial number or counter, and any column as a possible owner.
+   * Do not rely on column names. Any number may then be a serial number or a counter, and any column may say who has
+   * claimed the row, as `booked_by` does.
    */
   readonly ignoresNames?: boolean;
 }
@@ -50,15 +52,19 @@ const SERIAL = words("seq|sequence|serial|nr|num|seat|slot|position|rank|ticket"
 const RUNNING = words("balance|remaining|left|before|after|stock|count|available|free");
 const OWNER = words("by|to|owner|holder");
 const VERSION = words("version|revision|rev|etag");
-/** Matches columns for what a client has seen or was quoted. Two clients may rightly store the same value there. */
+/**
+ * Matches the names of columns that store what a client was shown, such as a price or the last message that it has
+ * seen. In such a column, equal values for two clients are not a defect.
+ */
 const SEEN = words(
   "seen|shown|known|cursor|base|parent|prev|previous|last|latest|since|expected|reply|hash|price|amount|total|cent|fee|rate|discount|quantity|qty",
 );
 const WORD = /^\p{L}[\p{L} _-]*$/u;
 
 /**
- * Whether a flow that ran after `other` still has all effects that it has `alone`. That is false if it was put on a
- * waiting list, lost its discount, replaced the other booking, or only overwrote an edit.
+ * Whether a customer's result (`booking`) has all the effects that the customer gets without a competitor (`alone`).
+ * `other` is the result of a competitor who finished earlier. Returns false if this customer was put on a waiting list,
+ * lost a discount, replaced the competitor's booking, or only overwrote the competitor's edit.
  */
 export function booksAsAlone(booking: Booking, alone: Booking, other: Booking | undefined, leeway: Leeway): boolean {
   const ofOther = (row: ChangedRow) => other?.rows.find(({ place, id }) => place === row.place && id === row.id);
@@ -68,7 +74,8 @@ export function booksAsAlone(booking: Booking, alone: Booking, other: Booking | 
       if (leeway.varies(row.place, column)) return true;
       if (value === null || expected === null) return false;
       if (leeway.ignoresNames && isNumeric(value) && isNumeric(expected)) return true;
-      // Accept a balance that ends at 0, because a debit that stops at 0 still books, and only hides the overdraft.
+      // A service may stop a balance at 0 instead of making it negative. That only hides the overdraft, so the smaller
+      // debit still counts as a full one.
       if (!leeway.hasOtherPrice && Number(value) === 0 && stepIn(usual, column) < 0 && ofOther(row)) return true;
       if (leeway.hasOtherPrice && Number(value) * Number(expected) > 0 && !isState(column)) return true;
       return isSent(alone, column, expected) ? isSent(booking, column, value) : mayDiffer(row, column, expected);
@@ -78,7 +85,8 @@ export function booksAsAlone(booking: Booking, alone: Booking, other: Booking | 
     const [row] = [...unmatched]
       .filter((one) => one.place === usual.place && isLike(one, usual))
       .sort((one, next) => otherCells(one, usual).length - otherCells(next, usual).length);
-    // Check the stored row, because the other flow may already have set the same flag.
+    // If this customer did not write the expected row, check what is stored. The other customer may already have set
+    // the same flag, so that no write was needed.
     const now = booking.rowAt(usual);
     if (row) unmatched.delete(row);
     else if (leeway.hasOtherPrice || !usual.before || !isLike({ ...usual, before: now, after: now }, usual))
@@ -88,7 +96,10 @@ export function booksAsAlone(booking: Booking, alone: Booking, other: Booking | 
   return ![...unmatched].some(ofOther) && booking.rows.some(isAdded);
 }
 
-/** Lists the cells that neither end with their usual value, nor change by their usual amount. */
+/**
+ * Lists the columns in which `row` differs from `usual`, which is what the request writes without a competitor. A
+ * number that has changed by the same amount in both rows does not count as a difference.
+ */
 function otherCells(row: ChangedRow, usual: ChangedRow) {
   const [cells, usualCells] = [cellsOf(row.after ?? {}), cellsOf(usual.after ?? {})];
   return Object.keys({ ...cells, ...usualCells }).flatMap((column) => {
@@ -99,7 +110,9 @@ function otherCells(row: ChangedRow, usual: ChangedRow) {
 }
 
 /**
- * Whether a write adds to the other flow's write on the same row: it moves a number further, or takes something free.
+ * Whether the write `row` is an additional effect, and does not merely overwrite the other customer's write (`theirs`).
+ * It is additional if only this customer wrote the row, or if both changed a number by the same amount. It is also
+ * additional if it sets a column such as `booked_by` that was empty before the other customer's write.
  */
 function addsTo(row: ChangedRow, theirs: ChangedRow | undefined, { ignoresNames }: Leeway): boolean {
   if (theirs === undefined) return true;
@@ -114,8 +127,9 @@ function addsTo(row: ChangedRow, theirs: ChangedRow | undefined, { ignoresNames 
 }
 
 /**
- * Lists the columns in which two interleaved flows stored the same value, although they store different ones `inTurn`.
- * In each pair, the flow that ends first comes first.
+ * Lists the columns in which two customers stored the same value, such as an invoice number, when their requests were
+ * interleaved (`now`). A column counts only if they store different values when one customer starts after the other has
+ * finished (`inTurn`). In both arguments, the customer who finished first is at index 0.
  */
 export function doubledColumns(
   now: readonly [Booking, Booking],
@@ -138,8 +152,9 @@ export function doubledColumns(
 }
 
 /**
- * Whether the client chose the value from a list, and chose another in turn although that list still had it. Then only
- * the list's order has changed, and the service lets both flows choose that value.
+ * Whether the service lets two customers choose the same `value` from a list, so that equal choices are not a defect.
+ * `inTurn` is the result of a customer who started after the other one had finished. If this customer chose another
+ * value although the list still offered `value`, then the list was only sorted differently.
  */
 function isStillOffered(value: string, interleaved: Booking, inTurn: Booking): boolean {
   return inTurn.choices.some(
@@ -152,12 +167,13 @@ function isStillOffered(value: string, interleaved: Booking, inTurn: Booking): b
 function mayName(column: string, value: string, wasGiven: boolean): boolean {
   const name = nameOf(column);
   if ([SEEN, VERSION, RUNNING].some((one) => one.test(name)) || /^-?\d*\.\d+$/.test(value)) return false;
-  // A time identifies a time slot only if it is a full minute, because two timestamps may be equal by chance.
+  // Only a time at a full minute, such as 10:30:00, may identify an appointment. Other times are probably timestamps,
+  // and two timestamps may be equal by chance.
   if (WHOLE_TIME.test(value)) return /:00(\.0+)?(Z|[+-].*)?$/.test(value) && !/creat|updat|expir|issu|until/.test(name);
   return wasGiven || isId(column) || SERIAL.test(name) || (/\d/.test(value) && !isNumeric(value));
 }
 
-/** Returns the name of a column, or of the field if the column is a path into JSON. */
+/** Converts a column's name, or a path into a JSON column, to snake case: `data/seatId` becomes `data_seat_id`. */
 function nameOf(column: string): string {
   return snakeCased(column).replaceAll("/", "_");
 }
@@ -167,7 +183,8 @@ function isSent({ sent }: Booking, column: string, cell: string): boolean {
 }
 
 /**
- * Whether two equal bookings may differ in this column. Ids, times, and running sums may, but states and amounts not.
+ * Whether two customers who got the same effect may have different values in this column. Ids, times, and running
+ * totals may differ, but states and amounts must be equal.
  */
 function mayDiffer({ table }: ChangedRow, column: string, value: string): boolean {
   const name = nameOf(column);

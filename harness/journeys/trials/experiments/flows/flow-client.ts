@@ -1,4 +1,7 @@
-/** Builds the requests of one flow as its client would: with its own keys, and with values from earlier responses. */
+/**
+ * Builds the requests that one customer sends for one task (a flow), such as listing the free seats and booking one.
+ * Like a real client, it sends the customer's own idempotency keys, and copies values from earlier responses.
+ */
 
 import { replyOf, takenText, type UserValues } from "../../../../actions/action.ts";
 import { UUID } from "../../../../actions/fresh-values.ts";
@@ -18,7 +21,8 @@ import { choicesFor, chosenEntry, type Entry, givenValue, unlinkedOffer } from "
 const PERSON = /^(full_|first_|last_)?name$|user|customer|guest|member|buyer|client|patient|student|mail|phone|session/;
 
 /**
- * Creates the second customer's new values. It keeps values that were stored before the flow, since those are shared.
+ * Lists the recorded values that the second customer replaces with new ones, such as idempotency keys or an email
+ * address. It omits values that were already stored, such as a product code, because both customers share those.
  */
 export function renewedValues(
   { steps }: Pick<Flow, "steps">,
@@ -35,7 +39,8 @@ export function renewedValues(
       if (recording.credentialsOf(request).includes(use) && variable.kind !== "constant")
         return renews === "nothing" ? [] : variable;
       if (variable.firstStep !== recording.before(request).length) return [];
-      // Also check later steps, because a read may send a value first, and a later step may store it.
+      // The request that first sends a value may only read, as when it checks whether a user name is free. So look for
+      // the value in the data that is stored after the customer's last request.
       const isStoredLater = () => !holds(request.before, recorded) && holds(end, recorded) && !/^\d{4}-/.test(recorded);
       if (variable.kind === "constant" && !isStoredLater()) return [];
       const isOwn =
@@ -50,9 +55,9 @@ export function renewedValues(
 export class FlowClient {
   readonly #recording: Recording;
   readonly #values: UserValues;
-  /** The second customer. It is absent for the first customer, who sends the recorded keys. */
+  /** Set only for the second of the two customers. The first customer sends the recorded idempotency keys. */
   readonly #second: (SecondCustomer & { readonly replaces: JourneyRequest }) | undefined;
-  /** The responses that this flow has received, latest first. */
+  /** The responses that this customer has received, each with its request. The latest comes first. */
   readonly #heard: (readonly [JourneyRequest, Responded])[] = [];
 
   constructor(
@@ -65,7 +70,7 @@ export class FlowClient {
     this.#second = second;
   }
 
-  /** Returns a client for the same customer at the start of a new flow. */
+  /** Returns a client with which the same customer can start again. It keeps ids and tokens, but no responses. */
   anew(): FlowClient {
     return new FlowClient(this.#recording, this.#values, this.#second);
   }
@@ -75,7 +80,7 @@ export class FlowClient {
     this.#heard.unshift([step, response]);
   }
 
-  /** Whether this value came from a response in the flow, and was not chosen by the client. */
+  /** Whether the request `step` copies this value from an earlier response, such as the next invoice number. */
   wasGiven(step: JourneyRequest, value: string): boolean {
     return this.#recording.actionOf(step).uses.some((use) => this.#given(step, use) === value);
   }
@@ -88,7 +93,10 @@ export class FlowClient {
     }));
   }
 
-  /** Finds the list entries in the response to `giver` that the client chooses for the later `step`. */
+  /**
+   * Finds the list entries, such as a free seat, that the client picks from `response` for its later request `step`.
+   * `giver` is the earlier request that got this response.
+   */
   entriesFor(step: JourneyRequest, giver: JourneyRequest, response: Responded): readonly Entry[] {
     return this.#recording
       .actionOf(step)
@@ -96,7 +104,9 @@ export class FlowClient {
   }
 
   /**
-   * Describes a number that the step sends as recorded, although a real client may have copied it from one of `reads`.
+   * Returns a warning if the request `step` sends a recorded number that may be out of date. That is the case if the
+   * response to one of `reads` had this number in the recording, but has another number now. A real client might send
+   * the new number.
    */
   mayHaveCopied(step: JourneyRequest, reads: readonly JourneyRequest[]): string | undefined {
     const kept = this.#recording
@@ -113,8 +123,8 @@ export class FlowClient {
   }
 
   /**
-   * Builds the request for a step. Undefined if no response has offered a value that it needs, such as a free time
-   * slot.
+   * Builds this customer's version of the recorded request `step`. Returns undefined if the request needs a value that
+   * the earlier responses no longer offer, such as a free time slot.
    */
   copyOf(step: JourneyRequest): JourneyRequest | undefined {
     const { uses } = this.#recording.actionOf(step);

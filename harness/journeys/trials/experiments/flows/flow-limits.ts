@@ -1,4 +1,7 @@
-/** Brings two flows to each limit that their early step checks. It uses the same search as single requests do. */
+/**
+ * Finds stored values at which only one of two customers can succeed, such as a stock of 1. Each customer sends several
+ * requests, and the first request checks the limit. Races between single requests use the same search.
+ */
 
 import type { StoredEdit } from "../../../../model/run/rivals.ts";
 import { changedRows } from "../../../play/state/checkpoint.ts";
@@ -17,7 +20,8 @@ export async function limitsOfFlows(two: ReadyFlows): Promise<readonly StoredEdi
   const { route, flow } = two;
   const stored = storedOfFlows(two);
   const written = two.orders.first[0].booking?.rows ?? [];
-  // Skip a number that the early step changes itself, because the races of that single request test its limit.
+  // Keep only the numbers that the customer's last request changes. If the first request both checks and changes a
+  // number, the races of that single request already test the limit.
   const moves = stored.checked.filter(({ kind, row: { place }, column }) => {
     const own = written.filter((row) => row.place === place && flow.places.includes(place));
     return own.some((row) => kind !== "cell" || stepIn(row, column) !== 0);

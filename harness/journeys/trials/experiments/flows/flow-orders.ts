@@ -1,4 +1,7 @@
-/** Compares interleaved flows of two customers with the same flows run one after the other. */
+/**
+ * Two customers each send a sequence of requests (a flow), such as listing the free seats and booking one. This file
+ * compares the result of interleaving the two flows with the results of running one flow after the other.
+ */
 
 import type { FlowEnd, SecondCustomer } from "../../../../model/run/flows.ts";
 import type { StoredEdit } from "../../../../model/run/rivals.ts";
@@ -14,23 +17,30 @@ export interface TwoFlows {
   readonly flow: Flow;
   readonly second: SecondCustomer;
   readonly clients: Readonly<Record<Side, FlowClient>>;
-  /** The name of the checkpoint from which both flows start. */
+  /** The name of the checkpoint from which both customers start. */
   readonly story: string;
   readonly edit?: StoredEdit;
-  /** The reasons why these flows cannot earn a tick, at any of their limits. */
+  /**
+   * Warnings about possible defects whose evidence is too weak to fail the route. With any such warning, the scorecard
+   * shows the race as untested instead of passed. Trials with changed data, such as a stock of 1, add to the same set.
+   */
   readonly doubts: Set<string>;
 }
 
-/** Two flows that ran one after the other. The first one shows what a flow does alone. */
+/**
+ * The requests and results of two customers. If one was served after the other, the first entry shows what a customer
+ * gets without a competitor.
+ */
 export type Order = readonly [RunningFlow, RunningFlow];
 
 export interface ReadyFlows extends TwoFlows {
-  /** The two sequential orders, keyed by the flow that goes first. */
+  /** The results of serving one customer after the other. The key says which of the two customers went first. */
   readonly orders: Readonly<Record<Side, Order>>;
 }
 
 /**
- * Compares two interleaved flows with their sequential orders. In `interleaved`, the flow that ends first comes first.
+ * Compares the result of interleaving two customers' requests with the results of serving one customer after the other.
+ * In `interleaved`, the customer who finished first is at index 0.
  */
 export function comparedWithTurns(two: ReadyFlows, interleaved: Order): FlowEnd {
   const doubt = doubtAbout(two, interleaved);
@@ -43,7 +53,8 @@ export function comparedWithTurns(two: ReadyFlows, interleaved: Order): FlowEnd 
 }
 
 /**
- * Counts how many of two sequential flows have booked. It accepts another price, because prices may change in between.
+ * Counts how many of two customers got their full effect, such as a seat, when one was served after the other. A
+ * purchase at a different price still counts, because the price may change between the two purchases.
  */
 export function bookedIn(two: ReadyFlows, order: Order): number {
   return Math.max(bookersIn(two, order).length, bookersIn(two, order, { hasOtherPrice: true }).length);
@@ -53,13 +64,20 @@ export function bookedInTurn(two: ReadyFlows): number {
   return Math.max(...Object.values(two.orders).map((order) => bookedIn(two, order)));
 }
 
-/** Records a doubt if our client ignored a response that a real client might have acted on, such as "sold out". */
+/**
+ * Adds a warning to `two.doubts` if a customer succeeded where a real client might have stopped, for example after a
+ * response that may mean "sold out". The scorecard then shows the race as untested instead of passed.
+ */
 export function noteUnread(two: ReadyFlows, order: Order): void {
   const bookers = possibleBookersIn(two, order);
   for (const doubt of [...bookers.map(({ unread }) => unread), cachedChoice(bookers)]) if (doubt) two.doubts.add(doubt);
 }
 
-/** A cached list cannot show the first booking. So a second booking of its entry does not prove that there is room. */
+/**
+ * Returns a warning if two customers, one after the other, booked the same entry of a list that may come from a cache.
+ * A cached list still shows the entry as free after the first booking. So the second booking does not prove that the
+ * entry is meant for two customers.
+ */
 function cachedChoice([first, second]: readonly RunningFlow[]): string | undefined {
   if (!first?.booking || !second?.booking) return undefined;
   const [theirs, { choices, rows }] = [first.booking.choices, second.booking];

@@ -1,4 +1,8 @@
-/** Finds the flows that end with a request. Each begins with an earlier request that reads what the last one writes. */
+/**
+ * A flow is the sequence of requests that one customer sends for one task, such as listing the free seats and then
+ * booking one. This file finds the flows that end with a given request. The first request of each flow reads a table
+ * that the last request writes.
+ */
 
 import { isAboutAccount } from "../../../../actions/request/routes.ts";
 import { grouped } from "../../../../core/grouped.ts";
@@ -13,15 +17,18 @@ import { givesValueTo } from "./given-values.ts";
 export interface Flow {
   readonly early: JourneyRequest;
   readonly last: JourneyRequest;
-  /** The flow's requests, from `early` to `last`. */
+  /** The requests that one customer sends, from `early` to `last`. */
   readonly steps: readonly JourneyRequest[];
-  /** The requests before `early` that the steps need. */
+  /** The requests before `early` on which `steps` depend, such as a sign-up. */
   readonly needs: readonly JourneyRequest[];
   /** The tables that `early` reads and `last` writes. */
   readonly places: readonly string[];
 }
 
-/** Lists the flows that end with the request `last`, shortest first. */
+/**
+ * Lists the sequences of requests (flows) that end with `last`, and that begin by reading a table that `last` writes.
+ * An example is listing the free seats and then booking one. The shortest sequence comes first.
+ */
 export function flowsTo(last: JourneyRequest, facts: ConflictFacts): readonly Flow[] {
   const { recording } = facts;
   const earlier = recording.before(last).filter(({ answer }) => answer !== "untested");
@@ -45,7 +52,11 @@ export function flowOf(steps: readonly JourneyRequest[], facts: ConflictFacts): 
   return { early, last, steps, needs, places: contested(early, last, facts) };
 }
 
-/** Lists the test's later requests on the flow's objects, up to the last one that could check those objects again. */
+/**
+ * Lists the writing requests that the test sends after `last` for the same objects, such as the payment of a
+ * reservation. The service may still detect a double booking in such a request. So the list ends with the last request
+ * that may read one of the tables in `places`.
+ */
 export function stepsAfter({ steps, last, places }: Flow, recording: Recording): readonly JourneyRequest[] {
   const later: JourneyRequest[] = [];
   for (const one of recording.sequenceOf(last).slice(recording.before(last).length + 1)) {
@@ -73,7 +84,8 @@ function givesRowTo(one: JourneyRequest, last: JourneyRequest): boolean {
 }
 
 /**
- * Whether `one` only supplies a number that `last` uses, like a deposit before a payment. Such requests form no flow.
+ * Whether the requests `one` and `last` are linked only by a stored number that both change, as a deposit and a later
+ * payment are. Then `one` only prepares the data, and is not a check on which `last` relies.
  */
 function funds(one: JourneyRequest, last: JourneyRequest, recording: Recording): boolean {
   if (recording.withSources([last]).includes(one) || givesRowTo(one, last)) return false;
@@ -92,12 +104,15 @@ function funds(one: JourneyRequest, last: JourneyRequest, recording: Recording):
   );
 }
 
-/** Whether a read prepares a step of the same customer: it comes right before that step, or shares a value with it. */
+/**
+ * Whether the request `look` only reads, and prepares a later request of the same customer in `chain`. That later
+ * request must be the next one with an effect, or send a value that is also in `look` or in the response to `look`.
+ */
 function isLookBefore(look: JourneyRequest, chain: readonly JourneyRequest[], facts: ConflictFacts): boolean {
   const { recording, isEffect } = facts;
   const hasEffect = ({ changes }: JourneyRequest): boolean =>
     changes.some(({ place }) => isEffect(place) && !isNamedAsBookkeeping(place));
-  // Accept a 404, because a check whether a name is free may return it.
+  // Accept a 404, because a request such as `GET /users/ann` may return 404 to say that the name is still free.
   if (hasEffect(look) || (look.response.status >= 400 && look.response.status !== 404)) return false;
   const later = recording.sequenceOf(look).slice(recording.before(look).length + 1);
   const isAnonymous = recording.credentialsOf(look).length === 0;

@@ -1,6 +1,6 @@
 /**
- * Extracts the values that a flow's client takes from a response, other than the ids of new rows: the next number, a
- * free time slot, a version, or a price.
+ * Finds the values that a client copies from a response into a later request, such as the next invoice number, a free
+ * time slot, a version, or a price. Other code handles the ids of new rows.
  */
 
 import { replyOf } from "../../../../actions/action.ts";
@@ -19,7 +19,7 @@ import type { JourneyRequest } from "../../../record/journey-requests.ts";
 type Giver = Pick<JourneyRequest, "request" | "response" | "route">;
 type Sent = Pick<Use, "slot" | "recorded">;
 
-/** The JSON pointers of the list entry that a client chooses, in the recorded response and in the present one. */
+/** The position of the list entry that a client chooses, such as `/slots/2`, in the recorded and current responses. */
 export interface Entry {
   readonly recorded: string;
   readonly now: string;
@@ -52,7 +52,11 @@ export function givesValueTo(giver: Giver, use: Sent): boolean {
   return offerFor(giver, use) !== undefined;
 }
 
-/** Returns the value in the response `now` that replaces the recorded value of `use`. Null if `now` offers none. */
+/**
+ * In the recording, the client may have copied a value (`use`) from the response to an earlier request (`giver`).
+ * Returns the value to send this time, taken from the current response `now`. Returns null if `now` has no such value,
+ * and undefined if the client did not copy the recorded value from that response.
+ */
 export function givenValue(giver: Giver, use: Sent, now: Responded): string | null | undefined {
   const offer = offerFor(giver, use);
   if (offer === undefined) return undefined;
@@ -62,13 +66,19 @@ export function givenValue(giver: Giver, use: Sent, now: Responded): string | nu
   return valueIn(replyOf(now), offer.source) ?? list[0]?.value ?? null;
 }
 
-/** The values among which the client could choose in the response `now`. Empty unless the recorded one is from a list. */
+/**
+ * Lists the values from which the client can choose in the current response `now`, such as the free seats. The result
+ * is empty unless the client also chose the recorded value from a list in the response to the request `giver`.
+ */
 export function choicesFor(giver: Giver, use: Sent, now: Responded): readonly string[] {
   const offer = offerFor(giver, use);
   return offer?.source.value?.match(LIST_INDEX) ? listWith(offer, now).map(({ value }) => value) : [];
 }
 
-/** Locates the entry with the value `chosen`. Undefined unless the recorded value is from a list that now has it. */
+/**
+ * Finds the list entry that the client chose in the recording, and the entry with the value `chosen` in the current
+ * response `now`. Returns undefined if the recorded value did not come from a list, or the current list lacks `chosen`.
+ */
 export function chosenEntry(giver: Giver, use: Sent, now: Responded, chosen: string): Entry | undefined {
   const offer = offerFor(giver, use);
   const present = offer && listWith(offer, now).find(({ value }) => value === chosen);
@@ -76,20 +86,21 @@ export function chosenEntry(giver: Giver, use: Sent, now: Responded, chosen: str
   return was && is ? { recorded: was, now: is } : undefined;
 }
 
-/** The pointer of the innermost list entry around a field. Empty if the field is in no list. */
+/** Returns the innermost list entry that contains a field: `/slots/2` for `/slots/2/time`. Empty if there is none. */
 function entryOf(pointer: string): string {
   return /^.*\/\d+(?=\/)/.exec(pointer)?.[0] ?? "";
 }
 
-/** The offers of a response that differ from `offer` only in their position in a list. */
+/** Lists the field of `offer` in each entry of its list in `response`, such as the `time` of each free slot. */
 function listWith(offer: Offer, response: Responded): readonly Offer[] {
   const listOf = ({ source }: Offer) => source.header ?? source.value?.replace(LIST_INDEX, "");
   return offersOf(response).filter((one) => listOf(one) === listOf(offer));
 }
 
 /**
- * Finds a response field that may mean "sold out": a flag that has flipped, a number that is used up, or a state such
- * as `booked`. The result has `isClear` if the words confirm that, as in `"free": 0` or `"available": false`.
+ * Finds a field that has changed since the recorded response, and that may now mean "sold out". It may be a flipped
+ * flag, a number that has fallen to 0, or a state such as `booked`. In the result, `isClear` is true if the field's
+ * name or value confirms this meaning, as in `"free": 0` or `"available": false`.
  */
 export function signOfNoRoom(recorded: Responded, now: Responded, action: string, chosen: readonly Entry[] = []) {
   const values = valuesOf(now);
@@ -105,7 +116,10 @@ export function signOfNoRoom(recorded: Responded, now: Responded, action: string
   return all.find(({ isClear }) => isClear) ?? all[0];
 }
 
-/** Finds states that are no longer free. In a list, only the chosen entries count, because a client ignores the rest. */
+/**
+ * Finds fields that may show that something was taken since the recording, such as a state that went from `free` to
+ * `booked`. In a list, it checks only the `chosen` entries, because a client ignores the other entries.
+ */
 function takenStates(recorded: Responded, now: Responded, chosen: readonly Entry[]) {
   const entries = [{ recorded: "", now: "" }, ...chosen];
   return [...valuesOf(recorded)].flatMap(([path, was]) => {
@@ -119,7 +133,8 @@ function takenStates(recorded: Responded, now: Responded, chosen: readonly Entry
 }
 
 /**
- * Finds a response field that matched the number in `use` during the recording, and differs `now`, whatever its name.
+ * Returns the name of a response field from which a real client may have copied a number (`use`), even though the names
+ * do not match. The field had that number in the recording, and has another value in the current response `now`.
  */
 export function unlinkedOffer(giver: Giver, use: Sent, now: Responded): string | undefined {
   if (use.slot.kind === "header" || givesValueTo(giver, use)) return undefined;
@@ -138,7 +153,7 @@ function offerFor({ request, response, route }: Giver, { slot, recorded }: Sent)
     return undefined;
   const equal = offersOf(response).filter(({ value }) => value === recorded);
   const isReference = slot.kind === "path" || isId(slot.name);
-  // Require a matching name too, because two numbers may be equal by chance.
+  // Two numbers may be equal by chance. So unless a number is a long id, it counts as copied only if a name fits too.
   const fits = ({ name, source }: Offer): boolean => {
     if (slot.name === "if-match") return /version|rev|tag/i.test(name);
     if (slot.kind === "header") return false;

@@ -1,4 +1,4 @@
-/** Sends the requests of one customer's flow within one play, and tracks its result. */
+/** Sends one customer's sequence of requests (a flow), such as listing seats and booking one, and keeps the result. */
 
 import { slotsIn } from "../../../../actions/templates.ts";
 import { isNamedAsBookkeeping } from "../../../../model/run/usual-names.ts";
@@ -23,15 +23,21 @@ export function memberOf({ name }: JourneyRequest, side: Side): string {
 
 export class RunningFlow {
   readonly exchanges: JourneyRequest[] = [];
-  /** Why the client has given up. Without `isRefusal`, the service gave no definite response. */
+  /**
+   * Set if the customer stopped early, and says why. `isRefusal` is false if the service gave no definite response, for
+   * example because of a rate limit.
+   */
   stop: { readonly step: JourneyRequest; readonly problem: string; readonly isRefusal: boolean } | undefined;
-  /** The flow's result. It is set once the route's own request has succeeded. */
+  /** The customer's result. It is set when the request under test, such as the checkout, has succeeded. */
   booking: Booking | undefined;
-  /** Describes a response that a real client might have acted on, but that this client ignored. */
+  /**
+   * A warning that this customer ignored something to which a real client might have reacted, such as a response field
+   * that may mean "sold out".
+   */
   unread: string | undefined;
-  /** The reads that skipped a table that they read in the recording, as after a hit in a cache. */
+  /** The read requests that queried a table in the recording, but not this time. A cache may have answered them. */
   readonly skipped: { readonly route: string; readonly place: string }[] = [];
-  /** The flow's steps so far that had no effect. */
+  /** The requests without an effect that this customer has sent so far. */
   readonly #reads: JourneyRequest[] = [];
   readonly #route: JourneyRoute;
   readonly #play: Play;
@@ -66,7 +72,7 @@ export class RunningFlow {
       return { step, problem: `${step.route} found what was free before`, isRefusal: true };
     const copied = this.#client.mayHaveCopied(step, this.#reads);
     this.#client.take(step, response);
-    // Look for "sold out" only in reads, because a write may report that it has taken the last place itself.
+    // Look for "sold out" only in responses to reads. After a write, it may mean that this customer got the last seat.
     const isLook = this.#effectsOf(exchange).length === 0 && step !== route.request;
     const sign = isLook ? this.#signOfNoRoom(step, response) : undefined;
     if (sign?.isClear) return { step, problem: `${step.route} showed no room`, isRefusal: true };

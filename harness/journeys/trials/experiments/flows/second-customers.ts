@@ -1,6 +1,7 @@
 /**
- * Lists the customers who may send the second flow. Those who share the most with the first customer come first,
- * because a limit may belong to anything that both share: the customer, the event, or the company.
+ * A trial interleaves the requests of two customers. This file lists the possible second customers, beginning with
+ * those who share the most with the first customer. A race needs a shared limit, and a limit may apply to anything that
+ * both customers share, such as a user account, an event, or a company.
  */
 
 import { grouped } from "../../../../core/grouped.ts";
@@ -43,7 +44,10 @@ export function secondCustomersOf(flow: Flow, recording: Recording): readonly Se
   return [...grouped(all, idOf).values()].map(([first]) => first).filter((one) => !onlyRepeats(flow, one, recording));
 }
 
-/** Whether `one` shares at most what `other` shares with the first customer. */
+/**
+ * Compares two possible second customers. Returns true if `one` shares nothing with the first customer, such as an
+ * account or a cart, that `other` does not also share.
+ */
 export function isFartherThan(one: SecondCustomer, other: SecondCustomer, recording: Recording): boolean {
   const signIns = recording.all.flatMap((request) => recording.signInOf(request)).map(({ name }) => name);
   return (
@@ -52,7 +56,10 @@ export function isFartherThan(one: SecondCustomer, other: SecondCustomer, record
   );
 }
 
-/** Lists the second customer's setup: the sign-in, its own objects, and the requests that fill or supply them. */
+/**
+ * Lists the requests that prepare the second customer. They sign in, create the customer's own objects, such as a cart,
+ * and fill these objects or provide what they consume.
+ */
 function setupOf(
   { needs, steps }: Flow,
   recording: Recording,
@@ -79,8 +86,8 @@ function otherCustomerOf(sender: JourneyRequest, recording: Recording): JourneyR
 }
 
 /**
- * Whether the second flow would only repeat the same steps on the first customer's object, such as paying a paid order.
- * The search of states tests such repeats.
+ * Whether the second customer would only repeat the first customer's requests on the same object, such as paying an
+ * order that is already paid. The code in `experiments/states/` tests such repeats.
  */
 function onlyRepeats({ early, last, steps }: Flow, { setup, renews }: SecondCustomer, recording: Recording): boolean {
   const isOwn = (one: JourneyRequest | undefined) => one && (steps.includes(one) || setup.includes(one.name));

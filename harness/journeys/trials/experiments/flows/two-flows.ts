@@ -1,4 +1,7 @@
-/** Plays the flows of two customers from one checkpoint: one after the other, or the second inside the first. */
+/**
+ * Two customers each send a sequence of requests (a flow), starting from the same checkpoint. This file runs one flow
+ * after the other, or runs the whole second flow between two requests of the first flow.
+ */
 
 import { breachOfFlows, type FlowEnd, type SecondCustomer } from "../../../../model/run/flows.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
@@ -21,7 +24,9 @@ import { type Flow, stepsAfter } from "./flows.ts";
 import { RunningFlow, type Side } from "./running-flow.ts";
 
 /**
- * Sends the second customer's setup, and plays both sequential orders. Returns a message if a flow does not work alone.
+ * Prepares the second customer, for example with a sign-up. Then gets two baselines by serving one customer after the
+ * other, once with each customer first. Returns the reason as a string if a customer fails even without a competitor,
+ * or gets no definite response.
  */
 export async function readyFlows(
   route: JourneyRoute,
@@ -44,8 +49,8 @@ export async function readyFlows(
       problem = undefined;
       for (const step of second.setup.map((name) => recording.named(name))) {
         const { stop } = await new RunningFlow(route, play, clients.second, "second").send([step]);
-        // A failed step is a problem only if the flow depends on it. The flow may work without a used coupon, for
-        // example.
+        // A failed request matters only if the customer's later requests need a value from it. For example, a checkout
+        // may still work after the service has refused a coupon that was already used.
         problem = sources.includes(step) ? stop?.problem : undefined;
         if (problem) return;
       }
@@ -58,7 +63,8 @@ export async function readyFlows(
 export async function withOrders(two: TwoFlows): Promise<ReadyFlows | string> {
   const ready = await playOrders(two);
   if (typeof ready === "string" || bookedInTurn(ready) === 2) return ready;
-  // Without a refusal, play both orders again, because their rows may have differed by chance.
+  // It seems that only one customer got the full effect. If the service refused the later customer in both baselines,
+  // that is certain. Otherwise, run the baselines again, because the customers' rows may have differed by chance.
   return Object.values(ready.orders).every(([, next]) => next.stop) ? ready : playOrders(two);
 }
 
@@ -71,7 +77,10 @@ async function playOrders(two: TwoFlows): Promise<ReadyFlows | string> {
   return ready;
 }
 
-/** Plays both flows one after the other. `edit` first changes the restored stores; if it fails, nothing is sent. */
+/**
+ * Sends all requests of the customer `side`, and then all requests of the other customer. Before that, the optional
+ * `edit` changes the stored data, for example to lower a stock. If `edit` returns false, no request is sent.
+ */
 export async function inTurn(two: TwoFlows, side: Side, edit?: () => Promise<boolean>): Promise<Order> {
   const { route, flow, story } = two;
   let order: Order | undefined;
@@ -83,7 +92,10 @@ export async function inTurn(two: TwoFlows, side: Side, edit?: () => Promise<boo
   return order as Order;
 }
 
-/** Sends the whole second flow after `split` steps of the first. Undefined if a request got no definite response. */
+/**
+ * The first customer sends `split` requests, the second customer sends all requests, and then the first sends the rest.
+ * Returns undefined if the first customer stops before the second begins, or if a request gets no definite response.
+ */
 export async function interleave(two: ReadyFlows, play: Play, split: number): Promise<FlowEnd | undefined> {
   const { route, flow } = two;
   const first = await running(two, play, "first").send(flow.steps.slice(0, split));

@@ -12,9 +12,10 @@ import { REPEATS_MAX, untilRefused } from "./repeats.ts";
 const STEPS_MAX = REPEATS_MAX.quick + 1;
 
 /**
- * Repeats a request until it reaches a limit other than a stock or a balance, such as 12 instalments. Returns the state
- * at that limit, or undefined if there is none. If the snapshot file lists a limit (`isSaved`) that the service no
- * longer enforces, the request may still work in the returned state. The caller can then report the missing check.
+ * Repeats a request until a business rule stops it, such as "at most 12 instalments". Returns the state at that limit,
+ * or undefined if no limit was found. (`atEndOfRoom` handles the limit of a stock or a balance.)
+ * `isSaved` means that an earlier run found a limit here. If the service now accepts every repeat, the result may be a
+ * state in which the service should refuse, so that the caller can report the missing check.
  */
 export async function atLimitOf(walker: Walker, from: Visit, step: Step, isSaved: boolean): Promise<Visit | undefined> {
   const { visit, end } = await repeated(walker, from, step, isSaved ? REPEATS_MAX.saved : STEPS_MAX);
