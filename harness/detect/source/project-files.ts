@@ -115,12 +115,15 @@ export class ProjectFiles {
 
   /**
    * Finds the first source line that matches and is not a comment. `place` in the result is its location, such as
-   * `src/main.ts:7`.
+   * `src/main.ts:7`. Only the files whose paths match `inPaths` are searched.
    */
-  find(pattern: RegExp): (SourceFile & { readonly place: string; readonly match: RegExpExecArray }) | undefined {
+  find(
+    pattern: RegExp,
+    inPaths = /./,
+  ): (SourceFile & { readonly place: string; readonly match: RegExpExecArray }) | undefined {
     const anywhere = new RegExp(pattern, `${pattern.flags}m`);
     for (const source of this.sources) {
-      if (!anywhere.test(source.text)) continue;
+      if (!inPaths.test(source.path) || !anywhere.test(source.text)) continue;
       for (const [index, line] of source.text.split("\n").entries()) {
         const match = /^\s*(#|\/\/|\/?\*)/.test(line) ? null : pattern.exec(line);
         if (match !== null) return { ...source, place: `${source.path}:${index + 1}`, match };

@@ -306,3 +306,19 @@ test.each([
   });
   expect(found?.steps["install"]).toContain(`-r ${list}`);
 });
+
+const FLASK_SUBCLASS: Files = {
+  "requirements.txt": "Flask\ngunicorn",
+  "shop/__init__.py": "class Shop(Flask): pass\ndef create_app():\n  app = Shop(__name__)",
+  "export.py": "app = create_app()",
+  "wsgi.py": "app = create_app()",
+};
+
+test("a subclass of Flask is a service, and starts from its entry point and not from a script", async () => {
+  expect((await proposed(FLASK_SUBCLASS))?.steps.command).toContain("wsgi:app");
+});
+
+test("a Python file that listens does not make a Node.js service of the package.json beside it", async () => {
+  const files = { "package.json": '{ "main": ".eslintrc.js" }', ".eslintrc.js": "", "events.py": "manager.listen()" };
+  expect(await proposed(files)).toBeNull();
+});

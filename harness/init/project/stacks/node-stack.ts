@@ -22,6 +22,7 @@ const MANAGERS = [
   ["yarn.lock", "yarn install"],
   ["package-lock.json", "npm ci"],
 ] as const;
+const NODE_SOURCE = /\.[cm]?[jt]s$/;
 const START_SCRIPTS = ["start:prod", "start", "serve", "dev"];
 /**
  * Matches a command that only runs a file. Excludes commands that name an env file, because `start.env` would have to
@@ -58,7 +59,9 @@ export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | nu
   const [, framework] = Object.entries(FRAMEWORKS).find(([name]) => packages.includes(name)) ?? [];
   const isPackaged = isLastResort && "start" in scripts && !FRONT_END.test(`${scripts["start"]}`);
   const isServer =
-    framework !== undefined || isPackaged || (workspaces === undefined && files.find(/createServer\(|\.listen\(/));
+    framework !== undefined ||
+    isPackaged ||
+    (workspaces === undefined && files.find(/createServer\(|\.listen\(/, NODE_SOURCE));
   const entry = entryOf(files, String(main), ["server", "index", "app", "main"]);
   const script =
     START_SCRIPTS.find((name) => name in scripts) ??

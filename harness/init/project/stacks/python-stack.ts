@@ -23,7 +23,10 @@ const SCHEMES = {
   mysql: ["mysql", ["aiomysql", "asyncmy", "pymysql"]],
   sqlite: ["sqlite", ["aiosqlite"]],
 } as const;
-const MADE = /^([ \t]*)(\w+)(?::[^=\n]+)?\s*=\s*(?:\w+\.)?(FastAPI|Starlette|Flask)\(/m;
+const FRAMEWORKS = "FastAPI|Starlette|Flask";
+const SUBCLASS = new RegExp(`^class (\\w+)\\((?:\\w+\\.)?(${FRAMEWORKS})\\)`);
+const MADE = creationOf(FRAMEWORKS);
+const ENTRY_POINT = /(^|\/)([aw]sgi|main|app|server)\.py$/;
 
 type Server = Pick<Stack, "title" | "command" | "migrate" | "seed" | "env" | "files"> & {
   /** The folder from which the application's modules are imported. */
@@ -157,15 +160,25 @@ function rootOf(files: ProjectFiles, { path, text }: SourceFile): string {
     : root;
 }
 
+/** Matches a line such as `app = Flask(`. `classes` holds the names of the classes, separated by `|`. */
+function creationOf(classes: string): RegExp {
+  return new RegExp(`^([ \\t]*)(\\w+)(?::[^=\\n]+)?\\s*=\\s*(?:\\w+\\.)?(${classes})\\(`, "m");
+}
+
 function applicationOf(files: ProjectFiles): Server | null {
+  const [, subclass, parent = ""] = files.find(SUBCLASS)?.match ?? [];
+  const creation = subclass === undefined ? MADE : creationOf(`${FRAMEWORKS}|${subclass}`);
   const [made] = ranked(
-    files.sources.filter(({ path, text }) => path.endsWith(".py") && MADE.test(text)),
+    files.sources.filter(({ path, text }) => path.endsWith(".py") && creation.test(text)),
     ({ path }) => 2 * Number(isAside(path)) - Number(/(main|app|server|api|__init__)\.py$/.test(path)),
   );
   if (made === undefined) return null;
-  const [, indent, variable, kind = ""] = MADE.exec(made.text) ?? [];
-  const [, factory] = [...made.text.slice(0, made.text.search(MADE)).matchAll(/^def (\w+)\(/gm)].at(-1) ?? [];
-  const called = indent === "" ? undefined : files.find(new RegExp(`^(\\w+)\\b[^=]*=\\s*${factory}\\(`));
+  const [, indent, variable, name = ""] = creation.exec(made.text) ?? [];
+  const kind = name === subclass ? parent : name;
+  const [, factory] = [...made.text.slice(0, made.text.search(creation)).matchAll(/^def (\w+)\(/gm)].at(-1) ?? [];
+  // Scripts call the factory too. Prefer an entry point, because importing a script may run its work.
+  const call = new RegExp(`^(\\w+)\\b[^=]*=\\s*${factory}\\(`);
+  const called = indent === "" ? undefined : (files.find(call, ENTRY_POINT) ?? files.find(call));
   const source = called ?? made;
   const root = rootOf(files, source);
   const application = `${moduleOf(source, root)}:${indent === "" ? variable : (called?.match[1] ?? factory)}`;
