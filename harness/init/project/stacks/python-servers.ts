@@ -21,6 +21,7 @@ const KEPT_OPTION =
 const SETS_CONCURRENCY = / (-[kc]|--(threads|worker-class|config)|(-w ?|--workers[ =])(?!1\b)\d)/;
 /** Without this option, gunicorn serves one request at a time, so duplicate requests would never overlap. */
 const THREADS = "--threads 20";
+const GEVENT = /\bmonkey\.patch_all\(/;
 const APPLICATION = /^([a-z_][\w.]*)(:[a-z_][\w.]*(\(\))?)?$/i;
 
 /**
@@ -34,8 +35,11 @@ export function productionCommand(files: ProjectFiles, libraries: string, root: 
     .find(Boolean);
 }
 
-export function gunicornCommand(application: string): string {
-  return `gunicorn ${quoted(application)} ${ADDRESSES.get("gunicorn")} ${THREADS}`;
+export function gunicornCommand(application: string, files: ProjectFiles): string {
+  // Once gevent has patched the standard library, a worker with threads hangs at its first request.
+  const module = `${application.replace(/:.*/, "").replaceAll(".", "/")}.py`;
+  const isPatched = files.sources.some(({ path, text }) => `/${path}`.endsWith(`/${module}`) && GEVENT.test(text));
+  return `gunicorn ${quoted(application)} ${ADDRESSES.get("gunicorn")} ${isPatched ? "-k gevent" : THREADS}`;
 }
 
 function onThisMachine(step: string, files: ProjectFiles, libraries: string, root: string): string | undefined {

@@ -60,7 +60,7 @@ export function pythonStack(files: ProjectFiles): Stack | null {
   const { root, wsgi, ...server } = found;
   const command =
     productionCommand(files, listed, root) ??
-    (wsgi !== undefined && /gunicorn/i.test(listed) ? gunicornCommand(wsgi) : server.command);
+    (wsgi !== undefined && /gunicorn/i.test(listed) ? gunicornCommand(wsgi, files) : server.command);
   const lacksServer = server.command.startsWith("uvicorn") && !/uvicorn|fastapi\W.*(standard|all)/i.test(listed);
   const { install, bin } = environmentOf(files, requirements[0], lacksServer ? "uvicorn" : "");
   const local = (one: string): string => inEnvironment(bin, one);
@@ -210,7 +210,7 @@ function djangoOf(files: ProjectFiles, libraries: string): Server | null {
   const hasGunicorn = wsgi !== undefined && /gunicorn/i.test(libraries);
   if (manage === undefined && !hasGunicorn) return null;
   const command = hasGunicorn
-    ? gunicornCommand(`${moduleOf(wsgi, root)}:${wsgi.match[1]}`)
+    ? gunicornCommand(`${moduleOf(wsgi, root)}:${wsgi.match[1]}`, files)
     : `python3 ${manage} runserver --noreload 127.0.0.1:\${port}`;
   if (manage === undefined) return { title: "Django", command, root };
   const [, settings] = /DJANGO_SETTINGS_MODULE["'],\s*["']([\w.]+)/.exec(files.text(manage)) ?? [];
