@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type RouteSketch, reportOfRoutes } from "../dev/testing/route-sketch.ts";
 import { row } from "../dev/testing/trial-sketch.ts";
-import { raceWith, type TrialIdentity } from "../model/run/trial-identity.ts";
+import { RACE_AT_LIMIT, RACE_IN_ROUTE, raceWith, type TrialIdentity } from "../model/run/trial-identity.ts";
 import { missedGap, RATE_LIMITED } from "../model/run/trial-situation.ts";
 import { comparedWith, knownFileOf } from "./known.ts";
 import { type KnownFile, knownFileSchema, knownFileText } from "./known-file.ts";
@@ -43,6 +43,11 @@ test.each<[string, RouteSketch[], RouteSketch[]]>([
   ["another use of the key", [played(PAYLOAD)], [played(PAYLOAD), played(USER)]],
   ["a fault that was right before", [played(ERROR), right(KILL)], [played(ERROR), played(KILL)]],
   ["a fault that was not played, with another harm", [played(ERROR)], [played(KILL, ["mails"])]],
+  [
+    "a plain race with another harm than the race for a limit",
+    [played(RACE_AT_LIMIT)],
+    [played(RACE_IN_ROUTE, TABLES)],
+  ],
   ["a further table in the same trial", [played(ERROR)], [played(ERROR, TABLES)]],
   ["a table that only another trial has harmed", [played(ERROR), played(KILL, TABLES)], [played(ERROR, TABLES)]],
   [
@@ -64,6 +69,8 @@ test.each<[string, RouteSketch[], RouteSketch[]]>([
 test.each<[string, RouteSketch[], RouteSketch[]]>([
   ["the same fault at a statement that has moved", [played({ ...ERROR, nth: 2 }), right(ERROR)], [played(ERROR)]],
   ["a fault that only a whole run plays, with the same harm", [played(ERROR)], [played(ERROR), played(KILL)]],
+  ["a plain race that exceeds the same limit", [played(RACE_AT_LIMIT), right(RACE_IN_ROUTE)], [played(RACE_IN_ROUTE)]],
+  ["a race for a limit that a plain race has exceeded", [played(RACE_IN_ROUTE)], [played(RACE_AT_LIMIT)]],
   ["a part of the harm", [played(ERROR, TABLES)], [played(ERROR)]],
   ["a burst after a held interleaving", [played(DUPLICATE)], [burst(["orders"])]],
   ["a burst that doubles another of its writes", [burst(["orders"])], [burst(TABLES)]],

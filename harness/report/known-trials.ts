@@ -4,13 +4,19 @@
  */
 
 import { routeAt } from "../model/run/outbound.ts";
-import { partnerIn, raceWith } from "../model/run/trial-identity.ts";
+import { partnerIn, RACE_AT_LIMIT, RACE_IN_ROUTE, raceWith } from "../model/run/trial-identity.ts";
 import { placeOfWrong, RESPONSE } from "../model/run/wrong-place.ts";
 import type { KnownFailure, KnownFile } from "./known-file.ts";
 import type { Report } from "./report.ts";
 import type { ReportedTrial } from "./reported-route.ts";
 import type { ToldCause } from "./reporters/failures/told-causes.ts";
 import { isSameRace, RACES } from "./same-race.ts";
+
+/**
+ * The names of two trials that can be the same race. Two plain requests exceed a limit if their amounts are large
+ * enough. A quick run stops at the first failed race, so the schedule decides which name a known failure gets.
+ */
+const SAME_RACE = [RACE_IN_ROUTE.name, RACE_AT_LIMIT.name];
 
 export interface PlayedTrial extends ReportedTrial {
   readonly route: string;
@@ -21,7 +27,8 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
   const { route, name, family, wrong = [] } = trial;
   const entries = files.flatMap(({ failures }) => failures).filter(({ trials }) => trials);
   const ofRoute = entries.filter(({ operation }) => operation === route);
-  const own = entriesOf(route, files).filter(({ trials }) => trials?.includes(name));
+  const names = SAME_RACE.includes(name) ? SAME_RACE : [name];
+  const own = entriesOf(route, files).filter(({ trials }) => trials?.some((one) => names.includes(one)));
   const followsFrom = ({ operation = "", family: ofEntry, wrong: known }: KnownFailure): boolean =>
     ofEntry !== undefined &&
     isSameRace(trial, { route: operation, family: ofEntry, wrong: known }) &&

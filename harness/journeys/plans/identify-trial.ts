@@ -10,7 +10,14 @@ import { hasNewKey, hasSecondCredential, type KeyUse, keyUseIn } from "../../mod
 import { olderMemberFacts } from "../../model/run/older-files.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import { FORMS, formIn } from "../../model/run/route-identity.ts";
-import { JOB_AFTER_ITS_END, RETRY_AT_LIMIT, raceWith, type TrialIdentity } from "../../model/run/trial-identity.ts";
+import {
+  JOB_AFTER_ITS_END,
+  RACE_AT_LIMIT,
+  RACE_IN_ROUTE,
+  RETRY_AT_LIMIT,
+  raceWith,
+  type TrialIdentity,
+} from "../../model/run/trial-identity.ts";
 import { type HandlerFault, type HandlerPoint, isRaceForLimit, type TrialPlan } from "../../model/run/trial-plan.ts";
 import { membersIn } from "../../plan/trials/trial-steps.ts";
 
@@ -80,7 +87,7 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
   if (kind === "early") return { family: "order", name: `an early ${partner ?? facts.route}` };
   if (plan.isRetryAtLimit) return RETRY_AT_LIMIT;
   if (isRaceForLimit(plan))
-    return { family: "limit", name: kind === "repeat" ? "a request beyond the limit" : "a race for the last place" };
+    return kind === "repeat" ? { family: "limit", name: "a request beyond the limit" } : RACE_AT_LIMIT;
   if (kind === "repeat")
     return start && "after" in start
       ? { family: "late-repeat", name: `a repeat after ${routeOf(start.after)}` }
@@ -89,9 +96,7 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
   if (start && "repeats" in start)
     return { family: "route-race", name: start.objects ? "a race on two objects" : "a race after a first request" };
   if (sent.length === 1) return { family: "job-race", name: "a race with the next run of its job" };
-  return new Set(sent).size === 1
-    ? { family: "duplicate-race", name: "a race with its duplicate" }
-    : { family: "route-race", name: "a race with another request of its route" };
+  return new Set(sent).size === 1 ? { family: "duplicate-race", name: "a race with its duplicate" } : RACE_IN_ROUTE;
 }
 
 function ofKeyUse(use: KeyUse | undefined, member: string, route: string): TrialIdentity {

@@ -53,6 +53,9 @@ export function partnerIn(name: string): string {
   return name.slice(raceWith("").name.length);
 }
 
+export const RACE_IN_ROUTE: TrialIdentity = { family: "route-race", name: "a race with another request of its route" };
+export const RACE_AT_LIMIT: TrialIdentity = { family: "limit", name: "a race for the last place" };
+
 /** The next two trials are judged by stricter rules than the others of their families. */
 export const RETRY_AT_LIMIT: TrialIdentity = { family: "limit", name: "a retry of the last allowed request" };
 export const JOB_AFTER_ITS_END: TrialIdentity = { family: "late-repeat", name: "a poll after its job has ended" };
