@@ -142,17 +142,15 @@ async function provoke(axes: Axes, driver: Driver): Promise<Tally> {
     if (stepsLeft-- === 0) throw new Error(FAULT);
   };
   const service = serviceOf(axes, withSteps(driver, step), (note) => notes.push(note));
-  async function send(order: Order): Promise<boolean> {
+  async function send(order: Order, to = service): Promise<boolean> {
     const statuses: number[] = [];
-    await handle(service, { ...order, attempt: randomUUID() }, ([status]) => statuses.push(status));
+    await handle(to, { ...order, attempt: randomUUID() }, ([status]) => statuses.push(status));
     return statuses[0] === 201 || statuses[0] === 204;
   }
   await service.migrate();
-  // The first burst opens the connections.
-  for (const order of [await newOrder(service), await newOrder(service)]) {
-    await Promise.all([order, order, order].map(send));
-    await send(order);
-  }
+  const [doubled, overlapping] = [await newOrder(service), withOverlap(service, 3)];
+  await Promise.all([doubled, doubled, doubled].map((order) => send(order, overlapping)));
+  await send(doubled);
   for (let steps = 0, hasFired = true; hasFired; steps += 1) {
     const order = await newOrder(service);
     stepsLeft = steps;
@@ -206,6 +204,24 @@ async function provokeWorker(
     hasFired = await breakAfter(steps, () => poller.run(service));
     await afterLease();
   }
+}
+
+/** Holds each request after it has looked up its key, until `count` requests have done so. The race then cannot miss. */
+function withOverlap(service: Service, count: number): Service {
+  const { find } = service.mechanism;
+  if (find === undefined) return service;
+  let release = () => {};
+  const allHaveLooked = new Promise<void>((resolve) => {
+    release = resolve;
+  });
+  let left = count;
+  const held: typeof find = async (...args) => {
+    const record = await find(...args);
+    if (--left === 0) release();
+    await allHaveLooked;
+    return record;
+  };
+  return { ...service, mechanism: { ...service.mechanism, find: held } };
 }
 
 function withSteps(driver: Driver, step: () => void): Driver {
