@@ -315,13 +315,13 @@ const FLASK_SUBCLASS: Files = {
 };
 
 test("a subclass of Flask is a service, and starts from its entry point and not from a script", async () => {
-  expect((await proposed(FLASK_SUBCLASS))?.steps.command).toContain("wsgi:app");
+  expect((await proposed(FLASK_SUBCLASS))?.steps["command"]).toContain("wsgi:app");
 });
 
 test("an entry point that gevent patches gets a gevent worker", async () => {
   const files = { ...FLASK_SUBCLASS, "wsgi.py": "monkey.patch_all()\napp = create_app()" };
-  expect((await proposed(files))?.steps.command).toMatch(/ -k gevent$/);
-  expect((await proposed(FLASK_SUBCLASS))?.steps.command).toMatch(/ --threads 20$/);
+  expect((await proposed(files))?.steps["command"]).toMatch(/ -k gevent$/);
+  expect((await proposed(FLASK_SUBCLASS))?.steps["command"]).toMatch(/ --threads 20$/);
 });
 
 test("a Python file that listens does not make a Node.js service of the package.json beside it", async () => {
