@@ -130,8 +130,12 @@ async function found(options: InitOptions, output: string, writes: readonly Samp
           () => null,
           (error: Error) => error.message,
         );
-  if (compose !== undefined && (obstacle === null || !project?.stack))
+  if (compose !== undefined && obstacle === null)
     return { ...(await composed([compose], options, output)), title: compose };
+  if (compose !== undefined && !project?.stack) {
+    const advice = "To start the service without Docker, add --start '<command>'";
+    throw new Failure("usage", `only ${compose} says how to start this project, and init ${obstacle}. ${advice}`);
+  }
   if (!project?.stack) return null;
   const { stack } = project;
   const given = (options.env ?? []).map((line) => line.replace(/=.*/s, ""));

@@ -26,7 +26,7 @@ test.for([
     });
     const run = "run target.yaml --quick --verbose --update-routes --only same-fact --except race";
     const { stdout, stderr } = await idemproof(run.split(" "), { directory });
-    expect(/with the usual ids, because ([^.]*)/.exec(stderr)?.[1], stdout + stderr).toBe(reason);
+    expect(/gives by default, because ([^.]*)/.exec(stderr)?.[1], stdout + stderr).toBe(reason);
     expect(await readFile(join(directory, "smoke.routes.yaml"), "utf8")).toMatch(
       /tickets:\n +at first: \{ runs: \[fit\], refused: \[close\] \}\n +after fit: \{ runs: \[close\]/,
     );

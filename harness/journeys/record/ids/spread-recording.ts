@@ -22,7 +22,7 @@ export async function recordWithSpreadIds(target: RestorableTarget, recording: R
   if (fixedIds || withSpreadIds(start) === undefined) return record();
   const fallBack = async (reason: string): Promise<RecordedTest> => {
     await onFallback(
-      `recording ${name} again with the usual ids, because ${reason}. journeys.${name}.fixedIds: true skips the first try`,
+      `recording ${name} again with the ids that the database gives by default, because ${reason}. journeys.${name}.fixedIds: true skips the first try`,
     );
     await target.restore(start, { restarts: true });
     return record();

@@ -27,7 +27,7 @@ export const PAYLOAD: CellList["phases"] = [
     isBasic: true,
   },
   {
-    title: "the identity",
+    title: "fields that make a request new",
     play: measureIdentity,
     size: ({ route, isQuick }) => Number(isWorthMeasuring(route, isQuick)),
     effort: 5,
