@@ -25,6 +25,9 @@ const WAYS_ON = "Let the service take it from a variable in start.env, or add it
 const HTTPS_PORT = 443;
 const NAME_BY_PORT: Readonly<Record<number, string>> = { 3306: '"${mysql}"', 5672: '"${amqp}"', 6379: '"${redis}"' };
 const ANY_NAME = '"${postgres}" or "${dependency.NAME}"';
+const MAIL_PORTS = [25, 465, 587, 1025];
+const MAIL_ADVICE =
+  "To test its mails, add dependencies: { smtp: { preset: smtp } }, and give it ${dependency.smtp.host} and ${dependency.smtp.port}.";
 const LIST = new Intl.ListFormat("en");
 
 /** The blocked accesses, keyed by target and then by the blocked address or path. */
@@ -42,7 +45,7 @@ export function noteBlock(target: Target, block: Block): void {
   const explain = () => (explained ??= explanationOf(block, target));
   known.set(subject, { block, explain });
   if (!isAbsent(block) && realBlocksOf(target).length <= SHOWN_MAX)
-    void explain().then(({ text }) => warn(`${text.split("\n")[0]} ${WAYS_ON}`));
+    void explain().then(({ text }) => warn([text.split("\n")[0], WAYS_ON, ...mailAdviceFor(block)].join(" ")));
 }
 
 /** Adds the sandbox's blocks to a failure of the service. They replace the fix that was guessed from the log. */
@@ -121,7 +124,12 @@ function blockText(block: Exclude<Block, { kind: "unreadable" }>, { places, host
     ...(block.kind === "address" && block.port === HTTPS_PORT
       ? ["  If it downloads packages, do that in start.install."]
       : []),
+    ...mailAdviceFor(block).map((line) => `  ${line}`),
   ].join("\n");
+}
+
+function mailAdviceFor(block: Block): readonly string[] {
+  return block.kind === "address" && MAIL_PORTS.includes(block.port) ? [MAIL_ADVICE] : [];
 }
 
 function originalText(path: string, places: readonly string[], directory: string): string {

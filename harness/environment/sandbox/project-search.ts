@@ -33,6 +33,8 @@ const LOCK_FILE = /lock(\.json|\.yaml)?$|\.sum$/;
  */
 const UNREAD_FILE = /\.(md|rst|txt|log|out|html|ndjson|example|sample|gitignore)$|^report\.json$/;
 const COMMENT = /^\s*(#|\/\/|\/?\*)/;
+/** A smaller number, such as 25, occurs in many lines that are not about a port. */
+const DISTINCT_PORT_MIN = 1024;
 /** Limits for a search in a large repository. It begins with the files nearest to the top. */
 const LIMITS = { files: 5_000, bytes: 16 * 1024 * 1024, fileBytes: 256 * 1024, places: 4, hosts: 20, lookupMs: 2_000 };
 
@@ -86,7 +88,9 @@ export async function holderOf(block: Exclude<Block, { kind: "unreadable" }>, di
   const host = await firstNameOf(block, [...new Set(named.map((one) => one.host))]);
   // Also search for the port alone, because a config file often has the host and the port on separate lines.
   const port = new RegExp(`(?<![\\w.])${block.port}(?![\\w.])`);
-  const others = isLoopback(block.host) ? lines.filter(({ text }) => port.test(text)) : having(block.host);
+  const hasPort = ({ text }: Line): boolean =>
+    port.test(text) && (block.port >= DISTINCT_PORT_MIN || /port/i.test(text));
+  const others = isLoopback(block.host) ? lines.filter(hasPort) : having(block.host);
   return { places: placesOf([...named.filter((one) => one.host === host), ...others]), ...(host && { host }) };
 }
 
