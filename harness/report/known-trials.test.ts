@@ -9,6 +9,7 @@ import { knownLines } from "./reporters/failures/known-text.ts";
 import { toldCauses } from "./reporters/failures/told-causes.ts";
 import { htmlReport } from "./reporters/html/report-page.tsx";
 import { markdownReport, markdownSummary } from "./reporters/markdown/markdown.ts";
+import { routeCounts } from "./reporters/route-rows.ts";
 import { scorecardOf } from "./reporters/scorecard.ts";
 import { briefReport } from "./reporters/terminal/terminal-brief.ts";
 import { updatedKnown } from "./updated-known.ts";
@@ -104,6 +105,16 @@ test("a route that only races with one without a lock is not blamed", () => {
   const { causes, routes } = reportOfRoutes([played(raceWith(PAY), TABLES, SHIP), played(DUPLICATE)]);
   expect(causes).toHaveLength(1);
   expect(routes).toMatchObject([{ reason: `it has a part in the failure of ${PAY}` }, { result: "fail" }]);
+});
+
+test("a route that fails only in a race with the blamed one is named, and counted as its row is marked", () => {
+  const routes = [played(raceWith(PAY), TABLES, SHIP), played(DUPLICATE)];
+  const failed = briefReport(reportOfRoutes(routes), { color: false, callerHeaders: {} });
+  expect(failed).toMatch(/also in +POST \/ship \(only in a race with POST \/pay\)/);
+  expect(routeCounts(reportOfRoutes(routes))).toBe("2 routes: 2 failed");
+  const gate = gateOf(routes, routes);
+  expect(routeCounts(gate)).toBe("2 routes: 2 known to fail");
+  expect(scorecardOf(gate).rows.map(({ mark }) => mark)).toEqual(["known", "known"]);
 });
 
 test("a file of an earlier release covers what it did, and the run says how to sharpen it", () => {

@@ -9,7 +9,8 @@ import { comparedWith } from "../../report/known.ts";
 import { type KnownFailure, type KnownFile, knownFileText } from "../../report/known-file.ts";
 import type { Report } from "../../report/report.ts";
 import { failedTrialText } from "../../report/reported-route.ts";
-import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
+import { harmedPartnersOf } from "../../report/reporters/failures/advice-lines.ts";
+import { type ToldCause, toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import { isUnchanged } from "../../report/reporters/selection-lines.ts";
 import { updatedKnown } from "../../report/updated-known.ts";
 import { withKnownKey } from "../../target-file/known-key.ts";
@@ -34,16 +35,21 @@ export async function saveKnown(reports: readonly Report[]): Promise<readonly st
   // Count as the reports do. One failure may need an entry for each of its routes and trials.
   const causes = reports.flatMap(toldCauses).filter(({ isAdvice }) => !isAdvice);
   return [
-    ...causes.map(({ lead, scenarios }) => {
-      const { route, invariant, operation } = lead;
-      return `known: ${route ? failedTrialText(route) : nameOf({ invariant, operation, scenarios: [...scenarios] })}`;
-    }),
+    ...causes.map(knownLineOf),
     ...new Set(untested.map((one) => `kept, because the run did not test it: ${nameOf(one)}`)),
     ...new Set(fixed.map((one) => `removed, because it is fixed: ${nameOf(one)}`)),
     `wrote ${counted(causes.length, "known failure")} to ${path}${untested.length > 0 ? ", beside the entries that were kept" : ""}`,
     ...(target.file.known === undefined ? [await addKey(target)] : []),
     ...undecidedLines(reports, [file, ...others]),
   ];
+}
+
+/** Names every route of the failure, because the user accepts all of them. */
+function knownLineOf(cause: ToldCause): string {
+  const { route, invariant, operation } = cause.lead;
+  if (route === undefined) return `known: ${nameOf({ invariant, operation, scenarios: [...cause.scenarios] })}`;
+  const others = [...(cause.operations ?? []).filter((name) => name !== route.name), ...harmedPartnersOf(cause)];
+  return `known: ${failedTrialText(route)}${others.length === 0 ? "" : `; also in ${others.join(", ")}`}`;
 }
 
 async function targetOf(reports: readonly Report[]): Promise<FoundTarget> {

@@ -102,3 +102,15 @@ test("the row of the partner of a failed race says why it has a question mark, w
   expect(rows[0]).toMatchObject({ mark: "inconclusive", footnote: 1 });
   expect(footnotes).toEqual(["the route is undecided, because it has a part in the failure of B"]);
 });
+
+test("a route whose own race explains the failure of its partner does not refer back to that partner", () => {
+  const own = routeOf({ mayRace: true });
+  const wrong = ["orders: extra"];
+  const violations = [
+    { route: { name: "A", partners: [], identity: { family: "duplicate-race", wrong } } },
+    { route: { name: "B", partners: ["A"], identity: { family: "pair-race", partner: "A", wrong } } },
+  ];
+  const failed: object = { invariants: [{ violations }] };
+  const { cells = [] } = rowOf(own, [own], { ...PASSED, ...failed });
+  expect(cells.find(({ situation }) => situation === "races")?.reason).toBe("its race with B has failed too");
+});

@@ -68,9 +68,14 @@ function asPartner(cell: ScoreCell, { facts }: RouteGroup, all: readonly RouteGr
 
 /** Withdraws a route's pass for races if it took part in the failed race of another route. */
 function besideRival(cell: ScoreCell, route: string, { invariants }: Report): ScoreCell {
-  const rival = invariants.flatMap(({ violations }) => violations).find((one) => one.route?.partners.includes(route));
-  if (cell.situation !== "races" || !rival?.route) return cell;
-  const open = openCandidate(`a race with ${rival.route.name}`, `it has a part in the failure of ${rival.route.name}`);
+  const failures = invariants.flatMap(({ violations }) => violations.flatMap((one) => one.route ?? []));
+  const rival = failures.find(({ partners }) => partners.includes(route));
+  if (cell.situation !== "races" || rival === undefined) return cell;
+  const isCulprit = failures.some((own) => own.name === route && followsFromRace(rival, own));
+  const reason = isCulprit
+    ? `its race with ${rival.name} has failed too`
+    : `it has a part in the failure of ${rival.name}`;
+  const open = openCandidate(`a race with ${rival.name}`, reason);
   return withCandidates(cell, [{ ...open, rank: RANKS.failedRival }]);
 }
 

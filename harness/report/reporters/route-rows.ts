@@ -70,14 +70,32 @@ export function routeRows(report: Report): readonly RouteRow[] {
     const isUnsafe = repeat === "runs-again" || repeat === "server-error";
     // Prefers the route's new failure, so that a known one does not hide it.
     const reason = (result === "fail" && newProblemOf(route)) || one.reason;
-    const isUnconfirmed = result === "inconclusive" && report.known?.result === "pass" && one.obstacles !== undefined;
-    const state = isUnconfirmed || (result === "fail" && isAllKnown(report, one)) ? "known" : result;
+    const state = stateOf(one, report);
     const ofRepeat = repeat && repeatInWords(repeat, status);
     const text = [ofRepeat?.words, reason, state === "known" && "known"].filter(Boolean).join("; ") || "no failure";
     const mark = state === "pass" && isUnsafe ? "skip" : state;
-    const count = mark !== "skip" || repeat === undefined ? mark : isUnsafe ? repeat : "unproved";
+    const ofMark = mark !== "skip" || repeat === undefined ? mark : isUnsafe ? repeat : "unproved";
+    const count = mark === "inconclusive" ? countOfUndecided(one, report) : ofMark;
     return { route, state, mark, count, text, repeat: ofRepeat, reason, cells, notes };
   });
+}
+
+function stateOf(one: ReportedRoute, report: Report): RouteRow["state"] {
+  const isAccepted = one.obstacles !== undefined || hasFailedCell(one);
+  if (one.result === "inconclusive" && report.known?.result === "pass" && isAccepted) return "known";
+  return one.result === "fail" && isAllKnown(report, one) ? "known" : one.result;
+}
+
+/** Counts an inconclusive route by the mark that the scorecard gives its row. */
+function countOfUndecided(one: ReportedRoute, report: Report): RouteRow["count"] {
+  const result = report.known?.result ?? report.verdict;
+  if (result === "pass") return "unproved";
+  return result === "fail" && hasFailedCell(one) && !isAllKnown(report, one) ? "fail" : "inconclusive";
+}
+
+/** A route can have a failed cell and still not be blamed, if another route's defect explains its failed race. */
+function hasFailedCell({ cells = [] }: ReportedRoute): boolean {
+  return cells.some(({ state }) => state === "fail");
 }
 
 function repeatInWords(repeat: keyof typeof REPEATS, status: number): RouteRow["repeat"] {

@@ -1,5 +1,6 @@
 /** What triggers a cause and how to repair it, as labelled lines for every format. */
 
+import { grouped } from "../../../core/grouped.ts";
 import { shellWord } from "../../../core/shell-word.ts";
 import { sourceText } from "../../../core/source-line.ts";
 import { recipeLines } from "../../failures/recipe-lines.ts";
@@ -24,7 +25,8 @@ function occasionLines(cause: ToldCause): readonly Line[] {
   const { trigger, faults = [], sequence, order, trace, action } = cause.lead;
   const { route } = cause.lead;
   if (route) {
-    const others = (cause.operations ?? []).flatMap((name) => (name === route.name ? [] : withOwnLine(cause, name)));
+    const blamed = (cause.operations ?? []).flatMap((name) => (name === route.name ? [] : withOwnLine(cause, name)));
+    const others = [...blamed, ...harmedPartnersOf(cause)];
     const seen = cause.recipe ? ` (${seenText(cause.recipe)})` : "";
     return [
       ["trigger", `${route.trigger ?? route.trial}${seen}`],
@@ -41,6 +43,15 @@ function occasionLines(cause: ToldCause): readonly Line[] {
     ...(order === undefined ? [] : [["order", interleavingTitle(order, action !== undefined)] as const]),
     ...(trace === undefined ? faults : []).map((fault): Line => ["fault", fault]),
   ];
+}
+
+/** Names the routes that fail only because they race with a blamed route. They need no repair of their own. */
+export function harmedPartnersOf({ lead, others, operations = [] }: ToldCause): readonly string[] {
+  const blamed = [lead.route?.name, ...operations];
+  const harmed = others.flatMap(({ route }) => (lead.route && route && !blamed.includes(route.name) ? route : []));
+  return [...grouped(harmed, ({ name }) => name)].map(
+    ([name, [{ identity }]]) => `${name} (only in ${identity?.name ?? "a race"})`,
+  );
 }
 
 function seenText({ failed, tries }: { readonly failed: number; readonly tries: number }): string {
