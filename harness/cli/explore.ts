@@ -27,7 +27,7 @@ export function exploreCommand(): Command {
   return addShardOptions(addEnvironmentOptions(command))
     .option(
       "--budget <time>",
-      "the time limit (default: 20s, and up to 3m more to finish the interleavings that switch between the requests at most once)",
+      "the time limit (default: 20s; Idemproof adds up to 3m if it has not yet tried the simplest interleavings)",
       durationMs,
     )
     .option("--report-dir <path>", "the report folder", folderPath, "reports/latest")

@@ -67,7 +67,7 @@ export function addBenchOptions(command: Command): Command {
     .option("--aa", "compare the baseline with itself (an A/A test), which must show no difference")
     .option(
       "--lateness <time>",
-      "how far Idemproof may fall behind its sending schedule, at p99 (default: relative to the measured latency)",
+      "how late Idemproof itself may send 99 % of its requests (default: relative to the measured latency)",
       upToMs(600_000),
     )
     .option(

@@ -81,13 +81,13 @@ export function loadCommand(): Command {
     )
     .option(
       "--operation <name>",
-      "the operation or journey to send, or a mix such as order=70,capture=30 (default: the first operation, every operation with `once`, and the `related` groups)",
+      "the operation or journey to send, or a mix such as order=70,capture=30 (default: a mix of the target file's first operation, its operations with `once`, and its `related` groups)",
       (text: string, before?: string) => (before === undefined ? text : `${before},${text}`),
     )
     .option("--timeout <time>", `how long a client waits before it retries (default: ${timeoutMs}ms)`, millisecondsOf)
     .option(
       "--lateness <time>",
-      `how far Idemproof may fall behind its sending schedule, at p99 (default: ${latenessMs}ms)`,
+      `how late Idemproof itself may send 99 % of its requests (default: ${latenessMs}ms)`,
       millisecondsOf,
     )
     .option("--seed <number>", "the random seed, to repeat a run (default: a new one)", upTo(SEED_MAX, 0))

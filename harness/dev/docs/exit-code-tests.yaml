@@ -58,7 +58,7 @@
   - "a test that exceeds a size limit stops the run"
 "An operation keeps failing before any fault is injected":
   - "an operation that works only %i times stops the run"
-"A restart of the service empties a table that an operation writes":
+"Your service deletes an operation's rows when it restarts":
   - "a table that a restart empties is a mistake of the setup"
 "A query under `rules` returns a row before the first request":
   - "on SQLite a rule alone fails a service whose retries overdraw, and passes its twin"

@@ -124,7 +124,7 @@ export const journey = z.strictObject({
     .record(z.string(), z.enum(["runs", "ignored", "refused"]))
     .optional()
     .describe(
-      "For each route: whether the service may treat a request with a changed field as a retry. `runs`: no, it must execute or refuse the request. `ignored`: yes, unless the request has an explicit idempotency key. `refused`: no, and your service's refusal is a 2xx with a body such as `{ status: mismatch }`",
+      "For each route: whether the service may treat a request with a changed field as a retry. `runs`: no, it must execute or refuse the request. `ignored`: yes, unless the request has an explicit idempotency key. `refused`: like `runs`, for a service that refuses with a 2xx, such as `{ status: mismatch }`",
     ),
   secondUse: z
     .record(z.string(), z.enum(["once", "allowed"]))

@@ -63,7 +63,7 @@ export const group = z.strictObject({
     .min(1)
     .optional()
     .describe(
-      "For `race`: how many members may succeed. Required if all members succeed when they are sent one after another",
+      "For `race`: how many members may succeed. You must set this if your service accepts all members when they arrive one after another",
     ),
   read: read
     .optional()

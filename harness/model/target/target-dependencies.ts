@@ -159,7 +159,7 @@ const dependency = z.strictObject({
     .array(z.string().min(1))
     .optional()
     .describe(
-      "Request parameters that the mock may ignore. The preset stripe refuses any other parameter that it does not know. A route with `finds` filters its objects by all other parameters. `[]` confirms that every parameter is a filter, so the run does not ask about them",
+      "Request parameters that the mock ignores. The preset stripe refuses an unknown parameter, unless you list it here. A route with `finds` uses each parameter as a search filter, unless you list it here. Write `[]` if the run asks, and all parameters are filters",
     ),
   webhook: webhook
     .optional()

@@ -67,7 +67,7 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
           .enum(["warn", "inconclusive"])
           .optional()
           .describe(
-            "What happens if a run has an open question, or has seen no effect at all. `inconclusive`: the run cannot pass. `warn`: the run passes with a warning. If unset, a question about a journey prevents a pass, and the other cases only give a warning",
+            "What happens if a run has an open question, or has seen no effect at all. `inconclusive`: the run cannot pass. `warn`: the run passes with a warning. Default: `inconclusive` for a question about a journey, and otherwise `warn`",
           ),
         on: watched
           .optional()

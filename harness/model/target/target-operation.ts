@@ -82,7 +82,7 @@ const operationKeys = z.strictObject({
     .string()
     .optional()
     .describe(
-      "The user from `callers` who sends this operation. This setting needs `once`, `scheduled`, or a group in `related`. Default: the first user. The first user always sends the `setup` requests",
+      "The user from `callers` who sends this operation (default: the first). Only for an operation that has `once` or `scheduled`, or is in a `related` group. The first user still sends its `setup` requests",
     ),
   success: z.array(status).min(1).default([200, 201, 202, 204]).describe("The statuses that mean success"),
   pending: pending
