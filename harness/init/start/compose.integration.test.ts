@@ -9,6 +9,8 @@ test("if only a compose file starts the project, and Docker is missing, init als
   });
   const env = { DOCKER_HOST: `unix://${directory}/docker.sock` };
   const { code, stderr } = await idemproof(["init", "--yes", "--record-command", "true"], { directory, env });
-  expect(stderr).toMatch(/found no Docker engine that responds.*add --start '<command>'/s);
+  expect(stderr).toMatch(
+    /only compose.yaml .* found no (package testcontainers|Docker engine).*add --start '<command>'/s,
+  );
   expect(code).toBe(2);
 });
