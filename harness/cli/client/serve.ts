@@ -20,7 +20,10 @@ interface Options extends ServerOptions {
 }
 
 export function serveCommand(): Command {
-  const command = new Command("serve").argument("[client.yaml]", "a client file that describes the responses");
+  const command = new Command("serve").argument(
+    "[client.yaml]",
+    "a YAML file with the mock's contract and responses, in the format that `client` reads",
+  );
   const faults = Object.entries(RESPONSE_FAULTS).map(([name, words]) => `  ${name.padEnd(12)} ${words}`);
   return addServerOptions(command)
     .option(

@@ -41,7 +41,11 @@ export const setup = z
           stepName,
           z.strictObject({
             value: field.optional().describe("Where this value is in the body of the response"),
-            header: z.string().min(1).optional().describe("The response header with this value"),
+            header: z
+              .string()
+              .min(1)
+              .optional()
+              .describe("The name of the response header from which Idemproof reads this value"),
           }),
         )
         .optional()

@@ -30,7 +30,7 @@ const limit = z.strictObject({
   harm: z.enum(HARM_IDS).describe("What goes wrong for the client"),
   when: z.enum(SITUATIONS).describe("The only situation in which the run accepts this harm"),
   says: z.string().min(1).describe("A quotation from the documentation that admits the harm"),
-  source: z.string().min(1).describe("The source of that quotation, such as a URL"),
+  source: z.string().min(1).describe("Where the quotation in `says` comes from, such as a URL"),
 });
 
 export const targetSchema = z

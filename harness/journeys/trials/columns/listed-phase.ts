@@ -30,7 +30,7 @@ export interface ListedPhase {
    * The unit is one plain run of the request. The scheduler later measures the real cost.
    */
   readonly effort?: number;
-  /** Whether this phase's likeliest trials run in a first round over all routes, before the remaining trials. */
+  /** Whether this phase joins the first round over all routes, which plays the trials most likely to find a defect. */
   readonly hasOpening?: (clean: CleanFacts) => boolean;
   /** The phase runs last, because it needs the slow search for the states of objects, such as a paid order. */
   readonly searches?: true;

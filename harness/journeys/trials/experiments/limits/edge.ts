@@ -22,9 +22,9 @@ export interface Scale {
 }
 
 export interface Edge {
-  /** The furthest step from the recorded value at which the service accepted both requests. */
+  /** The largest change of the recorded value, in steps, at which the service accepted both requests. */
   readonly accepted: number;
-  /** The step from the recorded value at which the search ended. If nothing was refused, it is the last step tried. */
+  /** The smallest tried change, in steps, at which it refused a request. If it refused none, the largest one tried. */
   readonly position: number;
   readonly room: Room;
 }

@@ -24,8 +24,8 @@ export interface Dial extends Scale {
  */
 export interface Gauge extends Dial {
   /**
-   * How far to change this value, such as a balance, so that it is enough for both racing requests. The number of steps
-   * is negative, because positive steps use the value up. Undefined for a count of rows.
+   * The position at which this value, such as a balance, is enough for both racing requests. It is negative, because
+   * position -2 undoes what two requests use up. Undefined for a count of rows.
    */
   readonly refill?: number;
   /** Whether the test has a request that only tops up this number, as a deposit does for a balance. */

@@ -1,4 +1,7 @@
-/** Reduces an object to the values that may decide what it accepts next. It does not rely on the names of columns. */
+/**
+ * Finds the stored values that form the state of an object, such as an order's `status: paid`. They may decide which
+ * requests the service accepts next. The search does not rely on the names of columns.
+ */
 
 import { fieldsOf } from "../../../../actions/request/exact-request.ts";
 import { grouped } from "../../../../core/grouped.ts";
