@@ -9,7 +9,7 @@ import { comparedWith } from "../../report/known.ts";
 import { type KnownFailure, type KnownFile, knownFileText } from "../../report/known-file.ts";
 import type { Report } from "../../report/report.ts";
 import { failedTrialText } from "../../report/reported-route.ts";
-import { harmedPartnersOf } from "../../report/reporters/failures/advice-lines.ts";
+import { otherRoutesOf } from "../../report/reporters/failures/advice-lines.ts";
 import { type ToldCause, toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import { isUnchanged } from "../../report/reporters/selection-lines.ts";
 import { updatedKnown } from "../../report/updated-known.ts";
@@ -48,7 +48,7 @@ export async function saveKnown(reports: readonly Report[]): Promise<readonly st
 function knownLineOf(cause: ToldCause): string {
   const { route, invariant, operation } = cause.lead;
   if (route === undefined) return `known: ${nameOf({ invariant, operation, scenarios: [...cause.scenarios] })}`;
-  const others = [...(cause.operations ?? []).filter((name) => name !== route.name), ...harmedPartnersOf(cause)];
+  const others = otherRoutesOf(cause);
   return `known: ${failedTrialText(route)}${others.length === 0 ? "" : `; also in ${others.join(", ")}`}`;
 }
 

@@ -25,8 +25,7 @@ function occasionLines(cause: ToldCause): readonly Line[] {
   const { trigger, faults = [], sequence, order, trace, action } = cause.lead;
   const { route } = cause.lead;
   if (route) {
-    const blamed = (cause.operations ?? []).flatMap((name) => (name === route.name ? [] : withOwnLine(cause, name)));
-    const others = [...blamed, ...harmedPartnersOf(cause)];
+    const others = otherRoutesOf(cause, (name) => withOwnLine(cause, name));
     const seen = cause.recipe ? ` (${seenText(cause.recipe)})` : "";
     return [
       ["trigger", `${route.trigger ?? route.trial}${seen}`],
@@ -45,13 +44,21 @@ function occasionLines(cause: ToldCause): readonly Line[] {
   ];
 }
 
-/** Names the routes that fail only because they race with a blamed route. They need no repair of their own. */
-export function harmedPartnersOf({ lead, others, operations = [] }: ToldCause): readonly string[] {
-  const blamed = [lead.route?.name, ...operations];
-  const harmed = others.flatMap(({ route }) => (lead.route && route && !blamed.includes(route.name) ? route : []));
-  return [...grouped(harmed, ({ name }) => name)].map(
-    ([name, [{ identity }]]) => `${name} (only in ${identity?.name ?? "a race"})`,
-  );
+/**
+ * Names the further routes of a finding. The blamed ones come first, as `describe` writes them. Then come those that
+ * fail only in a race with a blamed route, and need no repair of their own.
+ */
+export function otherRoutesOf(cause: ToldCause, describe = (name: string) => name): readonly string[] {
+  const { lead, others, operations = [] } = cause;
+  if (lead.route === undefined) return [];
+  const own = lead.route.name;
+  const harmed = others.flatMap(({ route }) => (route && ![own, ...operations].includes(route.name) ? route : []));
+  return [
+    ...operations.filter((name) => name !== own).map((name) => describe(name)),
+    ...[...grouped(harmed, ({ name }) => name)].map(
+      ([name, [{ identity }]]) => `${name} (only in ${identity?.name ?? "a race"})`,
+    ),
+  ];
 }
 
 function seenText({ failed, tries }: { readonly failed: number; readonly tries: number }): string {

@@ -2,7 +2,7 @@
 import { sourceText } from "../../../core/source-line.ts";
 import type { ReportedViolation } from "../../report.ts";
 import type { ReportedTrace, TraceRow } from "../../reported-trace.ts";
-import { adviceLines, harmedPartnersOf, triggerLines } from "../failures/advice-lines.ts";
+import { adviceLines, otherRoutesOf, triggerLines } from "../failures/advice-lines.ts";
 import { sourceOf } from "../failures/failure-source.ts";
 import { type Line, mainCommandOf, shownFailure } from "../failures/shown-failure.ts";
 import type { ToldCause } from "../failures/told-causes.ts";
@@ -69,8 +69,7 @@ function placeOf(cause: ToldCause): Line {
   const source = sourceOf(cause);
   const lines = triggerLines(cause);
   const [label, text] = source ? ["code", sourceText(source)] : (lines[0] ?? ["actual", shownFailure(cause).actual]);
-  const blamed = (cause.operations ?? []).filter((name) => cause.lead.route && name !== cause.lead.route.name);
-  const others = [...blamed, ...harmedPartnersOf(cause)];
+  const others = otherRoutesOf(cause);
   return [label, others.length === 0 ? text : `${text}; also in ${others.join(", ")}`];
 }
 
