@@ -43,6 +43,19 @@ test(
 );
 
 test.each([
+  [{ BROKEN: "1" }, "fail"],
+  [{}, "pass"],
+])(
+  "the time of a lock is aged, even if a failure goes away without that: %j is a %s",
+  async (env, result) => {
+    const { text, output, results } = await club("lockers", env);
+    expect(results, output).toEqual([result]);
+    expect(text).not.toContain("did not age");
+  },
+  TIMEOUT_MS,
+);
+
+test.each([
   [5_000, "pass"],
   [0, "fail"],
 ])(

@@ -12,6 +12,7 @@ await query(`select pg_advisory_xact_lock(1);
   create table if not exists visitors (cookie text primary key, token text);
   create table if not exists members (name text primary key);
   create table if not exists passes (name text primary key, state text, made_at timestamptz, held_until timestamptz);
+  create table if not exists lockers (state text, charge text, made_at timestamptz, locked_at timestamptz, name text unique);
   create table if not exists letters (key text primary key, state text);
   create table if not exists stamps (key text primary key, cents int);
   create table if not exists guests (token text primary key, name text unique);
@@ -27,6 +28,24 @@ async function sellPass(): Promise<void> {
   const { ok } = await fetch(`${BANK_URL}/charges`, { method: "POST", headers: { "idempotency-key": `${pass}` } });
   if (!ok) throw refusal(502);
   await query("update passes set state = 'paid'");
+}
+
+/**
+ * A retry finishes an old rental with the stored key of its charge. With `BROKEN`, a retry that finds the lock expired
+ * makes a new key. So that defect does not show while `locked_at` stays as it is.
+ */
+async function rentLocker(): Promise<void> {
+  const expiredKey = BROKEN ? "excluded.charge" : "lockers.charge";
+  const locker = await query(
+    `insert into lockers values ('open', $1, now(), now(), 'ann') on conflict (name) do update
+    set charge = case when lockers.locked_at < now() - interval '30 s' then ${expiredKey} else lockers.charge end
+    where lockers.state = 'open' and lockers.made_at < now() - interval '30 s' returning charge`,
+    randomUUID(),
+  );
+  if (locker === undefined) throw refusal((await query("select state from lockers"))?.[0] === "paid" ? 409 : 503);
+  const { ok } = await fetch(`${BANK_URL}/charges`, { method: "POST", headers: { "idempotency-key": `${locker}` } });
+  if (!ok) throw refusal(502);
+  await query("update lockers set state = 'paid'");
 }
 
 async function openSession({ response }: Call): Promise<unknown> {
@@ -90,6 +109,7 @@ if (ROUTES.includes("letters") && !BROKEN) setInterval(() => sweep().catch(conso
 serve(
   {
     "POST /passes": sellPass,
+    "POST /lockers": rentLocker,
     "GET /form": openSession,
     "POST /members": addMember,
     "POST /letters": takeLetter,

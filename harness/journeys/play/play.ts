@@ -80,6 +80,8 @@ export interface PlaySetting {
   readonly results: ResultFields;
   /** The timestamp columns that must not be backdated, because the service derives keys or signatures from them. */
   readonly keptTimes: ReadonlySet<string>;
+  /** The columns of `keptTimes` that move forward, while a rerun checks whether the service derives values from them. */
+  readonly advancedTimes?: ReadonlySet<string>;
   /**
    * True if the service still responded with 429 after a restart, in a trial for which Idemproof had edited rows.
    * A restart resets a rate limit in memory, so a 429 in such trials means that a quota in the database is used up.
@@ -267,7 +269,8 @@ export class Play {
       return true;
     };
     const backdate = async () => {
-      await this.setting.target.age(this.base, ms - (this.end.agedMs ?? 0), wakesQueues, mayMove);
+      const { target, advancedTimes } = this.setting;
+      await target.age(this.base, ms - (this.end.agedMs ?? 0), wakesQueues, { mayMove, advancedTimes });
       return [...this.agedTimes.keys()];
     };
     await (this.rules ? this.rules.across(backdate) : backdate());

@@ -283,7 +283,7 @@ export class RouteRun {
     if (review.level === "note") findings.add(trial, review);
     const mayConfirm = !findings.hasEnoughLike(trial) || this.#failsGate(trial, review);
     const isNew = isWrong(review) && !this.#isSeen(trial, review) && mayConfirm;
-    if (isNew && (await this.#isCausedByAge(plan, first.play))) return this.#try(plan);
+    if (isNew && (await this.#isCausedByAge(plan, { ...first, review }))) return this.#try(plan);
     if (!isNew && this.#isBesideFailure(trial, review)) first.play.end.isUnconfirmed = true;
     const second = isNew ? await this.confirm(plan, { ...first, review }) : null;
     if (second !== null && hasRecovered(second, review)) first.play.end.isExplained = true;
@@ -381,11 +381,11 @@ export class RouteRun {
   }
 
   /** Whether the trial failed only because a timestamp was backdated. If so, that column is no longer backdated. */
-  async #isCausedByAge(plan: TrialPlan, wrong: Play): Promise<boolean> {
+  async #isCausedByAge(plan: TrialPlan, wrong: Played): Promise<boolean> {
     if (plan.kind !== "fault") return false;
     const kept = await learnKeptTimes(this.plays, wrong, async () => {
       const played = await this.player.play(plan, false);
-      return played && !isWrong(await this.player.reviewInFull(played)) ? played.play : null;
+      return played && { ...played, review: await this.player.reviewInFull(played) };
     });
     const reason = "because the service recovers rightly only if those values stay as they are";
     if (kept.length > 0)
