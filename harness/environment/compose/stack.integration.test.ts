@@ -274,6 +274,7 @@ journeys: { pay: { file: pay.journey.yaml } }`,
   // Only root can access the volume.
   if (process.getuid?.() !== 0)
     return void expect(stderr).toContain("is not restored, because it is inside a container");
-  expect(stdout, stderr).toMatch(/✗ POST \/payments.*file:invoice-\*\.txt/);
+  // Both routes append to one file, so they share a finding.
+  expect(stdout, stderr).toMatch(/✗ POST \/orders.*file:invoice-\*\.txt.*\n.*\n +also in +POST \/payments/);
   expect(await readFile(join(folder, "r", "history.ndjson"), "utf8")).toContain("file:/tmp/last.txt is not restored");
 });
