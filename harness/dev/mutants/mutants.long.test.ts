@@ -13,6 +13,9 @@ import { runAsUser } from "./user-run.ts";
 const root = mkdtempSync(join(tmpdir(), "idemproof-test-"));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
+/** These mutants also fail in races, which come first. A run stops at its first failure, so it must skip them. */
+const FAIL_IN_RACES = ["condition-d8f6", "condition-93c2"];
+
 test.for([
   ["job", "condition-4fe0", "when its job pauses until a lease expires"],
   ["lease", "condition-fa46", "when it pauses until a lease expires"],
@@ -27,7 +30,8 @@ test.for([
   ["wallet", "key-0469", "two different calls with one key"],
   ["stripe", "key-5288", "only for the first of two users"],
 ] as const)("the mutant %s/%s fails", { tags: ["go", "python"], timeout: 400_000 }, async ([service, id, words]) => {
-  const judgement = await runAsUser(mutantOf(readService(service), id), { root, main: MAIN, seed: 1 });
+  const except = FAIL_IN_RACES.includes(id) ? "race" : undefined;
+  const judgement = await runAsUser(mutantOf(readService(service), id), { root, main: MAIN, seed: 1, except });
   expect(judgement).toEqual({ verdict: "fail", line: expect.stringContaining(words) });
 });
 

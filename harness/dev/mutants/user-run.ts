@@ -26,6 +26,8 @@ export interface RunOptions {
   /** The `main.js` of the build under test. */
   readonly main: string;
   readonly seed: number;
+  /** The value of `--except`. */
+  readonly except?: string | undefined;
 }
 
 const VERDICTS: Readonly<Record<string, Verdict>> = { PASS: "pass", SKIP: "pass", FAIL: "fail", INCONCLUSIVE: "ask" };
@@ -33,18 +35,18 @@ const VERDICTS: Readonly<Record<string, Verdict>> = { PASS: "pass", SKIP: "pass"
 const BUDGETS = { plain: "5m", rewritten: "15m" };
 
 export async function runAsUser(mutant: Mutant, options: RunOptions): Promise<Judgement> {
-  const { root, seed } = options;
+  const { root, seed, except } = options;
   const directory = folderOf(mutant, root);
   const failure = await writeProject(mutant, root);
   if (failure !== undefined) return { verdict: "invalid", line: lineOf(failure, /^.*:\d+.*/m) };
   const judged = async (...args: readonly string[]) =>
     judgementOf((await idemproofIn(directory, options, [...args, ...limitsOf(mutant, options)])).output);
-  if (Object.keys(mutant.service.answers).length === 0 && !mutant.isRouteAlone)
+  if (Object.keys(mutant.service.answers).length === 0 && !mutant.isRouteAlone && except === undefined)
     return judged(...initArguments(mutant), "--run");
   const ofInit = await initTarget(mutant, options);
   if (ofInit) return ofInit;
   const run = (...choice: readonly string[]) => judged("run", "target.yaml", "--quick", ...choice);
-  if (!mutant.isRouteAlone) return run();
+  if (!mutant.isRouteAlone) return except === undefined ? run() : run("--except", except);
   const routes = Object.keys(parse(readFileSync(join(directory, "smoke.routes.yaml"), "utf8"))).filter((one) =>
     one.includes(" /"),
   );
