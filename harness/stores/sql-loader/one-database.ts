@@ -48,7 +48,7 @@ export class OneDatabase {
     const named = [...this.#filled.add(this.#current)].filter((name) => name !== UNNAMED);
     if (named.length > 1 || this.#further.has(this.#current))
       throw new Error(
-        `this statement is for a second database, ${this.#current}, but the run has one. Move such statements to a file in start.skipMigrations, or use your own client in start.migrate`,
+        `this statement is for a second database, ${this.#current}, but the run has one. Move such statements to a file in start.skipMigrations, or load the file with psql or mysql in start.migrate`,
       );
   }
 }

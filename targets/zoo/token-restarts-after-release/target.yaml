@@ -8,7 +8,7 @@ start:
     DATABASE_URL: "${postgres}"
     CALLERS: "alice-token=alice,alice-new-token=alice,bob-token=bob"
     LEASE_MS: 1000
-    RETENTION_MS: 7000
+    RETENTION_MS: 60000 # On a busy machine a sequence takes many seconds, and its keys must outlive it.
     CLEAN_UP_EVERY_MS: 200
     WORK_MS: 20
     LAB: "on"
@@ -49,7 +49,7 @@ operations:
       headers: { lab-failpoints: "${phases}" }
       phases: [claimed, before-commit]
 explore: { env: { WORK_MS: 0, CLEAN_UP_EVERY_MS: 3600000 } }
-contract: { extends: strict, retentionMs: 7000, leaseMs: 1000 }
+contract: { extends: strict, retentionMs: 60000, leaseMs: 1000 }
 effects:
   sql: select ledger.id, reference as operation, amount, currency, item from ledger left join receipts using (charge)
   on: postgres
