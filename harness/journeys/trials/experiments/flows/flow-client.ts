@@ -87,9 +87,10 @@ export class FlowClient {
 
   choicesOf(step: JourneyRequest): readonly Choice[] {
     const earlier = this.#heard.filter(([giver]) => this.#recording.before(step).includes(giver));
-    return this.#recording.actionOf(step).uses.map((use) => ({
+    const { uses } = this.#recording.actionOf(step);
+    return uses.map((use) => ({
       chosen: String(this.#textOf(step, use)),
-      offered: earlier.flatMap(([giver, response]) => choicesFor(giver, use, response)),
+      offered: earlier.flatMap(([giver, response]) => choicesFor(giver, use, response, uses)),
     }));
   }
 
@@ -144,16 +145,20 @@ export class FlowClient {
 
   #given(step: JourneyRequest, use: Use): string | null | undefined {
     const { variable } = use;
+    const { uses } = this.#recording.actionOf(step);
     const earlier = this.#recording.before(step);
     const heard = this.#heard.filter(([giver]) => earlier.includes(giver));
     if ("source" in variable) {
       const [giver, response] = heard.find(([one]) => one === earlier[variable.step]) ?? [];
       if (giver && response)
         return (
-          (giver.changes.length === 0 && givenValue(giver, use, response)) || takenText(replyOf(response), variable)
+          (giver.changes.length === 0 && givenValue(giver, use, response, uses)) ||
+          takenText(replyOf(response), variable)
         );
       if (this.#values.has(variable) && this.#values.get(variable) !== use.recorded) return undefined;
     }
-    return heard.map(([giver, response]) => givenValue(giver, use, response)).find((value) => value !== undefined);
+    return heard
+      .map(([giver, response]) => givenValue(giver, use, response, uses))
+      .find((value) => value !== undefined);
   }
 }

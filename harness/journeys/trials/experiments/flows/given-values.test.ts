@@ -66,6 +66,35 @@ test("a client can choose among the values of a list, and not among other fields
   expect(choices({ id: 4711 }, { id: 2 })).toEqual([]);
 });
 
+const nested = (free: readonly string[]) => ({
+  rooms: ["amber", "birch"].map((room) => ({
+    room,
+    slots: free.filter((one) => one.startsWith(room)).map((one) => ({ slot: one.slice(-5) })),
+  })),
+});
+const flat = (free: readonly string[]) => free.map((one) => ({ room: one.slice(0, 5), slot: one.slice(-5) }));
+const FREE = ["amber 09:00", "amber 10:00", "birch 09:00", "birch 10:00"];
+
+test.each<[string, readonly string[], string, readonly string[]]>([
+  ["amber 09:00", FREE, "amber 09:00", ["09:00", "10:00"]],
+  ["amber 09:00", FREE.slice(1), "amber 10:00", ["10:00"]],
+  ["amber 09:00", FREE.slice(2), "birch 09:00", ["09:00", "10:00"]],
+  ["birch 09:00", FREE.toSpliced(2, 1), "birch 10:00", ["10:00"]],
+  ["amber 09:00", [], "null null", []],
+])("a client that booked %s, and now sees %j, books %s", (booked, free, expected, slots) => {
+  const request = exactRequest("GET", "/slots", [], Buffer.from(""));
+  const useOf = (name: string, value: string) => ({ slot: { kind: "field", name, value }, recorded: value }) as const;
+  const uses = [useOf("room", booked.slice(0, 5)), useOf("slot", booked.slice(-5))] as const;
+  for (const listOf of [nested, flat]) {
+    const [giver, now] = [
+      { route: "GET /slots", request, response: responseOf(listOf(FREE)) },
+      responseOf(listOf(free)),
+    ];
+    expect(uses.map((use) => String(givenValue(giver, use, now, uses))).join(" ")).toBe(expected);
+    expect(choicesFor(giver, uses[1], now, uses)).toEqual(slots);
+  }
+});
+
 test.each<[string, Record<string, string>, boolean | undefined]>([
   ["the chosen seat is booked", { A1: "booked", A2: "free" }, true],
   ["the chosen seat is booked, and has moved", { A2: "free", A1: "booked" }, true],

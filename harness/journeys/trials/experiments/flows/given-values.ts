@@ -15,6 +15,7 @@ import type { Responded } from "../../../../model/target/operation.ts";
 import { snakeCased } from "../../../../model/target/secret-names.ts";
 import { valuesOf } from "../../../play/responses/readings.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { type JointChoice, jointChoice } from "./joint-choice.ts";
 
 type Giver = Pick<JourneyRequest, "request" | "response" | "route">;
 type Sent = Pick<Use, "slot" | "recorded">;
@@ -55,11 +56,19 @@ export function givesValueTo(giver: Giver, use: Sent): boolean {
 /**
  * In the recording, the client may have copied a value (`use`) from the response to an earlier request (`giver`).
  * Returns the value to send this time, taken from the current response `now`. Returns null if `now` has no such value,
- * and undefined if the client did not copy the recorded value from that response.
+ * and undefined if the client did not copy the recorded value from that response. `all` are the values of the same
+ * request.
  */
-export function givenValue(giver: Giver, use: Sent, now: Responded): string | null | undefined {
+export function givenValue(
+  giver: Giver,
+  use: Sent,
+  now: Responded,
+  all: readonly Sent[] = [],
+): string | null | undefined {
   const offer = offerFor(giver, use);
   if (offer === undefined) return undefined;
+  const joint = jointChoiceOf(giver, offer, now, all);
+  if (joint) return joint.chosen;
   // If the client chose from a list, keep its recorded choice as long as the list still contains it.
   const list = listWith(offer, now);
   if (list.some(({ value }) => value === offer.value)) return offer.value;
@@ -70,9 +79,15 @@ export function givenValue(giver: Giver, use: Sent, now: Responded): string | nu
  * Lists the values from which the client can choose in the current response `now`, such as the free seats. The result
  * is empty unless the client also chose the recorded value from a list in the response to the request `giver`.
  */
-export function choicesFor(giver: Giver, use: Sent, now: Responded): readonly string[] {
+export function choicesFor(giver: Giver, use: Sent, now: Responded, all: readonly Sent[] = []): readonly string[] {
   const offer = offerFor(giver, use);
-  return offer?.source.value?.match(LIST_INDEX) ? listWith(offer, now).map(({ value }) => value) : [];
+  if (!offer?.source.value?.match(LIST_INDEX)) return [];
+  return jointChoiceOf(giver, offer, now, all)?.offered ?? listWith(offer, now).map(({ value }) => value);
+}
+
+function jointChoiceOf(giver: Giver, own: Offer, now: Responded, all: readonly Sent[]): JointChoice | undefined {
+  const others = all.flatMap((use) => offerFor(giver, use) ?? []).filter((one) => one !== own);
+  return jointChoice(own, others, { recorded: offersOf(giver.response), now: offersOf(now) });
 }
 
 /**
