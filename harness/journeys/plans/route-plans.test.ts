@@ -57,6 +57,14 @@ test("job-keeps-its-claim spares no pause at the start of a job, at a call, or a
   expect(toPlay(jobRaces(job, false))).toHaveLength(5);
 });
 
+test.each([
+  ["insert orders, insert jobs, autocommit jobs, update keys, commit orders, job, select orders", true],
+  ["insert orders, insert jobs, update keys, commit orders, job, select orders", false],
+  ["insert orders, insert jobs, autocommit jobs, update keys, commit orders", false],
+])("whether a worker polls between the commits of a request: %s", (steps, polls) => {
+  expect(linesOf(jobRaces(sketchedHandler(steps), true)).includes("before the write to keys")).toBe(polls);
+});
+
 test("requests that cannot be paused get more plain races, on one replica and on two", () => {
   const [held, unseen] = [sketchedHandler("insert a, commit a"), { member: "A", points: [] }];
   expect(burstTrials(held).map(({ steps }) => steps[0])).toMatchObject([

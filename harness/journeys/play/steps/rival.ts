@@ -58,11 +58,12 @@ export class Rival {
     const sentAt = performance.now();
     let stall: Stall | undefined;
     const { length } = target.gate.observed;
+    // The job "polls" ends at once, because it only lets the polls through. Its work is done when they have run.
+    const isPoll = member === undefined || play.setting.requestOf(member).job?.kind === "polls";
     // If the paused work is a job and the competing request has committed, wait until the workers have polled.
     // That request may have enqueued a second job, which must get the chance to race with the paused job.
     const needsPolls = (): boolean =>
-      member === undefined ||
-      (play.end.isInJob === true && target.gate.observed.slice(length).some((one) => one.isDurable));
+      isPoll || (play.end.isInJob === true && target.gate.observed.slice(length).some((one) => one.isDurable));
     if (member === undefined) target.polls.wrote([ANY_TABLE]);
     else {
       this.ended = play.send([member], replica).finally(() => {

@@ -46,9 +46,26 @@ export function jobRaces({ member, points }: Handler, isQuick: boolean): readonl
   const late = points.filter(({ at }) => at.isLate && !at.isImplicit);
   // Also pause before each call that follows a commit. A worker may see the committed row, and make the same call.
   const calls = afterFirstEffect(points).filter(({ at }) => at.kind === "call");
+  const early = [...afterEarlyEnqueues(points), ...calls];
   const isNew = (one: ObservedStep): boolean =>
-    one === late[0] || calls.includes(one) || points[points.indexOf(one) - 1]?.at.kind === "commit";
-  return [...new Set([...late.slice(0, 1), ...calls, ...late])].map((one) =>
+    one === late[0] || early.includes(one) || points[points.indexOf(one) - 1]?.at.kind === "commit";
+  return [...new Set([...late.slice(0, 1), ...early, ...late])].map((one) =>
     settled(holdTrial([member], one), isQuick && !isNew(one) ? SAME_CLAIM : loopRuleOf(one, points)),
   );
+}
+
+/**
+ * Lists the step after each commit that may enqueue the request's job, if the request commits more later. A worker that
+ * takes the job there does not find the rest of the data.
+ */
+function afterEarlyEnqueues(points: readonly ObservedStep[]): readonly ObservedStep[] {
+  const own = points.filter(({ at }) => !at.isLate);
+  if (own.length === points.length) return [];
+  const queues = points.flatMap(({ claimed = [] }) => claimed);
+  const isQueue = (table: string): boolean => queues.length === 0 || queues.includes(table);
+  const stored = own.filter(({ at, isDurable }) => isDurable && at.kind !== "call");
+  return stored
+    .slice(0, -1)
+    .filter(({ commits = [] }) => commits.length === 0 || commits.some((table) => table === "*" || isQueue(table)))
+    .flatMap((enqueue) => own.slice(own.indexOf(enqueue) + 1).find(({ at }) => !at.isImplicit) ?? []);
 }
