@@ -41,7 +41,7 @@ test.each([
 test(
   "the reference passes, and a sample of sequences earns no tick",
   async () => {
-    const { code, report } = await fuzz("reference", 1, "20s");
+    const { code, report } = await fuzz("reference", 1, "40s");
     const states = Object.fromEntries(report.routes?.[0]?.cells?.map((one) => [one.situation, one.state]) ?? []);
     expect(states).toMatchObject({ errors: "limit", user: "limit" });
     const errors = report.routes?.[0]?.cells?.find(({ situation }) => situation === "errors");
