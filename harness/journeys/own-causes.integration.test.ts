@@ -56,6 +56,32 @@ test.each([
 );
 
 test.each([
+  [{ PASS_IS_DUE: "passes.made_at <= now()" }, "pass", "passes.made_at was not aged"],
+  [{ PASS_KEY: "floor(extract(epoch from now() - made_at) / 30)" }, "inconclusive", "depends on that age"],
+])(
+  "the key of a call may depend on a stored time, but not on its age: %j is a %s",
+  async (env, result, words) => {
+    const { output, results } = await club("passes", env);
+    expect([results, output], output).toEqual([[result], expect.stringContaining(words)]);
+  },
+  TIMEOUT_MS,
+);
+
+test.each([
+  [{ BROKEN: "1" }, "fail"],
+  [{}, "pass"],
+])(
+  "a stored time in the key of a call is aged once the request has finished: %j is a %s",
+  async (env, result) => {
+    const smoke = { ...studioTarget("dues", env, "club").journeys.smoke, retentionMs: 86_400_000 };
+    const { text, output, results } = await club("dues", env, { journeys: { smoke } });
+    expect(text, output).toContain("did not age dues.made_at");
+    expect(results, output).toEqual([result]);
+  },
+  TIMEOUT_MS,
+);
+
+test.each([
   [5_000, "pass"],
   [0, "fail"],
 ])(

@@ -5,7 +5,14 @@
 import { randomUUID } from "node:crypto";
 import { type Call, query, refusal, serve, transaction } from "./studio-kit.ts";
 
-const { BANK_URL, BROKEN, ROUTES = "", SWEEP_MS = "600000" } = process.env;
+const {
+  BANK_URL,
+  BROKEN,
+  ROUTES = "",
+  SWEEP_MS = "600000",
+  PASS_KEY = BROKEN ? "held_until" : "made_at",
+  PASS_IS_DUE = "true",
+} = process.env;
 
 await query(`select pg_advisory_xact_lock(1);
   create table if not exists boots (id serial primary key, version int);
@@ -13,17 +20,22 @@ await query(`select pg_advisory_xact_lock(1);
   create table if not exists members (name text primary key);
   create table if not exists passes (name text primary key, state text, made_at timestamptz, held_until timestamptz);
   create table if not exists lockers (state text, charge text, made_at timestamptz, locked_at timestamptz, name text unique);
+  create table if not exists dues (key text primary key, state text, made_at timestamptz, held_until timestamptz);
   create table if not exists letters (key text primary key, state text);
   create table if not exists stamps (key text primary key, cents int);
   create table if not exists guests (token text primary key, name text unique);
   create table if not exists tips (scope text, key text, guest text, cents int, primary key (scope, key));
   insert into boots (version) values (30)`);
 
-/** The key of the charge is the pass's creation time. With `BROKEN`, it is the end of the lease, which changes. */
+/**
+ * The key of the charge is the pass's creation time. With `BROKEN`, it is the end of the lease, which changes.
+ * `PASS_KEY` is another SQL expression for that key, and `PASS_IS_DUE` a further condition of the takeover.
+ */
 async function sellPass(): Promise<void> {
   const pass = await query(`insert into passes values ('ann', 'open', now(), now() + interval '30 s')
     on conflict (name) do update set held_until = excluded.held_until
-    where passes.state = 'open' and passes.held_until < now() returning ${BROKEN ? "held_until" : "made_at"}::text`);
+    where passes.state = 'open' and passes.held_until < now() and ${PASS_IS_DUE}
+    returning (${PASS_KEY})::text`);
   if (pass === undefined) throw refusal((await query("select state from passes"))?.[0] === "paid" ? 409 : 503);
   const { ok } = await fetch(`${BANK_URL}/charges`, { method: "POST", headers: { "idempotency-key": `${pass}` } });
   if (!ok) throw refusal(502);
@@ -46,6 +58,28 @@ async function rentLocker(): Promise<void> {
   const { ok } = await fetch(`${BANK_URL}/charges`, { method: "POST", headers: { "idempotency-key": `${locker}` } });
   if (!ok) throw refusal(502);
   await query("update lockers set state = 'paid'");
+}
+
+/** The key of the charge has the row's creation time, by which `forgetDues` also deletes the row. */
+async function payDue({ key }: Call): Promise<void> {
+  const due = await query(
+    `insert into dues values ($1, 'open', now(), now() + interval '30 s')
+    on conflict (key) do update set held_until = excluded.held_until
+    where dues.state = 'open' and dues.held_until < now() returning key || made_at`,
+    key,
+  );
+  if (due === undefined) {
+    if ((await query("select state from dues where key = $1", key))?.[0] === "paid") return;
+    throw refusal(503);
+  }
+  const { ok } = await fetch(`${BANK_URL}/charges`, { method: "POST", headers: { "idempotency-key": `${due}` } });
+  if (!ok) throw refusal(502);
+  await query("update dues set state = 'paid' where key = $1", key);
+}
+
+/** With `BROKEN`, a key is forgotten before its promised day has passed. */
+function forgetDues(): Promise<unknown> {
+  return query(`delete from dues where state = 'paid' and made_at < now() - interval '${BROKEN ? 1 : 48} hours'`);
 }
 
 async function openSession({ response }: Call): Promise<unknown> {
@@ -106,10 +140,12 @@ async function sweep(): Promise<void> {
 }
 
 if (ROUTES.includes("letters") && !BROKEN) setInterval(() => sweep().catch(console.error), Number(SWEEP_MS));
+if (ROUTES.includes("dues")) setInterval(() => forgetDues().catch(console.error), 1000);
 serve(
   {
     "POST /passes": sellPass,
     "POST /lockers": rentLocker,
+    "POST /dues": payDue,
     "GET /form": openSession,
     "POST /members": addMember,
     "POST /letters": takeLetter,

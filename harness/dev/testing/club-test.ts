@@ -12,7 +12,8 @@ for (const name of ROUTES.split(",").flatMap((one) => (one === "tips" ? [one, on
 async function contentOf(name: string): Promise<RequestInit> {
   if (name === "tips")
     return { headers: { authorization: `Bearer ${await newGuest()}`, "idempotency-key": crypto.randomUUID() } };
-  if (name !== "members") return { headers: name === "letters" ? { "idempotency-key": crypto.randomUUID() } : {} };
+  if (name === "letters" || name === "dues") return { headers: { "idempotency-key": crypto.randomUUID() } };
+  if (name !== "members") return {};
   const form = await fetch(`${IDEMPROOF_URL}/form`);
   return {
     headers: { "content-type": "application/json", cookie: form.headers.get("set-cookie") ?? "" },

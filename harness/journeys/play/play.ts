@@ -1,5 +1,6 @@
 /** A play is one run of a trial from a restored checkpoint. This class sends its requests, and reads what they changed. */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { isGenerated } from "../../model/run/generated-plan.ts";
 import type { MemberFacts, OnceBy, ReadResponse, TrialEnd } from "../../model/run/route-facts.ts";
 import type { RouteTrial } from "../../model/run/route-group.ts";
@@ -67,6 +68,14 @@ interface SendOptions {
   readonly hangsUp?: Promise<void>;
 }
 
+/** Moves some columns of `keptTimes` forward before the others are backdated. kept-times.ts says why. */
+export interface Advance {
+  readonly sites: readonly string[];
+  readonly ms: number;
+  /** The real time to wait after that. */
+  readonly waitMs: number;
+}
+
 export interface PlaySetting {
   readonly tools: TrialTools;
   readonly target: RestorableTarget;
@@ -80,8 +89,7 @@ export interface PlaySetting {
   readonly results: ResultFields;
   /** The timestamp columns that must not be backdated, because the service derives keys or signatures from them. */
   readonly keptTimes: ReadonlySet<string>;
-  /** The columns of `keptTimes` that move forward, while a rerun checks whether the service derives values from them. */
-  readonly advancedTimes?: ReadonlySet<string>;
+  readonly advance?: Advance | undefined;
   /**
    * True if the service still responded with 429 after a restart, in a trial for which Idemproof had edited rows.
    * A restart resets a rate limit in memory, so a 429 in such trials means that a quota in the database is used up.
@@ -269,8 +277,8 @@ export class Play {
       return true;
     };
     const backdate = async () => {
-      const { target, advancedTimes } = this.setting;
-      await target.age(this.base, ms - (this.end.agedMs ?? 0), wakesQueues, { mayMove, advancedTimes });
+      if (this.setting.advance && !this.end.agedMs) await this.#advanceTimes(this.setting.advance);
+      await this.setting.target.age(this.base, ms - (this.end.agedMs ?? 0), wakesQueues, mayMove);
       return [...this.agedTimes.keys()];
     };
     await (this.rules ? this.rules.across(backdate) : backdate());
@@ -278,6 +286,12 @@ export class Play {
     this.end.agedMs = ms;
     this.hasAgedSuccess ||= ms > this.retentionMs && this.end.responses.some(({ reading }) => reading === "success");
     if (this.end.isSecondPlay) this.end.ageings = [...(this.end.ageings ?? []), { at, ms }];
+  }
+
+  async #advanceTimes({ sites, ms, waitMs }: Advance): Promise<void> {
+    const { target, tools } = this.setting;
+    await target.age(this.base, -ms, false, (_, site) => sites.includes(site));
+    await sleep(waitMs, undefined, { signal: tools.stage.signal });
   }
 
   /** Reads the stores, and returns what has changed since the checkpoint. */

@@ -387,9 +387,20 @@ export class RouteRun {
       const played = await this.player.play(plan, false);
       return played && { ...played, review: await this.player.reviewInFull(played) };
     });
+    if (kept === undefined) return false;
+    const sites = kept.sites.join(", ");
     const reason = "because the service recovers rightly only if those values stay as they are";
-    if (kept.length > 0)
-      this.omitted.add(`the trials of ${this.facts.route} did not age ${kept.join(", ")}, ${reason}`);
-    return kept.length > 0;
+    this.omitted.add(`the trials of ${this.facts.route} did not age ${sites}, ${reason}`);
+    this.candidates.leaveOpen(
+      { situation: "lease", id: `an old ${sites}` },
+      `${sites} was not aged, because the service derives a value from it. Store that value in a column of its own`,
+    );
+    if (!kept.isProved)
+      this.candidates.leaveOpen(
+        { situation: this.player.situationOf(plan), id: `a retry with an old ${sites}` },
+        `a retry did harm only when ${sites} was aged. If the key of a call depends on that age, this is a defect. Store the key with the first request`,
+        { blocksPass: true },
+      );
+    return true;
   }
 }

@@ -82,7 +82,7 @@ export class CleanPlays implements PlaySetting {
   readonly breaches = new CleanBreaches();
   tools: TrialTools;
   keptTimes: ReadonlySet<string> = new Set();
-  advancedTimes: ReadonlySet<string> = new Set();
+  advance: PlaySetting["advance"];
   replicas = 1;
   quietMs = QUIET_MS;
   restoring: RestoreOptions = {};

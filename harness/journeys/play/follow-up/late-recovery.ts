@@ -72,7 +72,7 @@ function mayBeSwept({ target: { polls } }: CleanPlays, place: string, steps: Wro
 async function isFinishedByStart(plays: CleanPlays, { play, ended, review, reviewWith }: Wrong): Promise<boolean> {
   const { target } = plays;
   await target.restore(ended, { keepsTimes: true });
-  await target.age(play.base, AGES_MS.claim, false, { mayMove: (_, site) => !plays.keptTimes.has(site) });
+  await target.age(play.base, AGES_MS.claim, false, (_, site) => !plays.keptTimes.has(site));
   await target.restartSpare(hasKill(play.trial.plan) || plays.restoring.restarts === true);
   const isFinished = async (): Promise<boolean> => {
     // The startup may write unrelated rows, so check only the tables that were wrong.

@@ -7,29 +7,20 @@ import { type TimeShift, withShiftedTimes } from "./stored-times.ts";
 const LEASE_MS_MAX = 25 * 3_600_000;
 const SKIPPED_IDS = 1_000n;
 
-export interface ShiftedColumns {
-  readonly mayMove?: TimeShift["moves"];
-  /** Columns that move by the same time in the other direction. `mayMove` must refuse them. */
-  readonly advancedTimes?: ReadonlySet<string> | undefined;
-}
-
 /** Adds `seconds` to the timestamps that were stored after the checkpoint `since`, except those in `namedTimes`. */
 export function shiftedStates(
   { states, atMs }: Checkpoint,
   since: Checkpoint,
   seconds: number,
   namedTimes: ReadonlySet<number>,
-  { mayMove = () => true, advancedTimes }: ShiftedColumns = {},
+  mayMove?: TimeShift["moves"],
 ): readonly StoreState[] {
-  const isNear = (ms: number): boolean =>
-    Math.abs(ms - atMs) < Math.max(LEASE_MS_MAX, -seconds * 1000) && !namedTimes.has(ms);
-  return states.map((state, at) => {
-    const shift = { seconds, since: since.states[at], isDeep: seconds < 0 };
-    const shifted = withShiftedTimes(state, { ...shift, moves: (ms, site) => isNear(ms) && mayMove(ms, site) });
-    if (!advancedTimes?.size) return shifted;
-    const moves = (ms: number, site: string): boolean => isNear(ms) && advancedTimes.has(site);
-    return withShiftedTimes(shifted, { ...shift, seconds: -seconds, moves });
-  });
+  const moves = (ms: number, site: string): boolean =>
+    Math.abs(ms - atMs) < Math.max(LEASE_MS_MAX, -seconds * 1000) &&
+    !namedTimes.has(ms) &&
+    (mayMove?.(ms, site) ?? true);
+  const isDeep = seconds < 0 || mayMove !== undefined;
+  return states.map((state, at) => withShiftedTimes(state, { seconds, since: since.states[at], isDeep, moves }));
 }
 
 export function withSkippedIds(state: StoreState): StoreState {

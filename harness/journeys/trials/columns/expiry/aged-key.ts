@@ -31,9 +31,9 @@ export async function aged(route: JourneyRoute, from: Checkpoint, ms: number, wa
   const places = placesOfKey(route);
   const play = new Play(plays, sequenceTrial("clean", []), await target.restore(from, plays.restoring));
   // Move only the timestamps in tables that may hold the key, so that the user's session does not expire.
-  const mayMove = (_: number, site: string): boolean =>
-    !plays.keptTimes.has(site) && places.some((place) => site.startsWith(`${place}.`));
-  if (ms > 0) await target.age(target.first, ms, false, { mayMove });
+  // The request has finished, so a timestamp from which it derives a provider's key moves too.
+  const mayMove = (_: number, site: string): boolean => places.some((place) => site.startsWith(`${place}.`));
+  if (ms > 0) await target.age(target.first, ms, false, mayMove);
   for (const { job } of cleanupsOf(route)) await play.send([join(route, requestOfJob(job))], 0);
   const sweeps = waitMs > 0 ? (await sweepsOf(route)).filter(({ isOverdue }) => !isOverdue) : [];
   const since = performance.now();
