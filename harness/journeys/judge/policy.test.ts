@@ -114,6 +114,15 @@ test("a quantity fails in a table or column that is named like a record", () => 
   expect(ruling(route(left("96"), KEYED), played("A201 A201", left("92")))).toBe("failure quantity");
 });
 
+test.each([
+  ["notified_at", "question may-be-record"],
+  ["x35", "question may-be-record"],
+  ["paid_at", "failure effect"],
+])("a swallowed update that leaves only the timestamp %s empty is a %s", (column, expected) => {
+  const event = (time: string | null) => [row("events", { type: "ordered", [column]: time })];
+  expect(ruling(route(event("<today>"), KEYED), played("A201", event(null), FAULT))).toBe(expected);
+});
+
 describe("a swallowed insert", () => {
   const lost = (table: string, facts: Partial<RouteFacts>, cells = {}) =>
     ruling(route([state(), row(table, cells)], { ...REFUSES, ...facts }), played("A201", [state()], FAULT));

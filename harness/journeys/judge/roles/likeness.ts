@@ -26,6 +26,8 @@ import {
 } from "./names.ts";
 
 const CACHE_SECONDS_MAX = 3_600;
+/** A timestamp such as `paid_at` is the state of its row. */
+const TIME_OF_STATE = /paid|refund|captur|settl|cancel|delet|ship|confirm|complet|approv|redeem|used/i;
 const FLAG = /(^|_)(flag|flagged|duplicate|ignored|rejected|invalid)$/i;
 
 /** Returns a reason why the difference may be harmless, or undefined if there is none. */
@@ -42,6 +44,7 @@ export function likenessOf(difference: StateDifference, comparison: Comparison):
     likeFlaggedRepeat(difference, comparison) ??
     likeRecordOfTry(difference, comparison) ??
     likeBestEffort(difference, comparison) ??
+    likeLostTimestamp(difference, comparison) ??
     likeLastWriter(difference, comparison)
   );
 }
@@ -217,6 +220,15 @@ function likeBestEffort(difference: StateDifference, { group, trial, clean }: Co
   return unread.includes(change.place) && (hasSuccess(trial) || !hasPaid)
     ? "the journey never reads the row"
     : undefined;
+}
+
+/** Recognizes a timestamp such as `notified_at` that the service sets after its work, and whose error it ignores. */
+function likeLostTimestamp(difference: StateDifference, { trial }: Comparison): string | undefined {
+  if (difference.side !== "other") return undefined;
+  const { column = "", actual, expected } = difference;
+  const isCaught = trial.fault?.id === "write-refused" && trial.end.responses[0]?.reading === "success";
+  const isOnlyTime = expected === "<today>" && actual === null && !TIME_OF_STATE.test(column);
+  return isCaught && isOnlyTime ? "the service goes on without this timestamp" : undefined;
 }
 
 /** Recognizes "last writer wins": two requests overwrite a text, and running them in another order leaves the actual value. */
