@@ -229,7 +229,8 @@ describe.concurrent("ground truth in SQL", () => {
     expect(failure).toContain(words);
   });
 
-  test("a query that takes too long is ended", async () => {
+  // Runs alone: while the tests above parse their large results, the client's timeout can fire before the server's.
+  test("a query that takes too long is ended", { concurrent: false }, async () => {
     const { failure } = await probe({ effects: sql("select pg_sleep(60)::text as operation") }).read(700);
     expect(failure).toContain("effects: canceling statement due to statement timeout");
   });
