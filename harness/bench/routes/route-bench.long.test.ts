@@ -56,8 +56,8 @@ test("each keyed route gets the price of its key, wherever the key is kept", { t
 test("without a rate, a bench stays below the capacity that it measures", { timeout: TIMEOUT_MS }, async () => {
   const { stdout, report } = await benchWith("--route /orders");
   const { withKeys = 0, withoutKeys } = report.targets[0]?.capacity ?? {};
-  // Ten connections each hold a claim for 30 ms.
-  expect(withKeys, stdout).toSatisfy((rate: number) => rate > 0 && rate < 10 / 0.03);
+  // Each of the two replicas has ten connections, and a claim holds one for 30 ms.
+  expect(withKeys, stdout).toSatisfy((rate: number) => rate > 0 && rate < (2 * 10) / 0.03);
   expect(withoutKeys).toBeNull();
   expect(report.load.rate).toBe(Math.ceil(withKeys / 5));
   expect(stdout).toMatch(
