@@ -58,7 +58,7 @@ services:
   processor:
     <<: *node
     volumes: [".:/idemproof:ro"]
-    command: ["node", "dist/harness/environment/dependencies/processor-process.js"]
+    command: ["node", "dist/harness/service/mocks/processor-process.js"]
     environment: { PORT: "3003" }
     depends_on: [postgres]
     healthcheck: *listens

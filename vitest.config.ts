@@ -25,7 +25,7 @@ function sequencerOf(leftOut: LeftOut): typeof BaseSequencer {
 }
 
 // The invariants run again here, on all of their random histories.
-const INTEGRATION = ["dist/**/*.integration.test.js", "dist/harness/judge/invariants/*.test.js"];
+const INTEGRATION = ["dist/**/*.integration.test.js", "dist/harness/operations/judge/invariants/*.test.js"];
 const LONG = ["dist/**/*.long.test.js"];
 const SUITES = {
   fast: { include: ["dist/**/*.test.js"], exclude: ["dist/**/*.{integration,long}.test.js"] },

@@ -93,7 +93,7 @@ container_tests() { IDEMPROOF_TEST_SKIPS=fail npx vitest run --mode integration 
 # The network of the machine, because the example installs its packages while it is built.
 stack_tests() {
   NODE_IMAGE=$IDEMPROOF_NODE_IMAGE POSTGRES_IMAGE=$IDEMPROOF_POSTGRES_IMAGE REDIS_IMAGE=idemproof-ci/redis:7 \
-    BUILD_NETWORK=host container_tests dist/harness/environment/compose
+    BUILD_NETWORK=host container_tests dist/harness/service/compose
 }
 
 # The project does not depend on it: see harness/DESIGN.md.
@@ -155,7 +155,7 @@ export IDEMPROOF_TOXIPROXY_IMAGE=idemproof-ci/toxiproxy:2.12.0
 # Inside a container, testcontainers expects published ports at the gateway. This engine publishes them on loopback.
 [ ! -e /.dockerenv ] || export TESTCONTAINERS_HOST_OVERRIDE=127.0.0.1
 
-part "container backends" container_tests dist/harness/environment/containers
+part "container backends" container_tests dist/harness/service/containers
 part "run --database container" retry_inconclusive container_run
 has_plugin=$(docker compose version 2>/dev/null)
 [ -z "$has_plugin" ] || part "start.compose" stack_tests

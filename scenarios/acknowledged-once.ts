@@ -4,12 +4,12 @@
  */
 
 import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered } from "../harness/plan/attempts.ts";
-import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
-import { both, either } from "../harness/plan/need.ts";
-import { failpoint, REFUSABLE_WRITES, SHORT_LEASE } from "../harness/plan/needs.ts";
-import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
-import { continuing } from "../harness/plan/stopping-clients.ts";
+import { numbered } from "../harness/operations/plan/attempts.ts";
+import { placedAt, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { both, either } from "../harness/operations/plan/need.ts";
+import { failpoint, REFUSABLE_WRITES, SHORT_LEASE } from "../harness/operations/plan/needs.ts";
+import { refusedInTurn } from "../harness/operations/plan/refused-in-turn.ts";
+import { continuing } from "../harness/operations/plan/stopping-clients.ts";
 
 const PHASE = "before-commit";
 /** The most clients of each kind: those that retry after a success, and those that do not. */

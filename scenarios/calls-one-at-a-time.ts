@@ -3,9 +3,9 @@
  * operation, even without a marker, key, or id.
  */
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies, times } from "../harness/plan/attempts.ts";
-import { barrierOf } from "../harness/plan/bursts.ts";
-import { CALLS } from "../harness/plan/needs.ts";
+import { copies, times } from "../harness/operations/plan/attempts.ts";
+import { barrierOf } from "../harness/operations/plan/bursts.ts";
+import { CALLS } from "../harness/operations/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "calls-one-at-a-time",

@@ -5,14 +5,14 @@
  */
 
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { abortedAfter, numbered, onReplica, slowly, started } from "../harness/plan/attempts.ts";
-import { forCalls } from "../harness/plan/call-cells.ts";
-import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
-import { keyOf } from "../harness/plan/keys.ts";
-import { need, needed } from "../harness/plan/need.ts";
-import { SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
-import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { abortedAfter, numbered, onReplica, slowly, started } from "../harness/operations/plan/attempts.ts";
+import { forCalls } from "../harness/operations/plan/call-cells.ts";
+import { processorWill, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { keyOf } from "../harness/operations/plan/keys.ts";
+import { need, needed } from "../harness/operations/plan/need.ts";
+import { SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/operations/plan/needs.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
+import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 /** The replica that is deployed first, and the one that is deployed later. */
 const FIRST = 1;

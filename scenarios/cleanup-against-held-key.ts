@@ -6,14 +6,14 @@
  */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { abortedAfter, numbered } from "../harness/plan/attempts.ts";
-import { forCalls, hasUnnamedCalls } from "../harness/plan/call-cells.ts";
-import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
-import { needed } from "../harness/plan/need.ts";
-import { PROCESSOR, retentionUpTo } from "../harness/plan/needs.ts";
-import { isQuick } from "../harness/plan/quick-run.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
-import { warmUp } from "../harness/plan/warm-up.ts";
+import { abortedAfter, numbered } from "../harness/operations/plan/attempts.ts";
+import { forCalls, hasUnnamedCalls } from "../harness/operations/plan/call-cells.ts";
+import { processorWill, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { PROCESSOR, retentionUpTo } from "../harness/operations/plan/needs.ts";
+import { isQuick } from "../harness/operations/plan/quick-run.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
+import { warmUp } from "../harness/operations/plan/warm-up.ts";
 
 /** The scenario is skipped if keys are retained for longer than this, because it must wait for them to expire. */
 const RETENTION_MS_MAX = 10_000;

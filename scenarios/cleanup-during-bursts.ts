@@ -1,13 +1,13 @@
 /** The target deletes expired records while new requests claim keys. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { copies, numbered, times } from "../harness/plan/attempts.ts";
-import { burstOfKeys } from "../harness/plan/bursts.ts";
-import { needed } from "../harness/plan/need.ts";
-import { retentionUpTo, SLOW } from "../harness/plan/needs.ts";
-import { isQuick } from "../harness/plan/quick-run.ts";
-import { scaled } from "../harness/plan/sizes.ts";
-import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { copies, numbered, times } from "../harness/operations/plan/attempts.ts";
+import { burstOfKeys } from "../harness/operations/plan/bursts.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { retentionUpTo, SLOW } from "../harness/operations/plan/needs.ts";
+import { isQuick } from "../harness/operations/plan/quick-run.ts";
+import { scaled } from "../harness/operations/plan/sizes.ts";
+import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 /** The scenario is skipped if keys are retained for longer than this, because it must wait for them to expire. */
 const RETENTION_MS_MAX = 30_000;

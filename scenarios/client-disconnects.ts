@@ -1,11 +1,11 @@
 /** The client disconnects while the handler is running and retries later, as it would after a timeout. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { numbered } from "../harness/plan/attempts.ts";
-import { barrierOf } from "../harness/plan/bursts.ts";
-import { needed } from "../harness/plan/need.ts";
-import { SLOW } from "../harness/plan/needs.ts";
-import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { numbered } from "../harness/operations/plan/attempts.ts";
+import { barrierOf } from "../harness/operations/plan/bursts.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { SLOW } from "../harness/operations/plan/needs.ts";
+import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 const scenario: Scenario = {
   id: "client-disconnects",

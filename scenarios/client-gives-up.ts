@@ -6,11 +6,11 @@
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { abortedAfter, times } from "../harness/plan/attempts.ts";
-import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";
-import { endpointNeed, needed } from "../harness/plan/need.ts";
-import { PROCESSOR, SHORT_LEASE } from "../harness/plan/needs.ts";
-import { warmUp } from "../harness/plan/warm-up.ts";
+import { abortedAfter, times } from "../harness/operations/plan/attempts.ts";
+import { placedAt, processorWill, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { endpointNeed, needed } from "../harness/operations/plan/need.ts";
+import { PROCESSOR, SHORT_LEASE } from "../harness/operations/plan/needs.ts";
+import { warmUp } from "../harness/operations/plan/warm-up.ts";
 
 /** The phases from the processor's decision to the commit that records it. */
 const PHASES = ["downstream-called", "outcome-recorded", "before-completion", "before-commit"];

@@ -5,10 +5,10 @@
 
 import { NETWORK_FAULTS, type NetworkFault } from "../harness/model/run/fault.ts";
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { hasNoPhaseAfterEffect } from "../harness/plan/core-faults.ts";
-import { link } from "../harness/plan/needs.ts";
-import { withTwin } from "../harness/plan/stopping-clients.ts";
-import { warmUp } from "../harness/plan/warm-up.ts";
+import { hasNoPhaseAfterEffect } from "../harness/operations/plan/core-faults.ts";
+import { link } from "../harness/operations/plan/needs.ts";
+import { withTwin } from "../harness/operations/plan/stopping-clients.ts";
+import { warmUp } from "../harness/operations/plan/warm-up.ts";
 
 /** The client's timeout for a response that may never come. */
 const CLIENT_TIMEOUT_MS = 500;

@@ -10,7 +10,7 @@ import {
 import type { FaultStep } from "../harness/model/run/fault.ts";
 import type { Endpoint, Step } from "../harness/model/run/scenario.ts";
 import { extendContract } from "../harness/model/target/contract.ts";
-import { planOf } from "../harness/runner/run-plan.ts";
+import { planOf } from "../harness/operations/run/run-plan.ts";
 
 const scenarios = await loadScenarios();
 const U = "undocumented";

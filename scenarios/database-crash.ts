@@ -5,12 +5,12 @@
 
 import type { FaultStep } from "../harness/model/run/fault.ts";
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered, slowly, started } from "../harness/plan/attempts.ts";
-import { atEachDatabase } from "../harness/plan/each-database.ts";
-import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
-import { need } from "../harness/plan/need.ts";
-import { POSTGRES } from "../harness/plan/needs.ts";
-import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { numbered, slowly, started } from "../harness/operations/plan/attempts.ts";
+import { atEachDatabase } from "../harness/operations/plan/each-database.ts";
+import { placedAt, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { need } from "../harness/operations/plan/need.ts";
+import { POSTGRES } from "../harness/operations/plan/needs.ts";
+import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 const PHASE = "claimed";
 /**

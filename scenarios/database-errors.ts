@@ -5,13 +5,13 @@
  */
 
 import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { atAllEndpoints } from "../harness/plan/attempts.ts";
-import { databaseErrorCells } from "../harness/plan/fault-cells.ts";
-import { faultsAt } from "../harness/plan/fault-grid.ts";
-import { planIfPossible } from "../harness/plan/need.ts";
-import { POSTGRES } from "../harness/plan/needs.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
-import { withTwin } from "../harness/plan/stopping-clients.ts";
+import { atAllEndpoints } from "../harness/operations/plan/attempts.ts";
+import { databaseErrorCells } from "../harness/operations/plan/fault-cells.ts";
+import { faultsAt } from "../harness/operations/plan/fault-grid.ts";
+import { planIfPossible } from "../harness/operations/plan/need.ts";
+import { POSTGRES } from "../harness/operations/plan/needs.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
+import { withTwin } from "../harness/operations/plan/stopping-clients.ts";
 
 const ERRORS = ["serialization-failure", "deadlock", "statement-timeout"] as const;
 /** The number of concurrent keys per replica. It exceeds the size of a typical connection pool. */

@@ -1,6 +1,6 @@
 /** The link to the database fails before the claim, after it, and around the commit. */
-import { databaseLinkCells, responseLost } from "../harness/plan/fault-cells.ts";
-import { faultsAt } from "../harness/plan/fault-grid.ts";
+import { databaseLinkCells, responseLost } from "../harness/operations/plan/fault-cells.ts";
+import { faultsAt } from "../harness/operations/plan/fault-grid.ts";
 
 export default faultsAt({
   id: "database-link",

@@ -3,11 +3,11 @@
 import type { ProcessorBehaviour } from "../harness/model/run/fault.ts";
 import { siteOf } from "../harness/model/run/outbound.ts";
 import type { Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered, onReplica } from "../harness/plan/attempts.ts";
-import { forCalls } from "../harness/plan/call-cells.ts";
-import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
-import { needed } from "../harness/plan/need.ts";
-import { PROCESSOR } from "../harness/plan/needs.ts";
+import { numbered, onReplica } from "../harness/operations/plan/attempts.ts";
+import { forCalls } from "../harness/operations/plan/call-cells.ts";
+import { processorWill, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { PROCESSOR } from "../harness/operations/plan/needs.ts";
 
 const REPLICA = 0;
 

@@ -1,11 +1,11 @@
 /** The client disconnects while the processor handles its charge, and retries at once. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { abortedAfter, numbered } from "../harness/plan/attempts.ts";
-import { forCalls } from "../harness/plan/call-cells.ts";
-import { processorWill, underFaults } from "../harness/plan/fault-steps.ts";
-import { needed } from "../harness/plan/need.ts";
-import { PROCESSOR } from "../harness/plan/needs.ts";
+import { abortedAfter, numbered } from "../harness/operations/plan/attempts.ts";
+import { forCalls } from "../harness/operations/plan/call-cells.ts";
+import { processorWill, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { PROCESSOR } from "../harness/operations/plan/needs.ts";
 
 /** The delay of the payment processor's response. It is below the timeout of most services. */
 const CALL_MS = 250;

@@ -1,9 +1,9 @@
 /** The control group: many unrelated operations at once. */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { times } from "../harness/plan/attempts.ts";
-import { barrierOf } from "../harness/plan/bursts.ts";
-import { furtherEndpoints } from "../harness/plan/further-endpoints.ts";
+import { times } from "../harness/operations/plan/attempts.ts";
+import { barrierOf } from "../harness/operations/plan/bursts.ts";
+import { furtherEndpoints } from "../harness/operations/plan/further-endpoints.ts";
 
 /** Send one burst per this many rounds, because the target executes every request in it. */
 const ROUNDS_PER_BURST = 10;

@@ -1,7 +1,7 @@
 /** A user clicks twice, or opens the page in two tabs. The requests have no key, so only the state of the object can stop the second. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { groupNeed, groupSteps } from "../harness/plan/trials/related.ts";
+import { groupNeed, groupSteps } from "../harness/operations/plan/trials/related.ts";
 
 const scenario: Scenario = {
   id: "double-click",

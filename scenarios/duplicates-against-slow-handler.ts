@@ -1,12 +1,12 @@
 /** Duplicates arrive while the first request is still running. This is the longest window for a race. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { copies, times } from "../harness/plan/attempts.ts";
-import { burstOfKeys } from "../harness/plan/bursts.ts";
-import { needed } from "../harness/plan/need.ts";
-import { SLOW } from "../harness/plan/needs.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
-import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { copies, times } from "../harness/operations/plan/attempts.ts";
+import { burstOfKeys } from "../harness/operations/plan/bursts.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { SLOW } from "../harness/operations/plan/needs.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
+import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 const KEYS_AT_ONCE = 5;
 

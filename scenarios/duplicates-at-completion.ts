@@ -5,11 +5,11 @@
  */
 
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered, slowly, times } from "../harness/plan/attempts.ts";
-import { needed } from "../harness/plan/need.ts";
-import { SLOW } from "../harness/plan/needs.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
-import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { numbered, slowly, times } from "../harness/operations/plan/attempts.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { SLOW } from "../harness/operations/plan/needs.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
+import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 /** The number of keys per round. With more, the service would be too busy to finish any of them in time. */
 const KEYS = 16;

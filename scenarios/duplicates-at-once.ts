@@ -1,8 +1,8 @@
 /** The most important scenario: many duplicates of one request at the same moment, on all replicas. */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies, times } from "../harness/plan/attempts.ts";
-import { barrierOf } from "../harness/plan/bursts.ts";
+import { copies, times } from "../harness/operations/plan/attempts.ts";
+import { barrierOf } from "../harness/operations/plan/bursts.ts";
 
 /**
  * The minimum number of rounds for the largest burst, except in a quick run of all scenarios. That burst finds the most

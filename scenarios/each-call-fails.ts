@@ -3,15 +3,15 @@
 import { type CallPoint, mayBeRequired, phaseOfCall, siteOf } from "../harness/model/run/outbound.ts";
 import { hasLongLease } from "../harness/model/run/retry-policy.ts";
 import type { Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies } from "../harness/plan/attempts.ts";
-import { callCell, forCalls } from "../harness/plan/call-cells.ts";
-import { callOutages } from "../harness/plan/call-outages.ts";
-import { type Cell, failing, killed } from "../harness/plan/fault-cells.ts";
-import { underFaults } from "../harness/plan/fault-steps.ts";
-import { groupSteps, type Injection, withContinuing } from "../harness/plan/grid-steps.ts";
-import { CALLS } from "../harness/plan/needs.ts";
-import { wavesOf } from "../harness/plan/sizes.ts";
-import { withTwin } from "../harness/plan/stopping-clients.ts";
+import { copies } from "../harness/operations/plan/attempts.ts";
+import { callCell, forCalls } from "../harness/operations/plan/call-cells.ts";
+import { callOutages } from "../harness/operations/plan/call-outages.ts";
+import { type Cell, failing, killed } from "../harness/operations/plan/fault-cells.ts";
+import { underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { groupSteps, type Injection, withContinuing } from "../harness/operations/plan/grid-steps.ts";
+import { CALLS } from "../harness/operations/plan/needs.ts";
+import { wavesOf } from "../harness/operations/plan/sizes.ts";
+import { withTwin } from "../harness/operations/plan/stopping-clients.ts";
 
 const scenario: Scenario = {
   id: "each-call-fails",

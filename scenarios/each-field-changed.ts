@@ -5,9 +5,9 @@
  */
 
 import type { AttemptPlan, Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { times } from "../harness/plan/attempts.ts";
-import { endpointNeed } from "../harness/plan/need.ts";
-import { isQuick, repeatsOf } from "../harness/plan/quick-run.ts";
+import { times } from "../harness/operations/plan/attempts.ts";
+import { endpointNeed } from "../harness/operations/plan/need.ts";
+import { isQuick, repeatsOf } from "../harness/operations/plan/quick-run.ts";
 
 /**
  * The variations that a target may treat as equal to the original value. Sending each with its own key shows whether it

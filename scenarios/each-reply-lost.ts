@@ -5,9 +5,9 @@
 
 import { requestsIn } from "../harness/model/run/recipe.ts";
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { atStatements, placesFor } from "../harness/plan/at-statements.ts";
-import { endpointNeed } from "../harness/plan/need.ts";
-import { SHORT_LEASE } from "../harness/plan/needs.ts";
+import { atStatements, placesFor } from "../harness/operations/plan/at-statements.ts";
+import { endpointNeed } from "../harness/operations/plan/need.ts";
+import { SHORT_LEASE } from "../harness/operations/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "each-reply-lost",

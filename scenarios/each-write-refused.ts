@@ -5,11 +5,11 @@
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { conflictsAt } from "../harness/plan/at-statements.ts";
-import { either, need } from "../harness/plan/need.ts";
-import { REFUSABLE_WRITES, SHORT_LEASE } from "../harness/plan/needs.ts";
-import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
-import { withTwin } from "../harness/plan/stopping-clients.ts";
+import { conflictsAt } from "../harness/operations/plan/at-statements.ts";
+import { either, need } from "../harness/operations/plan/need.ts";
+import { REFUSABLE_WRITES, SHORT_LEASE } from "../harness/operations/plan/needs.ts";
+import { refusedInTurn } from "../harness/operations/plan/refused-in-turn.ts";
+import { withTwin } from "../harness/operations/plan/stopping-clients.ts";
 
 const LOCKING_STATEMENTS = need(
   "`${mysql}` for deadlocks",

@@ -1,9 +1,9 @@
 /** The same request written in other ways, as another version of the client's library might write it. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { times } from "../harness/plan/attempts.ts";
-import { endpointNeed } from "../harness/plan/need.ts";
-import { repeatsOf } from "../harness/plan/quick-run.ts";
+import { times } from "../harness/operations/plan/attempts.ts";
+import { endpointNeed } from "../harness/operations/plan/need.ts";
+import { repeatsOf } from "../harness/operations/plan/quick-run.ts";
 
 const scenario: Scenario = {
   id: "equal-spellings",

@@ -6,13 +6,13 @@
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { LAST_STATEMENTS_MS } from "../harness/model/run/tolerances.ts";
-import { copies, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
-import { furtherSlowGroups } from "../harness/plan/further-endpoints.ts";
-import { needed } from "../harness/plan/need.ts";
-import { PAUSE, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
-import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
-import { warmUp } from "../harness/plan/warm-up.ts";
+import { copies, numbered, onReplica, slowly, times } from "../harness/operations/plan/attempts.ts";
+import { furtherSlowGroups } from "../harness/operations/plan/further-endpoints.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { PAUSE, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/operations/plan/needs.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
+import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
+import { warmUp } from "../harness/operations/plan/warm-up.ts";
 
 const PAUSED_REPLICA = 0;
 const OTHER_REPLICA = 1;

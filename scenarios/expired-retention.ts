@@ -4,12 +4,12 @@
  */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { numbered, onReplica, times } from "../harness/plan/attempts.ts";
-import { furtherEndpoints } from "../harness/plan/further-endpoints.ts";
-import { keyOf } from "../harness/plan/keys.ts";
-import { needed } from "../harness/plan/need.ts";
-import { retentionUpTo } from "../harness/plan/needs.ts";
-import { warmUp } from "../harness/plan/warm-up.ts";
+import { numbered, onReplica, times } from "../harness/operations/plan/attempts.ts";
+import { furtherEndpoints } from "../harness/operations/plan/further-endpoints.ts";
+import { keyOf } from "../harness/operations/plan/keys.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { retentionUpTo } from "../harness/operations/plan/needs.ts";
+import { warmUp } from "../harness/operations/plan/warm-up.ts";
 
 /** The scenario is skipped if keys are retained for longer than this, because it must wait for them to expire. */
 const RETENTION_MS_MAX = 30_000;

@@ -4,10 +4,10 @@
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies, times } from "../harness/plan/attempts.ts";
-import { barrierOf } from "../harness/plan/bursts.ts";
-import { either } from "../harness/plan/need.ts";
-import { FAILURE, INVALID } from "../harness/plan/needs.ts";
+import { copies, times } from "../harness/operations/plan/attempts.ts";
+import { barrierOf } from "../harness/operations/plan/bursts.ts";
+import { either } from "../harness/operations/plan/need.ts";
+import { FAILURE, INVALID } from "../harness/operations/plan/needs.ts";
 
 const DUPLICATES = 10;
 /** The minimum number of rounds. Rounds are cheap, because the failing requests execute nothing. */

@@ -4,10 +4,10 @@
  */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { times } from "../harness/plan/attempts.ts";
-import { furtherEndpoints } from "../harness/plan/further-endpoints.ts";
-import { needed } from "../harness/plan/need.ts";
-import { FAILURE } from "../harness/plan/needs.ts";
+import { times } from "../harness/operations/plan/attempts.ts";
+import { furtherEndpoints } from "../harness/operations/plan/further-endpoints.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { FAILURE } from "../harness/operations/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "failure-before-effect",

@@ -1,8 +1,8 @@
 /** The processor has charged, but the target has not recorded it. A fault here often causes a double charge. */
 
-import { errorAndCrash } from "../harness/plan/core-faults.ts";
-import { localCells } from "../harness/plan/fault-cells.ts";
-import { faultsAt } from "../harness/plan/fault-grid.ts";
+import { errorAndCrash } from "../harness/operations/plan/core-faults.ts";
+import { localCells } from "../harness/operations/plan/fault-cells.ts";
+import { faultsAt } from "../harness/operations/plan/fault-grid.ts";
 
 export default faultsAt({
   id: "fault-after-call",

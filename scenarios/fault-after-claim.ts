@@ -1,6 +1,6 @@
 /** The key is claimed and nothing is executed yet. The claim of a dead holder must not block the key for ever. */
-import { localCells } from "../harness/plan/fault-cells.ts";
-import { faultsAt } from "../harness/plan/fault-grid.ts";
+import { localCells } from "../harness/operations/plan/fault-cells.ts";
+import { faultsAt } from "../harness/operations/plan/fault-grid.ts";
 
 export default faultsAt({
   id: "fault-after-claim",

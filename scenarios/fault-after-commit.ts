@@ -3,10 +3,10 @@
  * execute nothing. Without a documented lease, the same kill also ends a request that holds only its claim.
  */
 
-import { CLAIM_HELD, crashWithClaim, errorAndCrash } from "../harness/plan/core-faults.ts";
-import { EFFECT_COMMITTED } from "../harness/plan/failpoints.ts";
-import { localCells } from "../harness/plan/fault-cells.ts";
-import { faultsAt } from "../harness/plan/fault-grid.ts";
+import { CLAIM_HELD, crashWithClaim, errorAndCrash } from "../harness/operations/plan/core-faults.ts";
+import { EFFECT_COMMITTED } from "../harness/operations/plan/failpoints.ts";
+import { localCells } from "../harness/operations/plan/fault-cells.ts";
+import { faultsAt } from "../harness/operations/plan/fault-grid.ts";
 
 export default faultsAt({
   id: "fault-after-commit",

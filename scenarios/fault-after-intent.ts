@@ -2,8 +2,8 @@
  * The service has stored its intent to charge, but has not called the processor. A retry that takes over the key must
  * query the processor before it charges.
  */
-import { localCells } from "../harness/plan/fault-cells.ts";
-import { faultsAt } from "../harness/plan/fault-grid.ts";
+import { localCells } from "../harness/operations/plan/fault-cells.ts";
+import { faultsAt } from "../harness/operations/plan/fault-grid.ts";
 
 export default faultsAt({
   id: "fault-after-intent",

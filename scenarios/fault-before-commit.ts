@@ -1,8 +1,8 @@
 /** The effect and the key record are written but not committed. After a fault here, both must exist or neither. */
 
-import { errorAndOneCrash } from "../harness/plan/core-faults.ts";
-import { failing, localCells } from "../harness/plan/fault-cells.ts";
-import { faultsAt } from "../harness/plan/fault-grid.ts";
+import { errorAndOneCrash } from "../harness/operations/plan/core-faults.ts";
+import { failing, localCells } from "../harness/operations/plan/fault-cells.ts";
+import { faultsAt } from "../harness/operations/plan/fault-grid.ts";
 
 export default faultsAt({
   id: "fault-before-commit",

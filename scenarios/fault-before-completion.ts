@@ -1,8 +1,8 @@
 /** The transaction has written the effect, but has not yet marked the key's record as completed. */
 
-import { errorAndOneCrash } from "../harness/plan/core-faults.ts";
-import { localCells } from "../harness/plan/fault-cells.ts";
-import { faultsAt } from "../harness/plan/fault-grid.ts";
+import { errorAndOneCrash } from "../harness/operations/plan/core-faults.ts";
+import { localCells } from "../harness/operations/plan/fault-cells.ts";
+import { faultsAt } from "../harness/operations/plan/fault-grid.ts";
 
 export default faultsAt({
   id: "fault-before-completion",

@@ -1,6 +1,6 @@
 /** The operation was finished long ago. A fault while its response is sent again must not cause a second execution. */
-import { localCells } from "../harness/plan/fault-cells.ts";
-import { faultsAt } from "../harness/plan/fault-grid.ts";
+import { localCells } from "../harness/operations/plan/fault-cells.ts";
+import { faultsAt } from "../harness/operations/plan/fault-grid.ts";
 
 export default faultsAt({
   id: "fault-during-replay",

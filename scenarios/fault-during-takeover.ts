@@ -2,10 +2,10 @@
  * The holder is gone and its lease has expired. A fault at the attempt that takes the key over must not leave the key
  * stuck.
  */
-import { abortedAfter } from "../harness/plan/attempts.ts";
-import { localCells } from "../harness/plan/fault-cells.ts";
-import { faultsAt } from "../harness/plan/fault-grid.ts";
-import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
+import { abortedAfter } from "../harness/operations/plan/attempts.ts";
+import { localCells } from "../harness/operations/plan/fault-cells.ts";
+import { faultsAt } from "../harness/operations/plan/fault-grid.ts";
+import { placedAt, underFaults } from "../harness/operations/plan/fault-steps.ts";
 
 /**
  * How long the client waits before it disconnects. The request needs this time to reach the failpoint where it hangs.

@@ -4,9 +4,9 @@
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { times } from "../harness/plan/attempts.ts";
-import { need } from "../harness/plan/need.ts";
-import { repeatsOf } from "../harness/plan/quick-run.ts";
+import { times } from "../harness/operations/plan/attempts.ts";
+import { need } from "../harness/operations/plan/need.ts";
+import { repeatsOf } from "../harness/operations/plan/quick-run.ts";
 
 /**
  * Values that idempotency layers commonly use. Retries try them unless the target file gives a value, such as

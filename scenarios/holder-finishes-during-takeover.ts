@@ -5,11 +5,11 @@
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { numbered, onReplica, otherReplica } from "../harness/plan/attempts.ts";
-import { placesAt } from "../harness/plan/failpoints.ts";
-import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
-import { failpoint, SHORT_LEASE, TAKEOVER } from "../harness/plan/needs.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
+import { numbered, onReplica, otherReplica } from "../harness/operations/plan/attempts.ts";
+import { placesAt } from "../harness/operations/plan/failpoints.ts";
+import { placedAt, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { failpoint, SHORT_LEASE, TAKEOVER } from "../harness/operations/plan/needs.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
 
 const HOLDING = "claimed";
 const TAKING_OVER = "taking-over";

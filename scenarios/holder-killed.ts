@@ -4,14 +4,14 @@
  */
 
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { atAllEndpoints, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
-import { hasNoPhaseAfterEffect } from "../harness/plan/core-faults.ts";
-import { furtherSlowGroups } from "../harness/plan/further-endpoints.ts";
-import { either, need } from "../harness/plan/need.ts";
-import { RESTART, SHORT_LEASE, SLOW } from "../harness/plan/needs.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
-import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
-import { warmUp } from "../harness/plan/warm-up.ts";
+import { atAllEndpoints, numbered, onReplica, slowly, times } from "../harness/operations/plan/attempts.ts";
+import { hasNoPhaseAfterEffect } from "../harness/operations/plan/core-faults.ts";
+import { furtherSlowGroups } from "../harness/operations/plan/further-endpoints.ts";
+import { either, need } from "../harness/operations/plan/need.ts";
+import { RESTART, SHORT_LEASE, SLOW } from "../harness/operations/plan/needs.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
+import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
+import { warmUp } from "../harness/operations/plan/warm-up.ts";
 
 const KILLED_REPLICA = 0;
 const KEYS_PER_KILL = 6;

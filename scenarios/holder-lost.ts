@@ -5,13 +5,13 @@
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered, onReplica } from "../harness/plan/attempts.ts";
-import { placesAt } from "../harness/plan/failpoints.ts";
-import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
-import { needed } from "../harness/plan/need.ts";
-import { failpoint, PAUSE, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
-import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { numbered, onReplica } from "../harness/operations/plan/attempts.ts";
+import { placesAt } from "../harness/operations/plan/failpoints.ts";
+import { placedAt, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { failpoint, PAUSE, SHORT_LEASE, TWO_REPLICAS } from "../harness/operations/plan/needs.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
+import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 const PHASE = "claimed";
 const FAULTY_REPLICA = 0;

@@ -1,7 +1,7 @@
 /** A service that checks and stores the items of a list in one loop may keep the items before the invalid one. */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { endpointNeed } from "../harness/plan/need.ts";
+import { endpointNeed } from "../harness/operations/plan/need.ts";
 
 const scenario: Scenario = {
   id: "invalid-last-item",

@@ -1,7 +1,7 @@
 /** Records the user's own test, and replays each request that writes on the state in which it was recorded. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { groupNeed, groupSteps } from "../harness/plan/trials/related.ts";
+import { groupNeed, groupSteps } from "../harness/operations/plan/trials/related.ts";
 
 const scenario: Scenario = {
   id: "journey",

@@ -5,10 +5,10 @@
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { type KEY_FAMILIES, SUFFIX_WORDS } from "../harness/model/run/suffixed-keys.ts";
-import { barrierOf } from "../harness/plan/bursts.ts";
-import { UNIQUE } from "../harness/plan/keys.ts";
-import { need } from "../harness/plan/need.ts";
-import { scaled } from "../harness/plan/sizes.ts";
+import { barrierOf } from "../harness/operations/plan/bursts.ts";
+import { UNIQUE } from "../harness/operations/plan/keys.ts";
+import { need } from "../harness/operations/plan/need.ts";
+import { scaled } from "../harness/operations/plan/sizes.ts";
 
 /** The suffixes to append to a key, most common first. */
 const SUFFIXES = [

@@ -1,8 +1,8 @@
 /** Each call that follows the response fails in turn: before it takes effect, and after. The job then tries again. */
 import type { CallPoint } from "../harness/model/run/outbound.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { callOutages } from "../harness/plan/call-outages.ts";
-import { need } from "../harness/plan/need.ts";
+import { callOutages } from "../harness/operations/plan/call-outages.ts";
+import { need } from "../harness/operations/plan/need.ts";
 
 const scenario: Scenario = {
   id: "late-calls-fail",

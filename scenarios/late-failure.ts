@@ -6,11 +6,11 @@
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered, onReplica, otherReplica } from "../harness/plan/attempts.ts";
-import { forCalls } from "../harness/plan/call-cells.ts";
-import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";
-import { endpointNeed, needed } from "../harness/plan/need.ts";
-import { FAILURE, SHORT_LEASE, TAKEOVER } from "../harness/plan/needs.ts";
+import { numbered, onReplica, otherReplica } from "../harness/operations/plan/attempts.ts";
+import { forCalls } from "../harness/operations/plan/call-cells.ts";
+import { placedAt, processorWill, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { endpointNeed, needed } from "../harness/operations/plan/need.ts";
+import { FAILURE, SHORT_LEASE, TAKEOVER } from "../harness/operations/plan/needs.ts";
 
 const PHASE = "claimed";
 const HOLDER_REPLICA = 0;

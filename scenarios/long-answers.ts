@@ -4,8 +4,8 @@
  */
 
 import type { AttemptPlan, PlanContext, Scenario } from "../harness/model/run/scenario.ts";
-import { copies } from "../harness/plan/attempts.ts";
-import { need } from "../harness/plan/need.ts";
+import { copies } from "../harness/operations/plan/attempts.ts";
+import { need } from "../harness/operations/plan/need.ts";
 
 const RETRIES = 2;
 

@@ -1,7 +1,7 @@
 /** Sends keys that collide in a store that ignores case, truncates long keys, or compares only a prefix. */
 
 import type { AttemptPlan, PlanContext, Scenario } from "../harness/model/run/scenario.ts";
-import { bodyOf, keyOf, UNIQUE } from "../harness/plan/keys.ts";
+import { bodyOf, keyOf, UNIQUE } from "../harness/operations/plan/keys.ts";
 
 const scenario: Scenario = {
   id: "look-alike-keys",

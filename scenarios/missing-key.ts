@@ -1,8 +1,8 @@
 /** Sends requests without an idempotency key to a service that requires one. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { times } from "../harness/plan/attempts.ts";
-import { need } from "../harness/plan/need.ts";
+import { times } from "../harness/operations/plan/attempts.ts";
+import { need } from "../harness/operations/plan/need.ts";
 
 const scenario: Scenario = {
   id: "missing-key",

@@ -1,5 +1,5 @@
 /** Two equal requests arrive at two replicas, and their statements are interleaved in every way. */
-import { hasPayloads, interleavingsOf } from "../harness/plan/interleavings.ts";
+import { hasPayloads, interleavingsOf } from "../harness/operations/plan/interleavings.ts";
 
 export default interleavingsOf({
   id: "orders-of-equal-requests",

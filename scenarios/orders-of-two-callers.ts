@@ -1,8 +1,8 @@
 /** Two callers use one key at the same time, and their statements are interleaved in every way. */
 
-import { hasPayloads, interleavingsOf } from "../harness/plan/interleavings.ts";
-import { keyOf } from "../harness/plan/keys.ts";
-import { TWO_CALLERS } from "../harness/plan/needs.ts";
+import { hasPayloads, interleavingsOf } from "../harness/operations/plan/interleavings.ts";
+import { keyOf } from "../harness/operations/plan/keys.ts";
+import { TWO_CALLERS } from "../harness/operations/plan/needs.ts";
 
 export default interleavingsOf({
   id: "orders-of-two-callers",

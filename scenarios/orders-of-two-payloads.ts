@@ -1,8 +1,8 @@
 /** Two payloads under one key arrive at two replicas, and their statements are interleaved in every way. */
 
-import { interleavingsOf } from "../harness/plan/interleavings.ts";
-import { keyOf } from "../harness/plan/keys.ts";
-import { OUTCOME } from "../harness/plan/needs.ts";
+import { interleavingsOf } from "../harness/operations/plan/interleavings.ts";
+import { keyOf } from "../harness/operations/plan/keys.ts";
+import { OUTCOME } from "../harness/operations/plan/needs.ts";
 
 export default interleavingsOf({
   id: "orders-of-two-payloads",

@@ -4,9 +4,9 @@
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { times } from "../harness/plan/attempts.ts";
-import { barrierOf } from "../harness/plan/bursts.ts";
-import { need, needed } from "../harness/plan/need.ts";
+import { times } from "../harness/operations/plan/attempts.ts";
+import { barrierOf } from "../harness/operations/plan/bursts.ts";
+import { need, needed } from "../harness/operations/plan/need.ts";
 
 const scenario: Scenario = {
   id: "other-credential",

@@ -1,10 +1,10 @@
 /** A client reuses the key of a finished operation for a different payload. It must not get the first response. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { times } from "../harness/plan/attempts.ts";
-import { keyOf } from "../harness/plan/keys.ts";
-import { needed } from "../harness/plan/need.ts";
-import { OUTCOME } from "../harness/plan/needs.ts";
+import { times } from "../harness/operations/plan/attempts.ts";
+import { keyOf } from "../harness/operations/plan/keys.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { OUTCOME } from "../harness/operations/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "other-payload-after-completion",

@@ -1,13 +1,13 @@
 /** Two payloads race for one key. One of them may win, and the other must not get its response. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { copies, times } from "../harness/plan/attempts.ts";
-import { burstOfKeys } from "../harness/plan/bursts.ts";
-import { keyOf } from "../harness/plan/keys.ts";
-import { need, needed } from "../harness/plan/need.ts";
-import { SLOW } from "../harness/plan/needs.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
-import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { copies, times } from "../harness/operations/plan/attempts.ts";
+import { burstOfKeys } from "../harness/operations/plan/bursts.ts";
+import { keyOf } from "../harness/operations/plan/keys.ts";
+import { need, needed } from "../harness/operations/plan/need.ts";
+import { SLOW } from "../harness/operations/plan/needs.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
+import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 const KEYS_AT_ONCE = 5;
 

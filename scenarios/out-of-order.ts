@@ -7,9 +7,9 @@
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered } from "../harness/plan/attempts.ts";
-import { DELIVERIES } from "../harness/plan/needs.ts";
-import { groupNeed, groupSteps } from "../harness/plan/trials/related.ts";
+import { numbered } from "../harness/operations/plan/attempts.ts";
+import { DELIVERIES } from "../harness/operations/plan/needs.ts";
+import { groupNeed, groupSteps } from "../harness/operations/plan/trials/related.ts";
 
 const MESSAGES = 4;
 /** The interval between the signature timestamps of two messages. */

@@ -2,7 +2,6 @@ import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { loadScenarios } from "../harness/api/scenarios.ts";
-import { neutral } from "../harness/contracts/neutral.ts";
 import { PROJECT } from "../harness/dev/testing/command.ts";
 import {
   contextFor,
@@ -14,8 +13,9 @@ import {
 } from "../harness/dev/testing/plan-contexts.ts";
 import { mistakesIn } from "../harness/dev/testing/plan-mistakes.ts";
 import { planText } from "../harness/dev/testing/plan-text.ts";
+import { neutral } from "../harness/model/contracts/neutral.ts";
 import { allSteps, requestsIn } from "../harness/model/run/recipe.ts";
-import { planIfPossible } from "../harness/plan/need.ts";
+import { planIfPossible } from "../harness/operations/plan/need.ts";
 
 const PLANS = join(PROJECT, "scenarios", "plans");
 const targets = { rich: richTarget, small: smallTarget, poor: poorTarget };

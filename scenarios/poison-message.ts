@@ -4,8 +4,8 @@
  */
 
 import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { abortedAfter, numbered } from "../harness/plan/attempts.ts";
-import { DELIVERIES } from "../harness/plan/needs.ts";
+import { abortedAfter, numbered } from "../harness/operations/plan/attempts.ts";
+import { DELIVERIES } from "../harness/operations/plan/needs.ts";
 
 /** The other messages must be processed before the broker gives up on the failing message. */
 const CLIENT_TIMEOUT_MS = { others: 5_000, poison: 6_000 };

@@ -1,6 +1,6 @@
 /** The processor declines, fails, never responds, or responds late, before and after it has charged. */
-import { processorCells } from "../harness/plan/fault-cells.ts";
-import { faultsAt } from "../harness/plan/fault-grid.ts";
+import { processorCells } from "../harness/operations/plan/fault-cells.ts";
+import { faultsAt } from "../harness/operations/plan/fault-grid.ts";
 
 export default faultsAt({
   id: "processor-faults",

@@ -2,9 +2,9 @@
  * The link to the processor fails when the target is about to call. So the target cannot know whether the call was
  * executed.
  */
-import { callLinkCells } from "../harness/plan/call-cells.ts";
-import { processorLinkCells } from "../harness/plan/fault-cells.ts";
-import { faultsAt } from "../harness/plan/fault-grid.ts";
+import { callLinkCells } from "../harness/operations/plan/call-cells.ts";
+import { processorLinkCells } from "../harness/operations/plan/fault-cells.ts";
+import { faultsAt } from "../harness/operations/plan/fault-grid.ts";
 
 export default faultsAt({
   id: "processor-link",

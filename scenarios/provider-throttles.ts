@@ -1,8 +1,8 @@
 /** Each call of an operation is refused for a moment, with 429 or 503 and `Retry-After`. The provider accepts the retry. */
 import { type CallPoint, PROVIDER_RETRY_AFTER_S } from "../harness/model/run/outbound.ts";
 import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { type CallFault, callFaultWaves } from "../harness/plan/call-outages.ts";
-import { CALLS } from "../harness/plan/needs.ts";
+import { type CallFault, callFaultWaves } from "../harness/operations/plan/call-outages.ts";
+import { CALLS } from "../harness/operations/plan/needs.ts";
 
 const THROTTLED = { do: "throttle-before" } as const;
 const ONCE: CallFault = { name: "429", behaviours: [THROTTLED] };

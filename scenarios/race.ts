@@ -4,7 +4,7 @@
  */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { groupNeed, groupSteps } from "../harness/plan/trials/related.ts";
+import { groupNeed, groupSteps } from "../harness/operations/plan/trials/related.ts";
 
 const scenario: Scenario = {
   id: "race",

@@ -10,14 +10,14 @@
 import type { FaultStep } from "../harness/model/run/fault.ts";
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { abortedAfter, copies, numbered, times } from "../harness/plan/attempts.ts";
-import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";
-import { needed } from "../harness/plan/need.ts";
-import { PROCESSOR, SHORT_LEASE } from "../harness/plan/needs.ts";
-import { RECONCILER_MS } from "../harness/plan/reconciler.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
-import { withTwin } from "../harness/plan/stopping-clients.ts";
-import { warmUp } from "../harness/plan/warm-up.ts";
+import { abortedAfter, copies, numbered, times } from "../harness/operations/plan/attempts.ts";
+import { placedAt, processorWill, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { PROCESSOR, SHORT_LEASE } from "../harness/operations/plan/needs.ts";
+import { RECONCILER_MS } from "../harness/operations/plan/reconciler.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
+import { withTwin } from "../harness/operations/plan/stopping-clients.ts";
+import { warmUp } from "../harness/operations/plan/warm-up.ts";
 
 const KEYS = 6;
 const RECONCILING = "reconciling";

@@ -1,9 +1,9 @@
 /** A request fails by design after its charge. It is retried and duplicated, and its refund fails or loses its response. */
 import type { CallPoint } from "../harness/model/run/outbound.ts";
 import type { Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies } from "../harness/plan/attempts.ts";
-import { barrierOf } from "../harness/plan/bursts.ts";
-import { type CallFault, callFaultWaves } from "../harness/plan/call-outages.ts";
+import { copies } from "../harness/operations/plan/attempts.ts";
+import { barrierOf } from "../harness/operations/plan/bursts.ts";
+import { type CallFault, callFaultWaves } from "../harness/operations/plan/call-outages.ts";
 import {
   COMPENSATED,
   compensatedEndpoints,
@@ -11,8 +11,8 @@ import {
   failingAttempt,
   hasNamedCalls,
   undoPointsOf,
-} from "../harness/plan/compensation.ts";
-import { continuing } from "../harness/plan/stopping-clients.ts";
+} from "../harness/operations/plan/compensation.ts";
+import { continuing } from "../harness/operations/plan/stopping-clients.ts";
 
 const FAILS: CallFault = { name: "it fails", behaviours: [{ do: "outage-before" }] };
 const TIMES_OUT: CallFault = { name: "it gets a 504", behaviours: [{ do: "outage-after" }] };

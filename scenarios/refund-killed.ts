@@ -3,8 +3,13 @@ import type { FaultStep } from "../harness/model/run/fault.ts";
 import { type CallPoint, type CallPosition, phaseOfPoint, siteOf } from "../harness/model/run/outbound.ts";
 import { hasLongLease } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, Endpoint, Need, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { COMPENSATED, compensatedEndpoints, failingAttempt, hasNamedCalls } from "../harness/plan/compensation.ts";
-import { underFaults } from "../harness/plan/fault-steps.ts";
+import {
+  COMPENSATED,
+  compensatedEndpoints,
+  failingAttempt,
+  hasNamedCalls,
+} from "../harness/operations/plan/compensation.ts";
+import { underFaults } from "../harness/operations/plan/fault-steps.ts";
 
 interface Kill {
   readonly endpoint: Endpoint;

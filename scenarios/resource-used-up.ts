@@ -3,9 +3,9 @@
  * this before it looks up the key refuses the duplicate of an operation that succeeded.
  */
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies, times } from "../harness/plan/attempts.ts";
-import { barrierOf } from "../harness/plan/bursts.ts";
-import { SETUP } from "../harness/plan/needs.ts";
+import { copies, times } from "../harness/operations/plan/attempts.ts";
+import { barrierOf } from "../harness/operations/plan/bursts.ts";
+import { SETUP } from "../harness/operations/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "resource-used-up",

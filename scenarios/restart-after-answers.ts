@@ -1,9 +1,9 @@
 /** Restarts every process of the service, to find responses that were stored only in memory. */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered, onReplica, times } from "../harness/plan/attempts.ts";
-import { everyPlaceAt } from "../harness/plan/failpoints.ts";
-import { RESTART } from "../harness/plan/needs.ts";
+import { numbered, onReplica, times } from "../harness/operations/plan/attempts.ts";
+import { everyPlaceAt } from "../harness/operations/plan/failpoints.ts";
+import { RESTART } from "../harness/operations/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "restart-after-answers",

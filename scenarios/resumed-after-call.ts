@@ -5,12 +5,12 @@
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { numbered } from "../harness/plan/attempts.ts";
-import { hasUnnamedCalls } from "../harness/plan/call-cells.ts";
-import { placedAt, processorWill, underFaults } from "../harness/plan/fault-steps.ts";
-import { needed } from "../harness/plan/need.ts";
-import { failpoint, SHORT_LEASE } from "../harness/plan/needs.ts";
-import { whileReconcilerIsBusy } from "../harness/plan/reconciler.ts";
+import { numbered } from "../harness/operations/plan/attempts.ts";
+import { hasUnnamedCalls } from "../harness/operations/plan/call-cells.ts";
+import { placedAt, processorWill, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { failpoint, SHORT_LEASE } from "../harness/operations/plan/needs.ts";
+import { whileReconcilerIsBusy } from "../harness/operations/plan/reconciler.ts";
 
 const PHASE = "downstream-called";
 const AFTERMATH_MS = 400;

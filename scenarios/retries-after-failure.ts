@@ -5,13 +5,13 @@
  */
 
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies, numbered, times } from "../harness/plan/attempts.ts";
-import { barrierOf } from "../harness/plan/bursts.ts";
-import { either } from "../harness/plan/need.ts";
-import { FAILURE, REFUSABLE_WRITES, SHORT_LEASE } from "../harness/plan/needs.ts";
-import { isQuick } from "../harness/plan/quick-run.ts";
-import { refusedInTurn } from "../harness/plan/refused-in-turn.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
+import { copies, numbered, times } from "../harness/operations/plan/attempts.ts";
+import { barrierOf } from "../harness/operations/plan/bursts.ts";
+import { either } from "../harness/operations/plan/need.ts";
+import { FAILURE, REFUSABLE_WRITES, SHORT_LEASE } from "../harness/operations/plan/needs.ts";
+import { isQuick } from "../harness/operations/plan/quick-run.ts";
+import { refusedInTurn } from "../harness/operations/plan/refused-in-turn.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
 
 const KEYS = 8;
 const ROUNDS = 4;

@@ -6,9 +6,9 @@
  */
 
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies, times } from "../harness/plan/attempts.ts";
-import { barrierOf } from "../harness/plan/bursts.ts";
-import { repeatsOf } from "../harness/plan/quick-run.ts";
+import { copies, times } from "../harness/operations/plan/attempts.ts";
+import { barrierOf } from "../harness/operations/plan/bursts.ts";
+import { repeatsOf } from "../harness/operations/plan/quick-run.ts";
 
 const RETRIES = 4;
 const RETRIES_AT_ONCE = 10;

@@ -1,10 +1,10 @@
 /** Checks that the original response is still replayed after each kind of rejected request with the same key. */
 
 import type { AttemptPlan, Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies, times } from "../harness/plan/attempts.ts";
-import { keyOf } from "../harness/plan/keys.ts";
-import { either, needed } from "../harness/plan/need.ts";
-import { INVALID, OUTCOME } from "../harness/plan/needs.ts";
+import { copies, times } from "../harness/operations/plan/attempts.ts";
+import { keyOf } from "../harness/operations/plan/keys.ts";
+import { either, needed } from "../harness/operations/plan/need.ts";
+import { INVALID, OUTCOME } from "../harness/operations/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "retry-after-each-rejection",

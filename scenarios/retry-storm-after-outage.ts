@@ -5,12 +5,12 @@
 
 import type { FaultStep } from "../harness/model/run/fault.ts";
 import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { abortedAfter, atAllEndpoints, copies, numbered, slowly, times } from "../harness/plan/attempts.ts";
-import { underFaults } from "../harness/plan/fault-steps.ts";
-import { either } from "../harness/plan/need.ts";
-import { link, RESTART, SHORT_LEASE } from "../harness/plan/needs.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
-import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { abortedAfter, atAllEndpoints, copies, numbered, slowly, times } from "../harness/operations/plan/attempts.ts";
+import { underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { either } from "../harness/operations/plan/need.ts";
+import { link, RESTART, SHORT_LEASE } from "../harness/operations/plan/needs.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
+import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 const KEYS_AT_WORK = 8;
 const KEYS_LATER = 16;

@@ -1,11 +1,11 @@
 /** A client retries while its first request is still running. Then it waits as long as Retry-After says. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { numbered } from "../harness/plan/attempts.ts";
-import { needed } from "../harness/plan/need.ts";
-import { SLOW } from "../harness/plan/needs.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
-import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { numbered } from "../harness/operations/plan/attempts.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { SLOW } from "../harness/operations/plan/needs.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
+import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 const scenario: Scenario = {
   id: "retry-while-in-flight",

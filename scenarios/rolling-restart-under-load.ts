@@ -4,10 +4,10 @@
  */
 
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
-import { atAllEndpoints, slowly, times } from "../harness/plan/attempts.ts";
-import { RESTART, SHORT_LEASE } from "../harness/plan/needs.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
-import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { atAllEndpoints, slowly, times } from "../harness/operations/plan/attempts.ts";
+import { RESTART, SHORT_LEASE } from "../harness/operations/plan/needs.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
+import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 /** The number of new operations to send during each restart. */
 const KEYS_PER_WAVE = 16;

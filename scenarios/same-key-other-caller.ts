@@ -1,12 +1,12 @@
 /** Two callers use the same key, by accident or on purpose. Neither may see the other's data or lose an operation. */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { times } from "../harness/plan/attempts.ts";
-import { barrierOf } from "../harness/plan/bursts.ts";
-import { furtherEndpoints } from "../harness/plan/further-endpoints.ts";
-import { bodyOf, keyOf } from "../harness/plan/keys.ts";
-import { needed } from "../harness/plan/need.ts";
-import { TWO_CALLERS } from "../harness/plan/needs.ts";
+import { times } from "../harness/operations/plan/attempts.ts";
+import { barrierOf } from "../harness/operations/plan/bursts.ts";
+import { furtherEndpoints } from "../harness/operations/plan/further-endpoints.ts";
+import { bodyOf, keyOf } from "../harness/operations/plan/keys.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { TWO_CALLERS } from "../harness/operations/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "same-key-other-caller",

@@ -1,9 +1,9 @@
 /** Sends one key to the same route twice: without a query string, and with one that changes the outcome. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { rivalsInTurnAndRacing } from "../harness/plan/bursts.ts";
-import { bodyOf, keyOf } from "../harness/plan/keys.ts";
-import { endpointNeed, needed } from "../harness/plan/need.ts";
+import { rivalsInTurnAndRacing } from "../harness/operations/plan/bursts.ts";
+import { bodyOf, keyOf } from "../harness/operations/plan/keys.ts";
+import { endpointNeed, needed } from "../harness/operations/plan/need.ts";
 
 const scenario: Scenario = {
   id: "same-key-other-query",

@@ -1,9 +1,9 @@
 /** One key for the same action on two resources, such as the captures of two payments. Often only the path differs. */
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { SHARED_TEXT } from "../harness/model/target/operation.ts";
-import { rivalsInTurnAndRacing } from "../harness/plan/bursts.ts";
-import { keyOf } from "../harness/plan/keys.ts";
-import { SETUP } from "../harness/plan/needs.ts";
+import { rivalsInTurnAndRacing } from "../harness/operations/plan/bursts.ts";
+import { keyOf } from "../harness/operations/plan/keys.ts";
+import { SETUP } from "../harness/operations/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "same-key-other-resource",

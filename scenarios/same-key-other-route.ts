@@ -2,9 +2,9 @@
 
 import type { AttemptPlan, Plan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import type { Subscriber } from "../harness/model/target/fan-out.ts";
-import { rivalsInTurnAndRacing } from "../harness/plan/bursts.ts";
-import { bodyOf, keyOf } from "../harness/plan/keys.ts";
-import { need, needed } from "../harness/plan/need.ts";
+import { rivalsInTurnAndRacing } from "../harness/operations/plan/bursts.ts";
+import { bodyOf, keyOf } from "../harness/operations/plan/keys.ts";
+import { need, needed } from "../harness/operations/plan/need.ts";
 
 const scenario: Scenario = {
   id: "same-key-other-route",

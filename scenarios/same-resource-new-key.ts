@@ -4,8 +4,8 @@
  */
 
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
-import { endpointNeed } from "../harness/plan/need.ts";
-import { CALLS } from "../harness/plan/needs.ts";
+import { endpointNeed } from "../harness/operations/plan/need.ts";
+import { CALLS } from "../harness/operations/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "same-resource-new-key",

@@ -1,7 +1,7 @@
 /** A scheduler starts a run twice, starts one before the last has ended, or starts it again after a crash. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { groupNeed, groupSteps } from "../harness/plan/trials/related.ts";
+import { groupNeed, groupSteps } from "../harness/operations/plan/trials/related.ts";
 
 const scenario: Scenario = {
   id: "scheduled-run",

@@ -4,8 +4,8 @@
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { times } from "../harness/plan/attempts.ts";
-import { endpointNeed } from "../harness/plan/need.ts";
+import { times } from "../harness/operations/plan/attempts.ts";
+import { endpointNeed } from "../harness/operations/plan/need.ts";
 
 /** The age of an expired signature. Receivers accept signatures for five minutes. */
 const EXPIRED_MS = 600_000;

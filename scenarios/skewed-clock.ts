@@ -5,13 +5,13 @@
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
-import { barrierOf } from "../harness/plan/bursts.ts";
-import { need, needed } from "../harness/plan/need.ts";
-import { PAUSE, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/plan/needs.ts";
-import { isQuick } from "../harness/plan/quick-run.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
-import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { copies, numbered, onReplica, slowly, times } from "../harness/operations/plan/attempts.ts";
+import { barrierOf } from "../harness/operations/plan/bursts.ts";
+import { need, needed } from "../harness/operations/plan/need.ts";
+import { PAUSE, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/operations/plan/needs.ts";
+import { isQuick } from "../harness/operations/plan/quick-run.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
+import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 const RIGHT_REPLICA = 0;
 const WRONG_REPLICA = 1;

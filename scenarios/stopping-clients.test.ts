@@ -6,8 +6,8 @@ import { contextFor, poorerTargets, richTarget, smallTarget } from "../harness/d
 import type { FaultStep } from "../harness/model/run/fault.ts";
 import { allSteps, hasFault, requestsIn } from "../harness/model/run/recipe.ts";
 import type { Step } from "../harness/model/run/scenario.ts";
-import { victimOf } from "../harness/plan/recipe-edit.ts";
-import { planOf } from "../harness/runner/run-plan.ts";
+import { victimOf } from "../harness/operations/plan/recipe-edit.ts";
+import { planOf } from "../harness/operations/run/run-plan.ts";
 
 const targets = {
   ...poorerTargets,

@@ -1,8 +1,8 @@
 /** The store of the keys fails over to a replica that is behind. Completed operations must not be executed again. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { need } from "../harness/plan/need.ts";
-import { failoverSteps, needsEffectsElsewhere } from "../harness/plan/store-fault.ts";
+import { need } from "../harness/operations/plan/need.ts";
+import { failoverSteps, needsEffectsElsewhere } from "../harness/operations/plan/store-fault.ts";
 
 const scenario: Scenario = {
   id: "store-fails-over",

@@ -1,8 +1,8 @@
 /** The store of the keys is killed and started again. Completed operations must not be executed again. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { need } from "../harness/plan/need.ts";
-import { needsEffectsElsewhere, storeFaultSteps } from "../harness/plan/store-fault.ts";
+import { need } from "../harness/operations/plan/need.ts";
+import { needsEffectsElsewhere, storeFaultSteps } from "../harness/operations/plan/store-fault.ts";
 
 const scenario: Scenario = {
   id: "store-restarts",

@@ -5,14 +5,14 @@
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { abortedAfter, copies, numbered, onReplica, slowly, times } from "../harness/plan/attempts.ts";
-import { placesAt } from "../harness/plan/failpoints.ts";
-import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
-import { both, either, needed } from "../harness/plan/need.ts";
-import { failpoint, RESTART, SHORT_LEASE, SLOW, TAKEOVER, TWO_REPLICAS } from "../harness/plan/needs.ts";
-import { isQuick, leavesClaims } from "../harness/plan/quick-run.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
-import { slowEndpoint } from "../harness/plan/slow-endpoint.ts";
+import { abortedAfter, copies, numbered, onReplica, slowly, times } from "../harness/operations/plan/attempts.ts";
+import { placesAt } from "../harness/operations/plan/failpoints.ts";
+import { placedAt, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { both, either, needed } from "../harness/operations/plan/need.ts";
+import { failpoint, RESTART, SHORT_LEASE, SLOW, TAKEOVER, TWO_REPLICAS } from "../harness/operations/plan/needs.ts";
+import { isQuick, leavesClaims } from "../harness/operations/plan/quick-run.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
+import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 const HOLDING = "claimed";
 const KEYS = 8;

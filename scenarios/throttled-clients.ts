@@ -4,8 +4,8 @@
  */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { atAllEndpoints, numbered } from "../harness/plan/attempts.ts";
-import { scaled, wavesOf } from "../harness/plan/sizes.ts";
+import { atAllEndpoints, numbered } from "../harness/operations/plan/attempts.ts";
+import { scaled, wavesOf } from "../harness/operations/plan/sizes.ts";
 
 const CLIENTS = 100;
 /** The number of requests with new keys that check whether the rate limit has ended. */

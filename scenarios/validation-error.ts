@@ -4,9 +4,9 @@
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered, times } from "../harness/plan/attempts.ts";
-import { needed } from "../harness/plan/need.ts";
-import { INVALID } from "../harness/plan/needs.ts";
+import { numbered, times } from "../harness/operations/plan/attempts.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { INVALID } from "../harness/operations/plan/needs.ts";
 
 const scenario: Scenario = {
   id: "validation-error",

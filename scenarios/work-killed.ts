@@ -1,6 +1,6 @@
 /** Kills and restarts the process that runs a job, between each two of the job's durable steps. */
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { lateCallPhases, phasesAt, spread, WORK, workPlan } from "../harness/plan/work-faults.ts";
+import { lateCallPhases, phasesAt, spread, WORK, workPlan } from "../harness/operations/plan/work-faults.ts";
 
 const KILLS_MAX = { quick: 4, usual: 16 };
 

@@ -1,7 +1,7 @@
 /** A worker freezes in the middle of a job until another worker has taken the job over, and then continues. */
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { need } from "../harness/plan/need.ts";
-import { phasesAt, SEVERAL_WORKERS, spread, WORK, workPlan } from "../harness/plan/work-faults.ts";
+import { need } from "../harness/operations/plan/need.ts";
+import { phasesAt, SEVERAL_WORKERS, spread, WORK, workPlan } from "../harness/operations/plan/work-faults.ts";
 
 /** Limits for the number and total time of pauses, because each can last a whole lease. */
 const PAUSES_MAX = 4;

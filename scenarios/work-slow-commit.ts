@@ -4,7 +4,7 @@
  */
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { quietMsOf } from "../harness/model/run/work.ts";
-import { phasesAt, spread, WORK, workPlan } from "../harness/plan/work-faults.ts";
+import { phasesAt, spread, WORK, workPlan } from "../harness/operations/plan/work-faults.ts";
 
 /** The maximum delay of a commit. A longer delay would make the request time out. */
 const HOLD_MS_MAX = 3_500;

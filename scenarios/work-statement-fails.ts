@@ -1,6 +1,6 @@
 /** The store refuses each statement of a job in turn, reads too. Then the response to each of its commits is lost. */
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { NO_STATEMENT, phasesAt, spread, WORK, workPlan } from "../harness/plan/work-faults.ts";
+import { NO_STATEMENT, phasesAt, spread, WORK, workPlan } from "../harness/operations/plan/work-faults.ts";
 
 const FAULTS_MAX = { quick: 4, usual: 24 };
 

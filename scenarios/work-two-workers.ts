@@ -4,7 +4,7 @@
  */
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { quietMsOf } from "../harness/model/run/work.ts";
-import { phasesAt, SEVERAL_WORKERS, spread, WORK, workPlan } from "../harness/plan/work-faults.ts";
+import { phasesAt, SEVERAL_WORKERS, spread, WORK, workPlan } from "../harness/operations/plan/work-faults.ts";
 
 const HOLDS_MAX = { quick: 2, usual: 6 };
 

@@ -6,14 +6,14 @@
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies, onReplica } from "../harness/plan/attempts.ts";
-import { forCalls } from "../harness/plan/call-cells.ts";
-import { type Place, placesAt } from "../harness/plan/failpoints.ts";
-import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
-import { failpoint, PAUSE, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
-import { leavesClaims } from "../harness/plan/quick-run.ts";
-import { wavesOf } from "../harness/plan/sizes.ts";
-import { withTwin } from "../harness/plan/stopping-clients.ts";
+import { copies, onReplica } from "../harness/operations/plan/attempts.ts";
+import { forCalls } from "../harness/operations/plan/call-cells.ts";
+import { type Place, placesAt } from "../harness/operations/plan/failpoints.ts";
+import { placedAt, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { failpoint, PAUSE, SHORT_LEASE, TWO_REPLICAS } from "../harness/operations/plan/needs.ts";
+import { leavesClaims } from "../harness/operations/plan/quick-run.ts";
+import { wavesOf } from "../harness/operations/plan/sizes.ts";
+import { withTwin } from "../harness/operations/plan/stopping-clients.ts";
 
 /**
  * The phases at which a request is frozen: before any work, before and after the processor call, and right before the

@@ -5,15 +5,15 @@
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { numbered, onReplica } from "../harness/plan/attempts.ts";
-import { forCalls, hasUnnamedCalls } from "../harness/plan/call-cells.ts";
-import { placesAt } from "../harness/plan/failpoints.ts";
-import { placedAt, underFaults } from "../harness/plan/fault-steps.ts";
-import { needed } from "../harness/plan/need.ts";
-import { failpoint, SHORT_LEASE, TWO_REPLICAS } from "../harness/plan/needs.ts";
-import { whileReconcilerIsBusy } from "../harness/plan/reconciler.ts";
-import { keysAtOnce } from "../harness/plan/sizes.ts";
-import { warmUp } from "../harness/plan/warm-up.ts";
+import { numbered, onReplica } from "../harness/operations/plan/attempts.ts";
+import { forCalls, hasUnnamedCalls } from "../harness/operations/plan/call-cells.ts";
+import { placesAt } from "../harness/operations/plan/failpoints.ts";
+import { placedAt, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { needed } from "../harness/operations/plan/need.ts";
+import { failpoint, SHORT_LEASE, TWO_REPLICAS } from "../harness/operations/plan/needs.ts";
+import { whileReconcilerIsBusy } from "../harness/operations/plan/reconciler.ts";
+import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
+import { warmUp } from "../harness/operations/plan/warm-up.ts";
 
 const BEFORE_CALL = ["claimed", "intent-recorded"];
 const AFTER_CALL = "downstream-called";

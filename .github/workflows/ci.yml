@@ -39,7 +39,7 @@ jobs:
         uses: mamba-org/setup-micromamba@v2
       - run: .ci/run ${{ env.EXTENT }} ${{ matrix.job.steps }}
       - if: matrix.job.os == 'macos'
-        run: npm run test:integration -- dist/harness/environment/sandbox
+        run: npm run test:integration -- dist/harness/service/sandbox
   action:
     runs-on: ubuntu-latest
     timeout-minutes: 10

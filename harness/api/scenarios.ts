@@ -6,7 +6,7 @@ import { pathToFileURL } from "node:url";
 import { Failure } from "../core/fail.ts";
 import { suggestions } from "../core/nearest-name.ts";
 import type { Scenario } from "../model/run/scenario.ts";
-import { withStoppingClients } from "../plan/stopping-clients.ts";
+import { withStoppingClients } from "../operations/plan/stopping-clients.ts";
 import { packageRoot } from "./package.ts";
 
 const FOLDER = join(packageRoot, "dist", "scenarios");

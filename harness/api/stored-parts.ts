@@ -2,10 +2,10 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { Failure } from "../core/fail.ts";
+import type { Progress } from "../model/run/progress.ts";
 import type { Whole } from "../report/parts/whole.ts";
 import type { Report } from "../report/report.ts";
 import { resultOf } from "../report/reporters/failures/known-text.ts";
-import type { Progress } from "../runner/progress.ts";
 import { readReport } from "./reports/report-file.ts";
 import { saveReports } from "./reports/save-reports.ts";
 import type { FinishedRun } from "./run/finished-run.ts";

@@ -1,17 +1,17 @@
 /** Judges a stored history, of a target or of a client. */
 
-import { judgeClient } from "../client/judge/judge-client.ts";
-import { clientReportOf } from "../client/report/make-client-report.ts";
+import { judgeClient } from "../clients/judge/judge-client.ts";
+import { clientReportOf } from "../clients/report/make-client-report.ts";
 import { Failure, messageOf } from "../core/fail.ts";
 import { readAnyHistory } from "../history/read-history.ts";
 import { withJourneyJudge } from "../journeys/judge/journey-judge.ts";
-import { invariants } from "../judge/invariants/list.ts";
-import { type Judgement, judge } from "../judge/judge.ts";
-import { withProof } from "../judge/proof/proof.ts";
 import type { RunHistory } from "../model/run/history.ts";
+import type { Progress } from "../model/run/progress.ts";
+import { invariants } from "../operations/judge/invariants/list.ts";
+import { type Judgement, judge } from "../operations/judge/judge.ts";
+import { withProof } from "../operations/judge/proof/proof.ts";
 import type { Report } from "../report/report.ts";
 import { withFit } from "../report/with-fit.ts";
-import type { Progress } from "../runner/progress.ts";
 import { reportOf } from "./reports/run-report.ts";
 
 export interface StoredRun {

@@ -8,17 +8,17 @@ import { reportOf } from "../api/reports/run-report.ts";
 import { PAGE, saveReports } from "../api/reports/save-reports.ts";
 import { run } from "../api/run/engine.ts";
 import { ONLY_PROGRESS } from "../api/run/only-progress.ts";
-import { invariants } from "../judge/invariants/list.ts";
+import { progressOn } from "../api/terminal/progress.ts";
+import { isVerbose } from "../api/terminal/verbose.ts";
 import { SITUATIONS } from "../model/run/scorecard.ts";
+import { invariants } from "../operations/judge/invariants/list.ts";
+import { runAll } from "../operations/run/running-order.ts";
 import { cellsOfViolation } from "../report/failure-cells.ts";
 import type { ReportedViolation } from "../report/report.ts";
 import { routeHeadline } from "../report/reported-route.ts";
 import { findingOf, findingWith } from "../report/reporters/findings.ts";
 import { runSummaryOf } from "../report/reporters/run-summary.ts";
 import type { ReportedFinding, RunSummary } from "../report/run-summary-schema.ts";
-import { runAll } from "../runner/running-order.ts";
-import { progressOn } from "../terminal/progress.ts";
-import { isVerbose } from "../terminal/verbose.ts";
 import { type Repeating, runOptionsOf } from "./repeats.ts";
 
 export interface Outcome {

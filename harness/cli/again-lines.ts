@@ -1,4 +1,6 @@
 /** What `again` prints: a few lines for each failure, the questions, and the verdict. */
+
+import { hasColor } from "../api/terminal/color.ts";
 import { escaped, escapedLines } from "../core/escaped.ts";
 import { exitCodeOf } from "../core/exit.ts";
 import { type Result, worstOf } from "../model/run/invariant.ts";
@@ -7,7 +9,6 @@ import { lastLine } from "../report/reporters/terminal/last-line.ts";
 import { OUTPUT_LINES_MAX, wholeBlocks } from "../report/reporters/terminal/shared-room.ts";
 import { colorsOf } from "../report/reporters/terminal/terminal-style.ts";
 import type { RunSummary } from "../report/run-summary-schema.ts";
-import { hasColor } from "../terminal/color.ts";
 import type { Outcome } from "./again-journeys.ts";
 
 const STATES = {

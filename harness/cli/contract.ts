@@ -5,7 +5,7 @@ import { Command } from "commander";
 import { readReport } from "../api/reports/report-file.ts";
 import { chosenTarget } from "../api/target/chosen-target.ts";
 import { checkHasKeys } from "../api/target/part-scenarios.ts";
-import { clientGuide } from "../client/report/client-guide.ts";
+import { clientGuide } from "../clients/report/client-guide.ts";
 import { Failure } from "../core/fail.ts";
 import { isDescribedAsIn } from "../model/run/replay-settings.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";

@@ -4,17 +4,17 @@ import { backendsOf, type EnvironmentChoices } from "../api/run/backends.ts";
 import { chosenTarget } from "../api/target/chosen-target.ts";
 import { checkHosts } from "../api/target/hosts.ts";
 import { checkHasKeys } from "../api/target/part-scenarios.ts";
-import { contracts } from "../contracts/list.ts";
+import { firstLook } from "../api/terminal/first-look.ts";
+import { several } from "../api/terminal/repeatable-options.ts";
 import { exitCodes } from "../core/exit.ts";
 import { Failure } from "../core/fail.ts";
-import { Client, oneLine } from "../detect/client.ts";
-import { type ComparedPromise, compared, type Nearness, nearest } from "../detect/promises/compare.ts";
-import type { Observation } from "../detect/promises/observation.ts";
-import { observe } from "../detect/promises/observe.ts";
-import { type Traffic, trafficTo } from "../detect/traffic.ts";
+import { contracts } from "../model/contracts/list.ts";
 import type { Target } from "../model/target/target.ts";
-import { firstLook } from "../terminal/first-look.ts";
-import { several } from "../terminal/repeatable-options.ts";
+import { Client, oneLine } from "../operations/detect/client.ts";
+import { type ComparedPromise, compared, type Nearness, nearest } from "../operations/detect/promises/compare.ts";
+import type { Observation } from "../operations/detect/promises/observation.ts";
+import { observe } from "../operations/detect/promises/observe.ts";
+import { type Traffic, trafficTo } from "../operations/detect/traffic.ts";
 import { addDatabaseOption } from "./options/environment-options.ts";
 
 interface Options extends EnvironmentChoices {

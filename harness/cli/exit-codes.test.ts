@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { type Repeat, replayVerdict } from "../api/failures/replay.ts";
 import { exitCodeOf } from "../core/exit.ts";
-import { EmptiedAtStart } from "../probes/tables/emptied-tables.ts";
+import { EmptiedAtStart } from "../service/stores/changes/emptied-tables.ts";
 import { exitCodeOfError } from "./output/report-failure.ts";
 
 test("a table that a restart empties is a mistake of the setup", () => {

@@ -6,9 +6,9 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { recordedViolation } from "../api/failures/recorded-violation.ts";
-import { benchSchema } from "../bench/report/bench-report.ts";
 import { runProcess } from "../dev/testing/command.ts";
 import { FIXTURES, verdictsIn } from "../dev/testing/released-files.ts";
+import { benchSchema } from "../load/bench/report/bench-report.ts";
 import { type Report, reportSchema } from "../report/report.ts";
 import { readTarget } from "../target-file/target-file.ts";
 

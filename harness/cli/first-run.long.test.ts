@@ -7,10 +7,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { idemproof, type Ran } from "../dev/testing/command.ts";
-import { ownEnvironment, Reaper } from "../environment/process/reaper.ts";
-import { cachedServer } from "../environment/toxiproxy/server.ts";
-import { startToxiproxy } from "../environment/toxiproxy/toxiproxy.ts";
 import type { Report } from "../report/report.ts";
+import { ownEnvironment, Reaper } from "../service/process/reaper.ts";
+import { cachedServer } from "../service/toxiproxy/server.ts";
+import { startToxiproxy } from "../service/toxiproxy/toxiproxy.ts";
 
 let folder = "";
 let releases: Server;

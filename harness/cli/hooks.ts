@@ -3,7 +3,7 @@
 import type { Command } from "commander";
 import { rememberReportFolder } from "../api/reports/last-page.ts";
 import { isDirect } from "../api/target/direct-options.ts";
-import { adviseAtDeadline } from "../terminal/interruption.ts";
+import { adviseAtDeadline } from "../api/terminal/interruption.ts";
 import { noticeOwnTarget } from "./output/notice.ts";
 import { unjudgedLines } from "./unjudged-histories.ts";
 

@@ -6,7 +6,7 @@ import { trialIn } from "../model/run/recipe.ts";
 import { keylessKindOf } from "../model/run/related.ts";
 import type { Attempt } from "../model/target/operation.ts";
 import { describe, excerpt } from "../model/target/operation.ts";
-import type { Stage } from "../runner/stage.ts";
+import type { Stage } from "../operations/run/stage.ts";
 
 type Print = (line: string) => void;
 

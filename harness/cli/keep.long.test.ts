@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { idemproof, PROJECT } from "../dev/testing/command.ts";
-import { accepts } from "../environment/network/port.ts";
-import { PostgresSession } from "../stores/postgres/session.ts";
+import { accepts } from "../service/network/port.ts";
+import { PostgresSession } from "../service/stores/postgres/session.ts";
 
 let directory = "";
 const CHOSEN = ["--keep", "--quick", "--rounds", "1", "--seed", "7", "--only", "duplicates-at-once"];

@@ -4,15 +4,15 @@ import { once } from "node:events";
 import { join } from "node:path";
 import { shownPath } from "../api/reports/shown-path.ts";
 import type { RunningEnvironments } from "../api/run/engine.ts";
+import { expectSignal } from "../api/terminal/interruption.ts";
 import { shellWord } from "../core/shell-word.ts";
-import type { RunningTarget } from "../environment/running-target.ts";
-import { type Database, databasesIn } from "../environment/store.ts";
-import type { Judgement } from "../judge/judge.ts";
 import type { StageName } from "../model/run/event.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
-import { STORES } from "../stores/list.ts";
-import type { Store } from "../stores/store.ts";
-import { expectSignal } from "../terminal/interruption.ts";
+import type { Judgement } from "../operations/judge/judge.ts";
+import type { RunningTarget } from "../service/running-target.ts";
+import { type Database, databasesIn } from "../service/store.ts";
+import { STORES } from "../service/stores/list.ts";
+import type { Store } from "../service/stores/store.ts";
 
 /** Prints how to connect, and resolves when the user stops the command. The run then ends everything as always. */
 export async function keepUntilStopped(

@@ -11,7 +11,7 @@ import { reportOf } from "../api/reports/run-report.ts";
 import { escaped } from "../core/escaped.ts";
 import { Failure } from "../core/fail.ts";
 import { warn } from "../core/warning.ts";
-import { invariants } from "../judge/invariants/list.ts";
+import { invariants } from "../operations/judge/invariants/list.ts";
 import { knownFileOf } from "../report/known.ts";
 import { type KnownFile, knownFileText } from "../report/known-file.ts";
 import type { Report } from "../report/report.ts";

@@ -6,9 +6,9 @@ import { packageRoot } from "../api/package.ts";
 import { shownPath } from "../api/reports/shown-path.ts";
 import { loadScenarios } from "../api/scenarios.ts";
 import { shippedTargets } from "../api/target/targets.ts";
-import { clientInvariants } from "../client/judge/invariants/list.ts";
-import { contracts } from "../contracts/list.ts";
-import { invariants } from "../judge/invariants/list.ts";
+import { clientInvariants } from "../clients/judge/invariants/list.ts";
+import { contracts } from "../model/contracts/list.ts";
+import { invariants } from "../operations/judge/invariants/list.ts";
 import { type Promises, promiseLines, promisesOf } from "./output/promises.ts";
 
 interface Entry {

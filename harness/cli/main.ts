@@ -1,4 +1,5 @@
 #!/usr/bin/env node
+import { exitIfInterrupted, watchSignals } from "../api/terminal/interruption.ts";
 /**
  * Starts the command line. Node.js exits with 1 after an uncaught error, but that exit code means a violation here. So
  * this file handles such errors before it loads any package.
@@ -6,7 +7,6 @@
 import { bugText, onUncaught } from "../core/bug.ts";
 import { escapedLines } from "../core/escaped.ts";
 import { exitCodes } from "../core/exit.ts";
-import { exitIfInterrupted, watchSignals } from "../terminal/interruption.ts";
 
 /** Exiting at once is safe: the journals flush on exit, and the reaper process stops what the run started. */
 function crash(error: unknown): never {

@@ -3,11 +3,11 @@
 import { fuzzRun } from "../api/fuzz/fuzz-run.ts";
 import { type RunOptions, run } from "../api/run/engine.ts";
 import { type EngineChoices, engineOptionsOf } from "../api/run/engine-options.ts";
-import { invariants } from "../judge/invariants/list.ts";
-import type { Judgement } from "../judge/judge.ts";
+import { progressOn } from "../api/terminal/progress.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
-import { progressOn } from "../terminal/progress.ts";
+import { invariants } from "../operations/judge/invariants/list.ts";
+import type { Judgement } from "../operations/judge/judge.ts";
 
 export interface NamedTarget {
   readonly name: string;

@@ -9,13 +9,13 @@ import type { EnvironmentChoices } from "../api/run/backends.ts";
 import { type RunOptions, run } from "../api/run/engine.ts";
 import { engineOptionsOf } from "../api/run/engine-options.ts";
 import { prefixed } from "../api/run/run-parts.ts";
+import { progressOn } from "../api/terminal/progress.ts";
 import { warn } from "../core/warning.ts";
-import { invariants } from "../judge/invariants/list.ts";
-import type { Judgement } from "../judge/judge.ts";
 import { isGenerated } from "../model/run/generated-plan.ts";
+import { invariants } from "../operations/judge/invariants/list.ts";
+import type { Judgement } from "../operations/judge/judge.ts";
+import { meterOf } from "../operations/run/remote/meter.ts";
 import type { ReportedViolation } from "../report/report.ts";
-import { meterOf } from "../runner/remote/meter.ts";
-import { progressOn } from "../terminal/progress.ts";
 import { writeReports } from "./output/run-reports.ts";
 
 const OTHER_STATEMENTS =

@@ -7,8 +7,8 @@ import { ownCommand } from "../api/own-command.ts";
 import { lastPage, newestPageIn } from "../api/reports/last-page.ts";
 import { PAGE, writeReportFiles } from "../api/reports/save-reports.ts";
 import { shownPath } from "../api/reports/shown-path.ts";
+import { progressOn } from "../api/terminal/progress.ts";
 import { Failure } from "../core/fail.ts";
-import { progressOn } from "../terminal/progress.ts";
 import { folderPath } from "./options/options.ts";
 import { openPage } from "./output/open-page.ts";
 

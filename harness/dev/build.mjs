@@ -18,9 +18,9 @@ const NOT_PACKED = `.*
 *.test.*
 /harness/dev
 /scenarios/*.d.ts
-/harness/@(bench|burst|cli|client|detect|environment|faults|init|journeys|judge|load|plan|probes|recordings|runner|store-proxy|stores|terminal)/**/*.d.ts
+/harness/@(cli|clients|http|init|journeys|load|operations|service)/**/*.d.ts
 !/harness/load/report/*.d.ts
-/harness/report/@(advice|reporters)/**/*.d.ts
+/harness/@(api/terminal|report/reporters)/**/*.d.ts
 `;
 /** The exports of these files spell out their types. Their imports lead to nearly all of the code. */
 const API = ["index", "vitest", "idemproof-error"].map((name) => `../harness/api/${name}.ts`);

@@ -1,6 +1,6 @@
 /** Arranges the events of a run into one history for each scenario. It reads them once, in order. */
 
-import { contracts } from "../contracts/list.ts";
+import { contracts } from "../model/contracts/list.ts";
 import type { Event, RunFacts, StageName } from "../model/run/event.ts";
 import type { History, InterleavingStep, RunHistory } from "../model/run/history.ts";
 import type { Minimised } from "../model/run/minimised.ts";

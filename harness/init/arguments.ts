@@ -2,9 +2,9 @@
  * Classifies the arguments of `init` as a partial target file, saved webhook payloads, or the description of a request.
  */
 import { readFile } from "node:fs/promises";
-import { isCurl } from "../detect/curl/words.ts";
-import { ProjectFiles } from "../detect/source/project-files.ts";
-import { isTrafficFile } from "../recordings/files/traffic-file.ts";
+import { isCurl } from "../http/curl/words.ts";
+import { isTrafficFile } from "../journeys/recordings/files/traffic-file.ts";
+import { ProjectFiles } from "../service/source/project-files.ts";
 import { type GivenTraffic, givenTraffic } from "./given-traffic.ts";
 import type { InitOptions } from "./options.ts";
 import { type PartialFile, partialAt, requestNamesIn } from "./partial.ts";

@@ -2,11 +2,11 @@
 
 import { createInterface, type Interface } from "node:readline";
 import { headerOf } from "../api/target/direct-target.ts";
+import { interruption } from "../api/terminal/interruption.ts";
 import { Failure } from "../core/fail.ts";
-import { oneLine } from "../detect/client.ts";
-import { withBody, withoutKey } from "../detect/given-request.ts";
-import type { Candidate, Written } from "../detect/sample.ts";
-import { interruption } from "../terminal/interruption.ts";
+import type { Candidate, Written } from "../http/samples/sample.ts";
+import { oneLine } from "../operations/detect/client.ts";
+import { withBody, withoutKey } from "../operations/detect/given-request.ts";
 import type { KeylessOperation, ProposedOperation, ProposedTables, Question } from "./proposal/proposal.ts";
 import { questionText } from "./proposal/table-lines.ts";
 

@@ -3,8 +3,8 @@
  * fails early.
  */
 import { Failure } from "../core/fail.ts";
-import { readTraffic } from "../recordings/files/traffic-file.ts";
-import type { Recorded, Recording } from "../recordings/recorded.ts";
+import { readTraffic } from "../journeys/recordings/files/traffic-file.ts";
+import type { Recorded, Recording } from "../journeys/recordings/recorded.ts";
 import type { InitOptions } from "./options.ts";
 import type { PartialFile } from "./partial.ts";
 

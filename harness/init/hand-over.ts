@@ -1,6 +1,6 @@
 /** The state that `init --run` passes to the run that follows, such as the already started service. */
 import type { StartedService } from "../api/run/started-service.ts";
-import { progressOn } from "../terminal/progress.ts";
+import { progressOn } from "../api/terminal/progress.ts";
 
 export class HandOver implements AsyncDisposable {
   readonly reportDir: string;

@@ -6,11 +6,11 @@
 import { readFile } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
 import { Failure } from "../core/fail.ts";
-import { oneLine } from "../detect/client.ts";
-import { looksScheduled } from "../detect/route-words.ts";
-import { ProjectFiles } from "../detect/source/project-files.ts";
-import { readyPathsIn } from "../detect/source/routes.ts";
+import { looksScheduled } from "../http/samples/route-words.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
+import { oneLine } from "../operations/detect/client.ts";
+import { ProjectFiles } from "../service/source/project-files.ts";
+import { readyPathsIn } from "../service/source/routes.ts";
 import { mapIn, valueIn } from "../target-file/file-value.ts";
 import { type Arguments, argumentsOf } from "./arguments.ts";
 import { Dialog } from "./dialog.ts";

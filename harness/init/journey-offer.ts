@@ -2,7 +2,7 @@
  * Without arguments, `init` first asks for a test or a recording. Guessing requests from the code is only the fallback.
  */
 import { existsSync } from "node:fs";
-import { isTrafficFile } from "../recordings/files/traffic-file.ts";
+import { isTrafficFile } from "../journeys/recordings/files/traffic-file.ts";
 import type { Arguments } from "./arguments.ts";
 import type { Dialog } from "./dialog.ts";
 import type { InitOptions } from "./options.ts";

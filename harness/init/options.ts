@@ -1,13 +1,13 @@
 /** Defines, validates, and parses the command-line options of `init`. */
 import { type Command, Option } from "commander";
+import { collect, several } from "../api/terminal/repeatable-options.ts";
 import { msWithUnit } from "../core/duration.ts";
 import { Failure } from "../core/fail.ts";
-import { type Backend, EMBEDDED } from "../environment/backend.ts";
 import { keepSecret } from "../model/target/secrets.ts";
 import { start } from "../model/target/target-start.ts";
-import { SQL_SCHEMES, storeAt } from "../stores/list.ts";
+import { type Backend, EMBEDDED } from "../service/backend.ts";
+import { SQL_SCHEMES, storeAt } from "../service/stores/list.ts";
 import { withEnvironment } from "../target-file/environment-values.ts";
-import { collect, several } from "../terminal/repeatable-options.ts";
 
 export interface InitOptions {
   readonly request?: readonly string[];

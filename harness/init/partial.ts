@@ -4,14 +4,14 @@
  */
 
 import { stat } from "node:fs/promises";
-import { contracts } from "../contracts/list.ts";
 import { Failure } from "../core/fail.ts";
 import { isMap } from "../core/json.ts";
 import { suggestion } from "../core/nearest-name.ts";
-import { givenCandidate } from "../detect/given-request.ts";
-import type { KeyPlace } from "../detect/key-place.ts";
-import type { Candidate, Written } from "../detect/sample.ts";
+import type { KeyPlace } from "../http/samples/key-place.ts";
+import type { Candidate, Written } from "../http/samples/sample.ts";
+import { contracts } from "../model/contracts/list.ts";
 import { targetSchema } from "../model/target/target.ts";
+import { givenCandidate } from "../operations/detect/given-request.ts";
 import { mapIn, valueIn } from "../target-file/file-value.ts";
 import { isDottedKey } from "../target-file/schema/dotted-keys.ts";
 import { failureOf, withLongContract } from "../target-file/target-file.ts";

@@ -1,7 +1,7 @@
 /** Tells the user which variables may raise the service's rate limit, after a run has hit that limit. */
 import { resolve } from "node:path";
-import { ProjectFiles } from "../detect/source/project-files.ts";
 import type { Target } from "../model/target/target.ts";
+import { ProjectFiles } from "../service/source/project-files.ts";
 import { rateLimitVariables } from "./recovery/rate-limit.ts";
 
 export function rateLimitNotice({ directory, file }: Target): string {

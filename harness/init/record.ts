@@ -1,11 +1,11 @@
 /** `init --record`: records the user's requests to the service that `init` has started. */
 import { once } from "node:events";
 import { Failure } from "../core/fail.ts";
-import type { RunningTarget } from "../environment/running-target.ts";
+import type { Recorded } from "../journeys/recordings/recorded.ts";
+import { RecordingProxy } from "../journeys/recordings/recording-proxy.ts";
 import type { JourneyFile } from "../model/target/journeys.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
-import type { Recorded } from "../recordings/recorded.ts";
-import { RecordingProxy } from "../recordings/recording-proxy.ts";
+import type { RunningTarget } from "../service/running-target.ts";
 import { FailedTest, runTest } from "./journeys/test-run.ts";
 import type { InitOptions } from "./options.ts";
 

@@ -1,11 +1,11 @@
 /** Uses the user's requests to identify the service under test, before any service is started. */
 
-import { isWrite } from "../actions/request/routes.ts";
-import { curlRequest } from "../detect/curl/curl-request.ts";
-import { isCurl } from "../detect/curl/words.ts";
-import { endsWithRoute, segmentsOf } from "../detect/route-words.ts";
-import { ranked, type Sample } from "../detect/sample.ts";
-import { routesIn } from "../detect/source/routes.ts";
+import { isWrite } from "../http/actions/request/routes.ts";
+import { curlRequest } from "../http/curl/curl-request.ts";
+import { isCurl } from "../http/curl/words.ts";
+import { endsWithRoute, segmentsOf } from "../http/samples/route-words.ts";
+import { ranked, type Sample } from "../http/samples/sample.ts";
+import { routesIn } from "../service/source/routes.ts";
 import type { Arguments } from "./arguments.ts";
 import type { Project } from "./project/project.ts";
 

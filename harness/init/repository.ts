@@ -3,7 +3,7 @@
 import { existsSync } from "node:fs";
 import { appendFile, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { holdsOnlyRuns } from "../environment/own-files.ts";
+import { holdsOnlyRuns } from "../service/own-files.ts";
 import type { Dialog } from "./dialog.ts";
 import { CiProject } from "./workflow/ci-project.ts";
 import { workflowPath, writeWorkflow } from "./workflow/write-workflow.ts";

@@ -1,6 +1,6 @@
 /** The state that all steps of one `init` command share. */
 
-import type { ProjectFiles } from "../detect/source/project-files.ts";
+import type { ProjectFiles } from "../service/source/project-files.ts";
 import type { Dialog } from "./dialog.ts";
 import type { HandOver } from "./hand-over.ts";
 import type { InitOptions } from "./options.ts";

@@ -13,7 +13,7 @@ import type { Report } from "../report/report.ts";
  */
 const SERVER = `import { createServer } from "node:http";
 import pg from ${JSON.stringify(import.meta.resolve("pg"))};
-import { ask } from ${JSON.stringify(new URL("../stores/redis/faults.js", import.meta.url).href)};
+import { ask } from ${JSON.stringify(new URL("../service/stores/redis/faults.js", import.meta.url).href)};
 const { BUG, PORT, REDIS_URL, START_MS = 0 } = process.env;
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL, idleTimeoutMillis: 700 }).on("error", () => {});
 await pool.query(\`create table if not exists bookings (key text \${BUG ? "" : "primary key"}, amount int);

@@ -2,9 +2,10 @@
  * Aimed faults wait for a specific write or call of an operation. Sample requests before the load reveal these targets,
  * so even a short load hits each handler and job without relying on chance.
  */
-import type { CallCut } from "../environment/dependencies/call-cuts.ts";
+
 import { type CallPosition, type CallSite, siteOf } from "../model/run/outbound.ts";
-import type { Stage } from "../runner/stage.ts";
+import type { Stage } from "../operations/run/stage.ts";
+import type { CallCut } from "../service/mocks/call-cuts.ts";
 import type { WatchSettings } from "./watching/watch-settings.ts";
 import { type SampledWrite, writeKindsOf, writeText } from "./write-kinds.ts";
 

@@ -1,6 +1,7 @@
 /** The faults that a load can inject, and what each needs. */
-import type { RunningTarget } from "../environment/running-target.ts";
+
 import type { FaultStep, LinkName, NetworkFault } from "../model/run/fault.ts";
+import type { RunningTarget } from "../service/running-target.ts";
 
 export const FAULT_IDS = [
   "kill-replica",

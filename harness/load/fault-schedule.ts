@@ -2,9 +2,9 @@
 
 import { randomOf } from "../core/random.ts";
 import { settleAll } from "../core/settle-all.ts";
-import { inject } from "../faults/list.ts";
 import { LOAD_SCENARIO } from "../model/run/scenario.ts";
 import type { Micros } from "../model/target/operation.ts";
+import { inject } from "../operations/faults/list.ts";
 import type { Aim } from "./aimed-faults.ts";
 import { type FaultId, isAimed, type LoadFault, waysOf } from "./fault-list.ts";
 import { RecoveryWatch } from "./figures/recovery-watch.ts";

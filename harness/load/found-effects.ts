@@ -4,18 +4,18 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { effectsQuery, type Ledger, ledgersIn } from "../detect/ground-truth/ledger.ts";
-import { WatchedDatabase } from "../detect/ground-truth/watched-database.ts";
 import { EFFECT_WITHIN_MS } from "../model/run/tolerances.ts";
 import { senseOfTable } from "../model/run/usual-names.ts";
 import { choicesFor, isListed } from "../model/run/writes.ts";
 import type { TargetFile } from "../model/target/target.ts";
-import { AttemptBuilder } from "../runner/sending/attempt-builder.ts";
-import { sendAttempt } from "../runner/sending/send-attempt.ts";
-import type { Stage } from "../runner/stage.ts";
-import { rulesOf } from "../runner/tables/table-rules.ts";
-import { mainDatabases } from "../stores/list.ts";
-import type { WrittenRow } from "../stores/written-row.ts";
+import { effectsQuery, type Ledger, ledgersIn } from "../operations/detect/ground-truth/ledger.ts";
+import { WatchedDatabase } from "../operations/detect/ground-truth/watched-database.ts";
+import { AttemptBuilder } from "../operations/run/sending/attempt-builder.ts";
+import { sendAttempt } from "../operations/run/sending/send-attempt.ts";
+import type { Stage } from "../operations/run/stage.ts";
+import { rulesOf } from "../operations/run/tables/table-rules.ts";
+import { mainDatabases } from "../service/stores/list.ts";
+import type { WrittenRow } from "../service/stores/written-row.ts";
 import type { Warning } from "./report/load-watched.ts";
 import type { OperationMix } from "./traffic/operation-mix.ts";
 

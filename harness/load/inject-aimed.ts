@@ -1,7 +1,7 @@
 /** Injects one fault that waits for a specific write or call, and records what it hit. */
 import { counted } from "../core/counted.ts";
-import { inject } from "../faults/list.ts";
 import type { Micros } from "../model/target/operation.ts";
+import { inject } from "../operations/faults/list.ts";
 import { type Aim, callText, targetsOf } from "./aimed-faults.ts";
 import { refuseWrites } from "./refused-writes.ts";
 import type { PacedLoad } from "./shapes/running-load.ts";

@@ -1,6 +1,7 @@
 /** Once a second, shows the load's progress and checks that the target is still running. */
-import { endedProcessOf } from "../environment/running-target.ts";
-import type { Progress } from "../runner/progress.ts";
+
+import type { Progress } from "../model/run/progress.ts";
+import { endedProcessOf } from "../service/running-target.ts";
 import type { Deadline, Phase } from "./deadline.ts";
 import type { Measures } from "./metrics/load-metrics.ts";
 import { countText, percentText, rateText, timeText } from "./report/load-words.ts";

@@ -12,9 +12,9 @@
 
 import { Failure, messageOf } from "../core/fail.ts";
 import { warn } from "../core/warning.ts";
-import { endedProcessOf } from "../environment/running-target.ts";
+import type { Progress } from "../model/run/progress.ts";
 import { redacted } from "../model/target/secrets.ts";
-import type { Progress } from "../runner/progress.ts";
+import { endedProcessOf } from "../service/running-target.ts";
 import { conclude, type MeasuredLoad } from "./conclusion.ts";
 import { type Deadline, TIME_IS_OVER } from "./deadline.ts";
 import { injectFaults } from "./fault-schedule.ts";

@@ -1,6 +1,6 @@
 /** How much of the machine other processes have used during a load. */
 import { cpus } from "node:os";
-import { cpuMsOfTree } from "../environment/process/process-group.ts";
+import { cpuMsOfTree } from "../service/process/process-group.ts";
 
 /** Returns a function that gives the CPU share of other processes since this call, from 0 to 1. */
 export function watchOtherWork(): () => number {

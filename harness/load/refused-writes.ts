@@ -3,9 +3,9 @@
  * write.
  */
 import { messageOf } from "../core/fail.ts";
-import { inject, prepare } from "../faults/list.ts";
 import type { Surroundings } from "../model/run/injection.ts";
 import type { Micros } from "../model/target/operation.ts";
+import { inject, prepare } from "../operations/faults/list.ts";
 import { sleepUntil } from "./shapes/open-step.ts";
 import type { PacedLoad } from "./shapes/running-load.ts";
 import { type SampledWrite, writeText } from "./write-kinds.ts";

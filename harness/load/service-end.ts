@@ -3,7 +3,7 @@
  * have no final response.
  */
 
-import type { Progress } from "../runner/progress.ts";
+import type { Progress } from "../model/run/progress.ts";
 import { TIME_IS_OVER } from "./deadline.ts";
 import { showTimeLeft } from "./live-line.ts";
 import { spanSubject } from "./operation-span.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { Commit, RowChange } from "../probes/tables/change-log.ts";
-import type { SeenSample } from "../probes/tables/samples.ts";
+import type { SeenSample } from "../operations/probes/tables/samples.ts";
+import type { Commit, RowChange } from "../service/stores/changes/change-log.ts";
 import { writeKindsOf, writeText } from "./write-kinds.ts";
 
 const tableOf = (name: string) => ({ name, columns: {}, primaryKey: [], references: {} });

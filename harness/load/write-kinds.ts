@@ -5,9 +5,9 @@
 import { grouped } from "../core/grouped.ts";
 import type { WriteKind } from "../model/run/controls.ts";
 import { isPattern } from "../model/run/writes.ts";
-import { MESSAGE_TABLE } from "../probes/tables/change-log.ts";
-import { kindOfWork } from "../probes/tables/lateness.ts";
-import type { SampleChange, SeenSample } from "../probes/tables/samples.ts";
+import { kindOfWork } from "../operations/probes/tables/lateness.ts";
+import type { SampleChange, SeenSample } from "../operations/probes/tables/samples.ts";
+import { MESSAGE_TABLE } from "../service/stores/changes/change-log.ts";
 
 export interface SampledWrite extends WriteKind {
   /** How many times one operation makes this kind of write. */

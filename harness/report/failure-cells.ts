@@ -2,7 +2,7 @@
 import { plainRequests } from "../model/run/key-use.ts";
 import type { SituationId } from "../model/run/scorecard.ts";
 import { situationOfFamily } from "../model/run/trial-situation.ts";
-import { columnsOfScenario } from "./operations/scenario-columns.ts";
+import { columnsOfScenario } from "../operations/scorecard/scenario-columns.ts";
 import { splitId } from "./parts/report-parts.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 

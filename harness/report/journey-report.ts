@@ -1,9 +1,9 @@
 /**
- * The interface through which a report gets the results of journeys. `journeys/report/` implements it, and `api/`
+ * The interface through which a report gets the results of journeys. `journeys/advice/` implements it, and `api/`
  * passes it in.
  */
 
-import type { Judgement } from "../judge/judge.ts";
+import type { Judgement } from "../operations/judge/judge.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 import type { ReportedRoute } from "./reported-route.ts";
 import type { Warning } from "./reporters/questions.ts";

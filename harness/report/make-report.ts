@@ -1,19 +1,19 @@
 /** Makes the finished report from a judgement. */
 
-import { UNTESTED_ORDER } from "../judge/applicable.ts";
-import { unfollowedReasons } from "../judge/evidence/effects/jobs.ts";
-import { agedClaimNotes, endingClaimsText } from "../judge/evidence/keys/claim-words.ts";
-import type { Finding } from "../judge/finding.ts";
-import type { Judgement } from "../judge/judge.ts";
-import { goneRowNotes } from "../judge/owner-rule-reasons.ts";
-import { together } from "../judge/reconciliation.ts";
 import type { ScenarioFacts } from "../model/run/history.ts";
 import { routeGroupsIn } from "../model/run/route-group.ts";
 import type { SkipKind } from "../model/run/skip-kind.ts";
 import { joinedSelection } from "../model/target/selection.ts";
-import { failuresOf, reportedLimits } from "./failures/causes.ts";
-import { foundIn } from "./failures/found.ts";
-import { searchIn, withSequence } from "./fuzz/make-sequence-report.ts";
+import { failuresOf, reportedLimits } from "../operations/failures/causes.ts";
+import { foundIn } from "../operations/failures/found.ts";
+import { searchIn, withSequence } from "../operations/fuzz/make-sequence-report.ts";
+import { UNTESTED_ORDER } from "../operations/judge/applicable.ts";
+import { unfollowedReasons } from "../operations/judge/evidence/effects/jobs.ts";
+import { agedClaimNotes, endingClaimsText } from "../operations/judge/evidence/keys/claim-words.ts";
+import type { Finding } from "../operations/judge/finding.ts";
+import type { Judgement } from "../operations/judge/judge.ts";
+import { goneRowNotes } from "../operations/judge/owner-rule-reasons.ts";
+import { together } from "../operations/judge/reconciliation.ts";
 import type { JourneyReport } from "./journey-report.ts";
 import type { KnownFile } from "./known-file.ts";
 import { routesToday, withRenames } from "./known-renames.ts";

@@ -7,7 +7,7 @@ import { counted } from "../core/counted.ts";
 import { combine, INVARIANT_IDS, type InvariantId } from "../model/run/invariant.ts";
 import type { PlaceProof } from "../model/run/proof.ts";
 import type { Harm } from "../model/target/harm.ts";
-import type { Found } from "./failures/found.ts";
+import type { Found } from "../operations/failures/found.ts";
 import { IN_TRIALS, mayHideWrongAnswers } from "./not-covered.ts";
 import { isKeylessRun } from "./parts/report-parts.ts";
 import { sourcesOf } from "./remarks/sources.ts";

@@ -1,7 +1,6 @@
 /** The format of a finished report, which is published as JSON. Reporters see nothing else and only lay it out. */
 
 import { z } from "zod";
-import type { KeyClass } from "../judge/reconciliation.ts";
 import { comparisonSchema } from "../model/run/base-comparison.ts";
 import { defectSchema } from "../model/run/defect.ts";
 import { INTERLEAVING_STARTS } from "../model/run/interleaving.ts";
@@ -13,7 +12,8 @@ import { spendingSchema } from "../model/run/spending.ts";
 import { LEVELS } from "../model/target/contract.ts";
 import { HARM_IDS, SITUATIONS } from "../model/target/harm.ts";
 import { selectionSchema } from "../model/target/selection.ts";
-import { reportedSearch } from "./fuzz/sequence-report.ts";
+import { reportedSearch } from "../operations/fuzz/sequence-report.ts";
+import type { KeyClass } from "../operations/judge/reconciliation.ts";
 import { mergedShards } from "./parts/shard-report.ts";
 import { wholeSchema } from "./parts/whole.ts";
 import { proofSchema } from "./proof.ts";

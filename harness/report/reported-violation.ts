@@ -4,11 +4,11 @@ import { isKeyCheck } from "../model/run/contract-checks.ts";
 import type { History, Recorded } from "../model/run/history.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { describe } from "../model/target/operation.ts";
-import { faultWords } from "./advice/faults.ts";
-import type { Finding } from "./advice/finding.ts";
-import { curlOf } from "./failures/curl.ts";
-import { actionOf, entryOf, movedAmountTwice } from "./failures/keyless-symptom.ts";
-import { shownAttempt } from "./failures/shown-attempt.ts";
+import { faultWords } from "../operations/advice/faults.ts";
+import type { Finding } from "../operations/advice/finding.ts";
+import { curlOf } from "../operations/failures/curl.ts";
+import { actionOf, entryOf, movedAmountTwice } from "../operations/failures/keyless-symptom.ts";
+import { shownAttempt } from "../operations/failures/shown-attempt.ts";
 import type { ReportedViolation } from "./report.ts";
 import { reportedInterleaving } from "./reported-interleaving.ts";
 

@@ -1,7 +1,6 @@
 /** Builds the table of route results. Reporters display this table and compute no results themselves. */
 
 import { grouped } from "../core/grouped.ts";
-import type { Judgement } from "../judge/judge.ts";
 import type { RouteGap } from "../model/run/route-facts.ts";
 import { type RouteGroup, routeGroupsIn } from "../model/run/route-group.ts";
 import type { RouteList } from "../model/run/route-list.ts";
@@ -9,8 +8,9 @@ import { joinedCells } from "../model/run/scorecard.ts";
 import { isUnderLoad } from "../model/run/shed-load.ts";
 import { isSafeRepeat, plainRoute } from "../model/target/journeys.ts";
 import { routesBeside } from "../model/target/untested.ts";
+import type { Judgement } from "../operations/judge/judge.ts";
+import { operationRows } from "../operations/scorecard/operation-rows.ts";
 import type { JourneyReport } from "./journey-report.ts";
-import { operationRows } from "./operations/operation-rows.ts";
 import type { Report } from "./report.ts";
 import { type ReportedRoute, testedAmong } from "./reported-route.ts";
 

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { reportOf } from "../api/reports/run-report.ts";
-import { neutral } from "../contracts/neutral.ts";
 import { answer, effect, HistorySketch, SCENARIO } from "../dev/testing/history-builder.ts";
 import { historyOf } from "../history/history-builder.ts";
-import { invariants } from "../judge/invariants/list.ts";
-import { judge } from "../judge/judge.ts";
+import { neutral } from "../model/contracts/neutral.ts";
 import type { BlockedKey } from "../model/run/blocked-key.ts";
 import type { RunFacts } from "../model/run/event.ts";
 import type { Outcome } from "../model/target/operation.ts";
+import { invariants } from "../operations/judge/invariants/list.ts";
+import { judge } from "../operations/judge/judge.ts";
 import { summaryRows } from "./reporters/summary-rows.ts";
 
 const DAY_MS = 86_400_000;

@@ -1,9 +1,9 @@
 /** Adds the best fitting contract to the report of a run whose user named none. */
 
-import { contractFit, type Difference, type Standing } from "../judge/fit/contract-fit.ts";
-import type { Judgement } from "../judge/judge.ts";
 import { hasDefaultContract } from "../model/run/replay-settings.ts";
 import { FIT_ATTEMPTS_MAX } from "../model/run/tolerances.ts";
+import { contractFit, type Difference, type Standing } from "../operations/judge/fit/contract-fit.ts";
+import type { Judgement } from "../operations/judge/judge.ts";
 import type { Report } from "./report.ts";
 import type { ReportedDifference, ReportedStanding } from "./reported-fit.ts";
 

@@ -9,7 +9,7 @@ import type { TargetFile } from "../model/target/target.ts";
 import { type Json, mapIn, valueIn } from "./file-value.ts";
 import type { Mistake } from "./mistake.ts";
 
-const PLAYER = fileURLToPath(new URL("../recordings/player/main.js", import.meta.url));
+const PLAYER = fileURLToPath(new URL("../journeys/recordings/player/main.js", import.meta.url));
 const EXAMPLE = "smoke: { command: node smoke.mjs }";
 const NO_START =
   "found journeys and no `start`, expected `start` instead of `urls`: a journey restores the database, so the run must own it. For a service that runs already, write `operations`";

@@ -3,9 +3,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { contracts } from "../contracts/list.ts";
 import { Failure } from "../core/fail.ts";
 import { mistakesIn, targetText } from "../dev/testing/target-text.ts";
+import { contracts } from "../model/contracts/list.ts";
 import { parseTarget, readTarget } from "./target-file.ts";
 
 let directory = "";

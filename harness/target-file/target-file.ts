@@ -4,9 +4,9 @@
  */
 
 import { dirname, resolve } from "node:path";
-import { contracts } from "../contracts/list.ts";
 import { Failure } from "../core/fail.ts";
 import { isMap } from "../core/json.ts";
+import { contracts } from "../model/contracts/list.ts";
 import { type Contract, extendContract } from "../model/target/contract.ts";
 import { secretsOfRow, withRow } from "../model/target/rows.ts";
 import { isLongEnough, keepSecret } from "../model/target/secrets.ts";

@@ -1,9 +1,9 @@
 import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { freePort } from "../../harness/environment/network/port.ts";
-import { type KeptProcess, ownEnvironment, Reaper } from "../../harness/environment/process/reaper.ts";
-import { startOnFreePort } from "../../harness/environment/start/start-on-free-port.ts";
+import { freePort } from "../../harness/service/network/port.ts";
+import { type KeptProcess, ownEnvironment, Reaper } from "../../harness/service/process/reaper.ts";
+import { startOnFreePort } from "../../harness/service/start/start-on-free-port.ts";
 import { Database } from "./testing/database.ts";
 import { TestFailpoints } from "./testing/failpoints.ts";
 import { Processor } from "./testing/processor.ts";

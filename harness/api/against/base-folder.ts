@@ -4,16 +4,16 @@
  */
 import { existsSync, lstatSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { git } from "../../changes/git.ts";
-import type { GitChanges } from "../../changes/git-changes.ts";
 import { Failure } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
-import type { Reaper } from "../../environment/process/reaper.ts";
-import { serviceDirectory } from "../../environment/sandbox/copy-extent.ts";
-import { isWithin, pathFrom, withoutLinks } from "../../environment/sandbox/paths.ts";
-import { copyProject, type ProjectCopy } from "../../environment/sandbox/project-copy.ts";
-import type { ServerOptions } from "../../environment/server-options.ts";
+import { git } from "../../journeys/changes/git.ts";
+import type { GitChanges } from "../../journeys/changes/git-changes.ts";
 import type { Target } from "../../model/target/target.ts";
+import type { Reaper } from "../../service/process/reaper.ts";
+import { serviceDirectory } from "../../service/sandbox/copy-extent.ts";
+import { isWithin, pathFrom, withoutLinks } from "../../service/sandbox/paths.ts";
+import { copyProject, type ProjectCopy } from "../../service/sandbox/project-copy.ts";
+import type { ServerOptions } from "../../service/server-options.ts";
 
 /** The ignored files that the base keeps. Any other may be a build result of the branch, which the base must not run. */
 const SETTINGS = /(^|\/)\.(env|npmrc)[^/]*$|\.(json|ya?ml|toml|ini|cfg|conf|env|properties|pem|key|crt|py)$/;

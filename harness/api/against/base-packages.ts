@@ -1,12 +1,12 @@
 /** Decides which installed packages the merge base can reuse, and how it gets the others. */
 import { readdirSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
-import type { GitChanges } from "../../changes/git-changes.ts";
 import { orElse } from "../../core/or-else.ts";
 import { shellWord } from "../../core/shell-word.ts";
-import { serviceDirectory } from "../../environment/sandbox/copy-extent.ts";
-import { isWithin } from "../../environment/sandbox/paths.ts";
+import type { GitChanges } from "../../journeys/changes/git-changes.ts";
 import type { Target } from "../../model/target/target.ts";
+import { serviceDirectory } from "../../service/sandbox/copy-extent.ts";
+import { isWithin } from "../../service/sandbox/paths.ts";
 import { isPackageFolder } from "./base-folder.ts";
 
 /** Each lock file, with the command that installs its packages. Without a command, `start.install` must do that. */

@@ -1,11 +1,11 @@
 /** Lists the changed files that the merge base takes from the branch, so that both get the same requests. */
 import { posix, relative } from "node:path";
-import type { GitChanges } from "../../changes/git-changes.ts";
-import { ImportGraph } from "../../changes/import-graph.ts";
-import { ProjectCode } from "../../changes/project-code.ts";
-import { looksLikeTest, runFilesOf } from "../../changes/run-files.ts";
-import { serviceDirectory } from "../../environment/sandbox/copy-extent.ts";
+import type { GitChanges } from "../../journeys/changes/git-changes.ts";
+import { ImportGraph } from "../../journeys/changes/import-graph.ts";
+import { ProjectCode } from "../../journeys/changes/project-code.ts";
+import { looksLikeTest, runFilesOf } from "../../journeys/changes/run-files.ts";
 import type { Target } from "../../model/target/target.ts";
+import { serviceDirectory } from "../../service/sandbox/copy-extent.ts";
 
 export interface BranchFiles {
   /** The tests, and the new files and other tests that they import. Code that they share with the service is not. */

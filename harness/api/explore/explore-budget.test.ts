@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { contextFor, richTarget } from "../../dev/testing/plan-contexts.ts";
-import { planOf } from "../../runner/run-plan.ts";
+import { planOf } from "../../operations/run/run-plan.ts";
 import { loadScenarios } from "../scenarios.ts";
 import { ViolationWatch } from "./early-stop.ts";
 import { ExploreBudget } from "./explore-budget.ts";

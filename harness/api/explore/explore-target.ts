@@ -3,13 +3,13 @@
 import { join, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { ReportDirectory } from "../../history/report-directory.ts";
-import { invariants } from "../../judge/invariants/list.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { divideInterleavings } from "../../operations/run/division.ts";
+import { runAll } from "../../operations/run/running-order.ts";
+import { endpointsWithSign } from "../../operations/run/work/work-lesson.ts";
 import type { Report } from "../../report/report.ts";
-import { divideInterleavings } from "../../runner/division.ts";
-import { runAll } from "../../runner/running-order.ts";
-import { endpointsWithSign } from "../../runner/work/work-lesson.ts";
 import { withRepeatCalls } from "../failures/repeat-calls.ts";
 import { countOf } from "../failures/replay.ts";
 import { reportOf } from "../reports/run-report.ts";

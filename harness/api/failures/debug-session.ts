@@ -2,9 +2,9 @@
 
 import { GROUP_SCENARIOS } from "../../model/run/related.ts";
 import type { Scenario, Step } from "../../model/run/scenario.ts";
-import { recipeScenario } from "../../plan/recipe-scenario.ts";
+import { recipeScenario } from "../../operations/plan/recipe-scenario.ts";
+import { dividedRecipe, type ManualStep } from "../../operations/run/debug-recipe.ts";
 import type { ReportedRecipe } from "../../report/report.ts";
-import { dividedRecipe, type ManualStep } from "../../runner/debug-recipe.ts";
 import type { RecordedViolation } from "./recorded-violation.ts";
 
 export interface Session {

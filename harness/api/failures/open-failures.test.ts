@@ -5,8 +5,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { answer, effect, HistorySketch } from "../../dev/testing/history-builder.ts";
 import { reportOnRecord } from "../../dev/testing/reports-on-record.ts";
 import { historyOf } from "../../history/history-builder.ts";
-import { invariants } from "../../judge/invariants/list.ts";
-import { judge } from "../../judge/judge.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { judge } from "../../operations/judge/judge.ts";
 import { reportOf } from "../reports/run-report.ts";
 import { keepFailures, openFailures } from "./open-failures.ts";
 

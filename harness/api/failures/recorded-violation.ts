@@ -4,13 +4,13 @@
 
 import { dirname, join } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { invariants } from "../../judge/invariants/list.ts";
 import { trialIn } from "../../model/run/recipe.ts";
 import { isDescribedAsIn, type ReplaySettings } from "../../model/run/replay-settings.ts";
 import type { Scenario, Step } from "../../model/run/scenario.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
-import { batchScenario } from "../../plan/sequence-batch.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { batchScenario } from "../../operations/plan/sequence-batch.ts";
 import { splitId } from "../../report/parts/report-parts.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
 import { version } from "../package.ts";

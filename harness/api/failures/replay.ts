@@ -3,15 +3,15 @@
  * scenario violates the same invariant again.
  */
 
+import { failedTrialOf } from "../../journeys/advice/failed-trial.ts";
 import { isWrong } from "../../journeys/judge/assessment.ts";
 import { assessmentsOf } from "../../journeys/judge/route-tallies.ts";
-import { failedTrialOf } from "../../journeys/report/failed-trial.ts";
-import type { Judgement } from "../../judge/judge.ts";
-import { differsAt, type RelatedEntry, relatedEntriesOf } from "../../judge/ledger/related-entries.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Result, Violation } from "../../model/run/invariant.ts";
 import { isRouteGroup, type RouteTrial } from "../../model/run/route-group.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
+import { differsAt, type RelatedEntry, relatedEntriesOf } from "../../operations/judge/ledger/related-entries.ts";
 import type { ReportedViolation } from "../../report/report.ts";
 import { type FailedRoute, routeHeadline } from "../../report/reported-route.ts";
 import { isSameFailure } from "./recheck-outcome.ts";

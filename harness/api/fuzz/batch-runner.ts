@@ -3,23 +3,23 @@
 import { devNull } from "node:os";
 import type { HistoryBuilder } from "../../history/history-builder.ts";
 import { Journal } from "../../history/journal.ts";
-import { weight } from "../../judge/finding.ts";
-import { withFootprints } from "../../judge/footprints/footprints.ts";
-import { invariants } from "../../judge/invariants/list.ts";
-import { judgeScenarios } from "../../judge/judge.ts";
-import type { ScenarioVerdict } from "../../judge/scenario-verdict.ts";
-import { sequencesBehind } from "../../judge/search.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Batch, Sequence } from "../../model/run/sequence.ts";
 import type { Shard } from "../../model/run/shard.ts";
 import type { Harm } from "../../model/target/harm.ts";
-import { batchScenario } from "../../plan/sequence-batch.ts";
-import { endClients } from "../../runner/claims/last-retries.ts";
-import { readGroundTruth } from "../../runner/last-reading.ts";
-import { watchMachine } from "../../runner/machine-watch.ts";
-import type { RunSize } from "../../runner/plan-context.ts";
-import { runAll } from "../../runner/running-order.ts";
-import type { Stage } from "../../runner/stage.ts";
+import { weight } from "../../operations/judge/finding.ts";
+import { withFootprints } from "../../operations/judge/footprints/footprints.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { judgeScenarios } from "../../operations/judge/judge.ts";
+import type { ScenarioVerdict } from "../../operations/judge/scenario-verdict.ts";
+import { sequencesBehind } from "../../operations/judge/search.ts";
+import { batchScenario } from "../../operations/plan/sequence-batch.ts";
+import { endClients } from "../../operations/run/claims/last-retries.ts";
+import { readGroundTruth } from "../../operations/run/last-reading.ts";
+import { watchMachine } from "../../operations/run/machine-watch.ts";
+import type { RunSize } from "../../operations/run/plan-context.ts";
+import { runAll } from "../../operations/run/running-order.ts";
+import type { Stage } from "../../operations/run/stage.ts";
 
 export interface FailedSequence {
   readonly sequence: Sequence;

@@ -1,23 +1,23 @@
 /** Runs the engine once for `fuzz`. The search generates the scenarios during the run. */
 
 import { namesIn } from "../../core/placeholder.ts";
-import { storeNamed } from "../../environment/store.ts";
 import { HistoryBuilder } from "../../history/history-builder.ts";
-import { invariants } from "../../judge/invariants/list.ts";
-import type { Judgement } from "../../judge/judge.ts";
+import type { Progress } from "../../model/run/progress.ts";
 import { hasLongLease } from "../../model/run/retry-policy.ts";
 import type { RouteChoice } from "../../model/run/route-choice.ts";
 import { shardText } from "../../model/run/shard.ts";
 import type { Target } from "../../model/target/target.ts";
-import { batchScenario } from "../../plan/sequence-batch.ts";
-import { onlyForRun } from "../../runner/calibration/failing-plain.ts";
-import type { RunSize } from "../../runner/plan-context.ts";
-import { planContextOf } from "../../runner/plan-context.ts";
-import type { Progress } from "../../runner/progress.ts";
-import { runAll } from "../../runner/running-order.ts";
-import type { Stage } from "../../runner/stage.ts";
-import { WorkLesson } from "../../runner/work/work-lesson.ts";
-import { STORES } from "../../stores/list.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
+import { batchScenario } from "../../operations/plan/sequence-batch.ts";
+import { onlyForRun } from "../../operations/run/calibration/failing-plain.ts";
+import type { RunSize } from "../../operations/run/plan-context.ts";
+import { planContextOf } from "../../operations/run/plan-context.ts";
+import { runAll } from "../../operations/run/running-order.ts";
+import type { Stage } from "../../operations/run/stage.ts";
+import { WorkLesson } from "../../operations/run/work/work-lesson.ts";
+import { storeNamed } from "../../service/store.ts";
+import { STORES } from "../../service/stores/list.ts";
 import { searchGroups } from "../explore/group-search.ts";
 import { ownCommand } from "../own-command.ts";
 import { type RunOptions, run } from "../run/engine.ts";

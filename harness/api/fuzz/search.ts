@@ -2,14 +2,14 @@
 import { counted } from "../../core/counted.ts";
 import { median } from "../../core/median.ts";
 import type { History } from "../../model/run/history.ts";
+import type { Progress } from "../../model/run/progress.ts";
 import { assumedLeaseMs, isFinal, isToldToWait, LEASE_MS_MAX } from "../../model/run/retry-policy.ts";
 import type { PlanContext } from "../../model/run/scenario.ts";
 import type { Sequence } from "../../model/run/sequence.ts";
 import type { Shard } from "../../model/run/shard.ts";
-import { firstBatch, laneCountOf } from "../../plan/sequence-batch.ts";
-import { leftOutOf } from "../../plan/sequence-choices.ts";
-import { generateSequences } from "../../plan/sequence-generator.ts";
-import type { Progress } from "../../runner/progress.ts";
+import { firstBatch, laneCountOf } from "../../operations/plan/sequence-batch.ts";
+import { leftOutOf } from "../../operations/plan/sequence-choices.ts";
+import { generateSequences } from "../../operations/plan/sequence-generator.ts";
 import { SEED_MAX } from "../run/run-size.ts";
 import type { RunBatch } from "./batch-runner.ts";
 import { shrinkAndConfirm } from "./shrink.ts";

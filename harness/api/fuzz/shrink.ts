@@ -1,10 +1,10 @@
 /** Turns the failures of a batch into one short sequence that fails when it runs alone. */
 import { counted } from "../../core/counted.ts";
+import type { Progress } from "../../model/run/progress.ts";
 import { isShared, type Sequence } from "../../model/run/sequence.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
-import { firstBatch } from "../../plan/sequence-batch.ts";
-import { bySimplicity, simplerSequences } from "../../plan/sequence-shrinker.ts";
-import type { Progress } from "../../runner/progress.ts";
+import { firstBatch } from "../../operations/plan/sequence-batch.ts";
+import { bySimplicity, simplerSequences } from "../../operations/plan/sequence-shrinker.ts";
 import type { FailedSequence, RunBatch } from "./batch-runner.ts";
 
 const REPEATS = 3;

@@ -3,8 +3,8 @@ import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import type { Remote } from "../../model/target/remote.ts";
 import type { Target } from "../../model/target/target.ts";
-import { boundOf, boundText } from "../../runner/remote/bound.ts";
-import { type Bound, meterOf } from "../../runner/remote/meter.ts";
+import { boundOf, boundText } from "../../operations/run/remote/bound.ts";
+import { type Bound, meterOf } from "../../operations/run/remote/meter.ts";
 
 /** The initial requests that find the key format, the marker field, and the baseline. */
 export const FIRST_REQUESTS = 15;

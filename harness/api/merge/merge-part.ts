@@ -1,16 +1,16 @@
 /** Merges what the shards of `run`, `explore`, or `fuzz` have found about one part of the target. */
 
 import { join } from "node:path";
-import { invariants } from "../../judge/invariants/list.ts";
-import { joined } from "../../judge/joined.ts";
-import type { Judgement } from "../../judge/judge.ts";
+import type { Progress } from "../../model/run/progress.ts";
 import { droppedRoutes } from "../../model/run/route-deal.ts";
 import { shardText } from "../../model/run/shard.ts";
-import { storiesOf } from "../../report/failures/make-story.ts";
-import type { Story } from "../../report/failures/story.ts";
+import { storiesOf } from "../../operations/failures/make-story.ts";
+import type { Story } from "../../operations/failures/story.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { joined } from "../../operations/judge/joined.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
 import type { MergedShards } from "../../report/parts/shard-report.ts";
 import type { Report } from "../../report/report.ts";
-import type { Progress } from "../../runner/progress.ts";
 import { withKnown } from "../failures/known-reports.ts";
 import { withPlaces } from "../reports/page.ts";
 import { reportOf } from "../reports/run-report.ts";

@@ -1,14 +1,15 @@
 /** The initial recipes for minimising a failure. A recipe is a list of steps that may reproduce it. */
-import { isSuccess } from "../../judge/evidence/responses/responses.ts";
+
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type BrokenInvariant, requestsIn } from "../../model/run/recipe.ts";
 import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
 import { isWorkFault } from "../../model/run/work.ts";
-import { copies } from "../../plan/attempts.ts";
-import { isDivisible, sliceOf } from "../../plan/recipe-slice.ts";
-import { isBefore, overlap } from "../../report/advice/attempts.ts";
-import { faultsAround } from "../../report/advice/faults.ts";
-import { keysAlike } from "../../report/failures/keys-alike.ts";
+import { isBefore, overlap } from "../../operations/advice/attempts.ts";
+import { faultsAround } from "../../operations/advice/faults.ts";
+import { keysAlike } from "../../operations/failures/keys-alike.ts";
+import { isSuccess } from "../../operations/judge/evidence/responses/responses.ts";
+import { copies } from "../../operations/plan/attempts.ts";
+import { isDivisible, sliceOf } from "../../operations/plan/recipe-slice.ts";
 import { orderOf } from "../../report/reported-interleaving.ts";
 import { CONTEXT } from "./trials.ts";
 

@@ -4,19 +4,19 @@
  */
 
 import { messageOf } from "../../core/fail.ts";
-import { isShipped } from "../../environment/sandbox/copy-extent.ts";
-import type { Judgement } from "../../judge/judge.ts";
 import { stretchedMs } from "../../model/run/load.ts";
 import type { Minimised } from "../../model/run/minimised.ts";
+import type { Progress } from "../../model/run/progress.ts";
 import type { Found, Recipe } from "../../model/run/recipe.ts";
 import { excerpt } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import { hasTimedOut } from "../../report/advice/attempts.ts";
-import type { Finding } from "../../report/advice/finding.ts";
-import { leadsInTraffic, nextToMinimise } from "../../report/failures/causes.ts";
-import type { Progress } from "../../runner/progress.ts";
-import { recordSpending } from "../../runner/remote/created.ts";
-import type { Stages } from "../../runner/running-order.ts";
+import { hasTimedOut } from "../../operations/advice/attempts.ts";
+import type { Finding } from "../../operations/advice/finding.ts";
+import { leadsInTraffic, nextToMinimise } from "../../operations/failures/causes.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
+import { recordSpending } from "../../operations/run/remote/created.ts";
+import type { Stages } from "../../operations/run/running-order.ts";
+import { isShipped } from "../../service/sandbox/copy-extent.ts";
 import { firstRecipes } from "./first-recipes.ts";
 import { addRecipeLines } from "./recipe-lines.ts";
 import { Search } from "./search.ts";

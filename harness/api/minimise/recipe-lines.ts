@@ -3,14 +3,14 @@
  * trace.
  */
 import { devNull } from "node:os";
-import { until } from "../../environment/until.ts";
 import { Journal } from "../../history/journal.ts";
 import { ingredientsOf, type Recipe } from "../../model/run/recipe.ts";
-import { runRecipe } from "../../runner/run-recipe.ts";
-import { manyListeners, type Stages } from "../../runner/running-order.ts";
-import { withLineHook } from "../../runner/trace/hooked-replays.ts";
-import type { Sent } from "../../runner/trace/noted-texts.ts";
-import { isCovered, withLines } from "../../runner/trace/with-lines.ts";
+import { runRecipe } from "../../operations/run/run-recipe.ts";
+import { manyListeners, type Stages } from "../../operations/run/running-order.ts";
+import { withLineHook } from "../../service/trace/hooked-replays.ts";
+import type { Sent } from "../../service/trace/noted-texts.ts";
+import { isCovered, withLines } from "../../service/trace/with-lines.ts";
+import { until } from "../../service/until.ts";
 import type { Trials } from "./trials.ts";
 
 /** The time limit for this run. A recipe that takes longer gets source lines only for its first steps. */

@@ -3,7 +3,6 @@
  * replica.
  */
 import { counted } from "../../core/counted.ts";
-import { isTurnedAway } from "../../judge/evidence/responses/responses.ts";
 import {
   type BrokenInvariant,
   type Control,
@@ -15,9 +14,10 @@ import {
   type Tried,
 } from "../../model/run/recipe.ts";
 import type { Step } from "../../model/run/scenario.ts";
-import { type Cut, cutOut, cutsOf, ONE_REPLICA } from "../../plan/recipe-cuts.ts";
-import { shortened } from "../../plan/recipe-slice.ts";
-import type { Stage } from "../../runner/stage.ts";
+import { isTurnedAway } from "../../operations/judge/evidence/responses/responses.ts";
+import { type Cut, cutOut, cutsOf, ONE_REPLICA } from "../../operations/plan/recipe-cuts.ts";
+import { shortened } from "../../operations/plan/recipe-slice.ts";
+import type { Stage } from "../../operations/run/stage.ts";
 import type { FirstRecipes } from "./first-recipes.ts";
 import type { Trial, Trials } from "./trials.ts";
 

@@ -4,14 +4,14 @@
  */
 
 import { counted } from "../../core/counted.ts";
-import { differsAt, relatedEntriesOf } from "../../judge/ledger/related-entries.ts";
 import type { History } from "../../model/run/history.ts";
 import { type BrokenInvariant, type Found, isSameFailure, type Tried } from "../../model/run/recipe.ts";
 import type { Step } from "../../model/run/scenario.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { isKeyless } from "../../model/target/related.ts";
-import { nameOf, smallerTrials, trialCuts } from "../../plan/trials/recipe-trials.ts";
-import type { Stage } from "../../runner/stage.ts";
+import { differsAt, relatedEntriesOf } from "../../operations/judge/ledger/related-entries.ts";
+import { nameOf, smallerTrials, trialCuts } from "../../operations/plan/trials/recipe-trials.ts";
+import type { Stage } from "../../operations/run/stage.ts";
 import type { Trial, Trials } from "./trials.ts";
 
 const ROUNDS_MAX = 3;

@@ -10,7 +10,7 @@ import { grouped } from "../../core/grouped.ts";
 import { isMap } from "../../core/json.ts";
 import { routeQuestions } from "../../journeys/judge/repeat-question.ts";
 import { ignoredMarkOf } from "../../journeys/judge/roles/ignored-mark.ts";
-import { extended } from "../../judge/extended.ts";
+import { extended } from "../../model/run/extended.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { isRouteGroup, type RouteGroup } from "../../model/run/route-group.ts";
 import { plainRoute, snapshotNameOf, valueFor } from "../../model/target/journeys.ts";

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { mkdir, readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
-import { placeInCache } from "../../environment/machine/cache.ts";
+import { placeInCache } from "../../service/machine/cache.ts";
 
 /** The default report folders of the command line and the API. An HTML report is directly inside, or in a subfolder. */
 const FOLDERS = [join("reports", "latest"), join(".idemproof", "runs")];

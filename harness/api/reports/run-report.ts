@@ -1,7 +1,7 @@
 /** The report of a judged run, of operations or of journeys. */
 
-import { journeyReport } from "../../journeys/report/journey-report.ts";
-import type { Judgement } from "../../judge/judge.ts";
+import { journeyReport } from "../../journeys/advice/journey-report.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import { makeReport } from "../../report/make-report.ts";
 import type { Report } from "../../report/report.ts";

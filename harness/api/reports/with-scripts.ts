@@ -1,9 +1,9 @@
 /** Gives each cause its script, or the reason why it has none. */
-import { failedTrialOf } from "../../journeys/report/failed-trial.ts";
-import { routeDrafts } from "../../journeys/report/route-script.ts";
-import type { Judgement } from "../../judge/judge.ts";
+import { failedTrialOf } from "../../journeys/advice/failed-trial.ts";
+import { routeDrafts } from "../../journeys/advice/route-script.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { NoScript } from "../../model/run/script-plan.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
 import type { ReportedScript } from "../../report/reported-script.ts";
 import { idOf, type ScriptDraft } from "../../report/scripts/draft.ts";

@@ -8,14 +8,14 @@ import { existsSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, relative, resolve } from "node:path";
 import { orElse } from "../../core/or-else.ts";
 import { RUN_MARKS } from "../../core/run-marks.ts";
-import { filesIn, isByproduct } from "../../environment/migration/outside-code.ts";
-import { isRunFolder } from "../../environment/own-files.ts";
-import { extentOf } from "../../environment/sandbox/copy-extent.ts";
-import { planOf } from "../../environment/sandbox/copy-plan.ts";
-import { isWithin, withoutLinks } from "../../environment/sandbox/paths.ts";
 import { RUN_FILES } from "../../history/report-directory.ts";
 import { snapshotNameOf } from "../../model/target/journeys.ts";
 import type { Target } from "../../model/target/target.ts";
+import { filesIn, isByproduct } from "../../service/migration/outside-code.ts";
+import { isRunFolder } from "../../service/own-files.ts";
+import { extentOf } from "../../service/sandbox/copy-extent.ts";
+import { planOf } from "../../service/sandbox/copy-plan.ts";
+import { isWithin, withoutLinks } from "../../service/sandbox/paths.ts";
 
 /**
  * Limits the bytes to read from one file and from all files, because reading more is too slow. Beyond a limit, we hash

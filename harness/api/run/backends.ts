@@ -1,5 +1,5 @@
 /** The options `database` and `toxiproxy`: where a run gets these servers. */
-import { type Backend, type Backends, EMBEDDED } from "../../environment/backend.ts";
+import { type Backend, type Backends, EMBEDDED } from "../../service/backend.ts";
 
 export interface EnvironmentChoices {
   readonly database?: Backend;

@@ -8,15 +8,11 @@ import { bugText, crashed } from "../../core/bug.ts";
 import { counted } from "../../core/counted.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
-import { serversIn, urlOf } from "../../environment/backend.ts";
-import { watchWallClock } from "../../environment/machine/wall-clock.ts";
-import type { RunningTarget } from "../../environment/running-target.ts";
 import { Journal } from "../../history/journal.ts";
 import { emptyOf, makeLogs, RUN_FILES } from "../../history/report-directory.ts";
 import { routeJudge } from "../../journeys/judge/route-judge.ts";
 import { TestFailure } from "../../journeys/record/record-test.ts";
 import { runJourneys } from "../../journeys/run-journeys.ts";
-import type { Judgement } from "../../judge/judge.ts";
 import type { Event, StageName } from "../../model/run/event.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
 import type { Resumption } from "../../model/run/saved-progress.ts";
@@ -24,24 +20,28 @@ import type { Scenario } from "../../model/run/scenario.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import { redacted, secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
-import { EmptiedAtStart } from "../../probes/tables/emptied-tables.ts";
+import type { TrialTools } from "../../operations/groups/trial.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
+import { calibrate } from "../../operations/run/calibration/calibrate.ts";
+import { furtherRepeaters } from "../../operations/run/calibration/readiness.ts";
+import { endClients } from "../../operations/run/claims/last-retries.ts";
+import { type End, endingOf, watchLosses } from "../../operations/run/ending.ts";
+import { type Environments, openEnvironments, proxiesOf } from "../../operations/run/environments.ts";
+import { readGroundTruth } from "../../operations/run/last-reading.ts";
+import { watchMachine } from "../../operations/run/machine-watch.ts";
+import { runFactsOf } from "../../operations/run/run-facts.ts";
+import { sizeFor } from "../../operations/run/run-plan.ts";
+import { manyListeners, runAll, type Stages } from "../../operations/run/running-order.ts";
+import { type CheckUndisturbed, withSecondTry } from "../../operations/run/second-try/second-try.ts";
+import { newRunId, openStage, type Stage } from "../../operations/run/stage.ts";
+import { stoppedBesideReports, unlessOverdue } from "../../operations/run/wind-down.ts";
+import { comesBackInMs } from "../../operations/run/work/settle.ts";
 import type { Report } from "../../report/report.ts";
-import { calibrate } from "../../runner/calibration/calibrate.ts";
-import { furtherRepeaters } from "../../runner/calibration/readiness.ts";
-import { endClients } from "../../runner/claims/last-retries.ts";
-import { type End, endingOf, watchLosses } from "../../runner/ending.ts";
-import { type Environments, openEnvironments, proxiesOf } from "../../runner/environments.ts";
-import { readGroundTruth } from "../../runner/last-reading.ts";
-import { watchMachine } from "../../runner/machine-watch.ts";
-import { runFactsOf } from "../../runner/run-facts.ts";
-import { sizeFor } from "../../runner/run-plan.ts";
-import { manyListeners, runAll, type Stages } from "../../runner/running-order.ts";
-import { type CheckUndisturbed, withSecondTry } from "../../runner/second-try/second-try.ts";
-import { newRunId, openStage, type Stage } from "../../runner/stage.ts";
-import type { TrialTools } from "../../runner/trials/trial.ts";
-import { stoppedBesideReports, unlessOverdue } from "../../runner/wind-down.ts";
-import { comesBackInMs } from "../../runner/work/settle.ts";
-import { TooManyRows } from "../../stores/row-budget.ts";
+import { serversIn, urlOf } from "../../service/backend.ts";
+import { watchWallClock } from "../../service/machine/wall-clock.ts";
+import type { RunningTarget } from "../../service/running-target.ts";
+import { EmptiedAtStart } from "../../service/stores/changes/emptied-tables.ts";
+import { TooManyRows } from "../../service/stores/row-budget.ts";
 import { judgedFile } from "../judged-file.ts";
 import { minimise } from "../minimise/minimise.ts";
 import { type FitOptions, fitRun } from "./fit-run.ts";
@@ -287,7 +287,7 @@ function stageMaker(
     routeJudge,
     progressLog,
     ...(count > 0 && { idPrefix: `run-${count + 1}-` }),
-    loadSuiteLinker: async () => (await import("../../recordings/suite/suite-linker.ts")).suiteLinker,
+    loadSuiteLinker: async () => (await import("../../journeys/recordings/suite/suite-linker.ts")).suiteLinker,
   });
 }
 

@@ -1,13 +1,13 @@
 /** The end of one part of a run: its result for the caller, and the files that it leaves. */
 
-import type { Judgement } from "../../judge/judge.ts";
 import type { Result } from "../../model/run/invariant.ts";
-import { storiesOf } from "../../report/failures/make-story.ts";
-import type { Story } from "../../report/failures/story.ts";
+import type { Progress } from "../../model/run/progress.ts";
+import { storiesOf } from "../../operations/failures/make-story.ts";
+import type { Story } from "../../operations/failures/story.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
 import type { Report } from "../../report/report.ts";
 import { resultOf } from "../../report/reporters/failures/known-text.ts";
 import { withoutPass } from "../../report/without-pass.ts";
-import type { Progress } from "../../runner/progress.ts";
 import { keepFailures } from "../failures/open-failures.ts";
 import { saveReports } from "../reports/save-reports.ts";
 import { saveThenShow } from "../reports/save-then-show.ts";

@@ -1,8 +1,8 @@
 /** Gives the rest of a run the sizes and the timeout that its calibration has chosen. */
 import type { ReplaySettings } from "../../model/run/replay-settings.ts";
+import type { Fit, PlannedRun } from "../../operations/run/calibration/calibrate.ts";
+import type { EnvironmentsOptions } from "../../operations/run/environments.ts";
 import { loadText } from "../../report/remarks/load-remarks.ts";
-import type { Fit, PlannedRun } from "../../runner/calibration/calibrate.ts";
-import type { EnvironmentsOptions } from "../../runner/environments.ts";
 
 export interface FitOptions extends EnvironmentsOptions, Pick<PlannedRun, "fitsExcept"> {
   readonly timeoutMs: number;

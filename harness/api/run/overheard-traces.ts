@@ -3,11 +3,11 @@
 import { grouped } from "../../core/grouped.ts";
 import { readHistory } from "../../history/read-history.ts";
 import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
-import { type Judgement, judge } from "../../judge/judge.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
+import { type Judgement, judge } from "../../operations/judge/judge.ts";
+import type { Stages } from "../../operations/run/running-order.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
-import type { Stages } from "../../runner/running-order.ts";
-import { overheardTrace } from "../../runner/trace/overheard.ts";
+import { overheardTrace } from "../../service/trace/overheard.ts";
 import { reportOf } from "../reports/run-report.ts";
 
 export async function withOverheardTraces(

@@ -2,11 +2,11 @@
 
 import { HistoryBuilder } from "../../history/history-builder.ts";
 import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
-import { invariants } from "../../judge/invariants/list.ts";
-import { judgeScenarios } from "../../judge/judge.ts";
-import type { ScenarioVerdict } from "../../judge/scenario-verdict.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { judgeScenarios } from "../../operations/judge/judge.ts";
+import type { ScenarioVerdict } from "../../operations/judge/scenario-verdict.ts";
 
 export class RecordSoFar {
   readonly #builder = new HistoryBuilder();

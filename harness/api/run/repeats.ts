@@ -2,14 +2,15 @@
  * Decides after each judgement whether to repeat scenarios. The judge lists the ones that a repeat can decide, so a
  * passing run is judged only once.
  */
-import type { Judgement } from "../../judge/judge.ts";
-import { openWorkIn } from "../../judge/late-work-notes.ts";
+
+import type { Progress } from "../../model/run/progress.ts";
 import { REPEATS_MS } from "../../model/run/tolerances.ts";
-import { Budget } from "../../runner/budget.ts";
-import type { RunSize } from "../../runner/plan-context.ts";
-import type { Progress } from "../../runner/progress.ts";
-import { runRepeat } from "../../runner/run-repeat.ts";
-import type { Stages } from "../../runner/running-order.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
+import { openWorkIn } from "../../operations/judge/late-work-notes.ts";
+import { Budget } from "../../operations/run/budget.ts";
+import type { RunSize } from "../../operations/run/plan-context.ts";
+import { runRepeat } from "../../operations/run/run-repeat.ts";
+import type { Stages } from "../../operations/run/running-order.ts";
 
 export interface RepeatOptions {
   readonly size: RunSize;

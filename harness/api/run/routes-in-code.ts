@@ -1,9 +1,9 @@
 /** Loads the service's source code for a run, and searches that code for the routes that it declares. */
 import { join, relative, resolve } from "node:path";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { repositoryOf } from "../../environment/lines/line-hook.ts";
 import type { RoutesInCode } from "../../model/target/service-routes.ts";
 import type { Target } from "../../model/target/target.ts";
+import { repositoryOf } from "../../service/hooks/line-hook.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 
 /**
  * `isWhole` means that the run covers all routes. Otherwise the target gets only the source code, and no list of
@@ -28,8 +28,8 @@ export async function withRoutesInCode(target: Target, isWhole = true): Promise<
  * not needed if the running service can list its routes.
  */
 export async function routeSearchOf(target: Target, given?: ProjectFiles): Promise<() => RoutesInCode> {
-  const { documentPaths, mentionsDocument } = await import("../../detect/source/document-paths.ts");
-  const { writingRoutesIn } = await import("../../detect/source/writing-routes.ts");
+  const { documentPaths, mentionsDocument } = await import("../../service/source/document-paths.ts");
+  const { writingRoutesIn } = await import("../../service/source/writing-routes.ts");
   const files = given ?? (await filesOf(target));
   const folder = relative(repositoryOf(files.directory) ?? files.directory, files.directory);
   let found: RoutesInCode | undefined;
@@ -46,6 +46,6 @@ export async function routeSearchOf(target: Target, given?: ProjectFiles): Promi
 }
 
 async function filesOf({ directory, file }: Target): Promise<ProjectFiles> {
-  const { ProjectFiles } = await import("../../detect/source/project-files.ts");
+  const { ProjectFiles } = await import("../../service/source/project-files.ts");
   return new ProjectFiles(resolve(directory, file.start?.directory ?? "."));
 }

@@ -1,6 +1,6 @@
 /** How large a run is: the defaults and the limits that the command line and the API share. */
 import { randomInt } from "node:crypto";
-import type { RunSize } from "../../runner/plan-context.ts";
+import type { RunSize } from "../../operations/run/plan-context.ts";
 
 export interface SizeOptions {
   readonly seed?: number;

@@ -2,7 +2,7 @@
 import { dirname, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { leavesOf } from "../../core/leaves.ts";
-import { withoutLinks } from "../../environment/sandbox/paths.ts";
+import { withoutLinks } from "../../service/sandbox/paths.ts";
 import { knownPathsOf } from "../failures/known-reports.ts";
 import type { TargetPart, TargetParts } from "../target/target-parts.ts";
 
@@ -29,8 +29,8 @@ export async function partsSince(parts: TargetParts, choices: SinceChoices): Pro
       `${flag}: the run does not start this service, so its code is unknown. Use a target file with \`start\`, or leave out ${flag}`,
     );
   // Import these modules only now, so that a run without `--since` does not load the source code parsers.
-  const { changesSince } = await import("../../changes/git-changes.ts");
-  const { routeSelector } = await import("../../changes/select-routes.ts");
+  const { changesSince } = await import("../../journeys/changes/git-changes.ts");
+  const { routeSelector } = await import("../../journeys/changes/select-routes.ts");
   const project = resolve(directory, file.start.directory ?? ".");
   const changes = changesSince(ref, project, flag);
   const inRepository = (path: string): string => relative(changes.root, withoutLinks(resolve(path)));

@@ -6,8 +6,6 @@
 
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { serversIn, urlOf } from "../../environment/backend.ts";
-import type { RunningTarget } from "../../environment/running-target.ts";
 import { Journal } from "../../history/journal.ts";
 import { removedAtEnd } from "../../history/removed-at-end.ts";
 import { emptyOf, makeLogs, ReportDirectory, RUN_FILES } from "../../history/report-directory.ts";
@@ -18,10 +16,12 @@ import { type Exchanged, type RecordedTest, recordTest } from "../../journeys/re
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
-import { BACKGROUND_MS } from "../../runner/calibration/calibrate.ts";
-import { type Environments, type EnvironmentsOptions, openEnvironments } from "../../runner/environments.ts";
-import { newRunId, openStage, type Stage } from "../../runner/stage.ts";
-import { TrialTraces } from "../../runner/trace/trial-traces.ts";
+import { BACKGROUND_MS } from "../../operations/run/calibration/calibrate.ts";
+import { type Environments, type EnvironmentsOptions, openEnvironments } from "../../operations/run/environments.ts";
+import { newRunId, openStage, type Stage } from "../../operations/run/stage.ts";
+import { serversIn, urlOf } from "../../service/backend.ts";
+import type { RunningTarget } from "../../service/running-target.ts";
+import { TrialTraces } from "../../service/trace/trial-traces.ts";
 import { loadScenarios } from "../scenarios.ts";
 import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
 import { sizeOf } from "./run-size.ts";

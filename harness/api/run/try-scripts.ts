@@ -3,20 +3,20 @@
  * The report offers only those that have worked. Nothing here can change the verdict.
  */
 import { openScriptService, type ScriptService, scriptMemoryOf } from "../../journeys/trials/replay/script-service.ts";
-import type { Judgement } from "../../judge/judge.ts";
+import type { Progress } from "../../model/run/progress.ts";
 import type { ScriptTry } from "../../model/run/script-plan.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import { variableOf } from "../../report/failures/curl.ts";
+import { variableOf } from "../../operations/failures/curl.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
+import { WIND_DOWN_MS } from "../../operations/run/budget.ts";
+import type { RunSize } from "../../operations/run/plan-context.ts";
+import type { Stages } from "../../operations/run/running-order.ts";
+import type { Stage } from "../../operations/run/stage.ts";
 import type { Report } from "../../report/report.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import { DATABASE } from "../../report/scripts/database-client.ts";
 import { idOf, type ScriptDraft } from "../../report/scripts/draft.ts";
-import { WIND_DOWN_MS } from "../../runner/budget.ts";
-import type { RunSize } from "../../runner/plan-context.ts";
-import type { Progress } from "../../runner/progress.ts";
-import type { Stages } from "../../runner/running-order.ts";
-import type { Stage } from "../../runner/stage.ts";
-import { storeAt } from "../../stores/list.ts";
+import { storeAt } from "../../service/stores/list.ts";
 import { draftsOf } from "../reports/with-scripts.ts";
 import { type Flaw, ScriptLimits, tryInRounds } from "./script-limits.ts";
 import { flawOf } from "./script-try.ts";

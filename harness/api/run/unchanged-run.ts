@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { Journal } from "../../history/journal.ts";
 import { emptyOf, RUN_FILES } from "../../history/report-directory.ts";
-import { invariants } from "../../judge/invariants/list.ts";
 import type { Selection } from "../../model/target/selection.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
 import { judgedFile } from "../judged-file.ts";
 import { finishIdle, type Idle } from "../shards/idle-shard.ts";
 import type { FinishedRun, PartObserver } from "./finished-run.ts";

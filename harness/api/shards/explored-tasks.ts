@@ -1,6 +1,6 @@
 /** Limits the scenarios of `explore` to the operations of one shard. */
 import type { Scenario, Step } from "../../model/run/scenario.ts";
-import type { Task } from "../../runner/division.ts";
+import type { Task } from "../../operations/run/division.ts";
 
 /** Keeps only the scenarios that have a task. The remaining tasks share the remaining time equally. */
 export function withTasks(scenarios: readonly Scenario[], tasks: readonly Task[]): readonly Scenario[] {

@@ -4,9 +4,9 @@
 
 import { warn } from "../../core/warning.ts";
 import type { Target } from "../../model/target/target.ts";
-import type { Outline } from "../../runner/outline.ts";
-import { boundText } from "../../runner/remote/bound.ts";
-import { meterOf } from "../../runner/remote/meter.ts";
+import type { Outline } from "../../operations/run/outline.ts";
+import { boundText } from "../../operations/run/remote/bound.ts";
+import { meterOf } from "../../operations/run/remote/meter.ts";
 
 export function announceBound(target: Target, { bound }: Outline): void {
   const meter = meterOf(target);

@@ -1,7 +1,7 @@
 /** The flags that describe a running service, and the limits and settings that they give. */
 
 import { Failure } from "../../core/fail.ts";
-import type { CurlOption } from "../../detect/curl/options.ts";
+import type { CurlOption } from "../../http/curl/options.ts";
 import type { Rate, Remote } from "../../model/target/remote.ts";
 
 export interface DirectOptions {

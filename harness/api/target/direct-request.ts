@@ -3,15 +3,15 @@
  * and secrets.
  */
 
-import { contracts } from "../../contracts/list.ts";
 import { isPattern } from "../../core/field.ts";
 import { parseJson } from "../../core/json.ts";
-import { withoutCredentials } from "../../detect/curl/credentials.ts";
-import { isFormText, keyIn, withBody, withoutKey } from "../../detect/given-request.ts";
-import { type KeyPlace, placeInWords } from "../../detect/key-place.ts";
-import type { Sample, Written } from "../../detect/sample.ts";
+import { withoutCredentials } from "../../http/curl/credentials.ts";
+import { type KeyPlace, placeInWords } from "../../http/samples/key-place.ts";
+import type { Sample, Written } from "../../http/samples/sample.ts";
+import { contracts } from "../../model/contracts/list.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { keepSecret } from "../../model/target/secrets.ts";
+import { isFormText, keyIn, withBody, withoutKey } from "../../operations/detect/given-request.ts";
 import type { DirectOptions } from "./direct-options.ts";
 
 /**

@@ -3,13 +3,13 @@
 import { readFile } from "node:fs/promises";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
-import { isHonoured, reachLikeCurl } from "../../detect/curl/curl-access.ts";
-import { connectionOptions, curlRequest } from "../../detect/curl/curl-request.ts";
-import { flagOf } from "../../detect/curl/options.ts";
-import { unexpandedIn } from "../../detect/curl/words.ts";
-import { isFormText } from "../../detect/given-request.ts";
+import { isHonoured, reachLikeCurl } from "../../http/curl/curl-access.ts";
+import { connectionOptions, curlRequest } from "../../http/curl/curl-request.ts";
+import { flagOf } from "../../http/curl/options.ts";
+import { unexpandedIn } from "../../http/curl/words.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
+import { isFormText } from "../../operations/detect/given-request.ts";
 import { foundSecret } from "../../target-file/mistake.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { type DirectOptions, remoteOf } from "./direct-options.ts";

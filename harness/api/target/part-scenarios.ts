@@ -5,7 +5,7 @@ import { KEYLESS_KINDS } from "../../model/run/related.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import { groupOutlinesOf, groupsText, isKeyless } from "../../model/target/related.ts";
 import type { Target } from "../../model/target/target.ts";
-import { runsGroups } from "../../plan/trials/related.ts";
+import { runsGroups } from "../../operations/plan/trials/related.ts";
 
 type Parts<Part> = readonly [Part, ...Part[]];
 

@@ -3,9 +3,9 @@
 import { type Command, InvalidArgumentError, Option } from "commander";
 import { type EnvironmentChoices, environmentArguments } from "../../api/run/backends.ts";
 import { SEED_MAX } from "../../api/run/run-size.ts";
-import type { Volume } from "../../bench/report/storage-report.ts";
+import { collect, several } from "../../api/terminal/repeatable-options.ts";
+import type { Volume } from "../../load/bench/report/storage-report.ts";
 import { PACES, type Pace } from "../../load/report/measurement.ts";
-import { collect, several } from "../../terminal/repeatable-options.ts";
 import { typedMs, upToMs } from "../options/duration.ts";
 import { addDatabaseOption } from "../options/environment-options.ts";
 import { folderPath, upTo } from "../options/options.ts";

@@ -2,14 +2,14 @@
 
 import { writeReportFiles } from "../../api/reports/save-reports.ts";
 import { shownPath } from "../../api/reports/shown-path.ts";
-import { benchMarkdown } from "../../bench/report/bench-markdown.ts";
-import { differencesPlot, percentilesPlot } from "../../bench/report/bench-plots.ts";
-import { type BenchReport, benchSchema } from "../../bench/report/bench-report.ts";
-import { benchTerminal } from "../../bench/report/bench-terminal.ts";
-import { withOwnNames } from "../../bench/report/bench-words.ts";
-import { benchPage } from "../../bench/report/html/bench-page.tsx";
-import { storagePlot } from "../../bench/report/storage-plot.ts";
-import { hasColor } from "../../terminal/color.ts";
+import { hasColor } from "../../api/terminal/color.ts";
+import { benchMarkdown } from "../../load/bench/report/bench-markdown.ts";
+import { differencesPlot, percentilesPlot } from "../../load/bench/report/bench-plots.ts";
+import { type BenchReport, benchSchema } from "../../load/bench/report/bench-report.ts";
+import { benchTerminal } from "../../load/bench/report/bench-terminal.ts";
+import { withOwnNames } from "../../load/bench/report/bench-words.ts";
+import { benchPage } from "../../load/bench/report/html/bench-page.tsx";
+import { storagePlot } from "../../load/bench/report/storage-plot.ts";
 import { withNotice } from "../output/notice.ts";
 
 export function printBench(report: BenchReport, asJson: boolean, directory: string): void {

@@ -16,19 +16,19 @@ import { checkHosts } from "../../api/target/hosts.ts";
 import { checkHasKeys } from "../../api/target/part-scenarios.ts";
 import { partsAt, type TargetParts } from "../../api/target/target-parts.ts";
 import { sourceArguments } from "../../api/target/target-source.ts";
-import { bench } from "../../bench/bench.ts";
-import type { BenchOptions } from "../../bench/bench-options.ts";
-import { benchMarkdown } from "../../bench/report/bench-markdown.ts";
-import { benchWithoutPass } from "../../bench/report/without-pass.ts";
-import { thresholdOf } from "../../bench/threshold.ts";
+import { interruption } from "../../api/terminal/interruption.ts";
+import { progressOn } from "../../api/terminal/progress.ts";
 import { exitCodeOf } from "../../core/exit.ts";
 import { Failure } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { ReportDirectory } from "../../history/report-directory.ts";
-import { invariants } from "../../judge/invariants/list.ts";
+import { bench } from "../../load/bench/bench.ts";
+import type { BenchOptions } from "../../load/bench/bench-options.ts";
+import { benchMarkdown } from "../../load/bench/report/bench-markdown.ts";
+import { benchWithoutPass } from "../../load/bench/report/without-pass.ts";
+import { thresholdOf } from "../../load/bench/threshold.ts";
 import type { DescribedTarget, Target } from "../../model/target/target.ts";
-import { interruption } from "../../terminal/interruption.ts";
-import { progressOn } from "../../terminal/progress.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
 import { withUsualContract } from "../options/traffic-options.ts";
 import { writeJobSummary } from "../output/job-summary.ts";
 import { addBenchOptions, argumentsAgain, type BenchArguments, volumeIn } from "./bench-arguments.ts";
@@ -87,7 +87,7 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
   };
   if (remote && targets[0]) announceCost("bench", targets[0], remote);
   const measuring = targets.some(({ file }) => file.journeys)
-    ? (await import("../../bench/routes/route-bench.ts")).benchRoutes(targets, options.route, settings)
+    ? (await import("../../load/bench/routes/route-bench.ts")).benchRoutes(targets, options.route, settings)
     : bench(targets, invariants, settings);
   const measured = await measuring.finally(progress.end);
   const report = await saveThenShow(measured, {

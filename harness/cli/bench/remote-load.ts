@@ -3,10 +3,10 @@
  * requests is known in advance.
  */
 import { FIRST_REQUESTS, type TrafficCost } from "../../api/load/traffic-cost.ts";
-import { measuredOperationOf } from "../../bench/measured-operation.ts";
-import { ROUNDS_MS, WITH_THRESHOLDS_MS } from "../../bench/rounds.ts";
-import { BLOCKS_MIN, WARM_UP_SHARE } from "../../bench/schedule.ts";
 import { Failure } from "../../core/fail.ts";
+import { measuredOperationOf } from "../../load/bench/measured-operation.ts";
+import { ROUNDS_MS, WITH_THRESHOLDS_MS } from "../../load/bench/rounds.ts";
+import { BLOCKS_MIN, WARM_UP_SHARE } from "../../load/bench/schedule.ts";
 import type { Remote } from "../../model/target/remote.ts";
 import type { Target } from "../../model/target/target.ts";
 import type { BenchArguments } from "./bench-arguments.ts";

@@ -1,13 +1,13 @@
 /** Defines the options of `client`, `stutter`, and `serve`, and reads which program to test from the command line. */
 import { type Command, InvalidArgumentError } from "commander";
 import { ownCommand } from "../../api/own-command.ts";
-import { type ClientChoices, readClient } from "../../client/client-file.ts";
-import type { ClientRunOptions } from "../../client/play/run-client.ts";
+import { collect, several } from "../../api/terminal/repeatable-options.ts";
+import { type ClientChoices, readClient } from "../../clients/client-file.ts";
+import type { ClientRunOptions } from "../../clients/play/run-client.ts";
 import { Failure } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import type { ClientFacts } from "../../model/client/client-history.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import { collect, several } from "../../terminal/repeatable-options.ts";
 import { folderPath, upTo } from "../options/options.ts";
 
 export const URL_VARIABLE = "API_URL";

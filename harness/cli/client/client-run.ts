@@ -8,7 +8,9 @@ import { version } from "../../api/package.ts";
 import { saveReports } from "../../api/reports/save-reports.ts";
 import { saveThenShow } from "../../api/reports/save-then-show.ts";
 import { storedRun } from "../../api/stored-run.ts";
-import { type ClientRunner, type ClientRunOptions, runClientScenarios } from "../../client/play/run-client.ts";
+import { interruption } from "../../api/terminal/interruption.ts";
+import { progressOn } from "../../api/terminal/progress.ts";
+import { type ClientRunner, type ClientRunOptions, runClientScenarios } from "../../clients/play/run-client.ts";
 import { exitCodeOf } from "../../core/exit.ts";
 import { Failure } from "../../core/fail.ts";
 import { suggestions } from "../../core/nearest-name.ts";
@@ -16,8 +18,6 @@ import { emptyOf, makeLogs, ReportDirectory, RUN_FILES } from "../../history/rep
 import { UNDISTURBED } from "../../model/client/client-history.ts";
 import type { Report } from "../../report/report.ts";
 import { withoutPass } from "../../report/without-pass.ts";
-import { interruption } from "../../terminal/interruption.ts";
-import { progressOn } from "../../terminal/progress.ts";
 import { printReport, showOnGitHub } from "../output/run-reports.ts";
 import type { ChosenProgram, ProgramOptions } from "./client-options.ts";
 

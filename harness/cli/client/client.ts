@@ -1,6 +1,6 @@
 /** `idemproof client [client.yaml] -- <command>`: judges how a program retries against a server that fails on purpose. */
 import { Command } from "commander";
-import { failingRunner, SILENCE_MS } from "../../client/play/failing-runner.ts";
+import { failingRunner, SILENCE_MS } from "../../clients/play/failing-runner.ts";
 import { durationMs } from "../options/duration.ts";
 import { addProgramOptions, chosenProgram, type ProgramOptions } from "./client-options.ts";
 import { runProgram } from "./client-run.ts";

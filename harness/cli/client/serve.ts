@@ -2,14 +2,14 @@
 
 import { once } from "node:events";
 import { Command, InvalidArgumentError } from "commander";
-import { readClient } from "../../client/client-file.ts";
-import { PRESETS } from "../../environment/dependencies/presets/list.ts";
-import { Reaper } from "../../environment/process/reaper.ts";
-import { listen } from "../../environment/processor/addresses.ts";
-import { mockApi } from "../../environment/processor/mock-api.ts";
+import { expectSignal, interruption } from "../../api/terminal/interruption.ts";
+import { several } from "../../api/terminal/repeatable-options.ts";
+import { readClient } from "../../clients/client-file.ts";
 import { isResponseFault, RESPONSE_FAULTS, type ResponseFault } from "../../model/client/response-fault.ts";
-import { expectSignal, interruption } from "../../terminal/interruption.ts";
-import { several } from "../../terminal/repeatable-options.ts";
+import { PRESETS } from "../../service/mocks/presets/list.ts";
+import { Reaper } from "../../service/process/reaper.ts";
+import { listen } from "../../service/processor/addresses.ts";
+import { mockApi } from "../../service/processor/mock-api.ts";
 import { upToMs } from "../options/duration.ts";
 import { addServerOptions, type ServerOptions } from "./client-options.ts";
 

@@ -2,10 +2,10 @@
 import { join } from "node:path";
 import { loadJson } from "../../api/load/load-files.ts";
 import { shownPath } from "../../api/reports/shown-path.ts";
+import { hasColor } from "../../api/terminal/color.ts";
 import { escaped } from "../../core/escaped.ts";
 import type { LoadReport } from "../../load/report/load-report.ts";
 import { loadTerminal } from "../../load/report/load-terminal.ts";
-import { hasColor } from "../../terminal/color.ts";
 import { withNotice } from "../output/notice.ts";
 
 export function printLoad(report: LoadReport, directory: string, asJson: boolean): void {

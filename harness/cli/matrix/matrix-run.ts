@@ -6,11 +6,11 @@ import { version } from "../../api/package.ts";
 import { Failure } from "../../core/fail.ts";
 import { readHistory } from "../../history/read-history.ts";
 import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
-import { invariants } from "../../judge/invariants/list.ts";
-import { type Judgement, judge } from "../../judge/judge.ts";
-import { withProof } from "../../judge/proof/proof.ts";
 import { isDescribedAsIn } from "../../model/run/replay-settings.ts";
-import type { RunSize } from "../../runner/plan-context.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { type Judgement, judge } from "../../operations/judge/judge.ts";
+import { withProof } from "../../operations/judge/proof/proof.ts";
+import type { RunSize } from "../../operations/run/plan-context.ts";
 import { type NamedRunOptions, type NamedTarget, namedRun } from "../named-run.ts";
 
 export interface MatrixRunOptions extends NamedRunOptions {

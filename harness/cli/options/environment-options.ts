@@ -2,7 +2,7 @@
 
 import { type Command, InvalidArgumentError } from "commander";
 import { backendIn, type ChosenServer, expectedBackend } from "../../api/run/backends.ts";
-import type { Backend } from "../../environment/backend.ts";
+import type { Backend } from "../../service/backend.ts";
 
 export function addEnvironmentOptions(command: Command): Command {
   return addDatabaseOption(command).option(

@@ -1,7 +1,7 @@
 /** The flags that describe a running service without a target file. `chosenTarget` turns them into a target. */
 
 import type { Command } from "commander";
-import { collect, several } from "../../terminal/repeatable-options.ts";
+import { collect, several } from "../../api/terminal/repeatable-options.ts";
 import { upTo } from "./options.ts";
 
 /** The lowest `--max-objects`. It is enough for the initial requests and one race. */

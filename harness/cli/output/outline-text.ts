@@ -2,8 +2,8 @@
 
 import { grouped } from "../../core/grouped.ts";
 import { faultName } from "../../model/run/fault-name.ts";
-import type { Outline } from "../../runner/outline.ts";
-import { boundText } from "../../runner/remote/bound.ts";
+import type { Outline } from "../../operations/run/outline.ts";
+import { boundText } from "../../operations/run/remote/bound.ts";
 
 export function outlineText(outline: Outline, asJson: boolean): string {
   if (asJson) return `${JSON.stringify(outline, null, 2)}\n`;

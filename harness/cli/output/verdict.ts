@@ -4,11 +4,11 @@
 import { join } from "node:path";
 import { PAGE } from "../../api/reports/save-reports.ts";
 import { jsonOfParts, storiesOfWhole, type WholeRun } from "../../api/run/whole-run.ts";
+import { expectSignal } from "../../api/terminal/interruption.ts";
 import { exitCodeOf, exitCodes } from "../../core/exit.ts";
 import { isIdleShard } from "../../report/parts/shard-report.ts";
 import { markdownSummary } from "../../report/reporters/markdown/markdown.ts";
 import { exploredReport } from "../../report/reporters/terminal/explored.ts";
-import { expectSignal } from "../../terminal/interruption.ts";
 import { writeJobSummary } from "./job-summary.ts";
 import { openPage } from "./open-page.ts";
 import { exitCodeOfError, reportFailure } from "./report-failure.ts";

@@ -8,9 +8,9 @@ import { loadTarget } from "../../api/load/load-target.ts";
 import { shownPath } from "../../api/reports/shown-path.ts";
 import { storedRun } from "../../api/stored-run.ts";
 import type { ZooLoad, ZooTarget } from "../../api/target/targets.ts";
+import { progressOn } from "../../api/terminal/progress.ts";
 import type { ZooResult } from "../../report/matrix/kill-matrix.ts";
 import { readTarget } from "../../target-file/target-file.ts";
-import { progressOn } from "../../terminal/progress.ts";
 
 interface ZooLoadOptions extends Pick<LoadChoices, "seed" | "database"> {
   readonly directory: string;

@@ -4,8 +4,8 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { burst } from "../../burst/burst.ts";
 import { type Random, randomOf } from "../../core/random.ts";
+import { burst } from "../../http/burst/burst.ts";
 import type { Barrier } from "../../model/run/event.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { autocannonBurst } from "./autocannon.ts";

@@ -4,8 +4,8 @@
  * gives the same file.
  */
 import { closeSync, openSync, writeSync } from "node:fs";
-import { strict } from "../../contracts/strict.ts";
 import { type Random, randomOf } from "../../core/random.ts";
+import { strict } from "../../model/contracts/strict.ts";
 import type { Effect, Event, KeyRecord, RunFacts } from "../../model/run/event.ts";
 import type { Outcome, Payload } from "../../model/target/operation.ts";
 import { attemptOf, type Operation, operationOf, RUN_ID, responsesOf, sentAt } from "./check-requests.ts";

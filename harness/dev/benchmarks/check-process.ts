@@ -4,8 +4,8 @@
  */
 import { closeSync, openSync, readSync } from "node:fs";
 import { readHistory } from "../../history/read-history.ts";
-import { invariants } from "../../judge/invariants/list.ts";
-import { judge } from "../../judge/judge.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { judge } from "../../operations/judge/judge.ts";
 import type { Measured } from "./check.ts";
 
 const CHUNK_BYTES = 1024 * 1024;

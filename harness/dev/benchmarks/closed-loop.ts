@@ -3,7 +3,7 @@
  * many requests a target can serve. It measures no latencies, because a stall would delay only one request of each
  * client.
  */
-import { type LoadTarget, sendAndRecord } from "../../bench/load-target.ts";
+import { type LoadTarget, sendAndRecord } from "../../load/bench/load-target.ts";
 import type { Sender } from "../../load/sender/sender.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 

@@ -3,10 +3,10 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { Failure } from "../../core/fail.ts";
-import { Reaper } from "../../environment/process/reaper.ts";
-import { startReplicas } from "../../environment/replicas/replicas.ts";
 import type { Target } from "../../model/target/target.ts";
-import { startPostgres } from "../../stores/postgres/postgres.ts";
+import { Reaper } from "../../service/process/reaper.ts";
+import { startReplicas } from "../../service/replicas/replicas.ts";
+import { startPostgres } from "../../service/stores/postgres/postgres.ts";
 import { parseTarget, readTarget } from "../../target-file/target-file.ts";
 
 export interface LoadServer extends AsyncDisposable {

@@ -1,17 +1,17 @@
 /** Wraps a benchmark server so that every request to it is recorded in a history, as `idemproof bench` does. */
 import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
-import type { LoadTarget } from "../../bench/load-target.ts";
-import { measuredOperationOf } from "../../bench/measured-operation.ts";
-import { newMeasurement } from "../../bench/measurements.ts";
-import { Traffic } from "../../bench/traffic.ts";
-import { Environment } from "../../environment/environment.ts";
 import { Journal } from "../../history/journal.ts";
+import type { LoadTarget } from "../../load/bench/load-target.ts";
+import { measuredOperationOf } from "../../load/bench/measured-operation.ts";
+import { newMeasurement } from "../../load/bench/measurements.ts";
+import { Traffic } from "../../load/bench/traffic.ts";
 import { BENCH_SCENARIO } from "../../model/run/scenario.ts";
 import { secretsOf } from "../../model/target/secrets.ts";
-import { runFactsOf } from "../../runner/run-facts.ts";
-import { newRunId, openStage } from "../../runner/stage.ts";
-import { STORES } from "../../stores/list.ts";
+import { runFactsOf } from "../../operations/run/run-facts.ts";
+import { newRunId, openStage } from "../../operations/run/stage.ts";
+import { Environment } from "../../service/environment.ts";
+import { STORES } from "../../service/stores/list.ts";
 import type { LoadServer } from "./load-servers.ts";
 
 const SEED = 1;

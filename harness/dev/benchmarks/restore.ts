@@ -1,9 +1,9 @@
 /** Measures the time to take and restore a PostgreSQL checkpoint: `node dist/harness/dev/benchmarks/restore.js`. */
 import assert from "node:assert/strict";
-import { Reaper } from "../../environment/process/reaper.ts";
-import { startPostgres } from "../../stores/postgres/postgres.ts";
-import { openRestorable } from "../../stores/postgres/restorable.ts";
-import { PostgresSession } from "../../stores/postgres/session.ts";
+import { Reaper } from "../../service/process/reaper.ts";
+import { startPostgres } from "../../service/stores/postgres/postgres.ts";
+import { openRestorable } from "../../service/stores/postgres/restorable.ts";
+import { PostgresSession } from "../../service/stores/postgres/session.ts";
 
 const TABLES = 200;
 const ROUNDS = 51;

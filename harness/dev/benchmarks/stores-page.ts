@@ -1,9 +1,9 @@
 /** Builds the page that compares the guarantees and costs of the idempotency designs. */
 
-import type { BenchClass } from "../../bench/report/bench-class.ts";
-import type { BenchReport, BenchTarget } from "../../bench/report/bench-report.ts";
-import { costText, differenceText, loadText } from "../../bench/report/bench-words.ts";
-import { bytesText, volumeText } from "../../bench/report/storage-words.ts";
+import type { BenchClass } from "../../load/bench/report/bench-class.ts";
+import type { BenchReport, BenchTarget } from "../../load/bench/report/bench-report.ts";
+import { costText, differenceText, loadText } from "../../load/bench/report/bench-words.ts";
+import { bytesText, volumeText } from "../../load/bench/report/storage-words.ts";
 import { machineText, NOTHING } from "../../load/report/load-words.ts";
 import type { Report } from "../../report/report.ts";
 import { table } from "../docs/markdown.ts";

@@ -9,7 +9,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
-import { benchSchema } from "../../bench/report/bench-report.ts";
+import { benchSchema } from "../../load/bench/report/bench-report.ts";
 import { type Report, reportSchema } from "../../report/report.ts";
 import { APPROACHES, type Approach, DATABASE_CRASH, OBSERVED } from "./store-approaches.ts";
 import { type RunResults, storesPage } from "./stores-page.ts";

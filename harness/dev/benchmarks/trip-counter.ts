@@ -1,6 +1,6 @@
 /** Counts the queries and socket writes of this thread, without changing their behaviour. */
 import { Socket } from "node:net";
-import { PostgresSession } from "../../stores/postgres/session.ts";
+import { PostgresSession } from "../../service/stores/postgres/session.ts";
 
 export interface Trips {
   /** Our own round trips to PostgreSQL. */

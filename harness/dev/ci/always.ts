@@ -18,9 +18,9 @@ const VERDICTS: Choice = {
   "journeys/races.integration": ["races fail", "races pass"],
   "journeys/trials/experiments/bounds/bounds.integration": ALL,
   "journeys/trials/experiments/identity/identity.integration": ["under any name", "the repaired routes"],
-  "runner/remote/hosted.integration": ["proves a", "a correct sandbox", "a hidden race"],
+  "operations/run/remote/hosted.integration": ["proves a", "a correct sandbox", "a hidden race"],
   "dev/testing/simulated-server.integration": ALL,
-  "faults/process-faults.integration": ALL,
+  "operations/faults/process-faults.integration": ALL,
 };
 
 interface Twins {
@@ -46,7 +46,7 @@ export const TWINS: Readonly<Record<string, Twins>> = {
     correct: "the correct market passes",
   },
   states: { file: "cli/released-runs.integration", broken: "fail a weakened guard", correct: "pass their service" },
-  since: { file: "changes/since.integration", broken: "a broken handler fails", correct: "a correct change" },
+  since: { file: "journeys/changes/since.integration", broken: "a broken handler fails", correct: "a correct change" },
   against: { file: "api/against/against.integration", broken: "a new failure beside", correct: "an old failure and" },
 };
 
@@ -58,14 +58,14 @@ const DATA_OF_USERS: Choice = {
   "init/templates/traffic.integration": ["never sent to"],
   "journeys/record/suite/database/suite-role.integration": ALL,
   "journeys/record/suite/suite.integration": ["nothing of the user's"],
-  "runner/remote/first-requests.integration": ["gets no request"],
-  "stores/postgres/change-log.integration": ["a user's server"],
-  "stores/sqlite/change-log.integration": ["is not changed"],
+  "operations/run/remote/first-requests.integration": ["gets no request"],
+  "service/stores/postgres/change-log.integration": ["a user's server"],
+  "service/stores/sqlite/change-log.integration": ["is not changed"],
 };
 
 const SECRETS: Choice = {
   "cli/replay.integration": ["no file contains"],
-  "environment/process/reaper.integration": ["no secret", "stays out of"],
+  "service/process/reaper.integration": ["no secret", "stays out of"],
 };
 
 /** The files of earlier releases, and the first commands that a user types. */

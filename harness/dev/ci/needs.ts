@@ -5,9 +5,9 @@
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { networkInterfaces } from "node:os";
-import { ownEnvironment } from "../../environment/process/reaper.ts";
-import { skewedClock } from "../../environment/replicas/skewed-clock.ts";
-import { cachedServer } from "../../environment/toxiproxy/server.ts";
+import { ownEnvironment } from "../../service/process/reaper.ts";
+import { skewedClock } from "../../service/replicas/skewed-clock.ts";
+import { cachedServer } from "../../service/toxiproxy/server.ts";
 import { chromiumPath } from "../testing/browser.ts";
 import { programPath } from "../testing/programs.ts";
 

@@ -2,11 +2,11 @@
  * Builds the reference page for client tests: the keys of a client file, scenarios, invariants, and the mock's faults.
  */
 
-import { clientInvariants } from "../../client/judge/invariants/list.ts";
-import { clientScenarios } from "../../client/play/scenarios.ts";
-import { strict } from "../../contracts/strict.ts";
+import { clientInvariants } from "../../clients/judge/invariants/list.ts";
+import { clientScenarios } from "../../clients/play/scenarios.ts";
 import { clientSchema } from "../../model/client/client.ts";
 import { RESPONSE_FAULTS } from "../../model/client/response-fault.ts";
+import { strict } from "../../model/contracts/strict.ts";
 import { formOf } from "../../target-file/schema/form.ts";
 import { KeyTables } from "./key-tables.ts";
 import { code, example, table, text } from "./markdown.ts";

@@ -3,7 +3,7 @@
  * profiles.
  */
 import { promiseFields, promisesOf } from "../../cli/output/promises.ts";
-import { contracts } from "../../contracts/list.ts";
+import { contracts } from "../../model/contracts/list.ts";
 import { contractSchema } from "../../model/target/contract.ts";
 import { type Form, formOf } from "../../target-file/schema/form.ts";
 import { allowedBy, code, example, table, text } from "./markdown.ts";

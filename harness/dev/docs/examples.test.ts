@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse, stringify } from "yaml";
-import { readClient } from "../../client/client-file.ts";
+import { readClient } from "../../clients/client-file.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 import { PROJECT } from "../testing/command.ts";
 import { schemaErrors } from "../testing/published-schemas.ts";

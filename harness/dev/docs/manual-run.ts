@@ -5,9 +5,9 @@
 import { mkdir, mkdtemp, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { freePort } from "../../environment/network/port.ts";
-import { Reaper } from "../../environment/process/reaper.ts";
-import { startPostgres } from "../../stores/postgres/postgres.ts";
+import { freePort } from "../../service/network/port.ts";
+import { Reaper } from "../../service/process/reaper.ts";
+import { startPostgres } from "../../service/stores/postgres/postgres.ts";
 import { PROJECT, runProcess } from "../testing/command.ts";
 import { type ManualPage, stepsOf } from "./manual.ts";
 

@@ -20,14 +20,18 @@ export async function referencePages(): Promise<readonly Page[]> {
   return [
     page("docs/reference/options.md", "the help of harness/cli", await optionsPage()),
     page("docs/reference/target-file.md", "harness/model/target/target.ts", targetFilePage()),
-    page("docs/reference/contracts.md", "harness/model/target/contract.ts and harness/contracts", contractPage()),
+    page("docs/reference/contracts.md", "harness/model/target/contract.ts and harness/model/contracts", contractPage()),
     page(
       "docs/reference/client-file.md",
       "harness/model/client/client.ts, client/play, and client/judge",
       clientsPage(),
     ),
     page("harness/journeys/judge/POLICY.md", "harness/journeys/judge/*policy.ts", policyPage()),
-    page("harness/judge/TOLERANCES.md", `${TOLERANCES_SOURCE} and judge/evidence/excuses/excuses.ts`, tolerancesPage()),
+    page(
+      "harness/operations/judge/TOLERANCES.md",
+      `${TOLERANCES_SOURCE} and judge/evidence/excuses/excuses.ts`,
+      tolerancesPage(),
+    ),
   ];
 }
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { z } from "zod";
 import { packageRoot } from "../../api/package.ts";
-import { benchSchema } from "../../bench/report/bench-report.ts";
+import { benchSchema } from "../../load/bench/report/bench-report.ts";
 import { loadSchema } from "../../load/report/load-report.ts";
 import { clientSchema } from "../../model/client/client.ts";
 import { reportSchema } from "../../report/report.ts";

@@ -22,7 +22,7 @@ test("a named number and a fraction are margins, and a limit on what is printed 
 });
 
 test("the judge declares no margin: each is in model/run/tolerances.ts", () => {
-  const judge = join(packageRoot, "harness/judge");
+  const judge = join(packageRoot, "harness/operations/judge");
   const files = readdirSync(judge, { recursive: true, encoding: "utf8" }).filter((file) =>
     /(?<!\.test)\.ts$/.test(file),
   );

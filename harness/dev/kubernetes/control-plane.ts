@@ -6,7 +6,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { vi } from "vitest";
-import { freePort } from "../../environment/network/port.ts";
+import { freePort } from "../../service/network/port.ts";
 import { runProcess } from "../testing/command.ts";
 
 const START = { timeout: 90_000, interval: 500 };

@@ -2,11 +2,11 @@
  * Checks whether a library follows the IETF draft, with `idemproof run --url --contract ietf-07` against its server.
  */
 import { join } from "node:path";
-import { Reaper } from "../../environment/process/reaper.ts";
 import { readHistory } from "../../history/read-history.ts";
-import { invariants } from "../../judge/invariants/list.ts";
-import { judge } from "../../judge/judge.ts";
-import { foundIn } from "../../report/failures/found.ts";
+import { foundIn } from "../../operations/failures/found.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { judge } from "../../operations/judge/judge.ts";
+import { Reaper } from "../../service/process/reaper.ts";
 import { idemproof } from "../testing/command.ts";
 import type { Library } from "./library.ts";
 import { startService } from "./plain/service.ts";

@@ -1,12 +1,13 @@
 /**
  * Extracts the results of one library's run: the symptoms in each situation, their steps, and the scenarios that ran.
  */
-import { isConflict, isSuccess } from "../../judge/evidence/responses/responses.ts";
-import type { Judgement } from "../../judge/judge.ts";
+
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import { sameBody } from "../../model/target/operation.ts";
-import { foundIn } from "../../report/failures/found.ts";
+import { foundIn } from "../../operations/failures/found.ts";
+import { isConflict, isSuccess } from "../../operations/judge/evidence/responses/responses.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
 import { isInTable, situationOf } from "./situation-of.ts";
 import { stepsOf } from "./steps.ts";
 import type { Situation, Symptom } from "./vocabulary.ts";

@@ -1,6 +1,7 @@
 /** Formats the attempts and faults of one idempotency key as a short timeline. */
-import { hasResponse } from "../../judge/evidence/responses/responses.ts";
+
 import type { History, Recorded } from "../../model/run/history.ts";
+import { hasResponse } from "../../operations/judge/evidence/responses/responses.ts";
 import { faultsOf } from "./situation-of.ts";
 
 const ATTEMPTS_SHOWN_MAX = 6;

@@ -2,11 +2,11 @@
  * Plants defects into the history of a run: in each table or call, in each scenario, and in many operations at once.
  */
 import { grouped } from "../../core/grouped.ts";
-import { invariants } from "../../judge/invariants/list.ts";
-import { judge } from "../../judge/judge.ts";
-import type { Defect, Victim } from "../../judge/proof/place.ts";
-import { type AnyPlanter, Planter } from "../../judge/proof/planter.ts";
 import type { RunHistory } from "../../model/run/history.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { judge } from "../../operations/judge/judge.ts";
+import type { Defect, Victim } from "../../operations/judge/proof/place.ts";
+import { type AnyPlanter, Planter } from "../../operations/judge/proof/planter.ts";
 import type { Planted } from "./planted.ts";
 
 const ONCE: Readonly<Record<Defect, string>> = {

@@ -2,11 +2,12 @@
  * Drops or repeats outgoing calls before they reach a mock, as a faulty gateway would. The mock records only the calls
  * that reach it.
  */
-import { CallFaults } from "../../environment/dependencies/call-faults.ts";
-import { CallLog } from "../../environment/dependencies/call-log.ts";
-import { StandIn } from "../../environment/dependencies/stand-in.ts";
-import type { Incoming } from "../../environment/processor/processor-server.ts";
+
 import { siteOf } from "../../model/run/outbound.ts";
+import { CallFaults } from "../../service/mocks/call-faults.ts";
+import { CallLog } from "../../service/mocks/call-log.ts";
+import { StandIn } from "../../service/mocks/stand-in.ts";
+import type { Incoming } from "../../service/processor/processor-server.ts";
 import type { LivePlace } from "./live-plant.ts";
 import type { Planter } from "./live-planter.ts";
 

@@ -1,9 +1,9 @@
 /** Relays one connection from a service to PostgreSQL. It alters only the statements that get the defect. */
 import type { Socket } from "node:net";
-import { type Upstream, Wire } from "../../store-proxy/wire.ts";
-import { bytesOf, type Group, GroupReader } from "../../stores/postgres/group.ts";
-import { BodyReader, type Message, MessageReader } from "../../stores/postgres/messages.ts";
-import type { SqlStatement } from "../../stores/postgres/statements.ts";
+import { type Upstream, Wire } from "../../service/store-proxy/wire.ts";
+import { bytesOf, type Group, GroupReader } from "../../service/stores/postgres/group.ts";
+import { BodyReader, type Message, MessageReader } from "../../service/stores/postgres/messages.ts";
+import type { SqlStatement } from "../../service/stores/postgres/statements.ts";
 import type { Planter } from "./live-planter.ts";
 import { type Altered, dropped, hidden, repeated, rolledBack, type Server } from "./live-statements.ts";
 import { placesOf, Transaction } from "./live-transaction.ts";

@@ -2,9 +2,9 @@
  * Applies a defect to one statement. The server really executes the statement, so the service gets real rows and ids.
  * The rows of the open transaction show whether the defect changed anything.
  */
-import { bytesOf, type Group, SYNC } from "../../stores/postgres/group.ts";
-import { type Message, message } from "../../stores/postgres/messages.ts";
-import type { SqlStatement } from "../../stores/postgres/statements.ts";
+import { bytesOf, type Group, SYNC } from "../../service/stores/postgres/group.ts";
+import { type Message, message } from "../../service/stores/postgres/messages.ts";
+import type { SqlStatement } from "../../service/stores/postgres/statements.ts";
 import type { Fate } from "./live-plant.ts";
 import { hasFoundRow, hasRows, resultOf } from "./live-transaction.ts";
 

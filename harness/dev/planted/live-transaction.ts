@@ -1,10 +1,10 @@
 /**
  * Tracks the transactions of one PostgreSQL session from its responses, and reports committed writes to the `Planter`.
  */
-import type { Group } from "../../stores/postgres/group.ts";
-import { BodyReader, type Message } from "../../stores/postgres/messages.ts";
-import { PostgresResponse } from "../../stores/postgres/response.ts";
-import type { SqlStatement } from "../../stores/postgres/statements.ts";
+import type { Group } from "../../service/stores/postgres/group.ts";
+import { BodyReader, type Message } from "../../service/stores/postgres/messages.ts";
+import { PostgresResponse } from "../../service/stores/postgres/response.ts";
+import type { SqlStatement } from "../../service/stores/postgres/statements.ts";
 import { type Fate, isSamePlace, type LivePlace, type SeenOperation } from "./live-plant.ts";
 import type { Planter } from "./live-planter.ts";
 

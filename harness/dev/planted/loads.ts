@@ -3,7 +3,6 @@ import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { readHistory } from "../../history/read-history.ts";
-import { withFootprints } from "../../judge/footprints/footprints.ts";
 import { sharesIn } from "../../load/judging/window-verdict.ts";
 import { type Balances, LoadPlanter } from "../../load/proof/load-planter.ts";
 import { loadSchema } from "../../load/report/load-report.ts";
@@ -11,6 +10,7 @@ import { WINDOWS_FOLDER } from "../../load/traffic/windows.ts";
 import { Conservation } from "../../load/watching/conservation.ts";
 import { placeFindings } from "../../load/watching/place-findings.ts";
 import type { RunHistory } from "../../model/run/history.ts";
+import { withFootprints } from "../../operations/judge/footprints/footprints.ts";
 import { plantedBy } from "./histories.ts";
 import type { Planted } from "./planted.ts";
 

@@ -3,7 +3,7 @@
  * that is written only from its statement. Every field has few values, so that coincidences are common.
  */
 import fc from "fast-check";
-import { strict } from "../../contracts/strict.ts";
+import { strict } from "../../model/contracts/strict.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
 import type { Contract, Storage, Treatment } from "../../model/target/contract.ts";

@@ -1,7 +1,7 @@
 /** Shared helpers for the tests of each store's `ChangeLog`. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
-import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
+import type { ChangeLog, Commit } from "../../service/stores/changes/change-log.ts";
 
 /** The pause around a write. The time bounds of its commit must be tighter than this, even on a busy machine. */
 const PAUSE_MS = 300;

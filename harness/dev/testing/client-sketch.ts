@@ -1,6 +1,5 @@
 /** Small histories of a client for tests. */
 
-import { strict } from "../../contracts/strict.ts";
 import {
   type ClientHistory,
   type ClientRequest,
@@ -8,6 +7,7 @@ import {
   type RoundEnd,
   UNDISTURBED,
 } from "../../model/client/client-history.ts";
+import { strict } from "../../model/contracts/strict.ts";
 
 export type Sent = Partial<ClientRequest>;
 

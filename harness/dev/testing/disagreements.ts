@@ -4,12 +4,12 @@
  */
 
 import { reportOf } from "../../api/reports/run-report.ts";
-import { clientGuide } from "../../client/report/client-guide.ts";
-import { strict } from "../../contracts/strict.ts";
+import { clientGuide } from "../../clients/report/client-guide.ts";
 import { exitCodeOf } from "../../core/exit.ts";
-import type { Judgement } from "../../judge/judge.ts";
+import { strict } from "../../model/contracts/strict.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
-import { storiesOf } from "../../report/failures/make-story.ts";
+import { storiesOf } from "../../operations/failures/make-story.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
 import { columnOf } from "../../report/matrix/matrix-column.ts";
 import { type Report, reportSchema } from "../../report/report.ts";
 import { htmlReport } from "../../report/reporters/html/report-page.tsx";

@@ -1,9 +1,10 @@
-/** Types that assign each fault to a test file in `faults/`. A fault without a test causes a compile error. */
-import { inject, prepare } from "../../faults/list.ts";
+/** Types that assign each fault to a test file in `operations/faults/`. A fault without a test causes a compile error. */
+
 import type { Controls, Injection } from "../../model/run/controls.ts";
 import type { DatabaseFault, FaultStep, NetworkFault } from "../../model/run/fault.ts";
 import type { Injected } from "../../model/run/injection.ts";
 import type { StatementFault } from "../../model/run/statement-fault.ts";
+import { inject, prepare } from "../../operations/faults/list.ts";
 
 export type StoreFault = DatabaseFault | "write-refused" | "store-evicts" | "store-restarts" | "store-fails-over";
 export type ProcessFault = Exclude<FaultStep["fault"], StoreFault | StatementFault | NetworkFault>;

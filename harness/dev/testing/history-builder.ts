@@ -1,7 +1,7 @@
 /** Builds small histories for tests. Every field has a default, so that a test names only what matters to it. */
 
-import { strict } from "../../contracts/strict.ts";
 import { historyOf } from "../../history/history-builder.ts";
+import { strict } from "../../model/contracts/strict.ts";
 import type { Account, Call, CallResult, Charge } from "../../model/run/account.ts";
 import type { Effect, Event, GroundTruthReading, KeyRecord, RaceReceipt, RunFacts } from "../../model/run/event.ts";
 import type { History } from "../../model/run/history.ts";

@@ -3,7 +3,7 @@
  * is the code that Idemproof preloads into those processes.
  */
 import { join } from "node:path";
-import type { Reaper } from "../../environment/process/reaper.ts";
+import type { Reaper } from "../../service/process/reaper.ts";
 
 type Start = Parameters<Reaper["start"]>[0];
 

@@ -5,7 +5,7 @@
  * marker stands at the end of the function's first line. The markers `sent reads` and `sent writes orders` say which
  * SQL statements their line has sent.
  */
-import { routeSelector } from "../../changes/select-routes.ts";
+import { routeSelector } from "../../journeys/changes/select-routes.ts";
 import type {
   Coverage,
   CoverageWindow,

@@ -1,18 +1,18 @@
 /** Property tests of our small parsers. The large parsers have their own test files. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { thresholdOf } from "../../bench/threshold.ts";
 import { budgetOf } from "../../cli/options/budget.ts";
 import { Failure } from "../../core/fail.ts";
 import { pointerTo, stepsOf } from "../../core/json.ts";
 import { inLayout } from "../../core/payload-text.ts";
 import { filledIn } from "../../core/placeholder.ts";
-import { curlRequest } from "../../detect/curl/curl-request.ts";
-import { FrameSplitter, methodFrame } from "../../environment/broker/frames.ts";
-import { acknowledgementOf, methodOf } from "../../environment/broker/methods.ts";
-import { csvRecords } from "../../probes/csv.ts";
-import { readStatement } from "../../store-proxy/statement.ts";
-import { PacketReader, packet } from "../../stores/mysql/packets.ts";
+import { curlRequest } from "../../http/curl/curl-request.ts";
+import { thresholdOf } from "../../load/bench/threshold.ts";
+import { csvRecords } from "../../operations/probes/csv.ts";
+import { FrameSplitter, methodFrame } from "../../service/broker/frames.ts";
+import { acknowledgementOf, methodOf } from "../../service/broker/methods.ts";
+import { readStatement } from "../../service/store-proxy/statement.ts";
+import { PacketReader, packet } from "../../service/stores/mysql/packets.ts";
 
 function holds<Value>(sentence: string, values: fc.Arbitrary<Value>, check: (value: Value) => void): void {
   test(sentence, () => fc.assert(fc.property(values, check), { seed: 1, numRuns: 300 }));

@@ -1,7 +1,8 @@
 /** The planning facts of three typical targets: one that supports everything, a small one, and a bare URL. */
-import { ietf07 } from "../../contracts/ietf-07.ts";
-import { strict } from "../../contracts/strict.ts";
+
 import { randomOf } from "../../core/random.ts";
+import { ietf07 } from "../../model/contracts/ietf-07.ts";
+import { strict } from "../../model/contracts/strict.ts";
 import type { Endpoint, PlanContext, Scenario } from "../../model/run/scenario.ts";
 
 /** Everything that a plan can use, except the random source, which each scenario derives from `seed`. */

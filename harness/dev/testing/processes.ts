@@ -1,7 +1,7 @@
 /** Finds what a run has left behind: processes, directories, and open ports. Needs Linux. */
 import { readdir, readFile, readlink } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
-import { accepts } from "../../environment/network/port.ts";
+import { accepts } from "../../service/network/port.ts";
 
 /** The environment variable that marks all processes of a run that a test has started. */
 export const TEST_RUN = "IDEMPROOF_TEST_RUN";

@@ -1,7 +1,8 @@
 /** Classifies the keys of one scenario as the judge does. */
-import { invariants } from "../../judge/invariants/list.ts";
-import { type Reconciliation, reconcile } from "../../judge/reconciliation.ts";
+
 import type { History } from "../../model/run/history.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { type Reconciliation, reconcile } from "../../operations/judge/reconciliation.ts";
 
 export function reconciled(history: History): Reconciliation {
   const verdicts = invariants.map((invariant) => invariant.check(history));

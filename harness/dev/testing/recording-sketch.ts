@@ -1,5 +1,5 @@
 /** Builds a fake recording of requests from plain data, for tests of the code that plans trials from a recording. */
-import { exactRequest } from "../../actions/request/exact-request.ts";
+import { exactRequest } from "../../http/actions/request/exact-request.ts";
 import type { JourneyRequest } from "../../journeys/record/journey-requests.ts";
 import { tableOf } from "../../model/run/table-state.ts";
 

@@ -1,7 +1,7 @@
 /** Stored reports of the first release, with fixed time and machine. Variants of its bench add the other results. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type BenchReport, type BenchTarget, benchSchema } from "../../bench/report/bench-report.ts";
+import { type BenchReport, type BenchTarget, benchSchema } from "../../load/bench/report/bench-report.ts";
 import { upToDate } from "../../report/older-report.ts";
 import { type Report, reportSchema } from "../../report/report.ts";
 import { PROJECT } from "./command.ts";

@@ -6,8 +6,6 @@
 import { reportOf } from "../../api/reports/run-report.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
-import { invariants } from "../../judge/invariants/list.ts";
-import { type Judgement, judge } from "../../judge/judge.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RouteFacts, TrialEnd } from "../../model/run/route-facts.ts";
@@ -15,6 +13,8 @@ import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { routeEvent } from "../../model/run/stored-route.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { type Judgement, judge } from "../../operations/judge/judge.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import type { Report } from "../../report/report.ts";
 import { groupOf } from "./group-sketch.ts";

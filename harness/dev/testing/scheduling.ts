@@ -1,11 +1,11 @@
 /** Runs the interleaving scheduler and search on in-process functions, without a target. */
 
-import { InterleavingCoverage } from "../../runner/interleavings/interleaving-coverage.ts";
-import { RequestHabits } from "../../runner/interleavings/request-habits.ts";
-import type { Request } from "../../runner/interleavings/scheduled-request.ts";
-import { runInterleaving, type SchedulerOptions } from "../../runner/interleavings/scheduler.ts";
-import { type Catalogue, EMPTY_CATALOGUE } from "../../store-proxy/catalogue.ts";
-import { InterleavingSearch } from "../../store-proxy/interleaving-search.ts";
+import { InterleavingCoverage } from "../../operations/run/interleavings/interleaving-coverage.ts";
+import { RequestHabits } from "../../operations/run/interleavings/request-habits.ts";
+import type { Request } from "../../operations/run/interleavings/scheduled-request.ts";
+import { runInterleaving, type SchedulerOptions } from "../../operations/run/interleavings/scheduler.ts";
+import { type Catalogue, EMPTY_CATALOGUE } from "../../service/store-proxy/catalogue.ts";
+import { InterleavingSearch } from "../../service/store-proxy/interleaving-search.ts";
 
 export function schedulerOptions(given: Partial<SchedulerOptions> = {}): SchedulerOptions {
   return {

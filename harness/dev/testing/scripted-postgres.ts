@@ -1,9 +1,9 @@
 /** A fake PostgreSQL server with scripted responses. Test clients connect to it through a `StoreProxy`. */
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
-import { StoreProxy } from "../../store-proxy/store-proxy.ts";
-import { PostgresDialect } from "../../stores/postgres/dialect.ts";
-import { type Message, MessageReader, message } from "../../stores/postgres/messages.ts";
+import { StoreProxy } from "../../service/store-proxy/store-proxy.ts";
+import { PostgresDialect } from "../../service/stores/postgres/dialect.ts";
+import { type Message, MessageReader, message } from "../../service/stores/postgres/messages.ts";
 
 export const READY = message("Z", Buffer.from("I"));
 const STARTUP = message("", Buffer.from([0, 3, 0, 0, 0]));

@@ -1,7 +1,7 @@
 /** Creates `CallerSessions` for tests in which users need no login, because the target file has their headers. */
 
 import type { Target } from "../../model/target/target.ts";
-import { CallerSessions } from "../../runner/sending/caller-sessions.ts";
+import { CallerSessions } from "../../operations/run/sending/caller-sessions.ts";
 
 export function sessionsFor(target: Target): CallerSessions {
   return new CallerSessions({

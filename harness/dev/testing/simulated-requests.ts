@@ -4,11 +4,11 @@
  */
 
 import type { Side } from "../../model/run/interleaving.ts";
-import { accessOf } from "../../store-proxy/access.ts";
-import { EMPTY_CATALOGUE } from "../../store-proxy/catalogue.ts";
-import type { Step } from "../../store-proxy/held-session.ts";
-import { afterResult, type MadeMove, type Move, nameOf } from "../../store-proxy/move.ts";
-import { COMMIT, readStatement } from "../../store-proxy/statement.ts";
+import { accessOf } from "../../service/store-proxy/access.ts";
+import { EMPTY_CATALOGUE } from "../../service/store-proxy/catalogue.ts";
+import type { Step } from "../../service/store-proxy/held-session.ts";
+import { afterResult, type MadeMove, type Move, nameOf } from "../../service/store-proxy/move.ts";
+import { COMMIT, readStatement } from "../../service/store-proxy/statement.ts";
 
 export interface Query {
   readonly isWrite: boolean;

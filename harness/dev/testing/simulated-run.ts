@@ -4,16 +4,16 @@
  */
 
 import { randomOf } from "../../core/random.ts";
-import { LockWaits } from "../../environment/databases/lock-waits.ts";
-import type { RunningTarget } from "../../environment/running-target.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { ContractOverrides } from "../../model/target/contract.ts";
 import { secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
-import { planIfPossible } from "../../plan/need.ts";
-import { planContextOf, type RunSize } from "../../runner/plan-context.ts";
-import { SentNames } from "../../runner/sending/sent-names.ts";
+import { planIfPossible } from "../../operations/plan/need.ts";
+import { planContextOf, type RunSize } from "../../operations/run/plan-context.ts";
+import { SentNames } from "../../operations/run/sending/sent-names.ts";
+import { LockWaits } from "../../service/databases/lock-waits.ts";
+import type { RunningTarget } from "../../service/running-target.ts";
 import { sessionsFor } from "./sessions.ts";
 import { referenceChoices, type ServerChoices } from "./simulated-choices.ts";
 import { SimulatedClient } from "./simulated-client.ts";

@@ -3,15 +3,15 @@
  * step changes, change both.
  */
 
-import { receiptOf } from "../../burst/receipt.ts";
-import type { RunningTarget } from "../../environment/running-target.ts";
+import { receiptOf } from "../../http/burst/receipt.ts";
 import type { Barrier, Event } from "../../model/run/event.ts";
 import { isFinal, isRetryInTime, resolvesWithinMs, retryAfterMs } from "../../model/run/retry-policy.ts";
 import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
 import { RETRY_MS } from "../../model/run/tolerances.ts";
 import { redactedOutcome } from "../../model/target/secrets.ts";
-import { AttemptBuilder, type BuilderStage, type BuiltAttempt } from "../../runner/sending/attempt-builder.ts";
-import { isSuccess } from "../../runner/sending/sender.ts";
+import { AttemptBuilder, type BuilderStage, type BuiltAttempt } from "../../operations/run/sending/attempt-builder.ts";
+import { isSuccess } from "../../operations/run/sending/sender.ts";
+import type { RunningTarget } from "../../service/running-target.ts";
 import type { SimulatedClient, TimedOutcome } from "./simulated-client.ts";
 import type { SimulatedGroundTruth } from "./simulated-ground-truth.ts";
 import type { Pace } from "./simulated-pace.ts";

@@ -3,12 +3,12 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Failure } from "../../core/fail.ts";
-import { Environment } from "../../environment/environment.ts";
-import type { Failpoints } from "../../environment/failpoints.ts";
 import { Journal } from "../../history/journal.ts";
-import { runFactsOf } from "../../runner/run-facts.ts";
-import { openStage, type Stage } from "../../runner/stage.ts";
-import { STORES } from "../../stores/list.ts";
+import { runFactsOf } from "../../operations/run/run-facts.ts";
+import { openStage, type Stage } from "../../operations/run/stage.ts";
+import { Environment } from "../../service/environment.ts";
+import type { Failpoints } from "../../service/failpoints.ts";
+import { STORES } from "../../service/stores/list.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 
 /**

@@ -1,10 +1,10 @@
 /** Starts dependency mocks without a service, for tests that call the mocks directly. */
 import { Failure } from "../../core/fail.ts";
-import { CallFaults } from "../../environment/dependencies/call-faults.ts";
-import { Dependencies } from "../../environment/dependencies/dependencies.ts";
-import { withDocuments } from "../../environment/dependency-documents.ts";
-import { Reaper } from "../../environment/process/reaper.ts";
 import type { TargetFile } from "../../model/target/target.ts";
+import { withDocuments } from "../../service/dependency-documents.ts";
+import { CallFaults } from "../../service/mocks/call-faults.ts";
+import { Dependencies } from "../../service/mocks/dependencies.ts";
+import { Reaper } from "../../service/process/reaper.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 
 /** Parses a target file with these dependencies, and throws if it is invalid. `env` defaults to their addresses. */

@@ -3,7 +3,7 @@
  * adds its job only after its response. With `BROKEN`, the job of a duplicate books again. Its test is depot-test.ts.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { RedisConnection } from "../../stores/redis/connection.ts";
+import { RedisConnection } from "../../service/stores/redis/connection.ts";
 import { type Call, query, serve } from "./studio-kit.ts";
 
 const { BROKEN, REDIS_URL = "" } = process.env;

@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect } from "vitest";
-import { LineHook } from "../../environment/lines/line-hook.ts";
-import { Reaper } from "../../environment/process/reaper.ts";
+import { LineHook } from "../../service/hooks/line-hook.ts";
+import { Reaper } from "../../service/process/reaper.ts";
 import { startHooked } from "./hooked-program.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** Guesses the body of a request from the code of its handler. `init` then tests the guess against the service. */
 
-import { ranked, type Written } from "../../detect/sample.ts";
-import type { ProjectFiles, SourceFile } from "../../detect/source/project-files.ts";
+import { ranked, type Written } from "../../http/samples/sample.ts";
+import type { ProjectFiles, SourceFile } from "../../service/source/project-files.ts";
 import { valuesFor } from "./field-values.ts";
 
 interface Handler {

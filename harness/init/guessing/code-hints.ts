@@ -1,9 +1,9 @@
 /** Searches the code of a service for its webhook routes and the names of its idempotency keys. */
 
-import { isKeyField, isLikelyKey } from "../../detect/key-place.ts";
-import { ranked } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { routesIn } from "../../detect/source/routes.ts";
+import { isKeyField, isLikelyKey } from "../../http/samples/key-place.ts";
+import { ranked } from "../../http/samples/sample.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
+import { routesIn } from "../../service/source/routes.ts";
 
 const KEY_NAMES_MAX = 3;
 

@@ -4,8 +4,8 @@
  */
 import { isMap, parseJson, pointerTo, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
-import { isCredentialHeader, isKeyField, isKeyHeader } from "../../detect/key-place.ts";
-import { leavesIn, nameAt, type Sample } from "../../detect/sample.ts";
+import { isCredentialHeader, isKeyField, isKeyHeader } from "../../http/samples/key-place.ts";
+import { leavesIn, nameAt, type Sample } from "../../http/samples/sample.ts";
 import { valuesFor } from "./field-values.ts";
 
 interface Complaint {

@@ -5,17 +5,17 @@
 
 import { join, resolve } from "node:path";
 import { checkHosts } from "../../api/target/hosts.ts";
-import { isCredentialHeader } from "../../detect/key-place.ts";
-import type { Written } from "../../detect/sample.ts";
-import { documentPaths } from "../../detect/source/document-paths.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { routesIn } from "../../detect/source/routes.ts";
-import { trafficTo } from "../../detect/traffic.ts";
-import { type ApiDocument, mapOf, readDocument } from "../../environment/openapi/document.ts";
+import { firstLook } from "../../api/terminal/first-look.ts";
+import { isCredentialHeader } from "../../http/samples/key-place.ts";
+import type { Written } from "../../http/samples/sample.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { trafficTo } from "../../operations/detect/traffic.ts";
+import { type ApiDocument, mapOf, readDocument } from "../../service/openapi/document.ts";
+import { documentPaths } from "../../service/source/document-paths.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
+import { routesIn } from "../../service/source/routes.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
-import { firstLook } from "../../terminal/first-look.ts";
 import type { Dialog } from "../dialog.ts";
 import { bodiesOf } from "../openapi/bodies.ts";
 import { servedDocument } from "../openapi/download.ts";

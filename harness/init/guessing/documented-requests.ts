@@ -4,9 +4,9 @@
  */
 import { join } from "node:path";
 import { isMap, parseJson } from "../../core/json.ts";
-import type { Written } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import type { Written } from "../../http/samples/sample.ts";
 import type { Headers } from "../../model/target/operation.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 
 export interface Documented {
   readonly path: string;

@@ -1,6 +1,6 @@
 /** Finds an example response for a dependency's route in the README. */
 import { parseJson } from "../../core/json.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 
 /** Matches JSON in backticks, in the sentence or code block that follows the route. */
 const NEXT_JSON = /^(?:(?!\b(?:GET|POST|PUT|PATCH|DELETE)\b|\n#)[^{[]|\{\w+\}){0,200}?`(?:json)?\s*([{[][^`]*)`/;

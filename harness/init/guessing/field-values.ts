@@ -1,5 +1,5 @@
 /** Guesses values for a field from its name, and from its type or a validation error if there is one. */
-import { operationName } from "../../detect/sample.ts";
+import { operationName } from "../../http/samples/sample.ts";
 
 const UUID = "3f2b8c1e-7a4d-4e6f-9b0a-5c1d2e3f4a5";
 /** Matches the receiver of a transfer, which needs a different value than the sender. */

@@ -3,10 +3,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { Failure } from "../../core/fail.ts";
 import { namesIn } from "../../core/placeholder.ts";
-import type { Candidate } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import type { Judgement } from "../../judge/judge.ts";
+import type { Candidate } from "../../http/samples/sample.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import type { InitSource } from "../operations/choices.ts";
 import { RUN_REQUESTS, RUN_REQUESTS_SPARE, settingOf, shortRun } from "../operations/run.ts";

@@ -3,9 +3,9 @@
  * key at all.
  */
 
-import { endsWithRoute } from "../../detect/route-words.ts";
-import type { ProjectFiles, SourceFile } from "../../detect/source/project-files.ts";
-import { type Route, routesIn } from "../../detect/source/routes.ts";
+import { endsWithRoute } from "../../http/samples/route-words.ts";
+import type { ProjectFiles, SourceFile } from "../../service/source/project-files.ts";
+import { type Route, routesIn } from "../../service/source/routes.ts";
 
 export interface HandlerFacts {
   /**

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { givenCandidate } from "../../detect/given-request.ts";
-import { ProjectFiles } from "../../detect/source/project-files.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { givenCandidate } from "../../operations/detect/given-request.ts";
+import { ProjectFiles } from "../../service/source/project-files.ts";
 import { chosenKeyless } from "../keyless/chosen.ts";
 import { NoKeySeen } from "../proposal/left-out.ts";
 import { withKeyless } from "./keyless-candidates.ts";

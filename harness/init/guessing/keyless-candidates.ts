@@ -1,9 +1,9 @@
 /** Marks the candidates that may take no key. A route whose code reads a key is never marked, however it behaves. */
 
-import { looksScheduled } from "../../detect/route-words.ts";
-import { type Candidate, leavesIn, type Written } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { looksScheduled } from "../../http/samples/route-words.ts";
+import { type Candidate, leavesIn, type Written } from "../../http/samples/sample.ts";
 import type { Headers } from "../../model/target/operation.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { documentedHeaders } from "./documented-requests.ts";

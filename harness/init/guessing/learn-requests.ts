@@ -5,8 +5,6 @@
  */
 import { Failure } from "../../core/fail.ts";
 import { isMap, parseJson } from "../../core/json.ts";
-import { Client, type Exchange } from "../../detect/client.ts";
-import { withoutKey } from "../../detect/given-request.ts";
 import {
   isCredentialHeader,
   isKeyField,
@@ -14,13 +12,15 @@ import {
   placeInWords,
   placeNamedIn,
   USUAL_PLACE,
-} from "../../detect/key-place.ts";
-import { looksScheduled } from "../../detect/route-words.ts";
-import { leavesIn, nameAt, ranked, type Sample, type Written } from "../../detect/sample.ts";
-import type { Traffic } from "../../detect/traffic.ts";
-import { listOf, literal } from "../../environment/openapi/document.ts";
-import { exampleOf } from "../../environment/openapi/schema.ts";
+} from "../../http/samples/key-place.ts";
+import { looksScheduled } from "../../http/samples/route-words.ts";
+import { leavesIn, nameAt, ranked, type Sample, type Written } from "../../http/samples/sample.ts";
 import type { Headers } from "../../model/target/operation.ts";
+import { Client, type Exchange } from "../../operations/detect/client.ts";
+import { withoutKey } from "../../operations/detect/given-request.ts";
+import type { Traffic } from "../../operations/detect/traffic.ts";
+import { listOf, literal } from "../../service/openapi/document.ts";
+import { exampleOf } from "../../service/openapi/schema.ts";
 import { isAboutAccounts } from "../openapi/accounts.ts";
 import { bodiesOf } from "../openapi/bodies.ts";
 import { isDestructive } from "../openapi/meaning.ts";

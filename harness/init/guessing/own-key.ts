@@ -3,10 +3,10 @@
  * variable.
  */
 
-import type { Written } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { TEST_SECRET } from "../../detect/test-values.ts";
+import type { Written } from "../../http/samples/sample.ts";
+import { TEST_SECRET } from "../../http/samples/test-values.ts";
 import type { Headers } from "../../model/target/operation.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { OWN_KEY } from "../project/settings/variables.ts";
 
 export function keyHeadersOf(env: Written, files: ProjectFiles): Headers {

@@ -1,7 +1,7 @@
 import { createHmac } from "node:crypto";
 import { expect, test } from "vitest";
-import { TEST_USER_ID } from "../../detect/test-values.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { TEST_USER_ID } from "../../http/samples/test-values.ts";
 import { projectAt } from "../project/project.ts";
 import { ownTokens } from "./own-token.ts";
 

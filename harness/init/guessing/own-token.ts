@@ -4,9 +4,9 @@
  */
 import { createHmac } from "node:crypto";
 import { isMap, parseJson } from "../../core/json.ts";
-import { isCredentialHeader } from "../../detect/key-place.ts";
-import type { Sample, Written } from "../../detect/sample.ts";
-import { TEST_SECRET, TEST_USER_ID } from "../../detect/test-values.ts";
+import { isCredentialHeader } from "../../http/samples/key-place.ts";
+import type { Sample, Written } from "../../http/samples/sample.ts";
+import { TEST_SECRET, TEST_USER_ID } from "../../http/samples/test-values.ts";
 import { SECRET_SHAPE } from "../../model/target/message-secrets.ts";
 import type { Project } from "../project/project.ts";
 import { namesSecret, testSecretOf, upperName } from "../project/settings/env-values.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { givenCandidate } from "../../detect/given-request.ts";
-import { ProjectFiles } from "../../detect/source/project-files.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { givenCandidate } from "../../operations/detect/given-request.ts";
+import { ProjectFiles } from "../../service/source/project-files.ts";
 import { payloadIn } from "../webhooks/payload.ts";
 import { withReadme } from "./readme.ts";
 

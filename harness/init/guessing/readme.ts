@@ -1,13 +1,13 @@
 /** Adds the routes from the README to the user's curl line. These requests go only to a service that `init` starts. */
 import { Failure } from "../../core/fail.ts";
-import { withoutCredentials } from "../../detect/curl/credentials.ts";
-import { curlRequest, curlUrl } from "../../detect/curl/curl-request.ts";
-import { callerHeaders, givenCandidate } from "../../detect/given-request.ts";
-import { isCredentialHeader } from "../../detect/key-place.ts";
-import { isLoginPath } from "../../detect/route-words.ts";
-import type { Candidate, Sample, Written } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { withoutCredentials } from "../../http/curl/credentials.ts";
+import { curlRequest, curlUrl } from "../../http/curl/curl-request.ts";
+import { isCredentialHeader } from "../../http/samples/key-place.ts";
+import { isLoginPath } from "../../http/samples/route-words.ts";
+import type { Candidate, Sample, Written } from "../../http/samples/sample.ts";
 import type { Headers } from "../../model/target/operation.ts";
+import { callerHeaders, givenCandidate } from "../../operations/detect/given-request.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { InitSource } from "../operations/choices.ts";
 import { envAssignments } from "../project/settings/env-files.ts";

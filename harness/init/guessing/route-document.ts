@@ -1,8 +1,8 @@
 /** Builds an OpenAPI document from the routes found in a service's code. The request bodies are guesses. */
-import { isKeyField } from "../../detect/key-place.ts";
-import { distinct, type Written } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import type { Route } from "../../detect/source/routes.ts";
+import { isKeyField } from "../../http/samples/key-place.ts";
+import { distinct, type Written } from "../../http/samples/sample.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
+import type { Route } from "../../service/source/routes.ts";
 import { bodyIn } from "./body-fields.ts";
 import { readsKeyHeader } from "./code-hints.ts";
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { givenCandidate } from "../../detect/given-request.ts";
-import { ProjectFiles } from "../../detect/source/project-files.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { givenCandidate } from "../../operations/detect/given-request.ts";
+import { ProjectFiles } from "../../service/source/project-files.ts";
 import { scheduledJobsIn } from "../project/scheduled-jobs.ts";
 import { pythonStack } from "../project/stacks/python-stack.ts";
 import { scheduledCommands } from "./scheduled-commands.ts";

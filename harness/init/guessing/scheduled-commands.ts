@@ -3,8 +3,8 @@
  * request that `init` has already tried.
  */
 import { basename } from "node:path";
-import { type Candidate, operationName, ranked, type Sample, type Written } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { type Candidate, operationName, ranked, type Sample, type Written } from "../../http/samples/sample.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { type Maker, makersAmong, stepsOf } from "../keyless/makers.ts";
 import { formsOf } from "../keyless/setups.ts";

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { idemproof } from "../../dev/testing/command.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
-import { freePort } from "../../environment/network/port.ts";
+import { freePort } from "../../service/network/port.ts";
 
 const SERVER = `
   const routes = new Map(), made = new Map(), users = new Set(), app = { post: (path, handle) => routes.set(path, handle) };

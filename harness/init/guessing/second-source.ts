@@ -4,10 +4,10 @@
  */
 import { readFile } from "node:fs/promises";
 import { asFailure, Failure, withGuess } from "../../core/fail.ts";
-import { curlRequest } from "../../detect/curl/curl-request.ts";
-import { isCurl } from "../../detect/curl/words.ts";
+import { curlRequest } from "../../http/curl/curl-request.ts";
+import { isCurl } from "../../http/curl/words.ts";
+import { recorded } from "../../journeys/recordings/recorded.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import { recorded } from "../../recordings/recorded.ts";
 import type { Arguments } from "../arguments.ts";
 import type { InitOptions } from "../options.ts";
 import { NoneAccepted } from "../proposal/left-out.ts";

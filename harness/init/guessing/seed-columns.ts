@@ -1,7 +1,7 @@
 /** Reads from the database catalogue which values a new row needs. */
 
-import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
-import { bare } from "../../stores/written-row.ts";
+import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
+import { bare } from "../../service/stores/written-row.ts";
 import type { SqlKind } from "../project/stacks/stack.ts";
 
 export interface Column {

@@ -2,8 +2,8 @@
  * Finds the rows that the fields of a request refer to. For example, `from_account_id` refers to a row of `accounts`.
  */
 
-import { snakeName, thingIn } from "../../detect/sample.ts";
-import { bare } from "../../stores/written-row.ts";
+import { snakeName, thingIn } from "../../http/samples/sample.ts";
+import { bare } from "../../service/stores/written-row.ts";
 import type { Column } from "./seed-columns.ts";
 
 /** Matches columns with a quantity that requests use up, such as a balance. */

@@ -2,8 +2,8 @@
  * Builds the SQL statements that insert seed rows. Each row is inserted after the rows that its foreign keys reference.
  */
 
-import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
-import { sqlText } from "../../stores/written-row.ts";
+import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
+import { sqlText } from "../../service/stores/written-row.ts";
 import type { Column } from "./seed-columns.ts";
 import { childrenOf, isFunds, isOfHolders, isOfRequests, NUMERIC, parentOf, plainName } from "./seed-names.ts";
 

@@ -1,14 +1,14 @@
 import { join } from "node:path";
 import Database from "libsql";
 import { expect, onTestFinished, test } from "vitest";
-import { givenCandidate } from "../../detect/given-request.ts";
-import { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
 import { misbehaving, writeTargetFolder } from "../../dev/testing/target-folder.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
-import { Environment } from "../../environment/environment.ts";
-import { STORES } from "../../stores/list.ts";
-import { MysqlSession } from "../../stores/mysql/session.ts";
-import { PostgresSession } from "../../stores/postgres/session.ts";
+import { givenCandidate } from "../../operations/detect/given-request.ts";
+import { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
+import { Environment } from "../../service/environment.ts";
+import { STORES } from "../../service/stores/list.ts";
+import { MysqlSession } from "../../service/stores/mysql/session.ts";
+import { PostgresSession } from "../../service/stores/postgres/session.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 import { seedFor } from "./seed.ts";
 

@@ -5,9 +5,9 @@
  */
 
 import { withValue } from "../../core/payload-text.ts";
-import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
-import { type Candidate, leavesIn, nameAt, ranked, type Sample } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { type Candidate, leavesIn, nameAt, ranked, type Sample } from "../../http/samples/sample.ts";
+import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { SQLITE } from "../options.ts";
 import { SQL_CLIENTS } from "../project/databases/sql-files.ts";
 import { isInstalled, type SqlKind } from "../project/stacks/stack.ts";

@@ -3,7 +3,7 @@
  * refer to.
  */
 import { asFailure, Failure, isUnauthorized, withGuess } from "../../core/fail.ts";
-import type { Candidate } from "../../detect/sample.ts";
+import type { Candidate } from "../../http/samples/sample.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { type Findings, type Trial, tryAtService, withStart } from "../operations/trial.ts";
 import { saysNoData } from "../proposal/draft.ts";

@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import type { Route } from "../../detect/source/routes.ts";
-import { trafficTo } from "../../detect/traffic.ts";
+import { trafficTo } from "../../operations/detect/traffic.ts";
+import type { Route } from "../../service/source/routes.ts";
 import { servedRoutes } from "./served-routes.ts";
 
 test("a destructive route is not sent, and gets the prefix of the served ones", async () => {

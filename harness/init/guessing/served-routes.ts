@@ -1,8 +1,8 @@
 /** Probes a service that `init` started, to find out which of its possible paths each route in the code really has. */
 
-import { ranked } from "../../detect/sample.ts";
-import type { Route } from "../../detect/source/routes.ts";
-import { probeRoute, type Traffic } from "../../detect/traffic.ts";
+import { ranked } from "../../http/samples/sample.ts";
+import { probeRoute, type Traffic } from "../../operations/detect/traffic.ts";
+import type { Route } from "../../service/source/routes.ts";
 import { isDestructive } from "../openapi/meaning.ts";
 
 const ROUTES_MAX = 40;

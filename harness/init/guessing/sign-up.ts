@@ -3,14 +3,14 @@
  * the same in each run.
  */
 import { shellWord } from "../../core/shell-word.ts";
-import { leavesIn, nameAt, ranked, type Written } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { routesIn } from "../../detect/source/routes.ts";
-import { TEST_PASSWORD } from "../../detect/test-values.ts";
-import { sendCounted, type Traffic } from "../../detect/traffic.ts";
+import { leavesIn, nameAt, ranked, type Written } from "../../http/samples/sample.ts";
+import { TEST_PASSWORD } from "../../http/samples/test-values.ts";
+import { type Recorded, recorded } from "../../journeys/recordings/recorded.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { formText } from "../../model/target/payload-form.ts";
-import { type Recorded, recorded } from "../../recordings/recorded.ts";
+import { sendCounted, type Traffic } from "../../operations/detect/traffic.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
+import { routesIn } from "../../service/source/routes.ts";
 import { type AccountRequest, loginRequest, signUpRequest } from "../openapi/accounts.ts";
 import { type Write, writesOf } from "../openapi/operations.ts";
 import { documentOf } from "./route-document.ts";

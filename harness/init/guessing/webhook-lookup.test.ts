@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { ProjectFiles } from "../../detect/source/project-files.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { ProjectFiles } from "../../service/source/project-files.ts";
 import { lookupResponses } from "./webhook-lookup.ts";
 
 test("the README's response is tried first, then a success that the code compares with, then other states", async () => {

@@ -1,8 +1,8 @@
 /** Guesses mock responses for a webhook receiver that asks its provider for the state of an object. */
 
-import { distinct, ranked } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { distinct, ranked } from "../../http/samples/sample.ts";
 import { GUESSED_BODY } from "../../model/target/target-dependencies.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { documentedResponse } from "./documented-responses.ts";
 import { handlersIn } from "./handlers.ts";
 

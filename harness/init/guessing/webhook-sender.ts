@@ -2,8 +2,8 @@
  * Searches the code of a webhook receiver for the sender's signature scheme, and for the header with the message id.
  */
 
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { hmacOf, SCHEMES, type Scheme } from "../../model/target/signature.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 
 /**
  * Matches uses of each sender's SDK. An SDK reads the signature header itself, so the service's code may not mention

@@ -3,9 +3,9 @@
  * `POST /carts`, or a `PUT /carts/c1` from the README.
  */
 import { withValue } from "../../core/payload-text.ts";
-import { leavesIn, nameAt, type Written } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { routesIn } from "../../detect/source/routes.ts";
+import { leavesIn, nameAt, type Written } from "../../http/samples/sample.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
+import { routesIn } from "../../service/source/routes.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Payload } from "../webhooks/payload.ts";
 import { bodyIn } from "./body-fields.ts";

@@ -1,6 +1,6 @@
 /** Writes the `sign` setting of a delivery, based on its payload and the receiver's code. */
 
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { webhookSecretOf } from "../proposal/stripe-webhook.ts";
 import { comment, commented, entries } from "../proposal/yaml-lines.ts";

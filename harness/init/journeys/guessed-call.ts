@@ -2,10 +2,11 @@
  * Explains a test that failed after the service called a mock. The likely cause is the mock's response, which `init`
  * guessed.
  */
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { adviceOnResponses } from "../../environment/dependencies/poor-responses.ts";
-import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
+
 import type { TargetFile } from "../../model/target/target.ts";
+import { adviceOnResponses } from "../../service/mocks/poor-responses.ts";
+import type { SeenCall } from "../../service/mocks/seen-call.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { FailedTest } from "./test-run.ts";
 
 /**

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { ProjectFiles } from "../../detect/source/project-files.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { ProjectFiles } from "../../service/source/project-files.ts";
 import { jobProposals } from "./job-commands.ts";
 
 async function proposed(files: Record<string, string>): Promise<string> {

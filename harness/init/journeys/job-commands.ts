@@ -5,8 +5,8 @@
 
 import { parseAllDocuments } from "yaml";
 import { parseJson } from "../../core/json.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
 import { beatTasksIn } from "../../model/target/beat-tasks.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { Given } from "../proposal/proposal.ts";
 

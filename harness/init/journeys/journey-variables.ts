@@ -4,9 +4,9 @@
  */
 
 import { spawnSync } from "node:child_process";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { TOOL_LIMIT } from "../../environment/machine/program.ts";
 import { plainSettingsIn, testEnvFilesIn, testSettingsIn } from "../../journeys/record/suite/suite-variables.ts";
+import { TOOL_LIMIT } from "../../service/machine/program.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import type { InitOptions } from "../options.ts";
 import { isDefault } from "../project/settings/choices.ts";
 import { NO_HOST, namesSecret, upperName } from "../project/settings/env-values.ts";

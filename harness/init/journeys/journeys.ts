@@ -1,13 +1,13 @@
 /** Runs the test of each journey once. If all pass, writes the target file and then the route snapshots. */
 
 import { saveSnapshots } from "../../api/reports/save-snapshots.ts";
+import { firstLook } from "../../api/terminal/first-look.ts";
 import { Failure } from "../../core/fail.ts";
-import { readyPathsIn } from "../../detect/source/routes.ts";
-import { trafficTo } from "../../detect/traffic.ts";
-import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
-import type { RunningTarget } from "../../environment/running-target.ts";
+import { trafficTo } from "../../operations/detect/traffic.ts";
+import type { SeenCall } from "../../service/mocks/seen-call.ts";
+import type { RunningTarget } from "../../service/running-target.ts";
+import { readyPathsIn } from "../../service/source/routes.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
-import { firstLook } from "../../terminal/first-look.ts";
 import { sendsCallKeys, withKeysAt } from "../operations/call-keys.ts";
 import { withStart } from "../operations/trial.ts";
 import { withAnsweredCalls } from "../operations/unanswered.ts";

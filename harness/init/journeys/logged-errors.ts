@@ -1,10 +1,10 @@
 /** Reads the errors that the service and its workers log during a test. An error response often omits its cause. */
 import { statSync } from "node:fs";
 import { join } from "node:path";
-import { errorsBefore } from "../../environment/process/log-errors.ts";
-import { logText } from "../../environment/process/log-excerpt.ts";
-import type { RunningTarget } from "../../environment/running-target.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { errorsBefore } from "../../service/process/log-errors.ts";
+import { logText } from "../../service/process/log-excerpt.ts";
+import type { RunningTarget } from "../../service/running-target.ts";
 
 const LINE_CHARACTERS_MAX = 400;
 

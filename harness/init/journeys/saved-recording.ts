@@ -3,13 +3,13 @@
 import { existsSync } from "node:fs";
 import { mkdir, rm, writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
+import { firstLook } from "../../api/terminal/first-look.ts";
 import { Failure } from "../../core/fail.ts";
-import { USUAL_PLACE } from "../../detect/key-place.ts";
+import { USUAL_PLACE } from "../../http/samples/key-place.ts";
+import { ownRequests } from "../../journeys/recordings/own-requests.ts";
+import { type LinkedJourney, linkJourney } from "../../journeys/recordings/player/link-journey.ts";
 import type { SavedStep } from "../../model/target/journeys.ts";
-import { ownRequests } from "../../recordings/own-requests.ts";
-import { type LinkedJourney, linkJourney } from "../../recordings/player/link-journey.ts";
 import { mapIn } from "../../target-file/file-value.ts";
-import { firstLook } from "../../terminal/first-look.ts";
 import type { GivenTraffic } from "../given-traffic.ts";
 import { withStart } from "../operations/trial.ts";
 import { withAnsweredCalls } from "../operations/unanswered.ts";

@@ -3,9 +3,9 @@
  * the service.
  */
 import { hash } from "node:crypto";
-import { isSigned, SIGNING_VARIABLE } from "../../actions/signing/guessed-signs.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import type { Recorded } from "../../recordings/recorded.ts";
+import { isSigned, SIGNING_VARIABLE } from "../../http/actions/signing/guessed-signs.ts";
+import type { Recorded } from "../../journeys/recordings/recorded.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 
 /** Generates a value for each signing variable in the code, in a format that every known scheme accepts. */
 export function signingSecrets(

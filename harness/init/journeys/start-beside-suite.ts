@@ -3,9 +3,9 @@
 import { backendsOf } from "../../api/run/backends.ts";
 import { StartedService } from "../../api/run/started-service.ts";
 import { checkHosts } from "../../api/target/hosts.ts";
+import { interruption } from "../../api/terminal/interruption.ts";
 import { Failure } from "../../core/fail.ts";
-import { manyListeners } from "../../runner/running-order.ts";
-import { interruption } from "../../terminal/interruption.ts";
+import { manyListeners } from "../../operations/run/running-order.ts";
 import { journeyTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
 import type { Session } from "../session.ts";

@@ -8,7 +8,7 @@ import { expect, test } from "vitest";
 import { idemproof } from "../../dev/testing/command.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { voucherFiles } from "../../dev/testing/voucher-project.ts";
-import { until } from "../../environment/until.ts";
+import { until } from "../../service/until.ts";
 
 const SUITE = `const { DB_HOST_TEST: host, DB_PORT_TEST: port, DB_USER_TEST: user, DB_NAME_TEST: database } = process.env;
   if (!database.includes("test")) throw new Error("this is no test database");

@@ -1,14 +1,14 @@
 /** Finds out whether `--record-command` names a suite of in-process tests, and saves its requests. */
 
+import { firstLook } from "../../api/terminal/first-look.ts";
 import { Failure } from "../../core/fail.ts";
-import { EMBEDDED } from "../../environment/backend.ts";
 import { withSuiteDatabase } from "../../journeys/record/suite/database/server-choice.ts";
 import { runSuite } from "../../journeys/record/suite/run-suite.ts";
 import { SavedHarvest } from "../../journeys/record/suite/saved-harvest.ts";
 import { NoRequests, SuiteFailure } from "../../journeys/record/suite/suite-failure.ts";
 import { testFilesIn, usesInProcessClient } from "../../journeys/record/suite/test-files.ts";
+import { EMBEDDED } from "../../service/backend.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
-import { firstLook } from "../../terminal/first-look.ts";
 import { withStart } from "../operations/trial.ts";
 import { onPostgres } from "../project/stacks/django-settings.ts";
 import { journeyTarget } from "../proposal/draft.ts";

@@ -6,12 +6,12 @@
 import { backendsOf } from "../../api/run/backends.ts";
 import { StartedService } from "../../api/run/started-service.ts";
 import { checkHosts } from "../../api/target/hosts.ts";
+import { interruption } from "../../api/terminal/interruption.ts";
 import { Failure } from "../../core/fail.ts";
-import { OtherPort } from "../../environment/replicas/other-port.ts";
-import type { RunningTarget } from "../../environment/running-target.ts";
-import { blamedVariables } from "../../environment/start/blamed-variables.ts";
+import { OtherPort } from "../../service/replicas/other-port.ts";
+import type { RunningTarget } from "../../service/running-target.ts";
+import { blamedVariables } from "../../service/start/blamed-variables.ts";
 import { valueIn } from "../../target-file/file-value.ts";
-import { interruption } from "../../terminal/interruption.ts";
 import { withKeysAt } from "../operations/call-keys.ts";
 import { withStart } from "../operations/trial.ts";
 import { journeyTarget } from "../proposal/draft.ts";

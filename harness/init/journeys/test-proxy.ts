@@ -1,9 +1,9 @@
 /** The recording proxy of a run, without checkpoints. A test sees the same behaviour through it as in a run. */
 
-import { allTextsOf } from "../../actions/request/exact-request.ts";
+import { allTextsOf } from "../../http/actions/request/exact-request.ts";
 import { Recorder } from "../../journeys/record/recorder.ts";
-import { type Recorded, recorded } from "../../recordings/recorded.ts";
-import { keepSecretsOf, keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
+import { type Recorded, recorded } from "../../journeys/recordings/recorded.ts";
+import { keepSecretsOf, keepSecretsOfOutcome } from "../../service/recorded-secrets.ts";
 
 export interface TestProxy extends AsyncDisposable {
   readonly url: string;

@@ -4,20 +4,20 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { lineOf } from "../../actions/request/routes.ts";
 import { escaped } from "../../core/escaped.ts";
 import { Failure } from "../../core/fail.ts";
-import { shownResponse } from "../../detect/client.ts";
-import type { ResponseAdvice } from "../../environment/dependencies/poor-responses.ts";
-import { exitInWords } from "../../environment/process/exit-in-words.ts";
-import type { RunningTarget } from "../../environment/running-target.ts";
-import { blamedVariables } from "../../environment/start/blamed-variables.ts";
-import { endOfLog } from "../../environment/start/likely-fix.ts";
-import { failedProcessText } from "../../environment/work/failed-process.ts";
+import { lineOf } from "../../http/actions/request/routes.ts";
 import { tellingCount } from "../../journeys/record/request-count.ts";
+import type { Recorded } from "../../journeys/recordings/recorded.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import type { Recorded } from "../../recordings/recorded.ts";
+import { shownResponse } from "../../operations/detect/client.ts";
+import type { ResponseAdvice } from "../../service/mocks/poor-responses.ts";
+import { exitInWords } from "../../service/process/exit-in-words.ts";
+import type { RunningTarget } from "../../service/running-target.ts";
+import { blamedVariables } from "../../service/start/blamed-variables.ts";
+import { endOfLog } from "../../service/start/likely-fix.ts";
+import { failedProcessText } from "../../service/work/failed-process.ts";
 import { watchErrors } from "./logged-errors.ts";
 import { openRecorder } from "./test-proxy.ts";
 

@@ -2,7 +2,7 @@
  * Gives the many addresses that a test did not call one shared mock, so that the file shows the mocks that matter. They
  * still need a mock: a late job or the handling of a fault may call one, and a run must see that call.
  */
-import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
+import type { SeenCall } from "../../service/mocks/seen-call.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { Given } from "../proposal/proposal.ts";
 

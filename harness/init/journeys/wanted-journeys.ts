@@ -1,8 +1,8 @@
 /** Decides whether `init` writes journeys or operations, and which test commands the journeys run. */
 import { parse, relative, resolve } from "node:path";
-import { isWrite } from "../../actions/request/routes.ts";
 import { shellWord } from "../../core/shell-word.ts";
-import type { Written } from "../../detect/sample.ts";
+import { isWrite } from "../../http/actions/request/routes.ts";
+import type { Written } from "../../http/samples/sample.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { Arguments } from "../arguments.ts";
 import { type InitOptions, SQLITE } from "../options.ts";

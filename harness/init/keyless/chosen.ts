@@ -1,6 +1,6 @@
 /** Chooses which operations without a key go into the target file, and explains why the others are left out. */
 
-import type { Candidate } from "../../detect/sample.ts";
+import type { Candidate } from "../../http/samples/sample.ts";
 import { NoKeySeen } from "../proposal/left-out.ts";
 import { isOn, type KeylessOperation, type LeftOut } from "../proposal/proposal.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { givenCandidate } from "../../detect/given-request.ts";
+import { givenCandidate } from "../../operations/detect/given-request.ts";
 import { linked } from "./further.ts";
 import { stepsOf } from "./makers.ts";
 

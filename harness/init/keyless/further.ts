@@ -12,7 +12,7 @@ import {
   snakeName,
   thingIn,
   type Written,
-} from "../../detect/sample.ts";
+} from "../../http/samples/sample.ts";
 import { OPERATION } from "../proposal/spots.ts";
 import { type Maker, stepsOf } from "./makers.ts";
 

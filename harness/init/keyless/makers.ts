@@ -4,8 +4,8 @@
  */
 import { isMap, parseJson } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
-import type { KeyPlace } from "../../detect/key-place.ts";
-import { type Candidate, type Sample, type Written, writtenRequest } from "../../detect/sample.ts";
+import type { KeyPlace } from "../../http/samples/key-place.ts";
+import { type Candidate, type Sample, type Written, writtenRequest } from "../../http/samples/sample.ts";
 import type { TriedOperation } from "../proposal/tried-operation.ts";
 import { withOwnSteps } from "./setups.ts";
 

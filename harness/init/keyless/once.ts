@@ -5,9 +5,9 @@
 import { randomUUID } from "node:crypto";
 import { asFailedTry, Failure } from "../../core/fail.ts";
 import { namesIn } from "../../core/placeholder.ts";
-import { isLasting } from "../../detect/lasting-resources.ts";
-import { isAction, stateAfter } from "../../detect/route-words.ts";
-import { type Candidate, distinct, leavesIn, REDIRECTS, ranked, type Sample } from "../../detect/sample.ts";
+import { isLasting } from "../../http/samples/lasting-resources.ts";
+import { isAction, stateAfter } from "../../http/samples/route-words.ts";
+import { type Candidate, distinct, leavesIn, REDIRECTS, ranked, type Sample } from "../../http/samples/sample.ts";
 import { acceptedDraft, type Draft, KEY_FORMS_MAX, keyFormsAt } from "../proposal/draft.ts";
 import { issuedKeysOf } from "../proposal/issued-key.ts";
 import { contentOf } from "../proposal/key-need.ts";

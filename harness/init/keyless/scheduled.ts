@@ -1,8 +1,8 @@
 /** Finds a setup request that creates work for a route that a scheduler calls. */
 import { randomUUID } from "node:crypto";
 import { asFailedTry, Failure } from "../../core/fail.ts";
-import type { Client } from "../../detect/client.ts";
-import { type Candidate, distinct, type Sample, type Written } from "../../detect/sample.ts";
+import { type Candidate, distinct, type Sample, type Written } from "../../http/samples/sample.ts";
+import type { Client } from "../../operations/detect/client.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { openClient } from "../proposal/draft.ts";
 import { callersOf, type Given, type KeylessOperation } from "../proposal/proposal.ts";

@@ -2,7 +2,7 @@
 
 import { isMap } from "../../core/json.ts";
 import { namesIn } from "../../core/placeholder.ts";
-import { distinct, type Sample, type Written } from "../../detect/sample.ts";
+import { distinct, type Sample, type Written } from "../../http/samples/sample.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 
 const FREE_TEXT = /^(reference|description|memo|note|comment|message|title|label|subject)$/i;

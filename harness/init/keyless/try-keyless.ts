@@ -3,7 +3,7 @@
  * scheduled job.
  */
 import { asFailure } from "../../core/fail.ts";
-import { type Candidate, REDIRECTS } from "../../detect/sample.ts";
+import { type Candidate, REDIRECTS } from "../../http/samples/sample.ts";
 import { acceptedDraft, keyFormsAt } from "../proposal/draft.ts";
 import { withLine } from "../proposal/left-out.ts";
 import type { KeylessOperation } from "../proposal/proposal.ts";

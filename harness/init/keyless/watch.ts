@@ -1,9 +1,9 @@
 /** Sends a request, and records the rows that the service writes and the number of its outgoing calls. */
 
-import type { Client, Exchange } from "../../detect/client.ts";
-import { settled } from "../../detect/promises/settled.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
-import type { WrittenRow } from "../../stores/written-row.ts";
+import type { Client, Exchange } from "../../operations/detect/client.ts";
+import { settled } from "../../operations/detect/promises/settled.ts";
+import type { WrittenRow } from "../../service/stores/written-row.ts";
 import type { Explored } from "../proposal/tried-operation.ts";
 
 export interface Watched {

@@ -1,6 +1,6 @@
 /** Finds the sign-up and login operations in an OpenAPI document. */
 import { isMap, parseJson } from "../../core/json.ts";
-import type { Written } from "../../detect/sample.ts";
+import type { Written } from "../../http/samples/sample.ts";
 import { bodiesOf } from "./bodies.ts";
 import type { Write } from "./operations.ts";
 

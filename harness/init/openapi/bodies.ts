@@ -6,10 +6,10 @@
 import { isDeeperThan } from "../../core/depth.ts";
 import { parseJson } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
-import { BODY_DEPTH_MAX, isTooDeep } from "../../detect/body-depth.ts";
-import { type Leaf, leavesIn, nameAt } from "../../detect/sample.ts";
-import { listOf, literal } from "../../environment/openapi/document.ts";
-import { exampleOf, type Field, fieldsOf, keyword, sampleOf } from "../../environment/openapi/schema.ts";
+import { BODY_DEPTH_MAX, isTooDeep } from "../../http/samples/body-depth.ts";
+import { type Leaf, leavesIn, nameAt } from "../../http/samples/sample.ts";
+import { listOf, literal } from "../../service/openapi/document.ts";
+import { exampleOf, type Field, fieldsOf, keyword, sampleOf } from "../../service/openapi/schema.ts";
 import type { Write } from "./operations.ts";
 
 /**

@@ -3,11 +3,11 @@
  * resources they refer to.
  */
 import { parseJson, pointerTo, valueAt } from "../../core/json.ts";
-import { withoutKey } from "../../detect/given-request.ts";
-import type { KeyPlace } from "../../detect/key-place.ts";
-import { type Candidate, distinct, operationName } from "../../detect/sample.ts";
-import { mapOf } from "../../environment/openapi/document.ts";
-import { ENTRY, fieldsOf, isText, keyword } from "../../environment/openapi/schema.ts";
+import type { KeyPlace } from "../../http/samples/key-place.ts";
+import { type Candidate, distinct, operationName } from "../../http/samples/sample.ts";
+import { withoutKey } from "../../operations/detect/given-request.ts";
+import { mapOf } from "../../service/openapi/document.ts";
+import { ENTRY, fieldsOf, isText, keyword } from "../../service/openapi/schema.ts";
 import { bodiesOf, choicesOf } from "./bodies.ts";
 import { lineOf, successOf, type Write } from "./operations.ts";
 import { requestFor } from "./request.ts";

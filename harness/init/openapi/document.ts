@@ -1,13 +1,13 @@
 /** Chooses the operations of an OpenAPI document for `init`, and says why the others are not chosen. */
 
 import { Failure } from "../../core/fail.ts";
-import { oneLine } from "../../detect/client.ts";
-import { callerHeaders, withBody, withoutKey } from "../../detect/given-request.ts";
-import { placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
-import { looksScheduled } from "../../detect/route-words.ts";
-import { type Candidate, distinct, openParameter, type Sample, type Written } from "../../detect/sample.ts";
-import { type ApiDocument, mapOf } from "../../environment/openapi/document.ts";
+import { placeInWords, USUAL_PLACE } from "../../http/samples/key-place.ts";
+import { looksScheduled } from "../../http/samples/route-words.ts";
+import { type Candidate, distinct, openParameter, type Sample, type Written } from "../../http/samples/sample.ts";
 import type { Headers } from "../../model/target/operation.ts";
+import { oneLine } from "../../operations/detect/client.ts";
+import { callerHeaders, withBody, withoutKey } from "../../operations/detect/given-request.ts";
+import { type ApiDocument, mapOf } from "../../service/openapi/document.ts";
 import type { Dialog } from "../dialog.ts";
 import type { InitChoices, InitSource } from "../operations/choices.ts";
 import { choose, named, type Offer, offered, whyNone, withScheduled } from "../operations/offers.ts";

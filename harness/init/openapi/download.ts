@@ -4,12 +4,12 @@
  */
 
 import { checkHosts } from "../../api/target/hosts.ts";
-import { lossInWords, sendOnce } from "../../burst/send-once.ts";
+import { interruption } from "../../api/terminal/interruption.ts";
 import { Failure } from "../../core/fail.ts";
-import { type ApiDocument, BYTES_MAX, readDocument } from "../../environment/openapi/document.ts";
-import { USUAL_PATHS } from "../../environment/openapi/usual-paths.ts";
+import { lossInWords, sendOnce } from "../../http/burst/send-once.ts";
 import type { Headers, Outcome } from "../../model/target/operation.ts";
-import { interruption } from "../../terminal/interruption.ts";
+import { type ApiDocument, BYTES_MAX, readDocument } from "../../service/openapi/document.ts";
+import { USUAL_PATHS } from "../../service/openapi/usual-paths.ts";
 
 /** The timeout is long because a service builds its document on the first request. */
 const TIMEOUT_MS = 60_000;

@@ -1,5 +1,5 @@
 /** Classifies an OpenAPI operation by the words in its path, id, and summary. */
-import type { Written } from "../../detect/sample.ts";
+import type { Written } from "../../http/samples/sample.ts";
 
 interface Described {
   readonly method: string;

@@ -1,9 +1,9 @@
 /** Lists the writing operations of an OpenAPI document, and finds where each takes its idempotency key. */
 
-import { isKeyField, isKeyHeader, type KeyPlace, PATH_PLACE } from "../../detect/key-place.ts";
-import { nameAt, ranked, type Written } from "../../detect/sample.ts";
-import { listOf, mapOf, pathIn } from "../../environment/openapi/document.ts";
-import { type Field, fieldsOf, isText, keyword } from "../../environment/openapi/schema.ts";
+import { isKeyField, isKeyHeader, type KeyPlace, PATH_PLACE } from "../../http/samples/key-place.ts";
+import { nameAt, ranked, type Written } from "../../http/samples/sample.ts";
+import { listOf, mapOf, pathIn } from "../../service/openapi/document.ts";
+import { type Field, fieldsOf, isText, keyword } from "../../service/openapi/schema.ts";
 import { METHODS, onlyReads, rankOf } from "./meaning.ts";
 
 export interface Write {

@@ -1,8 +1,8 @@
 /** Builds a request for an OpenAPI operation, with values for its parameters. */
 import { isMap, parseJson } from "../../core/json.ts";
-import type { Sample, Written } from "../../detect/sample.ts";
-import { literal } from "../../environment/openapi/document.ts";
-import { exampleOf, sampleOf } from "../../environment/openapi/schema.ts";
+import type { Sample, Written } from "../../http/samples/sample.ts";
+import { literal } from "../../service/openapi/document.ts";
+import { exampleOf, sampleOf } from "../../service/openapi/schema.ts";
 import type { Write } from "./operations.ts";
 
 /** Header parameters with these names are ignored, as OpenAPI 3.0, section 4.7.12.2 requires. */

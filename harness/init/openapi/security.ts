@@ -3,8 +3,8 @@
  * credentials come from environment variables.
  */
 
-import type { Written } from "../../detect/sample.ts";
-import { listOf, literal, mapOf, pathIn } from "../../environment/openapi/document.ts";
+import type { Written } from "../../http/samples/sample.ts";
+import { listOf, literal, mapOf, pathIn } from "../../service/openapi/document.ts";
 import type { Write } from "./operations.ts";
 
 export interface Credentials {

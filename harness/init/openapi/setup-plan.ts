@@ -4,8 +4,8 @@
  */
 import { stepsOf } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
-import { isLikelyKey } from "../../detect/key-place.ts";
-import { isLasting } from "../../detect/lasting-resources.ts";
+import { isLikelyKey } from "../../http/samples/key-place.ts";
+import { isLasting } from "../../http/samples/lasting-resources.ts";
 import {
   leavesIn,
   nameAt,
@@ -16,8 +16,8 @@ import {
   thingIn,
   type Written,
   writtenRequest,
-} from "../../detect/sample.ts";
-import { fieldsOf, keyword } from "../../environment/openapi/schema.ts";
+} from "../../http/samples/sample.ts";
+import { fieldsOf, keyword } from "../../service/openapi/schema.ts";
 import { withNewKey } from "../keyless/makers.ts";
 import { isAboutAccounts } from "./accounts.ts";
 import { bodiesOf } from "./bodies.ts";

@@ -1,8 +1,8 @@
 /** Adds `key` to a mock that `init` guessed, if the service's calls to that mock carried an idempotency key. */
 
 import { Failure } from "../../core/fail.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import type { Judgement } from "../../judge/judge.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { Given, Proposal } from "../proposal/proposal.ts";
 

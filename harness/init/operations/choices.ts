@@ -1,8 +1,8 @@
 /** The request options of `init`, and the result of combining them with an OpenAPI document or a curl command. */
 
 import type { Failure } from "../../core/fail.ts";
-import type { KeyPlace } from "../../detect/key-place.ts";
-import type { Candidate, Sample, Written } from "../../detect/sample.ts";
+import type { KeyPlace } from "../../http/samples/key-place.ts";
+import type { Candidate, Sample, Written } from "../../http/samples/sample.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import type { SignedUp } from "../guessing/sign-up.ts";
 import type { LeftOut } from "../proposal/proposal.ts";

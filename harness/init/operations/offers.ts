@@ -2,10 +2,10 @@
 import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
 import { suggestion } from "../../core/nearest-name.ts";
-import { oneLine } from "../../detect/client.ts";
-import { type KeyPlace, PATH_PLACE, placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
-import { endsWithRoute, looksScheduled, segmentsOf } from "../../detect/route-words.ts";
-import { ranked } from "../../detect/sample.ts";
+import { type KeyPlace, PATH_PLACE, placeInWords, USUAL_PLACE } from "../../http/samples/key-place.ts";
+import { endsWithRoute, looksScheduled, segmentsOf } from "../../http/samples/route-words.ts";
+import { ranked } from "../../http/samples/sample.ts";
+import { oneLine } from "../../operations/detect/client.ts";
 import type { Dialog } from "../dialog.ts";
 import { isAboutAccounts } from "../openapi/accounts.ts";
 import { isDestructive } from "../openapi/meaning.ts";

@@ -1,8 +1,8 @@
 /** Tries the operations against the service, asks the user the remaining questions, and writes the target file. */
 
 import { Failure, isUnauthorized, withGuess } from "../../core/fail.ts";
-import { routesIn } from "../../detect/source/routes.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { routesIn } from "../../service/source/routes.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { withoutAssumedPostgres } from "../draft-marks.ts";
 import { foundWebhooks } from "../guessing/found-webhooks.ts";

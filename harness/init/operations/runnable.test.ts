@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { Failure } from "../../core/fail.ts";
-import { setupFailure } from "../../runner/sending/caller-request.ts";
+import { setupFailure } from "../../operations/run/sending/caller-request.ts";
 import type { Proposal } from "../proposal/proposal.ts";
 import { untriedProposal } from "../proposal/propose.ts";
 import { NOTHING_SEEN, summaryText } from "../summary.ts";

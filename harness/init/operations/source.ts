@@ -3,15 +3,15 @@
 import { bodyText, headersIn } from "../../api/target/direct-target.ts";
 import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
-import { withoutCredentials } from "../../detect/curl/credentials.ts";
-import { connectionOptions, curlRequest } from "../../detect/curl/curl-request.ts";
-import { flagOf } from "../../detect/curl/options.ts";
-import { isCurl } from "../../detect/curl/words.ts";
-import { callerHeaders, givenCandidate } from "../../detect/given-request.ts";
-import { USUAL_PLACE } from "../../detect/key-place.ts";
-import { nameAt, type Sample } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { withoutCredentials } from "../../http/curl/credentials.ts";
+import { connectionOptions, curlRequest } from "../../http/curl/curl-request.ts";
+import { flagOf } from "../../http/curl/options.ts";
+import { isCurl } from "../../http/curl/words.ts";
+import { USUAL_PLACE } from "../../http/samples/key-place.ts";
+import { nameAt, type Sample } from "../../http/samples/sample.ts";
 import { keepSecret } from "../../model/target/secrets.ts";
+import { callerHeaders, givenCandidate } from "../../operations/detect/given-request.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Arguments } from "../arguments.ts";
 import type { Dialog } from "../dialog.ts";
@@ -43,7 +43,7 @@ export async function initSource(
     const [{ fromDocument }, { documentAt }, { readDocument }] = await Promise.all([
       import("../openapi/document.ts"),
       import("../openapi/download.ts"),
-      import("../../environment/openapi/document.ts"),
+      import("../../service/openapi/document.ts"),
     ]);
     const isUrl = /^https?:\/\//i.test(first);
     const document = await (isUrl ? documentAt(first, options.allowHost ?? []) : readDocument(first));

@@ -1,16 +1,16 @@
 /** Asks for permission, starts the service if necessary, and tries the proposals of `init` against it. */
 
 import { checkHosts } from "../../api/target/hosts.ts";
+import { firstLook } from "../../api/terminal/first-look.ts";
 import { Failure } from "../../core/fail.ts";
-import { ALL_REPEATS_MAX } from "../../detect/client.ts";
-import type { Candidate, Written } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { trafficTo } from "../../detect/traffic.ts";
+import type { Candidate, Written } from "../../http/samples/sample.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { DescribedTarget, TargetFile } from "../../model/target/target.ts";
-import { storeAt } from "../../stores/list.ts";
+import { ALL_REPEATS_MAX } from "../../operations/detect/client.ts";
+import { trafficTo } from "../../operations/detect/traffic.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
+import { storeAt } from "../../service/stores/list.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
-import { firstLook } from "../../terminal/first-look.ts";
 import type { Dialog } from "../dialog.ts";
 import { databaseOf, type InitOptions } from "../options.ts";
 import { acceptedDraft, draftTarget, keyFormsAt } from "../proposal/draft.ts";

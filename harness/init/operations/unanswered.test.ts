@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Failure } from "../../core/fail.ts";
-import { ProjectFiles } from "../../detect/source/project-files.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { ProjectFiles } from "../../service/source/project-files.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { standInFor } from "../project/dependencies.ts";
 import type { Given } from "../proposal/proposal.ts";

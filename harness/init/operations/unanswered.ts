@@ -4,11 +4,11 @@
  */
 
 import { Failure, gotServerError, withGuess } from "../../core/fail.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { likelyEmptyList } from "../../environment/dependencies/lookups/likely-shapes.ts";
-import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { GUESSED_BODY } from "../../model/target/target-dependencies.ts";
+import { likelyEmptyList } from "../../service/mocks/lookups/likely-shapes.ts";
+import type { SeenCall } from "../../service/mocks/seen-call.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { documentedResponse } from "../guessing/documented-responses.ts";
 import { FailedTest } from "../journeys/test-run.ts";

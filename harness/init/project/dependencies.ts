@@ -1,6 +1,6 @@
 /** Proposes the `dependencies` section of the target file, with a mock for each `${dependency.NAME}` in `start`. */
 import { namesIn } from "../../core/placeholder.ts";
-import type { Written } from "../../detect/sample.ts";
+import type { Written } from "../../http/samples/sample.ts";
 import { GUESSED_BODY } from "../../model/target/target-dependencies.ts";
 
 export const STRIPE_BY_HOST = { preset: "stripe", host: "api.stripe.com" };

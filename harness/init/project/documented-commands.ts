@@ -1,6 +1,6 @@
 /** Finds the service's start commands in its README, Makefile, Procfile, or Dockerfile. */
 import { parseJson } from "../../core/json.ts";
-import { isAside, type ProjectFiles } from "../../detect/source/project-files.ts";
+import { isAside, type ProjectFiles } from "../../service/source/project-files.ts";
 import { withoutSecrets } from "./stacks/package-scripts.ts";
 import { onFreePort } from "./stacks/stack.ts";
 

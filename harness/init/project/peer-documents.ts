@@ -1,7 +1,7 @@
 /** Finds the OpenAPI document of a service that the project calls. */
 import { basename, join, resolve } from "node:path";
-import { ProjectFiles } from "../../detect/source/project-files.ts";
-import { routesIn } from "../../detect/source/routes.ts";
+import { ProjectFiles } from "../../service/source/project-files.ts";
+import { routesIn } from "../../service/source/routes.ts";
 
 const IS_A_DOCUMENT = /^\W{0,8}(openapi|swagger)["']?\s*:\s*["']?\d/m;
 

@@ -2,8 +2,8 @@
 import { join } from "node:path";
 import { parse } from "yaml";
 import { isMap } from "../../core/json.ts";
-import type { Written } from "../../detect/sample.ts";
-import { ProjectFiles } from "../../detect/source/project-files.ts";
+import type { Written } from "../../http/samples/sample.ts";
+import { ProjectFiles } from "../../service/source/project-files.ts";
 import type { Assignment } from "./settings/env-files.ts";
 
 export interface Processes {

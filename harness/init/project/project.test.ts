@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { expect, test, vi } from "vitest";
 import { valueAt } from "../../core/json.ts";
-import type { Written } from "../../detect/sample.ts";
-import { routesIn } from "../../detect/source/routes.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import type { Written } from "../../http/samples/sample.ts";
+import { routesIn } from "../../service/source/routes.ts";
 import { assignmentsIn } from "../../target-file/text/env-text.ts";
 import { documentedRequests } from "../guessing/documented-requests.ts";
 import { keyHeadersOf } from "../guessing/own-key.ts";

@@ -2,8 +2,8 @@
 
 import { join, relative, resolve } from "node:path";
 import { namesIn } from "../../core/placeholder.ts";
-import { ranked } from "../../detect/sample.ts";
-import { isAside, ProjectFiles } from "../../detect/source/project-files.ts";
+import { ranked } from "../../http/samples/sample.ts";
+import { isAside, ProjectFiles } from "../../service/source/project-files.ts";
 import { portChanges } from "./databases/default-port.ts";
 import { BROKER, KAFKA_ADDRESS, kafkaBroker } from "./databases/kafka-broker.ts";
 import { MONGO, missingMongo, mongoServer, needsMongo } from "./databases/mongo-server.ts";

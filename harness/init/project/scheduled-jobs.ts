@@ -1,8 +1,8 @@
 /** Finds a project's scheduled jobs in its crontab, in crontab lines of its README, and in its package scripts. */
 import { basename } from "node:path";
 import { parseJson } from "../../core/json.ts";
-import { distinct } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { distinct } from "../../http/samples/sample.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { programPath } from "./stacks/workspace.ts";
 

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
-import { ProjectFiles } from "../../detect/source/project-files.ts";
-import { TEST_SECRET } from "../../detect/test-values.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { TEST_SECRET } from "../../http/samples/test-values.ts";
+import { ProjectFiles } from "../../service/source/project-files.ts";
 import { bodyIn } from "../guessing/body-fields.ts";
 import { askedVariables } from "../recovery/asked-for.ts";
 import { projectAt, projectsIn, startOf } from "./project.ts";

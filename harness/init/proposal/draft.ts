@@ -1,9 +1,7 @@
 /** A draft target with one operation. Each variant of the request is tried as a separate target. */
 import { asFailedTry, Failure, isUnauthorized } from "../../core/fail.ts";
-import { Client, type Exchange, refusalOf } from "../../detect/client.ts";
-import { withoutKey } from "../../detect/given-request.ts";
-import { isLikelyKey, type KeyPlace, placeInWords, placeNamedIn, USUAL_PLACE } from "../../detect/key-place.ts";
-import { isLoginPath } from "../../detect/route-words.ts";
+import { isLikelyKey, type KeyPlace, placeInWords, placeNamedIn, USUAL_PLACE } from "../../http/samples/key-place.ts";
+import { isLoginPath } from "../../http/samples/route-words.ts";
 import {
   type Candidate,
   openParameter,
@@ -11,9 +9,11 @@ import {
   type Sample,
   type Written,
   writtenRequest,
-} from "../../detect/sample.ts";
-import type { Traffic } from "../../detect/traffic.ts";
+} from "../../http/samples/sample.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
+import { Client, type Exchange, refusalOf } from "../../operations/detect/client.ts";
+import { withoutKey } from "../../operations/detect/given-request.ts";
+import type { Traffic } from "../../operations/detect/traffic.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { keyPlacesFor } from "./key-places.ts";

@@ -2,11 +2,11 @@
 import { withField } from "../../core/field.ts";
 import { isMap, parseJson, pointerTo, stepsOf, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
-import type { Exchange } from "../../detect/client.ts";
-import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
-import { freeParts } from "../../detect/multipart.ts";
-import { type Candidate, type Leaf, leavesIn, ranked, type Sample, type Written } from "../../detect/sample.ts";
+import { freeParts } from "../../http/samples/multipart.ts";
+import { type Candidate, type Leaf, leavesIn, ranked, type Sample, type Written } from "../../http/samples/sample.ts";
 import { otherValueOf } from "../../model/target/payload-value.ts";
+import type { Exchange } from "../../operations/detect/client.ts";
+import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
 import type { Draft } from "./draft.ts";
 import type { Line } from "./proposal.ts";
 import type { UsualWrites } from "./usual-writes.ts";

@@ -2,8 +2,8 @@
  * Proposes one `records` query for all operations of a target file. Also proposes an `effects` query if a run cannot
  * watch their tables.
  */
-import { effectsQuery, type Ledger, totalsQuery } from "../../detect/ground-truth/ledger.ts";
-import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
+import { effectsQuery, type Ledger, totalsQuery } from "../../operations/detect/ground-truth/ledger.ts";
+import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
 import type { Line, Proposal } from "./proposal.ts";
 import { effectsOf } from "./reference.ts";
 import type { TriedOperation } from "./tried-operation.ts";

@@ -3,8 +3,8 @@
  * different key.
  */
 import { namesIn } from "../../core/placeholder.ts";
-import { isKeyField, isKeyHeader, type KeyPlace, USUAL_PLACE } from "../../detect/key-place.ts";
-import { type Candidate, leavesIn, nameAt, type Sample } from "../../detect/sample.ts";
+import { isKeyField, isKeyHeader, type KeyPlace, USUAL_PLACE } from "../../http/samples/key-place.ts";
+import { type Candidate, leavesIn, nameAt, type Sample } from "../../http/samples/sample.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 
 /** The steps of the request's own `setup` that supply its key, for a header or a field. */

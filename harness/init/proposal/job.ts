@@ -1,7 +1,7 @@
 /** Proposes the `pending` setting for an operation that responds with 202, by polling its job until the job ends. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Client, Exchange } from "../../detect/client.ts";
-import { type Leaf, leavesIn, nameAt, ranked, type Written } from "../../detect/sample.ts";
+import { type Leaf, leavesIn, nameAt, ranked, type Written } from "../../http/samples/sample.ts";
+import type { Client, Exchange } from "../../operations/detect/client.ts";
 import type { Line } from "./proposal.ts";
 
 export interface Job {

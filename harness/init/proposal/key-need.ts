@@ -1,11 +1,11 @@
 /** Finds out whether an operation needs a key at all, and whether the service reads one. */
 
-import type { Client } from "../../detect/client.ts";
-import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
-import { Identity } from "../../detect/identity.ts";
-import { isRefusedAlike } from "../../detect/promises/refused-alike.ts";
-import { sendSettled, settled } from "../../detect/promises/settled.ts";
-import type { WrittenRow } from "../../stores/written-row.ts";
+import type { Client } from "../../operations/detect/client.ts";
+import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
+import { Identity } from "../../operations/detect/identity.ts";
+import { isRefusedAlike } from "../../operations/detect/promises/refused-alike.ts";
+import { sendSettled, settled } from "../../operations/detect/promises/settled.ts";
+import type { WrittenRow } from "../../service/stores/written-row.ts";
 
 export interface KeyNeed {
   /** Why the operation needs no key, or null if it needs one. */

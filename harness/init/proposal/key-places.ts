@@ -3,9 +3,9 @@
  * service reads it.
  */
 import { isMap, parseJson } from "../../core/json.ts";
-import { isLikelyKey, type KeyPlace, placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
-import { isLasting } from "../../detect/lasting-resources.ts";
-import { leavesIn, nameAt, operationName, ranked, type Sample } from "../../detect/sample.ts";
+import { isLikelyKey, type KeyPlace, placeInWords, USUAL_PLACE } from "../../http/samples/key-place.ts";
+import { isLasting } from "../../http/samples/lasting-resources.ts";
+import { leavesIn, nameAt, operationName, ranked, type Sample } from "../../http/samples/sample.ts";
 
 export const KEY_PLACES_MAX = 12;
 const FIELDS_MAX = 4;

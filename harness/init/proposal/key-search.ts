@@ -4,9 +4,9 @@
  */
 import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
-import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
-import { isLikelyKey, USUAL_PLACE } from "../../detect/key-place.ts";
+import { isLikelyKey, USUAL_PLACE } from "../../http/samples/key-place.ts";
 import { otherValueOf } from "../../model/target/payload-value.ts";
+import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
 import type { Draft } from "./draft.ts";
 import { plainFields } from "./fields.ts";
 import { KEY_PLACES_MAX } from "./key-places.ts";

@@ -2,8 +2,9 @@
  * Updates a request's path after a 307 or 308 redirect. A run does not follow redirects, so the target file needs the
  * final path.
  */
-import type { Exchange } from "../../detect/client.ts";
-import { isLoginPath } from "../../detect/route-words.ts";
+
+import { isLoginPath } from "../../http/samples/route-words.ts";
+import type { Exchange } from "../../operations/detect/client.ts";
 
 /** Matches an id in a path. A redirect to a path with a new id applies to only one request. */
 const ID = /^\d+$|^(?=.*\d).{8,}$/;

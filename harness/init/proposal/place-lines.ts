@@ -4,7 +4,7 @@
  */
 import { stringify } from "yaml";
 import { isMap } from "../../core/json.ts";
-import type { Written } from "../../detect/sample.ts";
+import type { Written } from "../../http/samples/sample.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Given } from "./proposal.ts";
 import { below, comment, entries } from "./yaml-lines.ts";

@@ -1,10 +1,10 @@
 /** The types that describe a target file as `init` proposes it. */
 
 import type { Failure } from "../../core/fail.ts";
-import { isCredentialHeader, type KeyPlace } from "../../detect/key-place.ts";
-import type { Observation } from "../../detect/promises/observation.ts";
-import type { Sample, Written } from "../../detect/sample.ts";
+import { isCredentialHeader, type KeyPlace } from "../../http/samples/key-place.ts";
+import type { Sample, Written } from "../../http/samples/sample.ts";
 import type { WatchedTables } from "../../model/run/footprint.ts";
+import type { Observation } from "../../operations/detect/promises/observation.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 
 /** A setting in the target file. `seen` is written beside it as a comment. */

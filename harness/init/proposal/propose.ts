@@ -1,13 +1,13 @@
 /** Proposes a target file, either by trying requests against the service or from an OpenAPI document alone. */
 import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
-import { oneLine } from "../../detect/client.ts";
-import { withoutKey } from "../../detect/given-request.ts";
-import { placeInWords, USUAL_PLACE } from "../../detect/key-place.ts";
-import { withEffectsSeen } from "../../detect/promises/duplicates.ts";
-import type { Observation } from "../../detect/promises/observation.ts";
-import { contractFrom } from "../../detect/promises/observe.ts";
-import { type Candidate, ranked } from "../../detect/sample.ts";
+import { placeInWords, USUAL_PLACE } from "../../http/samples/key-place.ts";
+import { type Candidate, ranked } from "../../http/samples/sample.ts";
+import { oneLine } from "../../operations/detect/client.ts";
+import { withoutKey } from "../../operations/detect/given-request.ts";
+import { withEffectsSeen } from "../../operations/detect/promises/duplicates.ts";
+import type { Observation } from "../../operations/detect/promises/observation.ts";
+import { contractFrom } from "../../operations/detect/promises/observe.ts";
 import { chosenKeyless } from "../keyless/chosen.ts";
 import { linked } from "../keyless/further.ts";
 import { makersAmong } from "../keyless/makers.ts";

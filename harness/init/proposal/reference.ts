@@ -4,17 +4,17 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Client, Exchange } from "../../detect/client.ts";
-import { effectsQuery, type Ledger, ledgersIn, totalsQuery } from "../../detect/ground-truth/ledger.ts";
-import { traces } from "../../detect/ground-truth/records.ts";
-import { resourceLedgers } from "../../detect/ground-truth/resource-ledger.ts";
-import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
-import { Identity } from "../../detect/identity.ts";
-import { settled } from "../../detect/promises/settled.ts";
-import { type Candidate, leavesIn, nameAt, ranked, type Sample } from "../../detect/sample.ts";
-import type { CallTap } from "../../environment/dependencies/call-tap.ts";
+import { type Candidate, leavesIn, nameAt, ranked, type Sample } from "../../http/samples/sample.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
-import { bare, sqlText } from "../../stores/written-row.ts";
+import type { Client, Exchange } from "../../operations/detect/client.ts";
+import { effectsQuery, type Ledger, ledgersIn, totalsQuery } from "../../operations/detect/ground-truth/ledger.ts";
+import { traces } from "../../operations/detect/ground-truth/records.ts";
+import { resourceLedgers } from "../../operations/detect/ground-truth/resource-ledger.ts";
+import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
+import { Identity } from "../../operations/detect/identity.ts";
+import { settled } from "../../operations/detect/promises/settled.ts";
+import type { CallTap } from "../../service/mocks/call-tap.ts";
+import { bare, sqlText } from "../../service/stores/written-row.ts";
 import type { Draft } from "./draft.ts";
 import { furtherSpots, OPERATION, type Spot, spotsIn } from "./spots.ts";
 import type { UsualWrites } from "./usual-writes.ts";

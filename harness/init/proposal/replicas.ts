@@ -3,10 +3,10 @@
  * false alarm.
  */
 import { Failure } from "../../core/fail.ts";
-import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
-import { Identity } from "../../detect/identity.ts";
-import { sendSettled } from "../../detect/promises/settled.ts";
-import type { Candidate } from "../../detect/sample.ts";
+import type { Candidate } from "../../http/samples/sample.ts";
+import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
+import { Identity } from "../../operations/detect/identity.ts";
+import { sendSettled } from "../../operations/detect/promises/settled.ts";
 import { acceptedDraft, type Draft, keyFormsAt } from "./draft.ts";
 import { KEY_SEARCH_REQUESTS, withKeyFound } from "./key-search.ts";
 import { retryAt } from "./retry-evidence.ts";

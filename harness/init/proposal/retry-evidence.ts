@@ -1,9 +1,9 @@
 /** Tests whether a key prevents a retry from executing again. Decides by the responses, or else by the written rows. */
 import { fieldText } from "../../core/field.ts";
-import type { Client, Exchange } from "../../detect/client.ts";
-import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
-import { Identity } from "../../detect/identity.ts";
-import { sendSettled } from "../../detect/promises/settled.ts";
+import type { Client, Exchange } from "../../operations/detect/client.ts";
+import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
+import { Identity } from "../../operations/detect/identity.ts";
+import { sendSettled } from "../../operations/detect/promises/settled.ts";
 import type { Draft } from "./draft.ts";
 
 export const RETRY_REQUESTS = 4;

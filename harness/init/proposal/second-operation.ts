@@ -2,7 +2,7 @@
  * Sends a second operation for the same resource, such as a second refund for one payment, and reports a server error.
  * A run would miss that error, because a `setup` gives each operation a new resource.
  */
-import type { Candidate, Written } from "../../detect/sample.ts";
+import type { Candidate, Written } from "../../http/samples/sample.ts";
 import type { TriedOperation } from "./tried-operation.ts";
 
 export async function withSecondOperation(tried: TriedOperation, { own }: Candidate): Promise<TriedOperation> {

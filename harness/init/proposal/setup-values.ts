@@ -1,8 +1,8 @@
 /** Finds the response field that a `setup` step must pass to the request, by trying the fields in turn. */
 import { Failure } from "../../core/fail.ts";
 import { fieldText } from "../../core/field.ts";
-import type { Client } from "../../detect/client.ts";
-import { leavesIn, nameAt, operationName, ranked, type Sample, type Written } from "../../detect/sample.ts";
+import { leavesIn, nameAt, operationName, ranked, type Sample, type Written } from "../../http/samples/sample.ts";
+import type { Client } from "../../operations/detect/client.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 
 const MAKERS_MAX = 3;

@@ -2,8 +2,8 @@
 import { withField } from "../../core/field.ts";
 import { isMap, parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
-import { freeParts } from "../../detect/multipart.ts";
-import { type Candidate, leavesIn, nameAt, operationName, ranked, type Sample } from "../../detect/sample.ts";
+import { freeParts } from "../../http/samples/multipart.ts";
+import { type Candidate, leavesIn, nameAt, operationName, ranked, type Sample } from "../../http/samples/sample.ts";
 
 export interface Spot {
   readonly sample: Sample;

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { neutral } from "../../contracts/neutral.ts";
 import { valueAt } from "../../core/json.ts";
-import { givenCandidate } from "../../detect/given-request.ts";
-import { UNSEEN } from "../../detect/promises/observation.ts";
-import type { Written } from "../../detect/sample.ts";
+import type { Written } from "../../http/samples/sample.ts";
+import { neutral } from "../../model/contracts/neutral.ts";
+import { givenCandidate } from "../../operations/detect/given-request.ts";
+import { UNSEEN } from "../../operations/detect/promises/observation.ts";
 import { withLongContract } from "../../target-file/target-file.ts";
 import { withKeysAt } from "../operations/call-keys.ts";
 import { untriedProposal } from "./propose.ts";

@@ -2,9 +2,9 @@
 import { hash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { parse } from "yaml";
-import type { KeyPlace } from "../../detect/key-place.ts";
-import { UNSEEN } from "../../detect/promises/observation.ts";
-import { ranked, type Written, writtenRequest } from "../../detect/sample.ts";
+import type { KeyPlace } from "../../http/samples/key-place.ts";
+import { ranked, type Written, writtenRequest } from "../../http/samples/sample.ts";
+import { UNSEEN } from "../../operations/detect/promises/observation.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { leftOutNote } from "./left-out.ts";
 import { completedText } from "./partial-text.ts";

@@ -1,12 +1,12 @@
 /** The result of trying an operation against a service. */
 
-import type { Client } from "../../detect/client.ts";
-import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
-import type { Observation } from "../../detect/promises/observation.ts";
-import type { Candidate } from "../../detect/sample.ts";
-import type { Traffic } from "../../detect/traffic.ts";
-import type { CallTap } from "../../environment/dependencies/call-tap.ts";
-import type { Processor } from "../../environment/dependencies/running-processor.ts";
+import type { Candidate } from "../../http/samples/sample.ts";
+import type { Client } from "../../operations/detect/client.ts";
+import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
+import type { Observation } from "../../operations/detect/promises/observation.ts";
+import type { Traffic } from "../../operations/detect/traffic.ts";
+import type { CallTap } from "../../service/mocks/call-tap.ts";
+import type { Processor } from "../../service/mocks/running-processor.ts";
 import type { KeyForm } from "./draft.ts";
 import type { Given, ProposedOperation } from "./proposal.ts";
 import type { Referenced } from "./reference.ts";

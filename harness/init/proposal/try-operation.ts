@@ -1,20 +1,20 @@
 /** Tries one operation against the service, and proposes its lines of the target file. */
 import { Failure } from "../../core/fail.ts";
 import { withValue } from "../../core/payload-text.ts";
-import { type Exchange, refusalOf } from "../../detect/client.ts";
-import { RESOURCE_REQUESTS } from "../../detect/ground-truth/resource-ledger.ts";
-import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
-import { Identity } from "../../detect/identity.ts";
-import type { Observation } from "../../detect/promises/observation.ts";
+import type { Candidate, Sample } from "../../http/samples/sample.ts";
+import { type Exchange, refusalOf } from "../../operations/detect/client.ts";
+import { RESOURCE_REQUESTS } from "../../operations/detect/ground-truth/resource-ledger.ts";
+import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
+import { Identity } from "../../operations/detect/identity.ts";
+import type { Observation } from "../../operations/detect/promises/observation.ts";
 import {
   OBSERVING_REQUESTS_MAX,
   OPTIONAL_REQUESTS_MAX,
   observe,
   PlainRequestFailed,
-} from "../../detect/promises/observe.ts";
-import { ofReplay } from "../../detect/promises/retries.ts";
-import type { Candidate, Sample } from "../../detect/sample.ts";
-import type { Traffic } from "../../detect/traffic.ts";
+} from "../../operations/detect/promises/observe.ts";
+import { ofReplay } from "../../operations/detect/promises/retries.ts";
+import type { Traffic } from "../../operations/detect/traffic.ts";
 import { keylessRequestsAtMost } from "../keyless/try-keyless.ts";
 import { acceptedDraft, type Draft, KEY_FORMS_MAX, keyFormsAt } from "./draft.ts";
 import { invalidOf, outcomeOf, plainFields, REQUESTS_PER_FIELD } from "./fields.ts";

@@ -3,11 +3,11 @@
  * include them.
  */
 
-import { endsWithRoute, isLoginPath, segmentsOf } from "../../detect/route-words.ts";
-import type { Route } from "../../detect/source/routes.ts";
+import { endsWithRoute, isLoginPath, segmentsOf } from "../../http/samples/route-words.ts";
 import { route as routeSchema } from "../../model/target/schema-text.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { routesBeside } from "../../model/target/untested.ts";
+import type { Route } from "../../service/source/routes.ts";
 import type { Given } from "./proposal.ts";
 
 const NAMED_MAX = 6;

@@ -3,7 +3,7 @@
 import type { Failure } from "../../core/fail.ts";
 import { stepsOf } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
-import { type Candidate, type Leaf, leavesIn, nameAt, operationName, type Sample } from "../../detect/sample.ts";
+import { type Candidate, type Leaf, leavesIn, nameAt, operationName, type Sample } from "../../http/samples/sample.ts";
 import type { Draft } from "./draft.ts";
 
 /** Several tries are needed: a refusal may name only one taken value, and each try moves only one setup step. */

@@ -4,11 +4,11 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Client, Exchange } from "../../detect/client.ts";
-import type { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
-import { Identity } from "../../detect/identity.ts";
-import { settled } from "../../detect/promises/settled.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
+import type { Client, Exchange } from "../../operations/detect/client.ts";
+import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
+import { Identity } from "../../operations/detect/identity.ts";
+import { settled } from "../../operations/detect/promises/settled.ts";
 import type { Draft } from "./draft.ts";
 
 export const USUAL_WRITES_REQUESTS = 2;

@@ -1,5 +1,5 @@
 /** Drops promises about keys and replays when the client sends no key and the service reads none. */
-import type { Observation } from "../../detect/promises/observation.ts";
+import type { Observation } from "../../operations/detect/promises/observation.ts";
 import type { TriedOperation } from "./tried-operation.ts";
 
 /** Keeps only harm that needs no promise, and the other statuses that a repeat may get. */

@@ -1,8 +1,8 @@
 /** Writes YAML line by line, so that a comment can follow each value. */
 import { stringify } from "yaml";
 import { isMap } from "../../core/json.ts";
-import { oneLine } from "../../detect/client.ts";
-import type { Written } from "../../detect/sample.ts";
+import type { Written } from "../../http/samples/sample.ts";
+import { oneLine } from "../../operations/detect/client.ts";
 import type { Line } from "./proposal.ts";
 
 /** A map whose one-line form is longer than this is written with one line per key. */

@@ -3,10 +3,10 @@
  * values for them.
  */
 
-import { isCredentialHeader, isKeyHeader } from "../../detect/key-place.ts";
-import type { Written } from "../../detect/sample.ts";
-import { TEST_SECRET } from "../../detect/test-values.ts";
-import { blamedVariables, COMPLAINT, variableNamesIn } from "../../environment/start/blamed-variables.ts";
+import { isCredentialHeader, isKeyHeader } from "../../http/samples/key-place.ts";
+import type { Written } from "../../http/samples/sample.ts";
+import { TEST_SECRET } from "../../http/samples/test-values.ts";
+import { blamedVariables, COMPLAINT, variableNamesIn } from "../../service/start/blamed-variables.ts";
 import { valuesFor } from "../guessing/field-values.ts";
 import type { Project } from "../project/project.ts";
 import { offeredChoice } from "../project/settings/choices.ts";

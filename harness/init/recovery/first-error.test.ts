@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Failure } from "../../core/fail.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
-import { OtherPort } from "../../environment/replicas/other-port.ts";
+import { OtherPort } from "../../service/replicas/other-port.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { Output } from "../output.ts";
 import { projectAt, startOf } from "../project/project.ts";

@@ -1,8 +1,8 @@
 /** Keeps the service's original error visible when a change by `init` fails in a new way. */
 import { escaped } from "../../core/escaped.ts";
 import { Failure } from "../../core/fail.ts";
-import { mainErrorIn, shapeOf } from "../../environment/process/log-errors.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
+import { mainErrorIn, shapeOf } from "../../service/process/log-errors.ts";
 import { errorsOf } from "./named-cause.ts";
 
 const LINE_CHARACTERS_MAX = 400;

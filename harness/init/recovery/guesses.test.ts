@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { Failure } from "../../core/fail.ts";
-import { TEST_SECRET } from "../../detect/test-values.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { TEST_SECRET } from "../../http/samples/test-values.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "../options.ts";
 import { projectAt, startOf } from "../project/project.ts";

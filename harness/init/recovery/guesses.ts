@@ -1,8 +1,8 @@
 /** Reverts a guess of `init` that made a start fail: a variable, a step, or the command. */
 
 import type { Failure } from "../../core/fail.ts";
-import type { Written } from "../../detect/sample.ts";
-import { TEST_SECRET } from "../../detect/test-values.ts";
+import type { Written } from "../../http/samples/sample.ts";
+import { TEST_SECRET } from "../../http/samples/test-values.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { BROKER } from "../project/databases/kafka-broker.ts";

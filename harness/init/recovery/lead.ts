@@ -1,7 +1,7 @@
 /** A lead is a suspected cause of a failed start or request, with the changes that may fix it. */
 
 import { Failure } from "../../core/fail.ts";
-import type { Written } from "../../detect/sample.ts";
+import type { Written } from "../../http/samples/sample.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { FailedTest } from "../journeys/test-run.ts";
 import { dependenciesIn } from "../project/dependencies.ts";

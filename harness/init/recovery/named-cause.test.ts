@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Failure } from "../../core/fail.ts";
-import { TEST_SECRET } from "../../detect/test-values.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
-import { recorded } from "../../recordings/recorded.ts";
+import { TEST_SECRET } from "../../http/samples/test-values.ts";
+import { recorded } from "../../journeys/recordings/recorded.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { forJourneys } from "../journeys/journey-variables.ts";
 import { FailedTest } from "../journeys/test-run.ts";

@@ -1,9 +1,9 @@
 /** Each try of `init` costs a start of the service, so it needs a cause that the error names. Warnings do not count. */
 
 import type { Failure } from "../../core/fail.ts";
-import { isErrorLine } from "../../environment/process/log-errors.ts";
-import { withoutOtherSettings } from "../../environment/start/blamed-variables.ts";
 import { SuiteFailure } from "../../journeys/record/suite/suite-failure.ts";
+import { isErrorLine } from "../../service/process/log-errors.ts";
+import { withoutOtherSettings } from "../../service/start/blamed-variables.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { upperName } from "../project/settings/env-values.ts";
 import type { Given } from "../proposal/proposal.ts";

@@ -6,10 +6,10 @@
 import { readFile } from "node:fs/promises";
 import { isDeepStrictEqual } from "node:util";
 import { asFailure, Failure, gotServerError, isUnauthorized } from "../../core/fail.ts";
-import { distinct, ranked, type Sample } from "../../detect/sample.ts";
-import { OtherPort } from "../../environment/replicas/other-port.ts";
-import { blamedVariables } from "../../environment/start/blamed-variables.ts";
-import { takenPortIn } from "../../environment/start/likely-fix.ts";
+import { distinct, ranked, type Sample } from "../../http/samples/sample.ts";
+import { OtherPort } from "../../service/replicas/other-port.ts";
+import { blamedVariables } from "../../service/start/blamed-variables.ts";
+import { takenPortIn } from "../../service/start/likely-fix.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { ownTokens } from "../guessing/own-token.ts";
 import { callLeads, unansweredOf } from "../operations/unanswered.ts";

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { Failure } from "../../core/fail.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
-import { likelyFix } from "../../environment/start/likely-fix.ts";
+import { likelyFix } from "../../service/start/likely-fix.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { Output } from "../output.ts";
 import { projectAt, startOf } from "../project/project.ts";

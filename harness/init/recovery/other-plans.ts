@@ -1,9 +1,9 @@
 /** Proposes other ways to start a service, for failures that a missing variable or header does not explain. */
 
 import type { Failure } from "../../core/fail.ts";
-import { ranked, type Written } from "../../detect/sample.ts";
-import { OtherPort } from "../../environment/replicas/other-port.ts";
-import { takenPortIn } from "../../environment/start/likely-fix.ts";
+import { ranked, type Written } from "../../http/samples/sample.ts";
+import { OtherPort } from "../../service/replicas/other-port.ts";
+import { takenPortIn } from "../../service/start/likely-fix.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { scratchCopy } from "../project/databases/scratch-copy.ts";
 import { isSubcommand } from "../project/documented-commands.ts";

@@ -1,8 +1,8 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { ProjectFiles } from "../../detect/source/project-files.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
-import { freePort } from "../../environment/network/port.ts";
+import { freePort } from "../../service/network/port.ts";
+import { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { projectAt } from "../project/project.ts";
 import { askedHeaders, askedVariables } from "./asked-for.ts";

@@ -3,8 +3,8 @@
  * be tried.
  */
 
-import { distinct, type Written } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { distinct, type Written } from "../../http/samples/sample.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { withPortInCopy } from "../project/settings/edited-copy.ts";
 import { NODE_PORT, PYTHON_PORT } from "../project/settings/hooks.ts";

@@ -1,8 +1,8 @@
 import { createHmac } from "node:crypto";
 import { expect, test } from "vitest";
 import { Failure } from "../../core/fail.ts";
-import { TEST_SECRET } from "../../detect/test-values.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { TEST_SECRET } from "../../http/samples/test-values.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { ownTokens } from "../guessing/own-token.ts";
 import { projectAt } from "../project/project.ts";

@@ -3,8 +3,8 @@
  * must send is not set.
  */
 import { type Failure, gotServerError, isUnauthorized } from "../../core/fail.ts";
-import type { Sample, Written } from "../../detect/sample.ts";
-import { TEST_SECRET } from "../../detect/test-values.ts";
+import type { Sample, Written } from "../../http/samples/sample.ts";
+import { TEST_SECRET } from "../../http/samples/test-values.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Project } from "../project/project.ts";
 import type { Variable } from "../project/settings/variables.ts";

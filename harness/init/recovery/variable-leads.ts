@@ -4,8 +4,8 @@
  */
 import { escaped } from "../../core/escaped.ts";
 import { type Failure, isUnauthorized } from "../../core/fail.ts";
-import { mainErrorIn } from "../../environment/process/log-errors.ts";
-import { COMPLAINT } from "../../environment/start/blamed-variables.ts";
+import { mainErrorIn } from "../../service/process/log-errors.ts";
+import { COMPLAINT } from "../../service/start/blamed-variables.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { isMadeUp } from "../journeys/journey-variables.ts";
 import { unansweredOf } from "../operations/unanswered.ts";

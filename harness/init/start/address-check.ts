@@ -4,10 +4,10 @@
  */
 import { resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { liveStores } from "../../environment/sandbox/live-stores.ts";
-import { isAmong, risksInWords, risksOf } from "../../environment/sandbox/risks.ts";
 import { type Allowed, allowedBy } from "../../model/target/target-sandbox.ts";
+import { liveStores } from "../../service/sandbox/live-stores.ts";
+import { isAmong, risksInWords, risksOf } from "../../service/sandbox/risks.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Dialog } from "../dialog.ts";
 import { databaseOf, type InitOptions } from "../options.ts";

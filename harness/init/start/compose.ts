@@ -5,10 +5,10 @@
 import { existsSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import type { Written } from "../../detect/sample.ts";
-import { findStores } from "../../environment/compose/find-stores.ts";
-import { builderOf } from "../../environment/compose/images.ts";
-import { looksOneOff } from "../../environment/compose/other-service.ts";
+import type { Written } from "../../http/samples/sample.ts";
+import { findStores } from "../../service/compose/find-stores.ts";
+import { builderOf } from "../../service/compose/images.ts";
+import { looksOneOff } from "../../service/compose/other-service.ts";
 import {
   isAwaited,
   type Project,
@@ -16,8 +16,8 @@ import {
   readProject,
   type Service,
   variablesOf,
-} from "../../environment/compose/project.ts";
-import { STORES } from "../../stores/list.ts";
+} from "../../service/compose/project.ts";
+import { STORES } from "../../service/stores/list.ts";
 import { type Variable, variablesFor } from "../project/settings/variables.ts";
 
 export interface ComposeProposal {

@@ -3,8 +3,8 @@
  * developer's own stores are safe.
  */
 import { Failure } from "../../core/fail.ts";
-import { sandboxProblem } from "../../environment/sandbox/availability.ts";
 import { keepSecret, passwordIn } from "../../model/target/secrets.ts";
+import { sandboxProblem } from "../../service/sandbox/availability.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import type { InitSource } from "../operations/choices.ts";
 import type { PartialFile } from "../partial.ts";

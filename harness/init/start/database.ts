@@ -1,10 +1,10 @@
 /** Chooses the database that `init` inspects. */
 import { join, resolve } from "node:path";
 import { filledIn } from "../../core/placeholder.ts";
-import { sqliteFilesIn } from "../../detect/ground-truth/sqlite-file.ts";
-import { WatchedDatabase } from "../../detect/ground-truth/watched-database.ts";
-import { probeDirectory, type RunningTarget } from "../../environment/running-target.ts";
-import { storeAt } from "../../stores/list.ts";
+import { sqliteFilesIn } from "../../operations/detect/ground-truth/sqlite-file.ts";
+import { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
+import { probeDirectory, type RunningTarget } from "../../service/running-target.ts";
+import { storeAt } from "../../service/stores/list.ts";
 import { withEnvironment } from "../../target-file/environment-values.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { databaseOf, type InitOptions, SQLITE } from "../options.ts";

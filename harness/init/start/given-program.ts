@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { orElse } from "../../core/or-else.ts";
-import { hasBuildStep } from "../../environment/start/built-program.ts";
+import { hasBuildStep } from "../../service/start/built-program.ts";
 import type { Project } from "../project/project.ts";
 import { scriptsRunBy } from "../project/stacks/package-scripts.ts";
 import { chained } from "../project/stacks/stack.ts";

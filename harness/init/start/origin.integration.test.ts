@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { idemproof, MAIN } from "../../dev/testing/command.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
-import { freePort } from "../../environment/network/port.ts";
+import { freePort } from "../../service/network/port.ts";
 import { argumentsOf } from "../arguments.ts";
 import { isVacant } from "./origin.ts";
 

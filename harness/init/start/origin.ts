@@ -3,10 +3,10 @@
  */
 import { checkHosts } from "../../api/target/hosts.ts";
 import { Failure } from "../../core/fail.ts";
-import { curlUrl } from "../../detect/curl/curl-request.ts";
-import { isCurl } from "../../detect/curl/words.ts";
-import { accepts } from "../../environment/network/port.ts";
-import { isLoopback } from "../../environment/sandbox/policy.ts";
+import { curlUrl } from "../../http/curl/curl-request.ts";
+import { isCurl } from "../../http/curl/words.ts";
+import { accepts } from "../../service/network/port.ts";
+import { isLoopback } from "../../service/sandbox/policy.ts";
 import type { Arguments } from "../arguments.ts";
 import type { InitOptions } from "../options.ts";
 import { projectsIn } from "../project/project.ts";

@@ -1,9 +1,9 @@
 /** Formats the plan that `init` prints before it starts a service. */
 
 import { escaped } from "../../core/escaped.ts";
-import type { Written } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import type { Written } from "../../http/samples/sample.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "../options.ts";
 import { scriptsRunBy, withoutSecrets } from "../project/stacks/package-scripts.ts";

@@ -1,9 +1,9 @@
 /** Configures the sandbox for each start by `init`, and reports what it blocked. */
 import { Failure, gotServerError, withGuess } from "../../core/fail.ts";
-import { sandboxNotes, withBlocks } from "../../environment/sandbox/blocks.ts";
-import { isLoopback } from "../../environment/sandbox/policy.ts";
 import type { Target } from "../../model/target/target.ts";
 import { allowedBy } from "../../model/target/target-sandbox.ts";
+import { sandboxNotes, withBlocks } from "../../service/sandbox/blocks.ts";
+import { isLoopback } from "../../service/sandbox/policy.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { InitOptions } from "../options.ts";
 import { upperName } from "../project/settings/env-values.ts";

@@ -1,8 +1,8 @@
 /** Starts a single replica for a few probing requests, before `init` has chosen any operation. */
 
-import { trafficTo } from "../../detect/traffic.ts";
+import { firstLook } from "../../api/terminal/first-look.ts";
+import { trafficTo } from "../../operations/detect/traffic.ts";
 import { valueIn } from "../../target-file/file-value.ts";
-import { firstLook } from "../../terminal/first-look.ts";
 import { withStart } from "../operations/trial.ts";
 import { databaseOf, type InitOptions } from "../options.ts";
 import { bareTarget } from "../proposal/draft.ts";

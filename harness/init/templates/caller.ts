@@ -3,18 +3,18 @@
  * before it.
  */
 import { randomUUID } from "node:crypto";
-import { isLogin, isWrite } from "../../actions/request/routes.ts";
-import { slotsOf } from "../../actions/slots.ts";
 import { namesIn } from "../../core/placeholder.ts";
-import { isCredentialHeader, isKeyHeader } from "../../detect/key-place.ts";
-import { type Sample, type Written, writtenRequest } from "../../detect/sample.ts";
-import { mapOf } from "../../environment/openapi/document.ts";
+import { isLogin, isWrite } from "../../http/actions/request/routes.ts";
+import { slotsOf } from "../../http/actions/slots.ts";
+import { isCredentialHeader, isKeyHeader } from "../../http/samples/key-place.ts";
+import { type Sample, type Written, writtenRequest } from "../../http/samples/sample.ts";
+import { hasWorked, type Player } from "../../journeys/recordings/linking/player.ts";
+import type { Link, Linked, Step } from "../../journeys/recordings/linking/step.ts";
+import { variantsOf, withTexts } from "../../journeys/recordings/linking/unique-values.ts";
 import { BEARER_HEADER } from "../../model/target/caller.ts";
 import type { SetupRequest } from "../../model/target/setup.ts";
-import { hasWorked, type Player } from "../../recordings/linking/player.ts";
-import type { Link, Linked, Step } from "../../recordings/linking/step.ts";
-import { variantsOf, withTexts } from "../../recordings/linking/unique-values.ts";
-import { requestOf } from "../../runner/sending/caller-request.ts";
+import { requestOf } from "../../operations/run/sending/caller-request.ts";
+import { mapOf } from "../../service/openapi/document.ts";
 import { signUpCommand } from "../guessing/sign-up.ts";
 import { neededBy } from "./chain.ts";
 import type { Role, Roles } from "./roles.ts";

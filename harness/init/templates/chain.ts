@@ -3,12 +3,12 @@
  * deposit before a transfer. Each try uses new users and objects, so that earlier requests do not affect it.
  */
 
-import type { Reply } from "../../actions/offers.ts";
-import { isAboutAccount, isWrite, lineOf } from "../../actions/request/routes.ts";
-import { ranked } from "../../detect/sample.ts";
-import { hasWorked, type Player } from "../../recordings/linking/player.ts";
-import type { Linked, Step } from "../../recordings/linking/step.ts";
-import { type Texts, variantsOf, withTexts } from "../../recordings/linking/unique-values.ts";
+import type { Reply } from "../../http/actions/offers.ts";
+import { isAboutAccount, isWrite, lineOf } from "../../http/actions/request/routes.ts";
+import { ranked } from "../../http/samples/sample.ts";
+import { hasWorked, type Player } from "../../journeys/recordings/linking/player.ts";
+import type { Linked, Step } from "../../journeys/recordings/linking/step.ts";
+import { type Texts, variantsOf, withTexts } from "../../journeys/recordings/linking/unique-values.ts";
 import { parentsOf, type Roles } from "./roles.ts";
 
 export interface Chain {

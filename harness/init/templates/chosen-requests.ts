@@ -1,11 +1,11 @@
 /** Chooses the recorded requests to replay, and one request to represent each operation. */
 
-import { endsSession, isWrite, lineOf } from "../../actions/request/routes.ts";
-import { ranked, type Sample } from "../../detect/sample.ts";
-import { hasKey } from "../../recordings/linking/keyed.ts";
-import { Linking } from "../../recordings/linking/linking.ts";
-import type { Step } from "../../recordings/linking/step.ts";
-import type { Recorded } from "../../recordings/recorded.ts";
+import { endsSession, isWrite, lineOf } from "../../http/actions/request/routes.ts";
+import { ranked, type Sample } from "../../http/samples/sample.ts";
+import { hasKey } from "../../journeys/recordings/linking/keyed.ts";
+import { Linking } from "../../journeys/recordings/linking/linking.ts";
+import type { Step } from "../../journeys/recordings/linking/step.ts";
+import type { Recorded } from "../../journeys/recordings/recorded.ts";
 import { isDestructive } from "../openapi/meaning.ts";
 import type { Refused, Replay } from "./replay.ts";
 

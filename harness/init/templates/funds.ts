@@ -4,13 +4,13 @@
  * fills the wallet.
  */
 
-import { AMOUNT } from "../../actions/origins.ts";
-import { isAboutAccount, isWrite, lineOf } from "../../actions/request/routes.ts";
-import { type Slot, slotsOf, withSlots } from "../../actions/slots.ts";
-import { ranked, type Sample } from "../../detect/sample.ts";
-import { hasWorked, type Player } from "../../recordings/linking/player.ts";
-import type { Step } from "../../recordings/linking/step.ts";
-import { marksOf, variantsOf, withTexts } from "../../recordings/linking/unique-values.ts";
+import { AMOUNT } from "../../http/actions/origins.ts";
+import { isAboutAccount, isWrite, lineOf } from "../../http/actions/request/routes.ts";
+import { type Slot, slotsOf, withSlots } from "../../http/actions/slots.ts";
+import { ranked, type Sample } from "../../http/samples/sample.ts";
+import { hasWorked, type Player } from "../../journeys/recordings/linking/player.ts";
+import type { Step } from "../../journeys/recordings/linking/step.ts";
+import { marksOf, variantsOf, withTexts } from "../../journeys/recordings/linking/unique-values.ts";
 import { neededBy } from "./chain.ts";
 import type { Role, Roles } from "./roles.ts";
 

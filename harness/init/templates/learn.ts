@@ -3,22 +3,22 @@
  * temporary data.
  */
 
-import { isAboutAccount, isLogin, isWrite, lineOf } from "../../actions/request/routes.ts";
-import { slotsOf } from "../../actions/slots.ts";
 import type { Refusal } from "../../core/fail.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
-import type { Moved } from "../../detect/curl/credentials.ts";
-import { type KeyPlace, placeInWords } from "../../detect/key-place.ts";
-import { looksScheduled } from "../../detect/route-words.ts";
-import { type Candidate, leavesIn, ranked, type Sample, type Written } from "../../detect/sample.ts";
-import type { Traffic } from "../../detect/traffic.ts";
+import { isAboutAccount, isLogin, isWrite, lineOf } from "../../http/actions/request/routes.ts";
+import { slotsOf } from "../../http/actions/slots.ts";
+import type { Moved } from "../../http/curl/credentials.ts";
+import { type KeyPlace, placeInWords } from "../../http/samples/key-place.ts";
+import { looksScheduled } from "../../http/samples/route-words.ts";
+import { type Candidate, leavesIn, ranked, type Sample, type Written } from "../../http/samples/sample.ts";
+import { hasKey } from "../../journeys/recordings/linking/keyed.ts";
+import { Player } from "../../journeys/recordings/linking/player.ts";
+import { isSecretSlot, type Secrets } from "../../journeys/recordings/linking/secrets.ts";
+import type { Linked, Step } from "../../journeys/recordings/linking/step.ts";
+import type { Recorded, Recording } from "../../journeys/recordings/recorded.ts";
 import type { Headers } from "../../model/target/operation.ts";
-import { hasKey } from "../../recordings/linking/keyed.ts";
-import { Player } from "../../recordings/linking/player.ts";
-import { isSecretSlot, type Secrets } from "../../recordings/linking/secrets.ts";
-import type { Linked, Step } from "../../recordings/linking/step.ts";
-import type { Recorded, Recording } from "../../recordings/recorded.ts";
+import type { Traffic } from "../../operations/detect/traffic.ts";
 import { onlyReads, rankOf } from "../openapi/meaning.ts";
 import { needlessByMethod } from "../proposal/key-need.ts";
 import { callerOf, type RecordedCaller, secondUserOf } from "./caller.ts";

@@ -3,15 +3,15 @@
  * each operation.
  */
 import { randomUUID } from "node:crypto";
-import { AMOUNT, isId } from "../../actions/origins.ts";
-import { lineOf, nameOf } from "../../actions/request/routes.ts";
-import { slotName, withSlots } from "../../actions/slots.ts";
-import { givenCandidate, withoutKey } from "../../detect/given-request.ts";
-import { isKeyHeader, isRequestId, type KeyPlace } from "../../detect/key-place.ts";
-import { type Candidate, leavesIn, type Sample } from "../../detect/sample.ts";
-import type { Player } from "../../recordings/linking/player.ts";
-import type { Step } from "../../recordings/linking/step.ts";
-import { marksOf, withTexts } from "../../recordings/linking/unique-values.ts";
+import { AMOUNT, isId } from "../../http/actions/origins.ts";
+import { lineOf, nameOf } from "../../http/actions/request/routes.ts";
+import { slotName, withSlots } from "../../http/actions/slots.ts";
+import { isKeyHeader, isRequestId, type KeyPlace } from "../../http/samples/key-place.ts";
+import { type Candidate, leavesIn, type Sample } from "../../http/samples/sample.ts";
+import type { Player } from "../../journeys/recordings/linking/player.ts";
+import type { Step } from "../../journeys/recordings/linking/step.ts";
+import { marksOf, withTexts } from "../../journeys/recordings/linking/unique-values.ts";
+import { givenCandidate, withoutKey } from "../../operations/detect/given-request.ts";
 import { hasIssuedKey, placeBesideIssuedKey } from "../proposal/issued-key.ts";
 import { isRepeatable, type Role } from "./roles.ts";
 

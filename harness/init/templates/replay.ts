@@ -3,23 +3,23 @@
  * variants, and again after the others, because a collection may list its login last.
  */
 
-import type { Reply } from "../../actions/offers.ts";
-import { offersIn } from "../../actions/offers.ts";
-import { isAboutAccount, isLogin, isWrite, lineOf } from "../../actions/request/routes.ts";
 import type { Refusal } from "../../core/fail.ts";
-import { shownResponse } from "../../detect/client.ts";
-import { ranked } from "../../detect/sample.ts";
+import type { Reply } from "../../http/actions/offers.ts";
+import { offersIn } from "../../http/actions/offers.ts";
+import { isAboutAccount, isLogin, isWrite, lineOf } from "../../http/actions/request/routes.ts";
+import { ranked } from "../../http/samples/sample.ts";
+import { withScriptAdvice } from "../../journeys/recordings/files/script-variables.ts";
+import type { Variables } from "../../journeys/recordings/files/variables.ts";
+import { basesFor, SAME_BASE } from "../../journeys/recordings/linking/base-path.ts";
+import { type Known, Linking, type Way } from "../../journeys/recordings/linking/linking.ts";
+import { tokenLinks } from "../../journeys/recordings/linking/links.ts";
+import { hasWorked, type Player, refusesCaller } from "../../journeys/recordings/linking/player.ts";
+import type { Secrets } from "../../journeys/recordings/linking/secrets.ts";
+import { type Link, type Linked, Names, type Step } from "../../journeys/recordings/linking/step.ts";
+import { uniqueValuesOf, variantsOf, withTexts } from "../../journeys/recordings/linking/unique-values.ts";
+import type { Recorded } from "../../journeys/recordings/recorded.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import { withScriptAdvice } from "../../recordings/files/script-variables.ts";
-import type { Variables } from "../../recordings/files/variables.ts";
-import { basesFor, SAME_BASE } from "../../recordings/linking/base-path.ts";
-import { type Known, Linking, type Way } from "../../recordings/linking/linking.ts";
-import { tokenLinks } from "../../recordings/linking/links.ts";
-import { hasWorked, type Player, refusesCaller } from "../../recordings/linking/player.ts";
-import type { Secrets } from "../../recordings/linking/secrets.ts";
-import { type Link, type Linked, Names, type Step } from "../../recordings/linking/step.ts";
-import { uniqueValuesOf, variantsOf, withTexts } from "../../recordings/linking/unique-values.ts";
-import type { Recorded } from "../../recordings/recorded.ts";
+import { shownResponse } from "../../operations/detect/client.ts";
 import { switchesIn } from "./switches.ts";
 
 export interface Refused extends Linked {

@@ -3,16 +3,16 @@
  * caller, such as a login, a sign-up, or creating a user's only wallet.
  */
 
-import { offersIn } from "../../actions/offers.ts";
-import { isId } from "../../actions/origins.ts";
-import { isAboutAccount, isLogin, isWrite, nameOf } from "../../actions/request/routes.ts";
-import { type Slot, slotName, slotsOf } from "../../actions/slots.ts";
-import { isLasting } from "../../detect/lasting-resources.ts";
-import type { Leaf, Sample } from "../../detect/sample.ts";
-import { hasKey } from "../../recordings/linking/keyed.ts";
-import { hasWorked, type Player } from "../../recordings/linking/player.ts";
-import { isSecretSlot } from "../../recordings/linking/secrets.ts";
-import type { Linked, Step } from "../../recordings/linking/step.ts";
+import { offersIn } from "../../http/actions/offers.ts";
+import { isId } from "../../http/actions/origins.ts";
+import { isAboutAccount, isLogin, isWrite, nameOf } from "../../http/actions/request/routes.ts";
+import { type Slot, slotName, slotsOf } from "../../http/actions/slots.ts";
+import { isLasting } from "../../http/samples/lasting-resources.ts";
+import type { Leaf, Sample } from "../../http/samples/sample.ts";
+import { hasKey } from "../../journeys/recordings/linking/keyed.ts";
+import { hasWorked, type Player } from "../../journeys/recordings/linking/player.ts";
+import { isSecretSlot } from "../../journeys/recordings/linking/secrets.ts";
+import type { Linked, Step } from "../../journeys/recordings/linking/step.ts";
 import {
   marksOf,
   mayName,
@@ -22,7 +22,7 @@ import {
   uniqueValuesOf,
   variantsOf,
   withTexts,
-} from "../../recordings/linking/unique-values.ts";
+} from "../../journeys/recordings/linking/unique-values.ts";
 import { withNewNumbers } from "../proposal/used-up.ts";
 
 export interface Role {

@@ -8,7 +8,7 @@ import { parse } from "yaml";
 import { idemproof, PROJECT } from "../../dev/testing/command.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { walletClient, walletsInPostgres } from "../../dev/testing/wallet-service.ts";
-import { RecordingProxy } from "../../recordings/recording-proxy.ts";
+import { RecordingProxy } from "../../journeys/recordings/recording-proxy.ts";
 
 const PASSWORD = "hunter2-Secret";
 const COOKIE = "c00k1e-0f-the-browser";

@@ -3,22 +3,22 @@
  * `--record`.
  */
 
-import { isWrite, lineOf } from "../../actions/request/routes.ts";
+import { firstLook } from "../../api/terminal/first-look.ts";
 import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
-import { oneLine } from "../../detect/client.ts";
-import type { Candidate } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { routesIn } from "../../detect/source/routes.ts";
-import { TIMEOUT_MS, trafficTo } from "../../detect/traffic.ts";
+import { isWrite, lineOf } from "../../http/actions/request/routes.ts";
+import type { Candidate } from "../../http/samples/sample.ts";
+import { Secrets } from "../../journeys/recordings/linking/secrets.ts";
+import { ownRequests } from "../../journeys/recordings/own-requests.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
-import { Secrets } from "../../recordings/linking/secrets.ts";
-import { ownRequests } from "../../recordings/own-requests.ts";
-import { CallerSessions } from "../../runner/sending/caller-sessions.ts";
+import { oneLine } from "../../operations/detect/client.ts";
+import { TIMEOUT_MS, trafficTo } from "../../operations/detect/traffic.ts";
+import { CallerSessions } from "../../operations/run/sending/caller-sessions.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
+import { routesIn } from "../../service/source/routes.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
-import { firstLook } from "../../terminal/first-look.ts";
 import type { GivenTraffic } from "../given-traffic.ts";
 import { hasLimits } from "../guessing/seed.ts";
 import { signUpsIn } from "../guessing/sign-up.ts";

@@ -3,11 +3,11 @@
  * the others into the operation's `setup`.
  */
 
-import { nameOf } from "../../actions/request/routes.ts";
 import { namesIn } from "../../core/placeholder.ts";
-import { ranked, type Sample, type Written, writtenRequest } from "../../detect/sample.ts";
-import type { Link, Linked, Step } from "../../recordings/linking/step.ts";
-import { withTexts } from "../../recordings/linking/unique-values.ts";
+import { nameOf } from "../../http/actions/request/routes.ts";
+import { ranked, type Sample, type Written, writtenRequest } from "../../http/samples/sample.ts";
+import type { Link, Linked, Step } from "../../journeys/recordings/linking/step.ts";
+import { withTexts } from "../../journeys/recordings/linking/unique-values.ts";
 import type { RecordedCaller } from "./caller.ts";
 import { marksIn } from "./chain.ts";
 import type { Roles } from "./roles.ts";

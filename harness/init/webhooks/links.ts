@@ -4,7 +4,7 @@
  */
 import { randomUUID } from "node:crypto";
 import { withValue } from "../../core/payload-text.ts";
-import { type Leaf, leavesIn, nameAt, operationName, ranked, type Written } from "../../detect/sample.ts";
+import { type Leaf, leavesIn, nameAt, operationName, ranked, type Written } from "../../http/samples/sample.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { type Maker, stepsOf } from "../keyless/makers.ts";
 import { ANY_REQUEST, openClient } from "../proposal/draft.ts";

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { idemproof, PROJECT } from "../../dev/testing/command.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
-import { freePort } from "../../environment/network/port.ts";
+import { freePort } from "../../service/network/port.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 
 const SERVER = `

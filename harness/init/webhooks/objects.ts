@@ -2,16 +2,17 @@
  * Starts the service to learn which operation creates the object that a webhook refers to, and which other operations
  * act on that object.
  */
+
+import { firstLook } from "../../api/terminal/first-look.ts";
+import { interruption } from "../../api/terminal/interruption.ts";
 import { Failure } from "../../core/fail.ts";
-import { Client } from "../../detect/client.ts";
-import type { Candidate } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
-import { trafficTo } from "../../detect/traffic.ts";
-import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
+import type { Candidate } from "../../http/samples/sample.ts";
+import { Client } from "../../operations/detect/client.ts";
+import { trafficTo } from "../../operations/detect/traffic.ts";
+import type { SeenCall } from "../../service/mocks/seen-call.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { YamlSource } from "../../target-file/text/yaml-source.ts";
-import { firstLook } from "../../terminal/first-look.ts";
-import { interruption } from "../../terminal/interruption.ts";
 import { lookupResponses } from "../guessing/webhook-lookup.ts";
 import { makersAmong } from "../keyless/makers.ts";
 import { formsOf, withOwnSteps } from "../keyless/setups.ts";

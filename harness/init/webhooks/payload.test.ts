@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { ProjectFiles } from "../../detect/source/project-files.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { ProjectFiles } from "../../service/source/project-files.ts";
 import { withSetup } from "../guessing/webhook-setup.ts";
 import { isPayload, payloadIn } from "./payload.ts";
 

@@ -6,12 +6,12 @@
 import { Failure } from "../../core/fail.ts";
 import { isMap, parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
-import { checkDepth } from "../../detect/body-depth.ts";
-import { withBody } from "../../detect/given-request.ts";
-import { leavesIn, nameAt, operationName, type Sample, type Written } from "../../detect/sample.ts";
-import type { ProjectFiles } from "../../detect/source/project-files.ts";
+import { checkDepth } from "../../http/samples/body-depth.ts";
+import { leavesIn, nameAt, operationName, type Sample, type Written } from "../../http/samples/sample.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import type { Scheme } from "../../model/target/signature.ts";
+import { withBody } from "../../operations/detect/given-request.ts";
+import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { idHeaderOf, schemeIn } from "../guessing/webhook-sender.ts";
 
 export interface Payload {

@@ -5,8 +5,8 @@
  * the action, and a correct service may let a late payment revive a cancelled order.
  */
 import { randomUUID } from "node:crypto";
-import type { KeyPlace } from "../../detect/key-place.ts";
-import { type Sample, type Written, writtenRequest } from "../../detect/sample.ts";
+import type { KeyPlace } from "../../http/samples/key-place.ts";
+import { type Sample, type Written, writtenRequest } from "../../http/samples/sample.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { openClient } from "../proposal/draft.ts";
 import type { Link } from "./links.ts";

@@ -1,10 +1,10 @@
 /** Sends one webhook or request to a running service, and reports the tables and mocks that the service wrote to. */
 import { Failure } from "../../core/fail.ts";
-import type { Client } from "../../detect/client.ts";
-import { settled } from "../../detect/promises/settled.ts";
-import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
-import type { WrittenRow } from "../../stores/written-row.ts";
+import type { Client } from "../../operations/detect/client.ts";
+import { settled } from "../../operations/detect/promises/settled.ts";
+import type { SeenCall } from "../../service/mocks/seen-call.ts";
+import type { WrittenRow } from "../../service/stores/written-row.ts";
 import { watched } from "../keyless/watch.ts";
 import type { Explored } from "../proposal/tried-operation.ts";
 import type { Payload } from "./payload.ts";

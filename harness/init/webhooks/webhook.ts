@@ -1,6 +1,6 @@
 /** Reads saved webhook payloads for `init`, and builds the `deliveries` that send them to the service. */
 import { Failure } from "../../core/fail.ts";
-import { ProjectFiles } from "../../detect/source/project-files.ts";
+import { ProjectFiles } from "../../service/source/project-files.ts";
 import type { Dialog } from "../dialog.ts";
 import { webhookPaths } from "../guessing/code-hints.ts";
 import { signLines } from "../guessing/webhook-signature.ts";

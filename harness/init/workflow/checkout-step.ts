@@ -1,6 +1,6 @@
 /** Builds the step that checks out the repository. By default, GitHub fetches neither submodules nor files in Git LFS. */
 import { spawnSync } from "node:child_process";
-import { TOOL_LIMIT } from "../../environment/machine/program.ts";
+import { TOOL_LIMIT } from "../../service/machine/program.ts";
 import type { CiProject } from "./ci-project.ts";
 import type { Step } from "./step.ts";
 

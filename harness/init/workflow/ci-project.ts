@@ -4,7 +4,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { orElse } from "../../core/or-else.ts";
-import { isWithin } from "../../environment/sandbox/paths.ts";
+import { isWithin } from "../../service/sandbox/paths.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { YamlSource } from "../../target-file/text/yaml-source.ts";
 

@@ -12,8 +12,8 @@ import { promisify } from "node:util";
 import { packageRoot } from "../../api/package.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
-import { PACK_LIMIT } from "../../environment/machine/program.ts";
-import { isWithin } from "../../environment/sandbox/paths.ts";
+import { PACK_LIMIT } from "../../service/machine/program.ts";
+import { isWithin } from "../../service/sandbox/paths.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import type { CiProject } from "./ci-project.ts";
 

@@ -8,7 +8,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
-import { TOOL_LIMIT } from "../../environment/machine/program.ts";
+import { TOOL_LIMIT } from "../../service/machine/program.ts";
 import { unsetVariables } from "../summary.ts";
 import { hasSubmodules } from "./checkout-step.ts";
 import type { CiProject } from "./ci-project.ts";

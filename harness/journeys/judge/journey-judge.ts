@@ -17,11 +17,11 @@
  * This file serves the shared judge after the run, and route-judge.ts serves `play/` during the run.
  */
 
-import { extended } from "../../judge/extended.ts";
-import type { JourneyHistory, JourneyJudge } from "../../judge/journey-judge.ts";
 import type { BaseComparison } from "../../model/run/base-comparison.ts";
+import { extended } from "../../model/run/extended.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { hasRoutes, type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
+import type { JourneyHistory, JourneyJudge } from "../../operations/judge/journey-judge.ts";
 import { boundQuestions } from "./bounds.ts";
 import { identityQuestions } from "./identity-questions.ts";
 import { keyLifeQuestions } from "./key-life-questions.ts";

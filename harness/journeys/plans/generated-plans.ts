@@ -2,7 +2,7 @@
 import { expiredPauses, type GeneratedPlan, type GeneratedStep } from "../../model/run/generated-plan.ts";
 import { pointInWords } from "../../model/run/handler-words.ts";
 import type { TrialIdentity } from "../../model/run/trial-identity.ts";
-import { membersIn, trialOf, worded } from "../../plan/trials/trial-steps.ts";
+import { membersIn, trialOf, worded } from "../../model/run/trial-steps.ts";
 
 export function generatedTrial(steps: readonly GeneratedStep[]): GeneratedPlan {
   const paused = steps.filter(({ pausesAt }) => pausesAt).length;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ObjectStep, TrialPlan } from "../../model/run/trial-plan.ts";
-import { trialOf } from "../../plan/trials/trial-steps.ts";
+import { trialOf } from "../../model/run/trial-steps.ts";
 import { identityOf } from "./identify-trial.ts";
 import { sequenceTrial } from "./route-plans.ts";
 

@@ -19,7 +19,7 @@ import {
   type TrialIdentity,
 } from "../../model/run/trial-identity.ts";
 import { type HandlerFault, type HandlerPoint, isRaceForLimit, type TrialPlan } from "../../model/run/trial-plan.ts";
-import { membersIn } from "../../plan/trials/trial-steps.ts";
+import { membersIn } from "../../model/run/trial-steps.ts";
 
 const POINTS = {
   write: "a write to",

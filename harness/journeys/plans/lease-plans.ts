@@ -4,7 +4,7 @@
  */
 import { implied } from "../../model/run/candidates.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
-import { trialOf } from "../../plan/trials/trial-steps.ts";
+import { trialOf } from "../../model/run/trial-steps.ts";
 import { type PlannedTrial, settled } from "./planned-trial.ts";
 import type { Handler, ObservedStep } from "./route-plans.ts";
 

@@ -2,7 +2,7 @@
 
 import { type CandidateRule, implied } from "../../model/run/candidates.ts";
 import type { HandlerFault, HandlerPoint, TrialPlan } from "../../model/run/trial-plan.ts";
-import { inTurn, trialOf } from "../../plan/trials/trial-steps.ts";
+import { inTurn, trialOf } from "../../model/run/trial-steps.ts";
 import { type PlannedTrial, settled } from "./planned-trial.ts";
 
 /** If one request sends the same statement more often than this, the statement is treated as part of a loop. */

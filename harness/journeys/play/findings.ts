@@ -7,7 +7,7 @@ import type { SituationId } from "../../model/run/scorecard.ts";
 import { isSameTrial, trialIdOf } from "../../model/run/trial-id.ts";
 import type { TrialFamily, TrialIdentity } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
-import { membersIn } from "../../plan/trials/trial-steps.ts";
+import { membersIn } from "../../model/run/trial-steps.ts";
 
 /** The most failures to confirm per family of trials. One bug can produce many different wrong states. */
 const FAILURES_MAX = 3;

@@ -5,7 +5,7 @@ import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type CellGap, SITUATION_IDS } from "../../model/run/scorecard.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import { rulesOf } from "../../runner/tables/table-rules.ts";
+import { rulesOf } from "../../operations/run/tables/table-rules.ts";
 import type { CleanPlays } from "./clean/clean-plays.ts";
 
 type FixedFacts = Omit<RouteFacts, "onceBy" | "varying" | "varyingWith">;

@@ -1,6 +1,6 @@
 /** Finds the amounts and currencies in a recorded response. The response to a retry must repeat them unchanged. */
 
-import { fieldsOf } from "../../actions/request/exact-request.ts";
+import { fieldsOf } from "../../http/actions/request/exact-request.ts";
 import { bodyFields } from "../../model/client/request-fields.ts";
 import { wholeText } from "../../model/run/response-values.ts";
 import { isNumeric, type StateChange } from "../../model/run/state-changes.ts";

@@ -6,7 +6,7 @@ import { grouped } from "../../core/grouped.ts";
 import { differencesBetween, isNumeric, type StateChange } from "../../model/run/state-changes.ts";
 import type { TableState } from "../../model/run/store-state.ts";
 import { withoutIds } from "../../model/target/operation.ts";
-import type { TrialTools } from "../../runner/trials/trial.ts";
+import type { TrialTools } from "../../operations/groups/trial.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";
 import { POLL_MS_MAX, type RestorableTarget } from "../play/service/restorable-target.ts";

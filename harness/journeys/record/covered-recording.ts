@@ -1,12 +1,13 @@
 /** Converts a recording into the data from which `run --since` selects routes. */
-import type { CoverageLog } from "../../environment/lines/coverage-log.ts";
+
 import { isRecordTable } from "../../model/run/usual-names.ts";
 import { isListed } from "../../model/run/writes.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { CoveredRecording, CoveredRequest, SentStep } from "../../model/target/selection.ts";
-import type { Stage } from "../../runner/stage.ts";
-import { type NotedSent, notedTexts } from "../../runner/trace/noted-texts.ts";
+import type { Stage } from "../../operations/run/stage.ts";
+import type { CoverageLog } from "../../service/hooks/coverage-log.ts";
+import { type NotedSent, notedTexts } from "../../service/trace/noted-texts.ts";
 import { changedRows, tablesIn } from "../play/state/checkpoint.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 

@@ -3,7 +3,7 @@
  * The search runs backwards: a change that a request does not reproduce is the background work of an earlier request.
  */
 
-import type { TrialTools } from "../../runner/trials/trial.ts";
+import type { TrialTools } from "../../operations/groups/trial.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";
 import { type FirstPlays, playFirst, type Recording } from "../play/clean/first-plays.ts";
 import type { RestorableTarget, RestoreOptions } from "../play/service/restorable-target.ts";

@@ -1,6 +1,6 @@
 /** Tells whether a request is the form of a browser, which a double click sends twice. Its token shows that. */
 
-import { fieldsOf } from "../../actions/request/exact-request.ts";
+import { fieldsOf } from "../../http/actions/request/exact-request.ts";
 import { wholeText } from "../../model/run/response-values.ts";
 import { CSRF_NAME } from "../../model/target/secret-names.ts";
 import { changedRows } from "../play/state/checkpoint.ts";

@@ -1,14 +1,14 @@
 /** Makes a recorded request do nothing, in each way that a trial can, and collects what the service responds. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { bodyFieldsOf } from "../../actions/request/body-fields.ts";
-import { bodyTextOf, changed, withReplaced } from "../../actions/request/exact-request.ts";
-import { until } from "../../environment/until.ts";
+import { bodyFieldsOf } from "../../http/actions/request/body-fields.ts";
+import { bodyTextOf, changed, withReplaced } from "../../http/actions/request/exact-request.ts";
 import type { HandlerPoint } from "../../model/run/trial-plan.ts";
 import { isRecordTable } from "../../model/run/usual-names.ts";
 import type { HttpRequest, Outcome, Responded } from "../../model/target/operation.ts";
 import { type Cause, filledIn, type Idle, isOk } from "../../model/target/refusals/samples.ts";
-import { keepSecretsOf } from "../../runner/sending/recorded-secrets.ts";
+import { keepSecretsOf } from "../../service/recorded-secrets.ts";
+import { until } from "../../service/until.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";
 import type { Action } from "../play/gate/breakpoints.ts";

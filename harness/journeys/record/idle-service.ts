@@ -1,5 +1,5 @@
 /** What a run learns from the service before its first request. */
-import type { TrialTraces } from "../../runner/trace/trial-traces.ts";
+import type { TrialTraces } from "../../service/trace/trial-traces.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import type { Checkpoint } from "../play/state/checkpoint.ts";
 import type { RecordedTest } from "./record-test.ts";

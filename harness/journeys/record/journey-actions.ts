@@ -1,6 +1,7 @@
 /** Makes the actions of a recording, with the evidence of its checkpoints. */
-import { actionsOf, type Exchange, type RecordedAction } from "../../actions/recorded-actions.ts";
+
 import { onceFor } from "../../core/once-for.ts";
+import { actionsOf, type Exchange, type RecordedAction } from "../../http/actions/recorded-actions.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import { type ChangedRow, changedRows, holds, tablesIn } from "../play/state/checkpoint.ts";
 import { cellsOf } from "../play/state/row-cells.ts";

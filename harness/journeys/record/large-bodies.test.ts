@@ -1,8 +1,14 @@
 import { randomBytes } from "node:crypto";
 import { expect, test } from "vitest";
-import { bodyFieldsOf } from "../../actions/request/body-fields.ts";
-import { allTextsOf, bodyTextOf, exactRequest, fieldsOf, withReplaced } from "../../actions/request/exact-request.ts";
-import { unreadBodies } from "../../actions/request/request-content.ts";
+import { bodyFieldsOf } from "../../http/actions/request/body-fields.ts";
+import {
+  allTextsOf,
+  bodyTextOf,
+  exactRequest,
+  fieldsOf,
+  withReplaced,
+} from "../../http/actions/request/exact-request.ts";
+import { unreadBodies } from "../../http/actions/request/request-content.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 
 const post = (type: string, body: string | Buffer) =>

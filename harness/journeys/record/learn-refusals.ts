@@ -1,9 +1,9 @@
 /** Learns how the service says no, right after the recording. The stores are then in an undefined state. */
 
-import { isAboutAccount } from "../../actions/request/routes.ts";
 import { fieldText } from "../../core/field.ts";
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
+import { isAboutAccount } from "../../http/actions/request/routes.ts";
 import { ADMITS_FAILURE, MAY_BE_DONE } from "../../model/target/english-words.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";

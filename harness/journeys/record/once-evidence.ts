@@ -3,8 +3,8 @@
  * event. The promise holds even if the service ignores it. identity/ finds keys with other names by experiment.
  */
 
-import { bodyTextOf, fieldsOf } from "../../actions/request/exact-request.ts";
 import { fieldIn } from "../../core/field.ts";
+import { bodyTextOf, fieldsOf } from "../../http/actions/request/exact-request.ts";
 import type { RepeatLogs } from "../../model/run/role-evidence.ts";
 import type { OnceBy } from "../../model/run/route-facts.ts";
 import type { Contract } from "../../model/target/contract.ts";

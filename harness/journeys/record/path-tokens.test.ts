@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from "vitest";
-import { exactRequest } from "../../actions/request/exact-request.ts";
+import { exactRequest } from "../../http/actions/request/exact-request.ts";
 import { tableOf } from "../../model/run/table-state.ts";
 import { forgetSecrets, redacted } from "../../model/target/secrets.ts";
 import type { Checkpoint } from "../play/state/checkpoint.ts";

@@ -3,9 +3,9 @@
  * refused request without a body and without credentials. That request has no customer, so the counter is no paid quota.
  */
 
-import { exactRequest, headersOf } from "../../actions/request/exact-request.ts";
 import { grouped } from "../../core/grouped.ts";
-import type { TrialTools } from "../../runner/trials/trial.ts";
+import { exactRequest, headersOf } from "../../http/actions/request/exact-request.ts";
+import type { TrialTools } from "../../operations/groups/trial.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";

@@ -14,22 +14,22 @@
  */
 
 import { readFile, writeFile } from "node:fs/promises";
-import { allTextsOf, bodyTextOf } from "../../actions/request/exact-request.ts";
 import { Failure } from "../../core/fail.ts";
 import { epochMsOf, TIME } from "../../core/timestamps.ts";
-import { adviceOnResponses, type TestRequest } from "../../environment/dependencies/poor-responses.ts";
-import { exitInWords } from "../../environment/process/exit-in-words.ts";
-import { endOfLog } from "../../environment/start/likely-fix.ts";
-import { until } from "../../environment/until.ts";
-import { failedProcessText } from "../../environment/work/failed-process.ts";
+import { allTextsOf, bodyTextOf } from "../../http/actions/request/exact-request.ts";
 import type { SuiteGap } from "../../model/run/route-facts.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { type HttpRequest, type Outcome, withoutIds } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { CoverageWindow } from "../../model/target/selection.ts";
 import { asLogin } from "../../model/target/tokens.ts";
-import { keepSecretsOf, keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
-import type { Stage } from "../../runner/stage.ts";
+import type { Stage } from "../../operations/run/stage.ts";
+import { adviceOnResponses, type TestRequest } from "../../service/mocks/poor-responses.ts";
+import { exitInWords } from "../../service/process/exit-in-words.ts";
+import { keepSecretsOf, keepSecretsOfOutcome } from "../../service/recorded-secrets.ts";
+import { endOfLog } from "../../service/start/likely-fix.ts";
+import { until } from "../../service/until.ts";
+import { failedProcessText } from "../../service/work/failed-process.ts";
 import type { ObservedStep } from "../plans/route-plans.ts";
 import { POLL_MS_MAX, QUIET_MS, type RestorableTarget } from "../play/service/restorable-target.ts";
 import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";

@@ -12,9 +12,9 @@ import {
 } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { type Duplex, pipeline } from "node:stream";
-import { exactRequest, pairsOf } from "../../actions/request/exact-request.ts";
-import { RESPONSE_BYTES_MAX, ResponseReader, responseHeaders } from "../../burst/response-reader.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
+import { exactRequest, pairsOf } from "../../http/actions/request/exact-request.ts";
+import { RESPONSE_BYTES_MAX, ResponseReader, responseHeaders } from "../../http/burst/response-reader.ts";
 import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
 import { RecordingLimits } from "./recording-limits.ts";
 

@@ -1,12 +1,12 @@
 import { brotliCompressSync, deflateRawSync, deflateSync, gunzipSync, gzipSync, inflateRawSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { requestFor } from "../../actions/action.ts";
-import { bodyFieldsOf } from "../../actions/request/body-fields.ts";
-import { exactRequest, fieldsOf, withReplaced } from "../../actions/request/exact-request.ts";
-import { unreadBodies } from "../../actions/request/request-content.ts";
-import { templatesOf } from "../../actions/templates.ts";
+import { requestFor } from "../../http/actions/action.ts";
+import { bodyFieldsOf } from "../../http/actions/request/body-fields.ts";
+import { exactRequest, fieldsOf, withReplaced } from "../../http/actions/request/exact-request.ts";
+import { unreadBodies } from "../../http/actions/request/request-content.ts";
+import { templatesOf } from "../../http/actions/templates.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
-import { harRecording } from "../../recordings/files/har.ts";
+import { harRecording } from "../recordings/files/har.ts";
 
 const BODY = '{"idempotency_key":"k-17","amount":900}';
 const post = (encoding: string, body: Uint8Array) =>

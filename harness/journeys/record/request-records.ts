@@ -3,11 +3,11 @@
  * such as a request log or a call counter, by experiment and not by table names.
  */
 
-import { changed } from "../../actions/request/exact-request.ts";
 import { grouped } from "../../core/grouped.ts";
+import { changed } from "../../http/actions/request/exact-request.ts";
 import { differencesBetween, type StateChange, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isSecretHeader } from "../../model/target/secret-names.ts";
-import type { TrialTools } from "../../runner/trials/trial.ts";
+import type { TrialTools } from "../../operations/groups/trial.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";

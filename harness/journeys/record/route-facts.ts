@@ -1,13 +1,13 @@
 /** Collects the facts about a recorded request that are needed to judge its trials. */
 
-import { covers } from "../../environment/dependencies/declared-routes.ts";
 import { firstCallsIn } from "../../model/run/first-calls.ts";
 import { routeAt } from "../../model/run/outbound.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import { baseNameOf, isPattern } from "../../model/run/writes.ts";
 import { type JourneyFile, snapshotNameOf, valueFor } from "../../model/target/journeys.ts";
 import { declaredKeyOf } from "../../model/target/target-dependencies.ts";
-import type { TrialTools } from "../../runner/trials/trial.ts";
+import type { TrialTools } from "../../operations/groups/trial.ts";
+import { covers } from "../../service/mocks/declared-routes.ts";
 import { queuesWithVisibleWork } from "../play/background/job-tables.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import { holds, tablesIn } from "../play/state/checkpoint.ts";

@@ -1,7 +1,7 @@
 /** Names the route of a recorded request, in the same way in each run. */
 
 import { unescape as percentDecoded } from "node:querystring";
-import { fieldsOf } from "../../actions/request/exact-request.ts";
+import { fieldsOf } from "../../http/actions/request/exact-request.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { type Checkpoint, changedRows, tablesIn } from "../play/state/checkpoint.ts";
 import type { Exchanged } from "./record-test.ts";

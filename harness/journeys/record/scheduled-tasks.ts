@@ -5,9 +5,9 @@
  * and bills nothing, and so does a run before that subscription exists. A checkout would be refused there.
  */
 
-import { fieldsOf, headersOf } from "../../actions/request/exact-request.ts";
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
+import { fieldsOf, headersOf } from "../../http/actions/request/exact-request.ts";
 import { isNumeric } from "../../model/run/state-changes.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { snakeCased } from "../../model/target/secret-names.ts";

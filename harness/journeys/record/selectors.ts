@@ -1,6 +1,6 @@
 /** Lists the parts of a request that may select its handler, such as `save` in `/json?func=save`. */
 
-import { fieldsOf } from "../../actions/request/exact-request.ts";
+import { fieldsOf } from "../../http/actions/request/exact-request.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { isSecretOrCardField } from "../../model/target/secret-names.ts";
 import { segmentsOf } from "./route-names.ts";

@@ -1,10 +1,10 @@
 /** Infers from the recorded rows which tables store idempotency keys, and which numeric columns are ids or amounts. */
 
 import { createHash } from "node:crypto";
-import { fieldsOf } from "../../actions/request/exact-request.ts";
 import { isMap, parseJson } from "../../core/json.ts";
 import { onceFor } from "../../core/once-for.ts";
 import { WHOLE_TIME } from "../../core/timestamps.ts";
+import { fieldsOf } from "../../http/actions/request/exact-request.ts";
 import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
 import { isLargeCell } from "../../model/run/large-cells.ts";
 import type { NumberEvidence, RoleEvidence } from "../../model/run/role-evidence.ts";

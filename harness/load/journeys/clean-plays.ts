@@ -3,7 +3,7 @@
  * each sum (the unit), check that two users add twice as much, and learn the response to a repeat.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Chosen } from "../../actions/action.ts";
+import type { Chosen } from "../../http/actions/action.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import type { Transport } from "../traffic/transport.ts";
 import { isRead, type Journey, type JourneyStep, lacksSecret } from "./journey.ts";

@@ -5,10 +5,10 @@
 
 import { Failure, messageOf } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
-import { CallCuts } from "../../environment/dependencies/call-cuts.ts";
 import { contractOfJourney } from "../../model/target/journeys.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
+import { CallCuts } from "../../service/mocks/call-cuts.ts";
 import type { MeasuredLoad } from "../conclusion.ts";
 import { TIME_IS_OVER } from "../deadline.ts";
 import { FAULT_IDS, usesToxiproxy } from "../fault-list.ts";

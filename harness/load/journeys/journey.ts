@@ -1,6 +1,6 @@
 /** A journey as a load plays it, with the facts learned from its recordings and baseline runs. */
 
-import type { Action } from "../../actions/action.ts";
+import type { Action } from "../../http/actions/action.ts";
 import type { Responded } from "../../model/target/operation.ts";
 import type { Refusals } from "../../model/target/refusals/refusals.ts";
 import type { RouteAnswer } from "../../model/target/route-answer.ts";

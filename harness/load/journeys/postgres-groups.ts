@@ -1,7 +1,7 @@
 /** Computes row counts and sums inside PostgreSQL, because the rows of a long load would not fit into memory. */
 
-import { type RestoredTable, readSchema } from "../../stores/postgres/restored-schema.ts";
-import { PostgresSession } from "../../stores/postgres/session.ts";
+import { type RestoredTable, readSchema } from "../../service/stores/postgres/restored-schema.ts";
+import { PostgresSession } from "../../service/stores/postgres/session.ts";
 import type { KindOfColumn, RowGroup } from "./sums.ts";
 
 const NUMBER = /^(smallint|integer|bigint|numeric|real|double)[^[]*$/;

@@ -2,10 +2,10 @@
 
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
-import { unreadBodies } from "../../actions/request/request-content.ts";
 import { fieldText } from "../../core/field.ts";
 import { grouped } from "../../core/grouped.ts";
-import { leavesIn } from "../../detect/sample.ts";
+import { unreadBodies } from "../../http/actions/request/request-content.ts";
+import { leavesIn } from "../../http/samples/sample.ts";
 import type { RestorableTarget } from "../../journeys/play/service/restorable-target.ts";
 import { type Checkpoint, holds } from "../../journeys/play/state/checkpoint.ts";
 import { type JourneyRequest, requestsOf } from "../../journeys/record/journey-requests.ts";
@@ -16,7 +16,7 @@ import { isJobName } from "../../model/run/timed-job.ts";
 import { isState } from "../../model/run/usual-names.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
-import type { Stage } from "../../runner/stage.ts";
+import type { Stage } from "../../operations/run/stage.ts";
 import { isRead, type Journey, type JourneyStep } from "./journey.ts";
 import { scriptOf } from "./script-writer.ts";
 import { evidenceOf, toolsOf } from "./step-evidence.ts";

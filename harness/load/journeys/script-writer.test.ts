@@ -1,7 +1,7 @@
 import { createHmac } from "node:crypto";
 import { expect, test } from "vitest";
-import { requestFor, takeValues } from "../../actions/action.ts";
-import { exactRequest } from "../../actions/request/exact-request.ts";
+import { requestFor, takeValues } from "../../http/actions/action.ts";
+import { exactRequest } from "../../http/actions/request/exact-request.ts";
 import type { Headers, HttpRequest, Responded } from "../../model/target/operation.ts";
 import { scriptOf } from "./script-writer.ts";
 

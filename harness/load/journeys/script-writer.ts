@@ -4,17 +4,17 @@
  * must be unique.
  */
 
-import { type Action, type Chosen, type Part, replyOf, type Taken, takenText } from "../../actions/action.ts";
-import { freshText, freshTime, freshWord } from "../../actions/fresh-values.ts";
-import { type Offer, offersIn } from "../../actions/offers.ts";
-import { AMOUNT, bestOrigin, isEcho, isId } from "../../actions/origins.ts";
-import { pageOffers } from "../../actions/page-offers.ts";
-import { wholeBodyOf } from "../../actions/request/exact-request.ts";
-import { signerOf } from "../../actions/signing/signer.ts";
-import type { Slot } from "../../actions/slots.ts";
-import { slotsIn, templatesOf } from "../../actions/templates.ts";
 import { grouped } from "../../core/grouped.ts";
 import { epochMsOf, TIME } from "../../core/timestamps.ts";
+import { type Action, type Chosen, type Part, replyOf, type Taken, takenText } from "../../http/actions/action.ts";
+import { freshText, freshTime, freshWord } from "../../http/actions/fresh-values.ts";
+import { type Offer, offersIn } from "../../http/actions/offers.ts";
+import { AMOUNT, bestOrigin, isEcho, isId } from "../../http/actions/origins.ts";
+import { pageOffers } from "../../http/actions/page-offers.ts";
+import { wholeBodyOf } from "../../http/actions/request/exact-request.ts";
+import { signerOf } from "../../http/actions/signing/signer.ts";
+import type { Slot } from "../../http/actions/slots.ts";
+import { slotsIn, templatesOf } from "../../http/actions/templates.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
 
 interface Exchange {

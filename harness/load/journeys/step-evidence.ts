@@ -9,11 +9,11 @@ import { rolesIn } from "../../journeys/record/route-facts.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import { type StateChange, stateColumnsOf, type Varying } from "../../model/run/state-changes.ts";
 import { type JourneyFile, snapshotNameOf } from "../../model/target/journeys.ts";
-import { PlacedFaults } from "../../runner/faults/placed-faults.ts";
-import { AttemptBuilder } from "../../runner/sending/attempt-builder.ts";
-import { Sender } from "../../runner/sending/sender.ts";
-import type { Stage } from "../../runner/stage.ts";
-import type { TrialTools } from "../../runner/trials/trial.ts";
+import type { TrialTools } from "../../operations/groups/trial.ts";
+import { PlacedFaults } from "../../operations/run/faults/placed-faults.ts";
+import { AttemptBuilder } from "../../operations/run/sending/attempt-builder.ts";
+import { Sender } from "../../operations/run/sending/sender.ts";
+import type { Stage } from "../../operations/run/stage.ts";
 import { isSame, movedBy } from "./sums.ts";
 
 const SCENARIO = "roles";

@@ -2,10 +2,10 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { RecentMap } from "../../core/recent-map.ts";
-import type { SeenCall } from "../../environment/dependencies/seen-call.ts";
 import { type OpenedStores, openStores } from "../../journeys/play/service/open-stores.ts";
 import { routeLine, siteOf } from "../../model/run/outbound.ts";
-import type { Stage } from "../../runner/stage.ts";
+import type { Stage } from "../../operations/run/stage.ts";
+import type { SeenCall } from "../../service/mocks/seen-call.ts";
 import { PostgresGroups } from "./postgres-groups.ts";
 import { addTable, growth, type KindOfColumn, type RowGroup, type Site, type Sums } from "./sums.ts";
 

@@ -1,14 +1,14 @@
 /** One virtual user: holds its own values, and classifies its responses. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { requestFor, takeValues, type UserValues } from "../../actions/action.ts";
 import { fieldText } from "../../core/field.ts";
+import { requestFor, takeValues, type UserValues } from "../../http/actions/action.ts";
 import { readingOf } from "../../journeys/play/responses/readings.ts";
 import { isShed } from "../../model/run/shed-load.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { describe, type HttpRequest, type Outcome } from "../../model/target/operation.ts";
 import { ASSUMED } from "../../model/target/refusals/refusals.ts";
-import { keepSecretsOfOutcome } from "../../runner/sending/recorded-secrets.ts";
+import { keepSecretsOfOutcome } from "../../service/recorded-secrets.ts";
 import type { Transport } from "../traffic/transport.ts";
 import type { JourneyStep } from "./journey.ts";
 

@@ -5,9 +5,9 @@
 
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
-import { acknowledgedEffectExists } from "../../judge/invariants/acknowledged-effect-exists.ts";
-import { atMostOneEffect } from "../../judge/invariants/at-most-one-effect.ts";
 import { isListed, isPattern } from "../../model/run/writes.ts";
+import { acknowledgedEffectExists } from "../../operations/judge/invariants/acknowledged-effect-exists.ts";
+import { atMostOneEffect } from "../../operations/judge/invariants/at-most-one-effect.ts";
 import { type Findings, NO_FINDINGS } from "../judging/findings.ts";
 import type { LoadViolation } from "../report/load-report.ts";
 import type { Books } from "./books.ts";

@@ -2,12 +2,13 @@
  * Reads the effects for a few windows (parts of a load's history) at a time. The target file's query may return
  * millions of rows, so the database filters them by marker prefix where possible.
  */
-import { accountAt } from "../../environment/dependencies/running-processor.ts";
+
 import type { Effect, GroundTruthReading } from "../../model/run/event.ts";
-import { GroundTruthProbe } from "../../probes/ground-truth.ts";
-import type { FinishedSetup } from "../../runner/sending/operation-setups.ts";
-import { type RowRules, SetupRows } from "../../runner/sending/setup-rows.ts";
-import { sqlAt } from "../../stores/list.ts";
+import { GroundTruthProbe } from "../../operations/probes/ground-truth.ts";
+import type { FinishedSetup } from "../../operations/run/sending/operation-setups.ts";
+import { type RowRules, SetupRows } from "../../operations/run/sending/setup-rows.ts";
+import { accountAt } from "../../service/mocks/running-processor.ts";
+import { sqlAt } from "../../service/stores/list.ts";
 import { runPrefix, windowOf, windowPrefix } from "../traffic/markers.ts";
 import { narrowed, orNamedBy, type Queries, startsWithAny } from "./narrowed-query.ts";
 import { namingValues, setupsOfWindow } from "./window-setups.ts";

@@ -6,12 +6,12 @@
 import { grouped } from "../../core/grouped.ts";
 import { effectsByReference } from "../../history/ground-truth.ts";
 import { HistoryBuilder } from "../../history/history-builder.ts";
-import { agreesWith } from "../../judge/invariants/effect-matches-answer.ts";
 import type { Effect, RunFacts } from "../../model/run/event.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { RESULT_SAMPLES_MAX } from "../../model/run/tolerances.ts";
 import { readMeaning } from "../../model/target/meaning.ts";
 import { type Outcome, type Responded, sameBody } from "../../model/target/operation.ts";
+import { agreesWith } from "../../operations/judge/invariants/effect-matches-answer.ts";
 import { runPrefix } from "../traffic/markers.ts";
 import { type OutlinedOperation, outlineOf, type WindowOutline } from "./window-outline.ts";
 

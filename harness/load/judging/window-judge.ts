@@ -4,7 +4,6 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { watchWallClock } from "../../environment/machine/wall-clock.ts";
 import type { GroundTruthReading, StageName } from "../../model/run/event.ts";
 import type { Shard } from "../../model/run/shard.ts";
 import {
@@ -18,6 +17,7 @@ import {
   WINDOW_KEPT_MICROS,
 } from "../../model/run/tolerances.ts";
 import type { Micros } from "../../model/target/operation.ts";
+import { watchWallClock } from "../../service/machine/wall-clock.ts";
 import { withLoadProof } from "../proof/load-proof.ts";
 import { Conservation } from "../watching/conservation.ts";
 import { LoadWatch } from "../watching/load-watch.ts";

@@ -5,8 +5,8 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Event } from "../../model/run/event.ts";
-import type { FinishedSetup } from "../../runner/sending/operation-setups.ts";
-import { ROW_SOURCES, type RowRules } from "../../runner/sending/setup-rows.ts";
+import type { FinishedSetup } from "../../operations/run/sending/operation-setups.ts";
+import { ROW_SOURCES, type RowRules } from "../../operations/run/sending/setup-rows.ts";
 import { historyOfWindow } from "../traffic/windows.ts";
 
 /** Returns an empty list if the window was removed. `directory` is the report folder. */

@@ -1,16 +1,16 @@
 /** Judges the history of one window, and keeps what the report of the load needs of it. */
 
 import { readHistory } from "../../history/read-history.ts";
-import { callShares } from "../../judge/evidence/calls/untied-calls.ts";
-import { type Finding, weight } from "../../judge/finding.ts";
-import { invariants } from "../../judge/invariants/list.ts";
-import { oncePerObject } from "../../judge/invariants/once-per-object.ts";
-import { type Judgement, judge, judgeQuietly } from "../../judge/judge.ts";
-import { undeclaredCallReasons } from "../../judge/undeclared-calls.ts";
 import type { Share } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import { describe } from "../../model/target/operation.ts";
+import { callShares } from "../../operations/judge/evidence/calls/untied-calls.ts";
+import { type Finding, weight } from "../../operations/judge/finding.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { oncePerObject } from "../../operations/judge/invariants/once-per-object.ts";
+import { type Judgement, judge, judgeQuietly } from "../../operations/judge/judge.ts";
+import { undeclaredCallReasons } from "../../operations/judge/undeclared-calls.ts";
 import { watchedIn } from "../../report/remarks/make-watched.ts";
 import type { LoadViolation } from "../report/load-report.ts";
 import { NOTHING_WATCHED } from "../report/load-watched.ts";

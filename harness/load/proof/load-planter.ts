@@ -2,14 +2,15 @@
  * The self-check of a load: adds artificial defects to a window's history, and to the totals of changes that identify
  * no operation. A write that is missing from a window is expected in those totals, so both are judged.
  */
-import { withFootprints } from "../../judge/footprints/footprints.ts";
-import { invariants } from "../../judge/invariants/list.ts";
-import { judge } from "../../judge/judge.ts";
-import type { Defect, Place, Victim } from "../../judge/proof/place.ts";
-import { type Outcome, Planter } from "../../judge/proof/planter.ts";
+
 import type { Share } from "../../model/run/footprint.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { siteOf } from "../../model/run/outbound.ts";
+import { withFootprints } from "../../operations/judge/footprints/footprints.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { judge } from "../../operations/judge/judge.ts";
+import type { Defect, Place, Victim } from "../../operations/judge/proof/place.ts";
+import { type Outcome, Planter } from "../../operations/judge/proof/planter.ts";
 import type { Findings } from "../judging/findings.ts";
 import { sharesIn } from "../judging/window-verdict.ts";
 import type { Conservation, StepKind } from "../watching/conservation.ts";

@@ -11,9 +11,9 @@ import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import type { Remote } from "../../model/target/remote.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
-import { idIn, idPointers, listedOf, mayHideObject, spendingAt } from "../../runner/remote/created.ts";
-import { type Meter, meterOf } from "../../runner/remote/meter.ts";
-import type { Ticket } from "../../runner/remote/pace.ts";
+import { idIn, idPointers, listedOf, mayHideObject, spendingAt } from "../../operations/run/remote/created.ts";
+import { type Meter, meterOf } from "../../operations/run/remote/meter.ts";
+import type { Ticket } from "../../operations/run/remote/pace.ts";
 import { IDS_MAX } from "../report/spent-words.ts";
 import { TrafficLimit } from "./traffic-limit.ts";
 

@@ -6,9 +6,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import type { GroundTruthReading } from "../../model/run/event.ts";
+import type { Progress } from "../../model/run/progress.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
-import type { Progress } from "../../runner/progress.ts";
-import type { Stage } from "../../runner/stage.ts";
+import type { Stage } from "../../operations/run/stage.ts";
 import { TIME_IS_OVER } from "../deadline.ts";
 import type { PacedLoad } from "../shapes/running-load.ts";
 import { allowanceOf } from "./allowance.ts";

@@ -2,7 +2,7 @@
 import { counted } from "../../core/counted.ts";
 import { sameSteadyBody } from "../../model/run/response-values.ts";
 import type { Outcome, Responded } from "../../model/target/operation.ts";
-import type { Ticket } from "../../runner/remote/pace.ts";
+import type { Ticket } from "../../operations/run/remote/pace.ts";
 import type { LoadPlan } from "../load-plan.ts";
 import { type Allowance, isThrottled } from "./allowance.ts";
 

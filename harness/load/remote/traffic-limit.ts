@@ -5,8 +5,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { isShed } from "../../model/run/shed-load.ts";
 import type { Outcome } from "../../model/target/operation.ts";
-import { kindOf, maySignalLimit, namesLimit } from "../../runner/remote/limit-refusals.ts";
-import type { Meter } from "../../runner/remote/meter.ts";
+import { kindOf, maySignalLimit, namesLimit } from "../../operations/run/remote/limit-refusals.ts";
+import type { Meter } from "../../operations/run/remote/meter.ts";
 
 /**
  * How long a refused retry waits to be classified. If a request with a new key gets the same refusal in this time, both

@@ -1,6 +1,6 @@
 /** All connections to one target URL. Opens another one whenever a request finds none free. */
-import { additionsFor } from "../../burst/access.ts";
-import { joinPath } from "../../burst/connection.ts";
+import { additionsFor } from "../../http/burst/access.ts";
+import { joinPath } from "../../http/burst/connection.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { Connection, type ConnectionOwner } from "./connection.ts";
 import { type LoadRequest, requestText } from "./load-request.ts";

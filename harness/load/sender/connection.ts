@@ -4,8 +4,8 @@
  */
 
 import type { Socket } from "node:net";
-import { CONNECT_MS } from "../../burst/connection.ts";
-import { lossOf } from "../../burst/lost-response.ts";
+import { CONNECT_MS } from "../../http/burst/connection.ts";
+import { lossOf } from "../../http/burst/lost-response.ts";
 import { connectTimeoutOf } from "../../model/run/shed-load.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import type { PendingRequest } from "./pending-request.ts";

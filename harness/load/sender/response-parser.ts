@@ -1,6 +1,6 @@
 /** Reads the responses that arrive over one connection, as strictly as `node:http` and with the same parser. */
 import { maxHeaderSize } from "node:http";
-import { ResponseReader } from "../../burst/response-reader.ts";
+import { ResponseReader } from "../../http/burst/response-reader.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { loadLlhttp, NO_BODY, OK, PAUSED, PAUSED_UPGRADE, RESPONSE, STOP } from "./llhttp.ts";
 

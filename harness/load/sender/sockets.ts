@@ -1,6 +1,6 @@
 /** Opens the sockets of a sender and writes to them. The closed loop of a load leaves the writing to autocannon. */
 import type { Socket } from "node:net";
-import { connectTo } from "../../burst/connection.ts";
+import { connectTo } from "../../http/burst/connection.ts";
 import { READ_BYTES } from "./response-parser.ts";
 
 export interface Sockets {

@@ -4,8 +4,8 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { endedProcessOf } from "../../environment/running-target.ts";
 import { describe } from "../../model/target/operation.ts";
+import { endedProcessOf } from "../../service/running-target.ts";
 import { latencyLimitOf } from "../thresholds.ts";
 import type { PacedLoad } from "./running-load.ts";
 

@@ -1,7 +1,7 @@
 /** The state and helpers that the steps of a load use once its target is ready. */
 
 import type { Random } from "../../core/random.ts";
-import type { CallCuts } from "../../environment/dependencies/call-cuts.ts";
+import type { CallCuts } from "../../service/mocks/call-cuts.ts";
 import type { Aim } from "../aimed-faults.ts";
 import type { Deadline } from "../deadline.ts";
 import type { FaultId } from "../fault-list.ts";

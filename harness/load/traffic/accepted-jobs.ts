@@ -4,9 +4,9 @@ import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import { hasEnded } from "../../model/target/job.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import { type JobStage, lookAt } from "../../runner/sending/job-link.ts";
-import { addJob, type Followed, jobIn, UNNAMED_MS_MAX } from "../../runner/sending/jobs.ts";
-import type { Stage } from "../../runner/stage.ts";
+import { type JobStage, lookAt } from "../../operations/run/sending/job-link.ts";
+import { addJob, type Followed, jobIn, UNNAMED_MS_MAX } from "../../operations/run/sending/jobs.ts";
+import type { Stage } from "../../operations/run/stage.ts";
 import type { OwnRequests } from "./own-requests.ts";
 import type { Window } from "./windows.ts";
 

@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { describe, type HttpRequest, type Outcome } from "../../model/target/operation.ts";
-import { type CallerSessions, refusesToken } from "../../runner/sending/caller-sessions.ts";
+import { type CallerSessions, refusesToken } from "../../operations/run/sending/caller-sessions.ts";
 import { type FollowUp, type FollowUps, isAcknowledged, isRefusal } from "./follow-up.ts";
 
 /** Stripe retries for days. These pauses only need to last longer than a short lease on an event. */

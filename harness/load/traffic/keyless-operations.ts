@@ -2,10 +2,10 @@
  * Turns the operations with `once` into ordinary operations of a load, under a contract that sends no key. Their
  * attempts still record an id in place of the key, so that the judge can group the requests about one object.
  */
-import { neutral } from "../../contracts/neutral.ts";
+import { neutral } from "../../model/contracts/neutral.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { Target, TargetOperation } from "../../model/target/target.ts";
-import { isRedirect } from "../../runner/trials/known-responses.ts";
+import { isRedirect } from "../../operations/groups/known-responses.ts";
 
 const REDIRECTS = [301, 302, 303, 307, 308];
 

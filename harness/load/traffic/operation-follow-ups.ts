@@ -4,7 +4,7 @@
  */
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Values } from "../../model/target/payload-format.ts";
-import type { Stage } from "../../runner/stage.ts";
+import type { Stage } from "../../operations/run/stage.ts";
 import type { Meter } from "../figures/meter.ts";
 import type { FollowUp, FollowUps } from "./follow-up.ts";
 import { type Channel, type FollowUpSender, LOAD_PAUSES_MS, type Timing } from "./follow-up-sender.ts";

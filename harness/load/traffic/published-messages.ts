@@ -4,10 +4,10 @@
  */
 import type { Event } from "../../model/run/event.ts";
 import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
-import type { BuiltAttempt } from "../../runner/sending/attempt-builder.ts";
-import { MessageRecord } from "../../runner/sending/message-record.ts";
-import { brokerOf } from "../../runner/sending/send-attempt.ts";
-import type { Stage } from "../../runner/stage.ts";
+import type { BuiltAttempt } from "../../operations/run/sending/attempt-builder.ts";
+import { MessageRecord } from "../../operations/run/sending/message-record.ts";
+import { brokerOf } from "../../operations/run/sending/send-attempt.ts";
+import type { Stage } from "../../operations/run/stage.ts";
 import type { Window } from "./windows.ts";
 
 export class PublishedMessages {

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import { strict } from "../../contracts/strict.ts";
 import { sessionsFor } from "../../dev/testing/sessions.ts";
+import { strict } from "../../model/contracts/strict.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 import { signatureOf } from "../../model/target/signature.ts";
 import { targetSchema } from "../../model/target/target.ts";
-import { AttemptBuilder } from "../../runner/sending/attempt-builder.ts";
-import { SentNames } from "../../runner/sending/sent-names.ts";
+import { AttemptBuilder } from "../../operations/run/sending/attempt-builder.ts";
+import { SentNames } from "../../operations/run/sending/sent-names.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { RequestTemplate } from "./request-template.ts";
 

@@ -2,12 +2,12 @@
  * Sends the follow-ups of the calibration requests before a load, so that the samples include what the handlers write.
  * The order of the follow-ups alternates, so a write that depends on the order is not expected of every operation.
  */
-import { sendOnce } from "../../burst/send-once.ts";
+import { sendOnce } from "../../http/burst/send-once.ts";
 import type { Outcome } from "../../model/target/operation.ts";
-import { isDone } from "../../runner/sending/caller-request.ts";
-import type { Follower, Step } from "../../runner/sending/follower.ts";
-import { hasSuccessStatus } from "../../runner/sending/sender.ts";
-import type { Stage } from "../../runner/stage.ts";
+import { isDone } from "../../operations/run/sending/caller-request.ts";
+import type { Follower, Step } from "../../operations/run/sending/follower.ts";
+import { hasSuccessStatus } from "../../operations/run/sending/sender.ts";
+import type { Stage } from "../../operations/run/stage.ts";
 import type { FollowUp, FollowUps } from "./follow-up.ts";
 import { type Channel, type FollowUpSender, SAMPLE_PAUSES_MS } from "./follow-up-sender.ts";
 import { memberFollowUps } from "./member-follow-ups.ts";

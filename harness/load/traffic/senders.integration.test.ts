@@ -1,9 +1,9 @@
 /** Runs one table of unusual responses against all our HTTP senders: for runs, for open loops, and for closed loops. */
 import { describe, expect, test } from "vitest";
-import { sendOnce } from "../../burst/send-once.ts";
 import { keepAliveServer, untilClosed } from "../../dev/testing/keep-alive-server.ts";
 import { answers, CREATED, created, indeterminate, REQUEST, stalls } from "../../dev/testing/raw-responses.ts";
 import { RawServer } from "../../dev/testing/raw-server.ts";
+import { sendOnce } from "../../http/burst/send-once.ts";
 import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
 import { Sender } from "../sender/sender.ts";
 import { type AutocannonOptions, runAutocannon } from "./autocannon-transport.ts";

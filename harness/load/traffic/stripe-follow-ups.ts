@@ -2,17 +2,18 @@
  * Builds the messages that follow a successful request in a Stripe payment: the simulated customer pays, Stripe sends
  * webhook events, and the browser opens the return page.
  */
-import type { PlainEvent } from "../../environment/dependencies/held-news.ts";
+
+import type { Cookies } from "../../http/cookies.ts";
 import { textWithIds } from "../../model/run/name-index.ts";
 import { formsOfKey } from "../../model/target/key-forms.ts";
 import type { Headers, Responded } from "../../model/target/operation.ts";
 import { signatureOf } from "../../model/target/signature.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import { webhooksOf } from "../../model/target/target-dependencies.ts";
-import { lowerCased } from "../../runner/sending/attempt-headers.ts";
-import type { Cookies } from "../../runner/sending/cookies.ts";
-import { paidAfter, returnRequest } from "../../runner/sending/customer.ts";
-import type { Stage } from "../../runner/stage.ts";
+import { lowerCased } from "../../operations/run/sending/attempt-headers.ts";
+import { paidAfter, returnRequest } from "../../operations/run/sending/customer.ts";
+import type { Stage } from "../../operations/run/stage.ts";
+import type { PlainEvent } from "../../service/mocks/held-news.ts";
 import { type FollowUp, type FollowUps, NO_FOLLOW_UPS } from "./follow-up.ts";
 
 export const RETURN_PAGE = "the return page";

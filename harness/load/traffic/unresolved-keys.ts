@@ -3,10 +3,10 @@
  * overload has left stuck, or with a stored refusal.
  */
 
-import { mayStoreErrors } from "../../judge/evidence/excuses/errors.ts";
 import { hasLongLease } from "../../model/run/retry-policy.ts";
 import { contractOf } from "../../model/target/target.ts";
-import { askUntilFinal } from "../../runner/sending/retrying-client.ts";
+import { mayStoreErrors } from "../../operations/judge/evidence/excuses/errors.ts";
+import { askUntilFinal } from "../../operations/run/sending/retrying-client.ts";
 import type { Operation, TrafficParts } from "./operation.ts";
 import type { RequestResult } from "./request-result.ts";
 import type { Transport } from "./transport.ts";

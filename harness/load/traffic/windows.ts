@@ -8,7 +8,7 @@ import { Journal } from "../../history/journal.ts";
 import type { Event, RunFacts } from "../../model/run/event.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import type { Stage } from "../../runner/stage.ts";
+import type { Stage } from "../../operations/run/stage.ts";
 import { joinedSpan, NO_OPERATIONS, type OperationSpan } from "../operation-span.ts";
 import { windowPrefix } from "./markers.ts";
 import { PlainLines } from "./plain-lines.ts";

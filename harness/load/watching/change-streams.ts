@@ -4,9 +4,9 @@
  */
 import { messageOf } from "../../core/fail.ts";
 import { isListed, isPattern } from "../../model/run/writes.ts";
-import type { ChangeLog, Commit } from "../../probes/tables/change-log.ts";
-import { EmptiedAtStart, truncatedIn } from "../../probes/tables/emptied-tables.ts";
-import { type Logs, openLogs } from "../../runner/tables/open-logs.ts";
+import { type Logs, openLogs } from "../../operations/run/tables/open-logs.ts";
+import type { ChangeLog, Commit } from "../../service/stores/changes/change-log.ts";
+import { EmptiedAtStart, truncatedIn } from "../../service/stores/changes/emptied-tables.ts";
 import type { TableSettings } from "./watch-settings.ts";
 
 /** How often to check for dropped tables. Each check costs a query. */

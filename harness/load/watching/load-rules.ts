@@ -5,10 +5,10 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
-import { ownerRulesHold } from "../../judge/invariants/owner-rules-hold.ts";
 import { goneText, type RuleReading, type RuleRows, rowsText } from "../../model/run/owner-rules.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import { quietMsOf } from "../../runner/rules/record-rules.ts";
+import { ownerRulesHold } from "../../operations/judge/invariants/owner-rules-hold.ts";
+import { quietMsOf } from "../../operations/run/rules/record-rules.ts";
 import { TIME_IS_OVER } from "../deadline.ts";
 import { type Findings, gapOf, NO_FINDINGS, together } from "../judging/findings.ts";
 import type { LoadViolation } from "../report/load-report.ts";

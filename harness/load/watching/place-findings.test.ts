@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { contracts } from "../../contracts/list.ts";
+import { contracts } from "../../model/contracts/list.ts";
 import type { Share } from "../../model/run/footprint.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { retiredFindings } from "../judging/account-findings.ts";

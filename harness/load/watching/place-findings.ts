@@ -3,13 +3,13 @@
  * decision into findings.
  */
 import { counted } from "../../core/counted.ts";
-import { HOW_TO_TIE } from "../../judge/ledger/call-questions.ts";
 import type { RunFacts } from "../../model/run/event.ts";
 import type { Share } from "../../model/run/footprint.ts";
 import type { Shard } from "../../model/run/shard.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor, type TableRules } from "../../model/run/writes.ts";
 import type { Micros } from "../../model/target/operation.ts";
+import { HOW_TO_TIE } from "../../operations/judge/ledger/call-questions.ts";
 import { type Decision, decisionOn, type LoadAccount, violationOf } from "../judging/account-findings.ts";
 import { type Findings, gapOf, NO_FINDINGS, omission } from "../judging/findings.ts";
 import { countText } from "../report/load-words.ts";

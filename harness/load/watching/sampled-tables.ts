@@ -1,15 +1,15 @@
 /** Learns which table changes to expect during a load, from the sample requests that were sent before it. */
 import { grouped } from "../../core/grouped.ts";
-import { hasEnoughSamples, idOf, type Measure, measuresOf } from "../../judge/footprints/measures.ts";
 import type { Sample, Write } from "../../model/run/writes.ts";
 import { formsOfKey } from "../../model/target/key-forms.ts";
-import type { Commit, OwnedChange, RowChange } from "../../probes/tables/change-log.ts";
-import { kindOfWork, latenessOf } from "../../probes/tables/lateness.ts";
-import { idsIn, type OperationNames } from "../../probes/tables/operation-names.ts";
-import { livesIn } from "../../probes/tables/row-lives.ts";
-import { type SeenSample, samplesOf } from "../../probes/tables/samples.ts";
-import { addChangedColumns } from "../../probes/tables/summed-writes.ts";
-import { publicWrites, stateColumnsOf, type TableCalibration } from "../../probes/tables/table-probe.ts";
+import { hasEnoughSamples, idOf, type Measure, measuresOf } from "../../operations/judge/footprints/measures.ts";
+import { kindOfWork, latenessOf } from "../../operations/probes/tables/lateness.ts";
+import { type SeenSample, samplesOf } from "../../operations/probes/tables/samples.ts";
+import { addChangedColumns } from "../../operations/probes/tables/summed-writes.ts";
+import { publicWrites, stateColumnsOf, type TableCalibration } from "../../operations/probes/tables/table-probe.ts";
+import type { Commit, OwnedChange, RowChange } from "../../service/stores/changes/change-log.ts";
+import { idsIn, type OperationNames } from "../../service/stores/changes/operation-names.ts";
+import { livesIn } from "../../service/stores/changes/row-lives.ts";
 
 /**
  * Compares one set of the load's commits with the samples. Its states and sums are comparable only with its own
@@ -20,7 +20,7 @@ export interface Comparison {
   writesOf(changes: readonly OwnedChange[]): readonly Write[];
 }
 
-import { timerTest } from "../../probes/tables/timers.ts";
+import { timerTest } from "../../operations/probes/tables/timers.ts";
 
 export class SampledTables {
   /** The tables that the sample requests changed. */

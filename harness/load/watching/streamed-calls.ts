@@ -4,16 +4,16 @@
 
 import { receiveMessageOnPort } from "node:worker_threads";
 import { RecentMap } from "../../core/recent-map.ts";
-import { Owners } from "../../environment/dependencies/owners.ts";
-import type { SeenCall, Tie } from "../../environment/dependencies/seen-call.ts";
-import { CALLS_OF_ONE_ID_MAX } from "../../environment/dependencies/settled-calls.ts";
-import type { CallBatch, EndedCall } from "../../environment/dependencies/stand-in-thread.ts";
-import { Ties } from "../../environment/dependencies/ties.ts";
 import { textWithIds } from "../../model/run/name-index.ts";
 import { type Outbound, type OutboundCall, routeAt, siteOf } from "../../model/run/outbound.ts";
 import { THREAD_CLOCK_MICROS } from "../../model/run/tolerances.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
-import { outboundCallOf } from "../../runner/record-calls.ts";
+import { outboundCallOf } from "../../operations/run/record-calls.ts";
+import { Owners } from "../../service/mocks/owners.ts";
+import type { SeenCall, Tie } from "../../service/mocks/seen-call.ts";
+import { CALLS_OF_ONE_ID_MAX } from "../../service/mocks/settled-calls.ts";
+import type { CallBatch, EndedCall } from "../../service/mocks/stand-in-thread.ts";
+import { Ties } from "../../service/mocks/ties.ts";
 import type { AttemptListener } from "./sent-operations.ts";
 import type { WatchParts } from "./watch-parts.ts";
 import type { CallSettings } from "./watch-settings.ts";

@@ -2,16 +2,16 @@
  * Assigns each row change of a load to the window of its operation. Unmatched changes are counted in `Conservation`.
  */
 import { grouped } from "../../core/grouped.ts";
-import { idOf, type Measure } from "../../judge/footprints/measures.ts";
-import { stepCountOf } from "../../judge/footprints/untied-steps.ts";
 import { isFile, type Span, type TableReading, type TableRules, type Write } from "../../model/run/writes.ts";
 import type { Attempt, Outcome } from "../../model/target/operation.ts";
-import type { Commit, OwnedChange, RowChange, TableShape } from "../../probes/tables/change-log.ts";
-import { kindOfWork } from "../../probes/tables/lateness.ts";
-import { OperationNames } from "../../probes/tables/operation-names.ts";
-import { RowOwners } from "../../probes/tables/row-owners.ts";
-import { type TableCalibration, writtenBy } from "../../probes/tables/table-probe.ts";
-import { noteSetupRows } from "../../probes/tables/watched-database.ts";
+import { idOf, type Measure } from "../../operations/judge/footprints/measures.ts";
+import { stepCountOf } from "../../operations/judge/footprints/untied-steps.ts";
+import { kindOfWork } from "../../operations/probes/tables/lateness.ts";
+import { RowOwners } from "../../operations/probes/tables/row-owners.ts";
+import { type TableCalibration, writtenBy } from "../../operations/probes/tables/table-probe.ts";
+import { noteSetupRows } from "../../operations/probes/tables/watched-database.ts";
+import type { Commit, OwnedChange, RowChange, TableShape } from "../../service/stores/changes/change-log.ts";
+import { OperationNames } from "../../service/stores/changes/operation-names.ts";
 import type { StepKind } from "./conservation.ts";
 import { measuresByPlace, SampledTables, withoutOtherShards } from "./sampled-tables.ts";
 import type { AttemptListener } from "./sent-operations.ts";

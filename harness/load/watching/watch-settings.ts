@@ -1,15 +1,15 @@
 /** What the calibration of a load hands over to the thread that watches its tables and calls. Only plain data. */
 import { MessageChannel, type MessagePort } from "node:worker_threads";
-import type { Backends } from "../../environment/backend.ts";
-import type { Dependencies } from "../../environment/dependencies/dependencies.ts";
-import { settledCalls } from "../../environment/dependencies/settled-calls.ts";
 import { type DependencyFacts, type LateReading, type Outbound, siteOf } from "../../model/run/outbound.ts";
 import type { TableRules } from "../../model/run/writes.ts";
 import type { TargetFile } from "../../model/target/target.ts";
-import type { TableCalibration } from "../../probes/tables/table-probe.ts";
-import type { Stage } from "../../runner/stage.ts";
-import type { Watched } from "../../runner/tables/open-logs.ts";
-import { rulesOf } from "../../runner/tables/table-rules.ts";
+import type { TableCalibration } from "../../operations/probes/tables/table-probe.ts";
+import type { Stage } from "../../operations/run/stage.ts";
+import type { Watched } from "../../operations/run/tables/open-logs.ts";
+import { rulesOf } from "../../operations/run/tables/table-rules.ts";
+import type { Backends } from "../../service/backend.ts";
+import type { Dependencies } from "../../service/mocks/dependencies.ts";
+import { settledCalls } from "../../service/mocks/settled-calls.ts";
 
 export interface TableSettings extends Omit<Watched, "signal"> {
   readonly isOwnServer: boolean;

@@ -6,7 +6,7 @@ import { z } from "zod";
 import { type Contract, contractOverridesSchema, LEVELS, status } from "../target/contract.ts";
 import { headers, json, pointer, route, text } from "../target/schema-text.ts";
 
-/** The client invariants in report order. Each has a file of that name in `client/judge/invariants/`. */
+/** The client invariants in report order. Each has a file of that name in `clients/judge/invariants/`. */
 export const CLIENT_INVARIANT_IDS = [
   "key-is-sent",
   "one-key-per-operation",

@@ -1,7 +1,7 @@
 import { expect, test, vi } from "vitest";
-import { gocardless } from "../../contracts/gocardless.ts";
-import { increase } from "../../contracts/increase.ts";
-import { stripeV2 } from "../../contracts/stripe-v2.ts";
+import { gocardless } from "../contracts/gocardless.ts";
+import { increase } from "../contracts/increase.ts";
+import { stripeV2 } from "../contracts/stripe-v2.ts";
 import type { Outcome } from "../target/operation.ts";
 import { isToldToWait, retryAfterMs } from "./retry-policy.ts";
 

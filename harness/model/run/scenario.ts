@@ -375,7 +375,7 @@ export interface AttemptPlan {
   readonly waitsUntilFired?: boolean;
   /**
    * Skips the attempt if its operation has succeeded, unless a fault has targeted the operation since then. In a
-   * scenario with a fault, `plan/stopping-clients.ts` sets the default.
+   * scenario with a fault, `operations/plan/stopping-clients.ts` sets the default.
    */
   readonly stopsAtSuccess?: boolean;
   /** Sends the request through the proxy that injects network faults between the client and the service. */

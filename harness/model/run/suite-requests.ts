@@ -1,5 +1,5 @@
 /**
- * Types for the requests recorded from an in-process test suite, and for the functions in `recordings/` that adapt them
+ * Types for the requests recorded from an in-process test suite, and for the functions in `journeys/recordings/` that adapt them
  * to the real service.
  */
 import type { Row } from "./store-state.ts";

@@ -1,5 +1,5 @@
 /**
- * Every margin that a verdict depends on, with its reason. `harness/judge/TOLERANCES.md` is generated from this file, so give each
+ * Every margin that a verdict depends on, with its reason. `harness/operations/judge/TOLERANCES.md` is generated from this file, so give each
  * constant one doc comment and put it below a `// Heading`.
  */
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { strict } from "../../contracts/strict.ts";
+import { strict } from "../contracts/strict.ts";
 import { contractOverridesSchema, extendContract } from "./contract.ts";
 
 const groups = ["key", "scope", "replay", "inFlight"] as const;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { contracts } from "../../contracts/list.ts";
+import { contracts } from "../contracts/list.ts";
 import { isFinal } from "../run/retry-policy.ts";
 import type { Contract } from "./contract.ts";
 import { meantStatus } from "./inner-error.ts";

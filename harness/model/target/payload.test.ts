@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { strict } from "../../contracts/strict.ts";
 import { parseJson } from "../../core/json.ts";
+import { strict } from "../contracts/strict.ts";
 import type { Payload } from "./operation.ts";
 import { changeableFields, freeTexts, renderBody, spellingsOf, variedFields, withKeyInBody } from "./payload.ts";
 import { otherValueOf } from "./payload-value.ts";

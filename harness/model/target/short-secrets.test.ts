@@ -1,6 +1,6 @@
 import { beforeEach, expect, test } from "vitest";
-import { keepSecretsOf } from "../../runner/sending/recorded-secrets.ts";
-import { payloadOf } from "../../runner/trace/call-payload.ts";
+import { keepSecretsOf } from "../../service/recorded-secrets.ts";
+import { payloadOf } from "../../service/trace/call-payload.ts";
 import type { HttpMessage } from "./message-secrets.ts";
 import { forgetSecrets, redacted, redactedHeaders } from "./secrets.ts";
 

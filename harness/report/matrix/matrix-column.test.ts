@@ -2,10 +2,10 @@ import { expect, test } from "vitest";
 import { reportOf } from "../../api/reports/run-report.ts";
 import { answer, effect, HistorySketch } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
-import { invariants } from "../../judge/invariants/list.ts";
-import { judge } from "../../judge/judge.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { Limit } from "../../model/target/harm.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { judge } from "../../operations/judge/judge.ts";
 import { columnOf } from "./matrix-column.ts";
 
 const duplicates = () => new HistorySketch().attempt({}, 0, 20).attempt({}, 10, 30);

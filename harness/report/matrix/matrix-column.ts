@@ -1,8 +1,8 @@
 /** Makes a column of the matrix from a judged run. It reads the judgement, since a report lists only some violations. */
 
-import type { Judgement } from "../../judge/judge.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
-import { type Found, foundIn } from "../failures/found.ts";
+import { type Found, foundIn } from "../../operations/failures/found.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
 import { cleanResult, foundResult } from "../make-summary.ts";
 import type { Report } from "../report.ts";
 import type { SummaryResult } from "../summary.ts";

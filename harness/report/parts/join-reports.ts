@@ -1,10 +1,10 @@
 /** Joins the reports of the parts of a target file, so that the usual reporters show one summary and one verdict. */
 
 import { grouped } from "../../core/grouped.ts";
-import { together } from "../../judge/reconciliation.ts";
 import { joinedComparison } from "../../model/run/base-comparison.ts";
 import { worstOf } from "../../model/run/invariant.ts";
 import { joinedSelection } from "../../model/target/selection.ts";
+import { together } from "../../operations/judge/reconciliation.ts";
 import { missesWrites } from "../older-report.ts";
 import { withFewQuestions } from "../remarks/few-questions.ts";
 import { sourcesOf } from "../remarks/sources.ts";

@@ -2,9 +2,6 @@
 
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
-import { callFindings } from "../../judge/ledger/call-findings.ts";
-import { callQuestions, HOW_TO_TIE, safeChoices } from "../../judge/ledger/call-questions.ts";
-import { openRepeatsIn } from "../../judge/work-questions.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import {
   dependencyLine,
@@ -19,6 +16,9 @@ import {
   siteOf,
   unmodelledText,
 } from "../../model/run/outbound.ts";
+import { callFindings } from "../../operations/judge/ledger/call-findings.ts";
+import { callQuestions, HOW_TO_TIE, safeChoices } from "../../operations/judge/ledger/call-questions.ts";
+import { openRepeatsIn } from "../../operations/judge/work-questions.ts";
 import type { Report } from "../report.ts";
 import { declineWarnings } from "./decline-warnings.ts";
 import { missingCallWarnings } from "./missing-call-warnings.ts";

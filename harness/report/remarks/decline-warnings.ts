@@ -1,9 +1,9 @@
 /** Warns of a service that does not take the decline of a dependency as final. */
 import { grouped } from "../../core/grouped.ts";
-import { dependencyCallsOf } from "../../judge/evidence/calls/calls-of.ts";
-import { isServerError } from "../../judge/evidence/responses/responses.ts";
 import type { History } from "../../model/run/history.ts";
 import { siteOf } from "../../model/run/outbound.ts";
+import { dependencyCallsOf } from "../../operations/judge/evidence/calls/calls-of.ts";
+import { isServerError } from "../../operations/judge/evidence/responses/responses.ts";
 
 /** More tries than this suggest an endless loop. A normal retry loop gives up earlier. */
 const TRIES_PER_ATTEMPT_MAX = 25;

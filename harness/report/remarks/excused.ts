@@ -1,6 +1,6 @@
 /** Counts the server errors and timeouts that did not fail the run, by explanation, such as an injected fault. */
-import type { Excuse } from "../../judge/evidence/excuses/excuses.ts";
-import type { Judgement } from "../../judge/judge.ts";
+import type { Excuse } from "../../operations/judge/evidence/excuses/excuses.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
 import type { Report } from "../report.ts";
 
 /** Returns the counts, most frequent first. */

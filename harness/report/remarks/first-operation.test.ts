@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { reportOf } from "../../api/reports/run-report.ts";
 import { effect, HistorySketch } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
-import { invariants } from "../../judge/invariants/list.ts";
-import { judge } from "../../judge/judge.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { judge } from "../../operations/judge/judge.ts";
 import { firstOperationRemarks } from "./first-operation.ts";
 
 const first = (): HistorySketch => new HistorySketch().attempt({}, 0, 10).books([effect("op")]);

@@ -3,7 +3,7 @@
  * others.
  */
 import type { History, RunHistory } from "../../model/run/history.ts";
-import { keyLayerOf } from "../advice/key-layers.ts";
+import { keyLayerOf } from "../../operations/advice/key-layers.ts";
 import type { Report } from "../report.ts";
 import { counted } from "../reporters/counted.ts";
 import { fewNames } from "../reporters/few-names.ts";

@@ -3,9 +3,9 @@ import { reportOf } from "../../api/reports/run-report.ts";
 import { disagreementsIn } from "../../dev/testing/disagreements.ts";
 import { answer, effect, HistorySketch } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
-import { invariants } from "../../judge/invariants/list.ts";
-import { type Judgement, judge } from "../../judge/judge.ts";
 import type { Outcome } from "../../model/target/operation.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { type Judgement, judge } from "../../operations/judge/judge.ts";
 import { nextSteps } from "../reporters/gaps/next-steps.ts";
 
 const FIRST = answer(201, { id: 1 });

@@ -3,14 +3,14 @@
  * that would decide it.
  */
 import { counted } from "../../core/counted.ts";
-import { abandonedIn } from "../../judge/evidence/keys/abandoned-keys.ts";
-import { hasOrdinaryKey, isAfter, ownerOf } from "../../judge/evidence/keys/key-group.ts";
-import { isVariation } from "../../judge/evidence/keys/told-apart.ts";
-import { saySame } from "../../judge/evidence/responses/response-difference.ts";
-import { hasResponse, isSuccess, withinRetention } from "../../judge/evidence/responses/responses.ts";
-import type { Judgement } from "../../judge/judge.ts";
 import type { History } from "../../model/run/history.ts";
 import { describe } from "../../model/target/operation.ts";
+import { abandonedIn } from "../../operations/judge/evidence/keys/abandoned-keys.ts";
+import { hasOrdinaryKey, isAfter, ownerOf } from "../../operations/judge/evidence/keys/key-group.ts";
+import { isVariation } from "../../operations/judge/evidence/keys/told-apart.ts";
+import { saySame } from "../../operations/judge/evidence/responses/response-difference.ts";
+import { hasResponse, isSuccess, withinRetention } from "../../operations/judge/evidence/responses/responses.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
 import type { Report } from "../report.ts";
 
 type Watched = NonNullable<Report["watched"]>;

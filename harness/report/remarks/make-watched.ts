@@ -1,13 +1,13 @@
 /** Builds the report fields that list the watched tables and dependencies, and the warnings about weak evidence. */
 
-import type { Judgement } from "../../judge/judge.ts";
-import { claimQuestions } from "../../judge/ledger/claim-questions.ts";
-import { newRouteQuestions } from "../../judge/new-routes.ts";
-import { workQuestions } from "../../judge/work-questions.ts";
 import { newQuestions } from "../../model/run/base-comparison.ts";
 import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
 import { isRouteGroup } from "../../model/run/route-group.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
+import { claimQuestions } from "../../operations/judge/ledger/claim-questions.ts";
+import { newRouteQuestions } from "../../operations/judge/new-routes.ts";
+import { workQuestions } from "../../operations/judge/work-questions.ts";
 import type { Report } from "../report.ts";
 import { watchedCalls } from "./call-warnings.ts";
 import { firstOperationOnly } from "./first-operation.ts";

@@ -1,11 +1,11 @@
 /** Warns about missing calls that do not fail the run. */
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
-import { missingCalls } from "../../judge/evidence/calls/missing-calls.ts";
-import { type MissingLateCall, missingLateCalls } from "../../judge/evidence/calls/missing-late-calls.ts";
 import type { History } from "../../model/run/history.ts";
 import { routeListLine, siteOf } from "../../model/run/outbound.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
+import { missingCalls } from "../../operations/judge/evidence/calls/missing-calls.ts";
+import { type MissingLateCall, missingLateCalls } from "../../operations/judge/evidence/calls/missing-late-calls.ts";
 import type { Report } from "../report.ts";
 
 type Warning = NonNullable<Report["weakEvidence"]>[number];

@@ -1,7 +1,8 @@
 /** Raises a question for the user about each newly added code block that may write data, and that never ran. */
-import { askedWrites } from "../../judge/unrun-writes.ts";
+
 import type { RunHistory } from "../../model/run/history.ts";
 import { acceptingLine, type UnrunWrite } from "../../model/target/unrun-write.ts";
+import { askedWrites } from "../../operations/judge/unrun-writes.ts";
 import type { Warning } from "../reporters/questions.ts";
 
 export function unrunQuestions(history: RunHistory): readonly Warning[] {

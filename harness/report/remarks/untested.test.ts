@@ -3,8 +3,8 @@ import { reportOf } from "../../api/reports/run-report.ts";
 import { Failure } from "../../core/fail.ts";
 import { answer, effect, HistorySketch } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
-import { invariants } from "../../judge/invariants/list.ts";
-import { judge } from "../../judge/judge.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { judge } from "../../operations/judge/judge.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { briefReport } from "../reporters/terminal/terminal-brief.ts";
 

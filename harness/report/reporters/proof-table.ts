@@ -3,7 +3,7 @@
  */
 
 import { grouped } from "../../core/grouped.ts";
-import { isKeylessKind } from "../failures/keyless.ts";
+import { isKeylessKind } from "../../operations/failures/keyless.ts";
 import { isJoined } from "../parts/report-parts.ts";
 import type { ProofRow } from "../proof.ts";
 import type { Report } from "../report.ts";

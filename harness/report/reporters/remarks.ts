@@ -3,7 +3,7 @@
  * this list.
  */
 
-import { searchRemarks } from "../fuzz/sequence-report.ts";
+import { searchRemarks } from "../../operations/fuzz/sequence-report.ts";
 import { fromParts, reportsIn } from "../parts/report-parts.ts";
 import { excusedLines } from "../remarks/excused.ts";
 import { firstOperationRemarks } from "../remarks/first-operation.ts";

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { benchMarkdown } from "../../bench/report/bench-markdown.ts";
-import { differencesPlot, percentilesPlot } from "../../bench/report/bench-plots.ts";
-import { benchTerminal } from "../../bench/report/bench-terminal.ts";
-import { storagePlot } from "../../bench/report/storage-plot.ts";
 import { PROJECT } from "../../dev/testing/command.ts";
 import { benchesOnRecord, reportOnRecord } from "../../dev/testing/reports-on-record.ts";
+import { benchMarkdown } from "../../load/bench/report/bench-markdown.ts";
+import { differencesPlot, percentilesPlot } from "../../load/bench/report/bench-plots.ts";
+import { benchTerminal } from "../../load/bench/report/bench-terminal.ts";
+import { storagePlot } from "../../load/bench/report/storage-plot.ts";
 import { jsonReport } from "./json.ts";
 import { junitReport } from "./junit.ts";
 import { markdownReport } from "./markdown/markdown.ts";

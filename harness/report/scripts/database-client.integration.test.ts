@@ -2,10 +2,10 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runProcess } from "../../dev/testing/command.ts";
-import { Reaper } from "../../environment/process/reaper.ts";
-import { startMysql } from "../../stores/mysql/mysql.ts";
-import { MysqlSession } from "../../stores/mysql/session.ts";
-import { startPostgres } from "../../stores/postgres/postgres.ts";
+import { Reaper } from "../../service/process/reaper.ts";
+import { startMysql } from "../../service/stores/mysql/mysql.ts";
+import { MysqlSession } from "../../service/stores/mysql/session.ts";
+import { startPostgres } from "../../service/stores/postgres/postgres.ts";
 import { COUNT, DATABASE } from "./database-client.ts";
 
 const LIMIT = { timeout: 120_000 };

@@ -5,7 +5,7 @@ import { asLiteral, type NoScript, type ScriptRequest, type ScriptRequests } fro
 import type { Attempt } from "../../model/target/operation.ts";
 import { snakeCased } from "../../model/target/secret-names.ts";
 import { REDACTED } from "../../model/target/secrets.ts";
-import { variableOf } from "../failures/curl.ts";
+import { variableOf } from "../../operations/failures/curl.ts";
 
 /** Matches a `[redacted]` value, with the field name before it if there is one. */
 const HIDDEN = /(?:\b(\w{1,64})(=|": ?"))?\[redacted\]/g;

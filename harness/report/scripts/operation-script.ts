@@ -2,12 +2,12 @@
 
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
-import type { RecordedResponse } from "../../judge/evidence/responses/responses.ts";
-import { idsIn } from "../../judge/evidence/responses/result-ids.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type NoScript, responseFields } from "../../model/run/script-plan.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
+import type { RecordedResponse } from "../../operations/judge/evidence/responses/responses.ts";
+import { idsIn } from "../../operations/judge/evidence/responses/result-ids.ts";
 import type { ReportedViolation } from "../report.ts";
 import { NEEDS_DELAY, NEEDS_FAULT } from "../reported-script.ts";
 import { foreignResult, listedTwice, missingHeader, severalResults, wrongStatus } from "./checks.ts";

@@ -9,11 +9,11 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { actionsOf, type Exchange } from "../../actions/recorded-actions.ts";
-import { ScriptValues } from "../../actions/script-values.ts";
 import { selfSigned } from "../../dev/testing/certificate.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { SENDER_SECRETS, SENDERS } from "../../dev/testing/webhook-senders.ts";
+import { actionsOf, type Exchange } from "../../http/actions/recorded-actions.ts";
+import { ScriptValues } from "../../http/actions/script-values.ts";
 import {
   changedRetry,
   foreignResult,

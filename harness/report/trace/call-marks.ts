@@ -1,8 +1,8 @@
 /** Marks the call that a violation is about, and says how each repeated call differs from the first. */
 import { grouped } from "../../core/grouped.ts";
-import { findingOf } from "../../judge/ledger/call-findings.ts";
 import { keyOf } from "../../model/run/outbound.ts";
 import type { TracedCall } from "../../model/run/trace.ts";
+import { findingOf } from "../../operations/judge/ledger/call-findings.ts";
 import type { Case } from "./case.ts";
 import { type Deed, isCall, isChange, isWrite, mark, note, placeOf, type Remark } from "./timeline.ts";
 

@@ -1,9 +1,9 @@
 /** The input for building the trace of one failure. */
 
-import { isLost, isTwice } from "../../judge/ledger/harm.ts";
-import { entryOf } from "../../judge/ledger/ledger.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Tally } from "../../model/run/tally.ts";
+import { isLost, isTwice } from "../../operations/judge/ledger/harm.ts";
+import { entryOf } from "../../operations/judge/ledger/ledger.ts";
 import { measureOf } from "../older-report.ts";
 import type { ReportedViolation } from "../report.ts";
 import type { Cast } from "./labels.ts";

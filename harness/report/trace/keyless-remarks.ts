@@ -7,8 +7,8 @@
 import type { Recorded } from "../../model/run/history.ts";
 import { keyOf, movesMoney } from "../../model/run/outbound.ts";
 import type { TracedCall, TracedStatement } from "../../model/run/trace.ts";
-import type { ReportedAction, Symptom } from "../failures/keyless.ts";
-import { entryOf, hasSucceeded, wasRefused } from "../failures/keyless-symptom.ts";
+import type { ReportedAction, Symptom } from "../../operations/failures/keyless.ts";
+import { entryOf, hasSucceeded, wasRefused } from "../../operations/failures/keyless-symptom.ts";
 import { changedCalls } from "./call-marks.ts";
 import type { Case } from "./case.ts";
 import { isInTable, wrongTallies } from "./case.ts";

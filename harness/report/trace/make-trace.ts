@@ -3,8 +3,8 @@
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { TrialEnd } from "../../model/run/route-facts.ts";
-import { curlOf } from "../failures/curl.ts";
-import { shownAttempt } from "../failures/shown-attempt.ts";
+import { curlOf } from "../../operations/failures/curl.ts";
+import { shownAttempt } from "../../operations/failures/shown-attempt.ts";
 import type { ReportedViolation } from "../report.ts";
 import type { ReportedTrace, TraceRow } from "../reported-trace.ts";
 import type { Case } from "./case.ts";

@@ -1,12 +1,12 @@
 /** Remarks about responses, and about the statements that decide what a retry gets. */
 
-import { isSuccess } from "../../judge/evidence/responses/responses.ts";
 import type { Recorded } from "../../model/run/history.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
-import { resourceNameOf } from "../failures/resource-name.ts";
-import { shownEffects } from "../failures/shown-effects.ts";
-import { effectsOf } from "../failures/story-effects.ts";
+import { resourceNameOf } from "../../operations/failures/resource-name.ts";
+import { shownEffects } from "../../operations/failures/shown-effects.ts";
+import { effectsOf } from "../../operations/failures/story-effects.ts";
+import { isSuccess } from "../../operations/judge/evidence/responses/responses.ts";
 import type { Case } from "./case.ts";
 import { isChange, isLasting, isOnlyBy, isRemoval, isStatement, mark, note, type Remark, rowsOf } from "./timeline.ts";
 

@@ -1,7 +1,8 @@
 /** Adds a trace to each cause: to its minimised failure (recipe) if it has one, and otherwise to its main violation. */
-import { historyNamed, trialsOf } from "../../judge/trials/minimised.ts";
+
 import type { RunHistory } from "../../model/run/history.ts";
 import { trialIn } from "../../model/run/recipe.ts";
+import { historyNamed, trialsOf } from "../../operations/judge/trials/minimised.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import type { Letters } from "./labels.ts";
 import { traceOf } from "./make-trace.ts";

@@ -1,7 +1,7 @@
 /** Compares an operation's writes with those of a fault-free request, and marks the extra or missing write. */
 import { grouped } from "../../core/grouped.ts";
-import { isSuccess } from "../../judge/evidence/responses/responses.ts";
-import { resourceNameOf } from "../failures/resource-name.ts";
+import { resourceNameOf } from "../../operations/failures/resource-name.ts";
+import { isSuccess } from "../../operations/judge/evidence/responses/responses.ts";
 import { measureOf } from "../older-report.ts";
 import type { Case } from "./case.ts";
 import { isInTable, wrongTallies } from "./case.ts";

@@ -1,6 +1,7 @@
 /** Validates the contract name in `contract.extends` and the invariant ids in `contract.levels`. */
-import { contracts } from "../../contracts/list.ts";
+
 import { suggestion } from "../../core/nearest-name.ts";
+import { contracts } from "../../model/contracts/list.ts";
 import { INVARIANT_IDS } from "../../model/run/invariant.ts";
 import { type Json, mapIn, valueIn } from "../file-value.ts";
 import { found, type Mistake } from "../mistake.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { checkHosts } from "../../api/target/hosts.ts";
 import { fileWithDependencies } from "../../dev/testing/stand-ins.ts";
-import { withForwardPorts } from "../../environment/start/start-names.ts";
+import { withForwardPorts } from "../../service/start/start-names.ts";
 
 const stripe = { preset: "stripe" };
 

@@ -2,7 +2,7 @@
 
 import { isMap } from "../../core/json.ts";
 import { kindOf } from "../../core/placeholder.ts";
-import { STORES } from "../../stores/list.ts";
+import { STORES } from "../../service/stores/list.ts";
 import { type Json, mapIn, valueIn } from "../file-value.ts";
 import type { Mistake } from "../mistake.ts";
 import { namesGivenToReplicas } from "../start-texts.ts";

@@ -3,10 +3,10 @@
  * operation.
  */
 
-import { contracts } from "../../contracts/list.ts";
 import { isPattern } from "../../core/field.ts";
 import { isMap } from "../../core/json.ts";
 import { namesIn } from "../../core/placeholder.ts";
+import { contracts } from "../../model/contracts/list.ts";
 import { operationName } from "../../model/target/target-operation.ts";
 import { type Json, mapIn, valueIn } from "../file-value.ts";
 import { formRules } from "../forms.ts";

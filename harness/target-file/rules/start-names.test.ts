@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { Failure } from "../../core/fail.ts";
-import { databasesOf } from "../../environment/servers.ts";
-import { withUrlParts } from "../../environment/start/start-names.ts";
-import { STORES } from "../../stores/list.ts";
+import { databasesOf } from "../../service/servers.ts";
+import { withUrlParts } from "../../service/start/start-names.ts";
+import { STORES } from "../../service/stores/list.ts";
 import { parseTarget } from "../target-file.ts";
 
 function fileWith(start: object) {

@@ -2,7 +2,7 @@
 
 import { suggestion } from "../../core/nearest-name.ts";
 import { isReplicaName, kindOf, namesIn, REPLICA_NAMES, URL_PARTS } from "../../core/placeholder.ts";
-import { STORES } from "../../stores/list.ts";
+import { STORES } from "../../service/stores/list.ts";
 import { type Json, valueIn } from "../file-value.ts";
 import type { Mistake } from "../mistake.ts";
 import { type StartText, startTexts } from "../start-texts.ts";

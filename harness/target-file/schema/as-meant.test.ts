@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { readClient } from "../../client/client-file.ts";
+import { readClient } from "../../clients/client-file.ts";
 import { redirectWarnings } from "../../core/warning.ts";
 import { mistakesIn } from "../../dev/testing/target-text.ts";
 import { readTarget } from "../target-file.ts";

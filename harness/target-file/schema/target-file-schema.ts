@@ -6,7 +6,7 @@ import { z } from "zod";
 import { text } from "../../model/target/schema-text.ts";
 import { targetSchema } from "../../model/target/target.ts";
 import { groundTruthOn } from "../../model/target/target-ground-truth.ts";
-import { SQL_STORES, STORES } from "../../stores/list.ts";
+import { SQL_STORES, STORES } from "../../service/stores/list.ts";
 
 function placesIn(stores: typeof STORES) {
   const ids = stores.map(({ id }) => id);

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
-import { ownEnvironment, Reaper } from "../../../harness/environment/process/reaper.ts";
+import { ownEnvironment, Reaper } from "../../../harness/service/process/reaper.ts";
 import { Charging, chargeOf, ONCE, SCOPE, watched } from "../testing/charging.ts";
 import type { Behaviour } from "../testing/processor.ts";
 import { type Answer, promised } from "../testing/service.ts";

@@ -1,7 +1,7 @@
 /** A real PostgreSQL for the tests of one file, with all migrations of the service. */
 import pg from "pg";
-import { Reaper } from "../../../harness/environment/process/reaper.ts";
-import { startPostgres } from "../../../harness/stores/postgres/postgres.ts";
+import { Reaper } from "../../../harness/service/process/reaper.ts";
+import { startPostgres } from "../../../harness/service/stores/postgres/postgres.ts";
 import { MIGRATIONS, migrate } from "../migrate.ts";
 
 export class Database implements AsyncDisposable {

@@ -1,5 +1,5 @@
 /** Runs the experiments on one library. */
-import { Reaper } from "../../../environment/process/reaper.ts";
+import { Reaper } from "../../../service/process/reaper.ts";
 import type { Library } from "../library.ts";
 import type { Situation } from "../vocabulary.ts";
 import { EXPERIMENTS, type Seen } from "./experiments.ts";

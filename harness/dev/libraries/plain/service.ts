@@ -1,9 +1,9 @@
 /** A library's server, started as its target file says, and connected directly to a PostgreSQL and a Redis of its own. */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { freePort } from "../../../environment/network/port.ts";
-import { type KeptProcess, lastLines, ownEnvironment, type Reaper } from "../../../environment/process/reaper.ts";
-import { startPostgres } from "../../../stores/postgres/postgres.ts";
+import { freePort } from "../../../service/network/port.ts";
+import { type KeptProcess, lastLines, ownEnvironment, type Reaper } from "../../../service/process/reaper.ts";
+import { startPostgres } from "../../../service/stores/postgres/postgres.ts";
 import type { Library } from "../library.ts";
 
 export interface Service {

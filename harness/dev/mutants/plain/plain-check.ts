@@ -6,7 +6,7 @@
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
-import { Reaper } from "../../../environment/process/reaper.ts";
+import { Reaper } from "../../../service/process/reaper.ts";
 import type { Mutant } from "../mutant.ts";
 import { folderOf, writeProject } from "../project-folder.ts";
 import { harmOfRaces } from "./plain-races.ts";

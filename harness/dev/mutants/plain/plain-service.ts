@@ -7,10 +7,10 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import pg from "pg";
-import { freePort } from "../../../environment/network/port.ts";
-import type { Reaper } from "../../../environment/process/reaper.ts";
-import { until } from "../../../environment/until.ts";
-import { startPostgres } from "../../../stores/postgres/postgres.ts";
+import { freePort } from "../../../service/network/port.ts";
+import type { Reaper } from "../../../service/process/reaper.ts";
+import { startPostgres } from "../../../service/stores/postgres/postgres.ts";
+import { until } from "../../../service/until.ts";
 import type { Mutant } from "../mutant.ts";
 
 export interface Provider {

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { digestOf } from "../../../environment/processor/keyed-request.ts";
 import type { JourneyRoute } from "../../../journeys/trials/journey-route.ts";
 import { deriveList, gets, jobOwnerOf, type Listing } from "../../../journeys/trials/schedule/derive-list.ts";
 import { RouteList } from "../../../journeys/trials/schedule/route-list.ts";
 import { learnJob } from "../../../journeys/trials/schedule/shared-jobs.ts";
 import { tableOf } from "../../../model/run/table-state.ts";
+import { digestOf } from "../../../service/processor/keyed-request.ts";
 import { NO_KEY, type Sketch, standInRoute } from "./stand-in-route.ts";
 
 const steps = "insert jobs, commit jobs, call bank, job, update jobs, call mail";

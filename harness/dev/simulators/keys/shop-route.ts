@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { fieldsOf } from "../../../actions/request/exact-request.ts";
+import { fieldsOf } from "../../../http/actions/request/exact-request.ts";
 import { candidateIdOf, type PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
 import { CandidateLog } from "../../../journeys/play/candidate-log.ts";
 import type { Start } from "../../../journeys/play/clean/clean-plays.ts";
@@ -13,7 +13,7 @@ import type { JourneyRequest } from "../../../journeys/record/journey-requests.t
 import type { Extent, JourneyRoute, Phase } from "../../../journeys/trials/journey-route.ts";
 import type { CellGap } from "../../../model/run/scorecard.ts";
 import { differencesBetween, type StateChange } from "../../../model/run/state-changes.ts";
-import { membersIn } from "../../../plan/trials/trial-steps.ts";
+import { membersIn } from "../../../model/run/trial-steps.ts";
 import { ID_PADDING, recordingOn, type Shop, type Sketch, serve } from "./shop.ts";
 
 export const KEY = "key-of-the-route";

@@ -1,6 +1,6 @@
 /** An in-memory service with sign-ups, carts, and idempotency keys. Each test defines how it handles payments. */
 
-import { bodyTextOf, exactRequest } from "../../../actions/request/exact-request.ts";
+import { bodyTextOf, exactRequest } from "../../../http/actions/request/exact-request.ts";
 import { type Checkpoint, tablesIn } from "../../../journeys/play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../journeys/record/journey-requests.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";

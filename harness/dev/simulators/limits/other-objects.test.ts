@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { bodyTextOf } from "../../../actions/request/exact-request.ts";
+import { bodyTextOf } from "../../../http/actions/request/exact-request.ts";
 import { tryOtherObjects } from "../../../journeys/trials/columns/races/limit-trials.ts";
 import { furtherObjects, makerOf, shareState } from "../../../journeys/trials/experiments/requests/further-objects.ts";
 import { type Call, KEY, racesOf, routeIn, type World } from "./route.ts";

@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { bodyTextOf } from "../../../actions/request/exact-request.ts";
+import { bodyTextOf } from "../../../http/actions/request/exact-request.ts";
 import { candidateIdOf, type PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
 import { CandidateLog } from "../../../journeys/play/candidate-log.ts";
 import type { Start } from "../../../journeys/play/clean/clean-plays.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { bodyTextOf } from "../../../actions/request/exact-request.ts";
+import { bodyTextOf } from "../../../http/actions/request/exact-request.ts";
 import { distinctSiblingsOf, secondOperationsOf } from "../../../journeys/trials/experiments/requests/siblings.ts";
 import { type Call, KEY, routeIn } from "./route.ts";
 

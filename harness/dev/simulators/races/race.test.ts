@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { exactRequest } from "../../../actions/request/exact-request.ts";
+import { exactRequest } from "../../../http/actions/request/exact-request.ts";
 import type { JourneyRequest } from "../../../journeys/record/journey-requests.ts";
 import { tryBesideJob, tryBetweenCommits, tryRace } from "../../../journeys/trials/columns/races/race.ts";
 import { UnsteadyRival } from "../../../journeys/trials/experiments/rivals/probe.ts";

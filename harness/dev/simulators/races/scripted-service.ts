@@ -12,7 +12,7 @@
  * - `insert t` adds a row, and puts its id into the response. The id of a row in `users` serves as a token.
  */
 import { createHash } from "node:crypto";
-import { exactRequest, fieldsOf } from "../../../actions/request/exact-request.ts";
+import { exactRequest, fieldsOf } from "../../../http/actions/request/exact-request.ts";
 import { type Checkpoint, changedRows, tablesIn } from "../../../journeys/play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../journeys/record/journey-requests.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";

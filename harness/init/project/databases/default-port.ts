@@ -3,7 +3,7 @@
  * driver's default port. The run's stores are on localhost, so such a service would reach the developer's own store.
  */
 import { namesIn } from "../../../core/placeholder.ts";
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { nodePortHook } from "../settings/hooks.ts";
 import type { Variable } from "../settings/variables.ts";
 import type { Stack } from "../stacks/stack.ts";

@@ -2,7 +2,7 @@
  * Proposes the commands that start a Kafka broker with its data in `${scratch}`, because Idemproof does not include
  * Kafka.
  */
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { isInstalled } from "../stacks/stack.ts";
 
 export const KAFKA_ADDRESS = "127.0.0.1:${sharedPort.kafka}";

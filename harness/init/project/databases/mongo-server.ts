@@ -2,7 +2,7 @@
  * Proposes the command that starts a MongoDB server with its data in `${scratch}`, because Idemproof does not include
  * MongoDB.
  */
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { isInstalled, sqlKindOf } from "../stacks/stack.ts";
 
 const PORT = "${sharedPort.mongodb}";

@@ -3,7 +3,7 @@
  * file, and all environments would share that file.
  */
 import { join } from "node:path";
-import { isAside, type ProjectFiles } from "../../../detect/source/project-files.ts";
+import { isAside, type ProjectFiles } from "../../../service/source/project-files.ts";
 import { chained } from "../stacks/stack.ts";
 import { hoistingFolders, pathBelow } from "../stacks/workspace.ts";
 

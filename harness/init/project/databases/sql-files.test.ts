@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
-import { listedFiles } from "../../../stores/sql-loader/listed-files.ts";
+import { ProjectFiles } from "../../../service/source/project-files.ts";
+import { listedFiles } from "../../../service/stores/sql-loader/listed-files.ts";
 import { sqlFilesCommand } from "./sql-files.ts";
 
 async function loaded(atInit: Record<string, string>, later = atInit, skipped: readonly string[] = []) {

@@ -2,8 +2,8 @@
 
 import { basename, dirname, join } from "node:path";
 import { shellWord } from "../../../core/shell-word.ts";
-import { ranked } from "../../../detect/sample.ts";
-import { ProjectFiles, type SourceFile } from "../../../detect/source/project-files.ts";
+import { ranked } from "../../../http/samples/sample.ts";
+import { ProjectFiles, type SourceFile } from "../../../service/source/project-files.ts";
 import {
   byVersion,
   CREATED_TABLE,
@@ -11,8 +11,8 @@ import {
   isInSeries,
   versionOf,
   whyNotForward,
-} from "../../../environment/start/migration-files.ts";
-import { SQL_LOADER } from "../../../environment/start/sql-command.ts";
+} from "../../../service/start/migration-files.ts";
+import { SQL_LOADER } from "../../../service/start/sql-command.ts";
 import { mountedSql } from "../processes.ts";
 import type { SqlKind } from "../stacks/stack.ts";
 

@@ -1,5 +1,5 @@
 /** Recognises a value that selects behaviour, such as `FakeWallet` or `email, password`. A made-up value would break it. */
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { namesSecret, upperName } from "./env-values.ts";
 
 /** Words, names of classes, versions, and lists of them. An address, a path, and a placeholder do not fit. */

@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { filledIn } from "../../../core/placeholder.ts";
-import type { Written } from "../../../detect/sample.ts";
-import { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
-import { withUrlParts } from "../../../environment/start/start-names.ts";
+import type { Written } from "../../../http/samples/sample.ts";
+import { ProjectFiles } from "../../../service/source/project-files.ts";
+import { withUrlParts } from "../../../service/start/start-names.ts";
 import { mapIn } from "../../../target-file/file-value.ts";
 import { withPortInCopy, withStoresInCopy } from "./edited-copy.ts";
 

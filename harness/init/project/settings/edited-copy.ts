@@ -3,8 +3,8 @@
  * override an address in a config file or a script. The project's own files stay unchanged.
  */
 import { basename, join } from "node:path";
-import type { Written } from "../../../detect/sample.ts";
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { Written } from "../../../http/samples/sample.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { mapIn } from "../../../target-file/file-value.ts";
 import { USUAL_PORTS, withPortOfRun } from "../databases/default-port.ts";
 import { BROKER } from "../databases/kafka-broker.ts";

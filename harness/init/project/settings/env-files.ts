@@ -3,7 +3,7 @@
 import { readdirSync } from "node:fs";
 import { basename, isAbsolute, join, relative } from "node:path";
 import { orElse } from "../../../core/or-else.ts";
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { assignmentsIn, ENV_FILE, SAMPLE } from "../../../target-file/text/env-text.ts";
 import { isChoice } from "./choices.ts";
 import { isHarmless, upperName } from "./env-values.ts";

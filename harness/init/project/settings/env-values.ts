@@ -1,6 +1,6 @@
 /** Decides which values of an env file are safe for `init` to copy, and generates replacements for the others. */
 
-import { TEST_SECRET } from "../../../detect/test-values.ts";
+import { TEST_SECRET } from "../../../http/samples/test-values.ts";
 import { MODE_VARIABLE } from "../../../target-file/text/env-text.ts";
 import { madeUpKey } from "./made-up-keys.ts";
 

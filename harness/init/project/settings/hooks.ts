@@ -3,7 +3,7 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { type Read, readVariables } from "./read-variables.ts";
 
 /** These two hooks replace the hard-coded port, written as FIXED, with the replica's port. */

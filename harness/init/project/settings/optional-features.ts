@@ -3,8 +3,8 @@
  * would enable the feature, and the run would test calls that the real service may never make.
  */
 
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
-import { TEST_SECRET } from "../../../detect/test-values.ts";
+import { TEST_SECRET } from "../../../http/samples/test-values.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import type { Assignment } from "./env-files.ts";
 import { NO_HOST } from "./env-values.ts";
 import { partyOf } from "./outside-keys.ts";

@@ -3,8 +3,8 @@
  * leaves the machine.
  */
 
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
-import { TEST_SECRET } from "../../../detect/test-values.ts";
+import { TEST_SECRET } from "../../../http/samples/test-values.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { upperName } from "./env-values.ts";
 import { readVariables } from "./read-variables.ts";
 import { isCallingKey, type Variable } from "./variables.ts";

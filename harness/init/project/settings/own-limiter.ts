@@ -1,7 +1,7 @@
 /** Raises the hard-coded limit of a project's own rate limiter, in a copy of the code. */
 
-import type { Written } from "../../../detect/sample.ts";
-import { isAside, type ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { Written } from "../../../http/samples/sample.ts";
+import { isAside, type ProjectFiles } from "../../../service/source/project-files.ts";
 import { mapIn } from "../../../target-file/file-value.ts";
 import { withCopy, withoutCopy } from "./edited-copy.ts";
 import { upperName } from "./env-values.ts";

@@ -1,6 +1,6 @@
 /** Finds the environment variables that a project's code reads. */
 import { parse } from "node:path";
-import type { ProjectFiles, SourceFile } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles, SourceFile } from "../../../service/source/project-files.ts";
 import { viperReads } from "../stacks/viper.ts";
 
 export interface Read {

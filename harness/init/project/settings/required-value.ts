@@ -1,5 +1,5 @@
 /** Chooses a value for a variable without which the service does not start. */
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import type { Drivers } from "../databases/store-variables.ts";
 import { sqlKindOf } from "../stacks/stack.ts";
 import { envAssignments } from "./env-files.ts";

@@ -1,7 +1,7 @@
 /**
  * Parses the key-value settings in a project's YAML, JSON, TOML, and INI files, and in its JavaScript and Python code.
  */
-import { isAside, type ProjectFiles } from "../../../detect/source/project-files.ts";
+import { isAside, type ProjectFiles } from "../../../service/source/project-files.ts";
 
 export interface Setting {
   readonly key: string;

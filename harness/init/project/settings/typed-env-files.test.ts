@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { TEST_SECRET } from "../../../detect/test-values.ts";
+import { TEST_SECRET } from "../../../http/samples/test-values.ts";
 import { assignmentsIn } from "../../../target-file/text/env-text.ts";
 import { variablesFor } from "./variables.ts";
 

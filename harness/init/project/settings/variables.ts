@@ -3,7 +3,7 @@
  * file gets a replacement here, unless it is known to be harmless.
  */
 
-import { TEST_SECRET } from "../../../detect/test-values.ts";
+import { TEST_SECRET } from "../../../http/samples/test-values.ts";
 import { MODE_VARIABLE, SAMPLE } from "../../../target-file/text/env-text.ts";
 import { withDatabasesApart } from "../databases/database-names.ts";
 import { KAFKA_ADDRESS } from "../databases/kafka-broker.ts";

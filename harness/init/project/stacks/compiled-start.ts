@@ -4,7 +4,7 @@
  */
 import { join, relative } from "node:path";
 import { parseJson } from "../../../core/json.ts";
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { valueIn } from "../../../target-file/file-value.ts";
 
 const NEST = /^(?:npx |\S*\/)?nest start(?: ([a-z][\w-]*))?$/;

@@ -1,5 +1,5 @@
 /** Overrides Django settings. They often hard-code the developer's database, which no variable can replace. */
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import type { SqlKind } from "./stack.ts";
 
 const ENGINES = { postgres: "postgresql", mysql: "mysql", sqlite: "sqlite3" };

@@ -5,7 +5,7 @@
 
 import { dirname } from "node:path";
 import { shellWord } from "../../../core/shell-word.ts";
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { installedPackages } from "./python-environment.ts";
 
 /** Matches code that reads the name of its configuration from a variable without a default. */

@@ -3,8 +3,8 @@
  * project's own files stay unchanged.
  */
 
-import type { Written } from "../../../detect/sample.ts";
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { Written } from "../../../http/samples/sample.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { mapIn } from "../../../target-file/file-value.ts";
 import { type Stack, sqlKindOf } from "./stack.ts";
 

@@ -1,7 +1,7 @@
 /** Detects a Go project, and proposes how to build and start it. */
 import { dirname } from "node:path";
-import { ranked } from "../../../detect/sample.ts";
-import { isAside, type ProjectFiles, type SourceFile } from "../../../detect/source/project-files.ts";
+import { ranked } from "../../../http/samples/sample.ts";
+import { isAside, type ProjectFiles, type SourceFile } from "../../../service/source/project-files.ts";
 import { kindIn } from "../databases/store-variables.ts";
 import { documentedSubcommands, imageSubcommand } from "../documented-commands.ts";
 import { withOverlay } from "./go-overlay.ts";

@@ -1,9 +1,9 @@
 /** Detects a Node.js project (Express, Fastify, NestJS, and others), and its migrations with Prisma or a script. */
 
 import { isMap, parseJson } from "../../../core/json.ts";
-import { ranked } from "../../../detect/sample.ts";
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
-import { DRIZZLE_JOURNAL } from "../../../environment/start/migration-files.ts";
+import { ranked } from "../../../http/samples/sample.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
+import { DRIZZLE_JOURNAL } from "../../../service/start/migration-files.ts";
 import { schemaScript } from "../databases/sql-files.ts";
 import { nodeCommands, withDeployedStart } from "../documented-commands.ts";
 import { hasFixedRedis, NODE_REDIS_FILES } from "../settings/hooks.ts";

@@ -2,7 +2,7 @@
  * Lets `install` download each missing program that a later step runs with npx, because only `install` can reach the
  * network.
  */
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { chained } from "./stack.ts";
 import { installedProgram } from "./workspace.ts";
 

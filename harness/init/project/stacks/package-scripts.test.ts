@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { ProjectFiles } from "../../../detect/source/project-files.ts";
 import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
+import { ProjectFiles } from "../../../service/source/project-files.ts";
 import { riskyScriptIn, scriptsRunBy, withoutSecrets } from "./package-scripts.ts";
 
 test("a command runs its script, those before and after it, and those that they call", async () => {

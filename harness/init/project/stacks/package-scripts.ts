@@ -1,6 +1,6 @@
 /** Finds the package.json scripts that a command runs, so that `init` can show them in its plan. */
 import { isMap, parseJson } from "../../../core/json.ts";
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { isHarmless, namesSecret, upperName } from "../settings/env-values.ts";
 import { workspaceOf } from "./workspace.ts";
 

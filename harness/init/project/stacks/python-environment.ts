@@ -1,5 +1,5 @@
 /** Finds how to install a Python project's packages, and where their executables are. */
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { chained, isInstalled } from "./stack.ts";
 
 export interface PythonEnvironment {

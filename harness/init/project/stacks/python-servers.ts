@@ -1,6 +1,6 @@
 /** Finds a Python project's production start command in its Procfile or Dockerfile. */
 import { join } from "node:path";
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { deployedCommands } from "../documented-commands.ts";
 
 /** For each server, the option that makes it listen on the replica's port. */

@@ -1,8 +1,8 @@
 /** Detects a Python project (Django, FastAPI, Flask, or a script), its Django or Alembic migrations, and Celery. */
 
 import { basename, dirname, join, relative } from "node:path";
-import { ranked } from "../../../detect/sample.ts";
-import { isAside, type ProjectFiles, type SourceFile } from "../../../detect/source/project-files.ts";
+import { ranked } from "../../../http/samples/sample.ts";
+import { isAside, type ProjectFiles, type SourceFile } from "../../../service/source/project-files.ts";
 import { schemaScript } from "../databases/sql-files.ts";
 import { pythonCommands, pythonWorkers } from "../documented-commands.ts";
 import { scheduledJobsIn } from "../scheduled-jobs.ts";

@@ -1,6 +1,6 @@
 /** Proposes the Maven or Gradle command that builds the jar of a Spring Boot application. */
-import { ranked } from "../../../detect/sample.ts";
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import { ranked } from "../../../http/samples/sample.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { moduleOf } from "./spring-settings.ts";
 import { isInstalled } from "./stack.ts";
 

@@ -1,5 +1,5 @@
 /** Points a Spring Boot application to one database that all replicas share. */
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { kindIn } from "../databases/store-variables.ts";
 import { type SpringSettings, variableOf } from "./spring-settings.ts";
 import { isInstalled, type SqlKind, sqlKindOf, urlWith } from "./stack.ts";

@@ -3,8 +3,8 @@
  * value.
  */
 
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
-import { TEST_SECRET } from "../../../detect/test-values.ts";
+import { TEST_SECRET } from "../../../http/samples/test-values.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { ANY_TEXT, testSecretOf } from "../settings/env-values.ts";
 import { requiredValue } from "../settings/required-value.ts";
 import type { Variable } from "../settings/variables.ts";

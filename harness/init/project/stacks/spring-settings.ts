@@ -1,8 +1,8 @@
 /** Reads the settings of a Spring Boot application from its files, including the settings of its active profiles. */
 
 import { parseAllDocuments } from "yaml";
-import { leavesIn } from "../../../detect/sample.ts";
-import type { ProjectFiles, SourceFile } from "../../../detect/source/project-files.ts";
+import { leavesIn } from "../../../http/samples/sample.ts";
+import type { ProjectFiles, SourceFile } from "../../../service/source/project-files.ts";
 import { assignmentsIn } from "../../../target-file/text/env-text.ts";
 import type { Assignment } from "../settings/env-files.ts";
 

@@ -1,6 +1,6 @@
 /** Detects a Spring Boot project. The proposed variables override application.properties. */
 
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { KAFKA_ADDRESS } from "../databases/kafka-broker.ts";
 import { MONGO, needsMongo } from "../databases/mongo-server.ts";
 import { type SpringBuild, springBuild } from "./spring-build.ts";

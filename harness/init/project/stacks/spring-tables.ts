@@ -2,7 +2,7 @@
  * Decides how the tables and sample data of a Spring Boot application are created. Starting a replica must not create
  * them again.
  */
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { SQL_CLIENTS, sqlFilesCommand, sqlMigration } from "../databases/sql-files.ts";
 import type { SpringDatabase } from "./spring-database.ts";
 import type { SpringSettings } from "./spring-settings.ts";

@@ -1,7 +1,7 @@
 /** A `Stack` describes how to install, migrate, and start one kind of project, as detected from its files. */
 import { existsSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 
 export type SqlKind = "postgres" | "mysql" | "sqlite";
 

@@ -1,5 +1,5 @@
 /** Ignores packages that are listed but that no code uses. They are often left over from an earlier design. */
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { sqlKindOf } from "./stack.ts";
 
 const IMPORTS_PRISMA = /PrismaClient|(from|require\(|import\()\s*["'][^"']*prisma/i;

@@ -2,7 +2,7 @@
  * Finds the environment variables that Go's Viper library reads. With `AutomaticEnv`, each config key has a variable,
  * such as `POSTGRES_HOST` for `postgres.host`.
  */
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { configFiles } from "../settings/settings.ts";
 
 const KEY = /\.(?:Get(?:String|Int\d*|Uint\d*)|SetDefault)\("([\w-]+(?:\.[\w-]+)+)"(?:, *"?([^")]*))?/g;

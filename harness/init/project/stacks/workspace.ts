@@ -4,7 +4,7 @@
  */
 import { basename, join, relative, resolve } from "node:path";
 import { isMap, parseJson } from "../../../core/json.ts";
-import type { ProjectFiles } from "../../../detect/source/project-files.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 
 const ABOVE = ["..", "../..", "../../.."];
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readCommand } from "../../../stores/redis/command.ts";
+import { readCommand } from "../../../service/stores/redis/command.ts";
 import { noteStatement } from "./housekeeping.ts";
 import { FOUND_JOB, lastLateStepOf, longestPauseMs } from "./pauses.ts";
 import { ANY_KEY, Polls } from "./polls.ts";

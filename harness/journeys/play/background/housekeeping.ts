@@ -7,10 +7,10 @@
  * - heartbeats.ts: it comes at a fixed interval.
  * - It only maintains a queue that has no running job, and it has found nothing.
  */
-import { rowsIn } from "../../../store-proxy/held-session.ts";
-import type { Statement } from "../../../store-proxy/statement.ts";
-import type { Passing } from "../../../store-proxy/statement-watch.ts";
-import { keepsBooksOfQueue } from "../../../stores/list.ts";
+import { rowsIn } from "../../../service/store-proxy/held-session.ts";
+import type { Statement } from "../../../service/store-proxy/statement.ts";
+import type { Passing } from "../../../service/store-proxy/statement-watch.ts";
+import { keepsBooksOfQueue } from "../../../service/stores/list.ts";
 import type { Process } from "./job-pace.ts";
 import type { Polls } from "./polls.ts";
 

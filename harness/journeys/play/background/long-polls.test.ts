@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { readCommand } from "../../../stores/redis/command.ts";
+import { readCommand } from "../../../service/stores/redis/command.ts";
 import { LongPolls } from "./long-polls.ts";
 import { ANY_KEY, Polls } from "./polls.ts";
 

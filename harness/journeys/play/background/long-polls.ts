@@ -4,8 +4,8 @@
  *
  * A play need not wait for such a poll while no job waits. It still reads the store to know whether a job is left.
  */
-import type { Statement } from "../../../store-proxy/statement.ts";
-import { polledListOf } from "../../../stores/list.ts";
+import type { Statement } from "../../../service/store-proxy/statement.ts";
+import { polledListOf } from "../../../service/stores/list.ts";
 
 /** The longest delay. It stays below 3 s, the default read timeout of the worker's Redis client. */
 const HOLD_MS = 2_000;

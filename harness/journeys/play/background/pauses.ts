@@ -2,7 +2,7 @@
  * Measures the pauses in the work that follows a response.
  * Each trial waits that long, so unrelated background statements must not count.
  */
-import type { Statement } from "../../../store-proxy/statement.ts";
+import type { Statement } from "../../../service/store-proxy/statement.ts";
 
 export interface TimedStep {
   readonly name: string;

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { readStatement } from "../../../store-proxy/statement.ts";
+import { readStatement } from "../../../service/store-proxy/statement.ts";
 import { Polls } from "./polls.ts";
 
 const statement = readStatement("select id from jobs where due");

@@ -3,8 +3,8 @@
  * Background work has ended once every poll has run after the last write, so trials need no fixed sleep.
  */
 
-import type { Statement } from "../../../store-proxy/statement.ts";
-import { polledListOf } from "../../../stores/list.ts";
+import type { Statement } from "../../../service/store-proxy/statement.ts";
+import { polledListOf } from "../../../service/stores/list.ts";
 import { Heartbeats } from "./heartbeats.ts";
 import { noteGap, type Pace, PERIOD_MS_MIN, PollLanes } from "./poll-lanes.ts";
 

@@ -3,8 +3,8 @@
  * Inactivity is not enough, because a worker may be starting or forking.
  */
 
-import { until } from "../../../environment/until.ts";
 import { JOB_STATES, type JobState, type StoreState } from "../../../model/run/store-state.ts";
+import { until } from "../../../service/until.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
 
 /** The timeout for a job without a fault. Its worker has no readiness check, and may still be starting. */

@@ -2,7 +2,7 @@
  * Finds the statements that may delete expired idempotency keys.
  * These often match no rows, and run too rarely to be recognised as polling.
  */
-import type { Statement } from "../../../store-proxy/statement.ts";
+import type { Statement } from "../../../service/store-proxy/statement.ts";
 import { tablesOf } from "./polls.ts";
 
 export interface Sweep {

@@ -3,9 +3,9 @@
  * recording, because the user's test may itself write directly to the database.
  */
 
-import type { RunningTarget } from "../../../environment/running-target.ts";
 import { baseNameOf, isInRedis } from "../../../model/run/writes.ts";
-import { UNKNOWN_CATALOGUE } from "../../../store-proxy/catalogue.ts";
+import type { RunningTarget } from "../../../service/running-target.ts";
+import { UNKNOWN_CATALOGUE } from "../../../service/store-proxy/catalogue.ts";
 import type { PlaySetting } from "../play.ts";
 import { type Checkpoint, changedRows, tablesIn } from "../state/checkpoint.ts";
 

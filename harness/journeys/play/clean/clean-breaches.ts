@@ -4,7 +4,7 @@
  */
 
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
-import { endingWith } from "../../../plan/trials/trial-steps.ts";
+import { endingWith } from "../../../model/run/trial-steps.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 
 type Origin = Pick<TrialPlan, "story" | "start" | "setup" | "walk">;

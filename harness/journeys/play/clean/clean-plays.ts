@@ -4,7 +4,6 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { until } from "../../../environment/until.ts";
 import type { BatchEnd, ItemWork } from "../../../model/run/batch.ts";
 import type { RouteTrial } from "../../../model/run/route-group.ts";
 import {
@@ -15,8 +14,9 @@ import {
   type Varying,
 } from "../../../model/run/state-changes.ts";
 import type { HandlerPoint, TrialPlan } from "../../../model/run/trial-plan.ts";
-import { membersIn } from "../../../plan/trials/trial-steps.ts";
-import type { TrialTools } from "../../../runner/trials/trial.ts";
+import { membersIn } from "../../../model/run/trial-steps.ts";
+import type { TrialTools } from "../../../operations/groups/trial.ts";
+import { until } from "../../../service/until.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { AGES_MS } from "../ending/ending.ts";
 import { type FixedRequest, Play, type PlaySetting } from "../play.ts";

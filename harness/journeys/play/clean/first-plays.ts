@@ -3,8 +3,8 @@
  * to check that it is reproducible and to learn its timing, statements, and calls.
  */
 
-import { until } from "../../../environment/until.ts";
 import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
+import { until } from "../../../service/until.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { beforeJob, lastLateStepOf, usualPauseMs } from "../background/pauses.ts";
 import { isSamePoint } from "../gate/point-names.ts";

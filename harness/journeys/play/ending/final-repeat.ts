@@ -8,7 +8,7 @@ import { isGenerated } from "../../../model/run/generated-plan.ts";
 import type { ReadResponse } from "../../../model/run/route-facts.ts";
 import { siteOfDifference } from "../../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
-import { membersIn } from "../../../plan/trials/trial-steps.ts";
+import { membersIn } from "../../../model/run/trial-steps.ts";
 import type { CleanPlays } from "../clean/clean-plays.ts";
 import { type Play, TOO_MANY_REQUESTS } from "../play.ts";
 import { POLL_MS_MAX } from "../service/restorable-target.ts";

@@ -1,6 +1,7 @@
 /** Lets the service finish its background work, and then judges the trial. */
-import { until } from "../../../environment/until.ts";
+
 import type { TrialReview } from "../../../model/run/route-facts.ts";
+import { until } from "../../../service/until.ts";
 import { POLL_MS_MAX } from "../service/restorable-target.ts";
 import { comesBackMsOf, type Ending } from "./ending.ts";
 

@@ -6,9 +6,9 @@
 import { type AskedGap, BOUND_NAMES, EFFECT, type EffectBound } from "../../../model/run/effect-bound.ts";
 import { plainPlaces } from "../../../model/run/plain-places.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
+import { inTurn, trialOf } from "../../../model/run/trial-steps.ts";
 import { valueFor } from "../../../model/target/journeys.ts";
 import { redacted } from "../../../model/target/secrets.ts";
-import { inTurn, trialOf } from "../../../plan/trials/trial-steps.ts";
 import type { DoubledCall } from "../clean/noise.ts";
 import { groupOf } from "../recorded-group.ts";
 import type { Played, TrialPlayer } from "../trial-player.ts";

@@ -7,7 +7,7 @@ import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { placeOfWrong } from "../../../model/run/wrong-place.ts";
 import { redacted } from "../../../model/target/secrets.ts";
-import { shortName } from "../../../store-proxy/statement-watch.ts";
+import { shortName } from "../../../service/store-proxy/statement-watch.ts";
 import { jobsIn } from "../background/queue-jobs.ts";
 import type { CleanPlays } from "../clean/clean-plays.ts";
 import { control } from "../clean/control.ts";

@@ -3,8 +3,8 @@
  * a declined payment, or an outage that exhausts a job's retries.
  */
 
-import { until } from "../../../environment/until.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
+import { until } from "../../../service/until.ts";
 import { AGES_MS, patienceMsOf } from "../ending/ending.ts";
 import type { Play } from "../play.ts";
 import { valuesOf } from "../responses/readings.ts";

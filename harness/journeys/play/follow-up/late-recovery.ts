@@ -3,10 +3,11 @@
  * timestamps, so stored work may still finish. Work is lost if it is stored nowhere, or if every known poll has skipped
  * it and no lease holds it.
  */
-import { until } from "../../../environment/until.ts";
+
 import type { TrialReview } from "../../../model/run/route-facts.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import { baseNameOf, isInRedis } from "../../../model/run/writes.ts";
+import { until } from "../../../service/until.ts";
 import { ANY_TABLE } from "../background/polls.ts";
 import type { CleanPlay, CleanPlays } from "../clean/clean-plays.ts";
 import { AGES_MS } from "../ending/ending.ts";

@@ -3,12 +3,13 @@
  * A response is right if the service understands it both ways: it charges no second time after a lost reply, and it does
  * charge after a failed call. The mock keeps such a response for the rest of the run. Otherwise the owner is asked.
  */
-import { foundBodies, missingReplies, wordsNear } from "../../../environment/dependencies/lookups/likely-shapes.ts";
+
 import { routeAt, siteOf } from "../../../model/run/outbound.ts";
 import type { GuessedReply } from "../../../model/run/store-state.ts";
 import type { HandlerFault, TrialPlan } from "../../../model/run/trial-plan.ts";
+import { trialOf } from "../../../model/run/trial-steps.ts";
 import type { FixedResponse } from "../../../model/target/target-dependencies.ts";
-import { trialOf } from "../../../plan/trials/trial-steps.ts";
+import { foundBodies, missingReplies, wordsNear } from "../../../service/mocks/lookups/likely-shapes.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import type { CleanPlays } from "../clean/clean-plays.ts";
 import type { Play } from "../play.ts";

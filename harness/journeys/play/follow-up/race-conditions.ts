@@ -2,7 +2,7 @@
 
 import type { TrialEnd } from "../../../model/run/route-facts.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
-import { trialOf } from "../../../plan/trials/trial-steps.ts";
+import { trialOf } from "../../../model/run/trial-steps.ts";
 import type { CleanPlays } from "../clean/clean-plays.ts";
 import { isInJob } from "../findings.ts";
 

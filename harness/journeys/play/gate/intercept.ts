@@ -1,10 +1,15 @@
 /** Hooks into the database proxies and the mocks, so that each statement and outgoing call waits for a handler. */
 
-import type { CallFaults, Passage } from "../../../environment/dependencies/call-faults.ts";
-import type { SeenCall } from "../../../environment/dependencies/seen-call.ts";
-import type { RunningTarget } from "../../../environment/running-target.ts";
-import type { HeldSession, StepResult } from "../../../store-proxy/held-session.ts";
-import { type Decision, type Passing, type Position, StatementWatch } from "../../../store-proxy/statement-watch.ts";
+import type { CallFaults, Passage } from "../../../service/mocks/call-faults.ts";
+import type { SeenCall } from "../../../service/mocks/seen-call.ts";
+import type { RunningTarget } from "../../../service/running-target.ts";
+import type { HeldSession, StepResult } from "../../../service/store-proxy/held-session.ts";
+import {
+  type Decision,
+  type Passing,
+  type Position,
+  StatementWatch,
+} from "../../../service/store-proxy/statement-watch.ts";
 import type { Process } from "../background/job-pace.ts";
 import type { SeenWrites } from "../service/seen-writes.ts";
 import type { Action } from "./breakpoints.ts";

@@ -1,6 +1,6 @@
 /** Tracks the statements, calls, and transactions that the service has begun and not yet finished. */
-import type { SeenCall } from "../../../environment/dependencies/seen-call.ts";
-import type { HeldSession } from "../../../store-proxy/held-session.ts";
+import type { SeenCall } from "../../../service/mocks/seen-call.ts";
+import type { HeldSession } from "../../../service/store-proxy/held-session.ts";
 import type { Process } from "../background/job-pace.ts";
 import type { TimedStep } from "../background/pauses.ts";
 import type { Numbered } from "./breakpoints.ts";

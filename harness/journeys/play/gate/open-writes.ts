@@ -1,8 +1,8 @@
 /** Tracks what each open transaction has written, in order to classify a statement as a read, a write, or a commit. */
 
-import { type Catalogue, EMPTY_CATALOGUE } from "../../../store-proxy/catalogue.ts";
-import type { HeldSession } from "../../../store-proxy/held-session.ts";
-import { type Passing, shortName } from "../../../store-proxy/statement-watch.ts";
+import { type Catalogue, EMPTY_CATALOGUE } from "../../../service/store-proxy/catalogue.ts";
+import type { HeldSession } from "../../../service/store-proxy/held-session.ts";
+import { type Passing, shortName } from "../../../service/store-proxy/statement-watch.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import { ANY_TABLE, tablesOf } from "../background/polls.ts";
 import { unnamedTablesOf } from "./unnamed-tables.ts";

@@ -1,6 +1,6 @@
 /** Matches a statement or call with the same one in a baseline run: by its text, or else by its verb and tables. */
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
-import type { Passing } from "../../../store-proxy/statement-watch.ts";
+import type { Passing } from "../../../service/store-proxy/statement-watch.ts";
 
 type Names = { readonly [Key in "statement" | "outline"]?: HandlerPoint[Key] | undefined };
 

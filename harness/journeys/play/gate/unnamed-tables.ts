@@ -3,8 +3,8 @@
  * view then gets the same trials as an equal query on the table.
  */
 
-import { type Catalogue, linkedTables } from "../../../store-proxy/catalogue.ts";
-import type { Statement } from "../../../store-proxy/statement.ts";
+import { type Catalogue, linkedTables } from "../../../service/store-proxy/catalogue.ts";
+import type { Statement } from "../../../service/store-proxy/statement.ts";
 import { ANY_TABLE } from "../background/polls.ts";
 
 /** Matches SQL functions that only take a lock, and use no table. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ResponseReader } from "../../../burst/response-reader.ts";
+import { ResponseReader } from "../../../http/burst/response-reader.ts";
 import { readResponse, varyingFieldsOf } from "./readings.ts";
 
 const got = (status: number, text = "", headers = {}) =>

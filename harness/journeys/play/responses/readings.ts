@@ -16,7 +16,7 @@ import type { Body } from "../../../model/target/operation.ts";
 import { type Outcome, type Responded, withoutIds } from "../../../model/target/operation.ts";
 import { hashed } from "../../../model/target/personal-data.ts";
 import { saysInProgress } from "../../../model/target/retry-signal.ts";
-import { isRedirect, pageOf } from "../../../runner/trials/known-responses.ts";
+import { isRedirect, pageOf } from "../../../operations/groups/known-responses.ts";
 import { endsEarly, hasErrorEvent } from "./streamed-events.ts";
 
 export const ID_FIELD = /([/_](uu)?id|[a-z]I[dD])$/;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { neutral } from "../../../contracts/neutral.ts";
+import { neutral } from "../../../model/contracts/neutral.ts";
 import { signalsOf } from "./signals.ts";
 
 const response = (status: number, value: object) =>

@@ -1,6 +1,7 @@
 /** A stream sends its status before its work is done, so only its events can report an error. */
-import { tailOf } from "../../../burst/response-reader.ts";
+
 import { isMap, parseJson } from "../../../core/json.ts";
+import { tailOf } from "../../../http/burst/response-reader.ts";
 import type { Responded } from "../../../model/target/operation.ts";
 
 const STREAM_TYPE = /event-stream|nd-?json|json-?(l|seq)|stream\+json|json-stream/i;

@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { expect, test } from "vitest";
-import { exactRequest } from "../../../actions/request/exact-request.ts";
+import { exactRequest } from "../../../http/actions/request/exact-request.ts";
 import type { Row } from "../../../model/run/store-state.ts";
 import { rowsOf, tableOf } from "../../../model/run/table-state.ts";
 import { changedRows } from "../state/checkpoint.ts";

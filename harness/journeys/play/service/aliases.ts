@@ -5,9 +5,9 @@
  */
 
 import { hash } from "node:crypto";
-import { replyOf } from "../../../actions/action.ts";
-import { offersIn } from "../../../actions/offers.ts";
 import { scrambled } from "../../../core/scrambled.ts";
+import { replyOf } from "../../../http/actions/action.ts";
+import { offersIn } from "../../../http/actions/offers.ts";
 import { differingIds, firstOf, withEdits } from "../../../model/run/layered-rows.ts";
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
 import { withRowMap } from "../../../model/run/table-state.ts";

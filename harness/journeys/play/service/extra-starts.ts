@@ -3,12 +3,12 @@
  * existing replicas keep running. So their login sessions survive, and a request to them can race with that job.
  */
 
-import { accepts } from "../../../environment/network/port.ts";
-import type { RunningTarget } from "../../../environment/running-target.ts";
-import { until } from "../../../environment/until.ts";
 import type { JobOfStart } from "../../../model/run/timed-job.ts";
 import { outcomeOfExit } from "../../../model/target/command.ts";
 import type { Outcome } from "../../../model/target/operation.ts";
+import { accepts } from "../../../service/network/port.ts";
+import type { RunningTarget } from "../../../service/running-target.ts";
+import { until } from "../../../service/until.ts";
 import type { Startup } from "../background/startups.ts";
 import type { Gate } from "../gate/gate.ts";
 

@@ -1,7 +1,8 @@
 /** Lists the data stores that the service uses but Idemproof does not manage. Checkpoints cannot restore them. */
-import { usedDatabases } from "../../../environment/databases/used-databases.ts";
-import type { RunningTarget } from "../../../environment/running-target.ts";
+
 import type { TargetFile } from "../../../model/target/target.ts";
+import { usedDatabases } from "../../../service/databases/used-databases.ts";
+import type { RunningTarget } from "../../../service/running-target.ts";
 
 export const NO_SUPPORT =
   "Idemproof cannot restore this kind of store: test the routes that write to it as `operations`";

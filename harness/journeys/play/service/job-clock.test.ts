@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { alreadyRunning } from "../../../environment/running-target.ts";
 import type { TimedJob } from "../../../model/run/timed-job.ts";
 import type { TargetFile } from "../../../model/target/target.ts";
-import type { HeldSession, Step } from "../../../store-proxy/held-session.ts";
-import { readStatement } from "../../../store-proxy/statement.ts";
-import { StoreProxy } from "../../../store-proxy/store-proxy.ts";
+import { alreadyRunning } from "../../../service/running-target.ts";
+import type { HeldSession, Step } from "../../../service/store-proxy/held-session.ts";
+import { readStatement } from "../../../service/store-proxy/statement.ts";
+import { StoreProxy } from "../../../service/store-proxy/store-proxy.ts";
 import { Polls } from "../background/polls.ts";
 import { Gate } from "../gate/gate.ts";
 import { JobClock } from "./job-clock.ts";

@@ -3,15 +3,15 @@
  * The job must then start only when the trial asks for it, and not on its own schedule.
  */
 
-import { type Exchange, exchangeOf } from "../../../burst/exchange.ts";
-import { Settlement } from "../../../burst/settlement.ts";
-import { deferred } from "../../../environment/deferred.ts";
-import type { LongTimer } from "../../../environment/lines/timer-sockets.ts";
-import type { RunningTarget } from "../../../environment/running-target.ts";
-import { until } from "../../../environment/until.ts";
+import { type Exchange, exchangeOf } from "../../../http/burst/exchange.ts";
+import { Settlement } from "../../../http/burst/settlement.ts";
 import type { TimedJob } from "../../../model/run/timed-job.ts";
 import { outcomeOfExit } from "../../../model/target/command.ts";
 import type { Outcome } from "../../../model/target/operation.ts";
+import { deferred } from "../../../service/deferred.ts";
+import type { LongTimer } from "../../../service/hooks/timer-sockets.ts";
+import type { RunningTarget } from "../../../service/running-target.ts";
+import { until } from "../../../service/until.ts";
 import { ANY_TABLE, type Polls } from "../background/polls.ts";
 import type { Gate } from "../gate/gate.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";

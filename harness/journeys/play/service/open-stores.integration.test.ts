@@ -3,13 +3,13 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { sqliteSession } from "../../../dev/testing/sqlite-session.ts";
 import { fileWithDependencies } from "../../../dev/testing/stand-ins.ts";
-import { Reaper } from "../../../environment/process/reaper.ts";
-import { alreadyRunning, type RunningTarget } from "../../../environment/running-target.ts";
 import type { Target } from "../../../model/target/target.ts";
-import { StoreProxy } from "../../../store-proxy/store-proxy.ts";
-import { PostgresDialect } from "../../../stores/postgres/dialect.ts";
-import { startPostgres } from "../../../stores/postgres/postgres.ts";
-import { PostgresSession } from "../../../stores/postgres/session.ts";
+import { Reaper } from "../../../service/process/reaper.ts";
+import { alreadyRunning, type RunningTarget } from "../../../service/running-target.ts";
+import { StoreProxy } from "../../../service/store-proxy/store-proxy.ts";
+import { PostgresDialect } from "../../../service/stores/postgres/dialect.ts";
+import { startPostgres } from "../../../service/stores/postgres/postgres.ts";
+import { PostgresSession } from "../../../service/stores/postgres/session.ts";
 import { openStores } from "./open-stores.ts";
 
 async function storesOf(parts: Partial<RunningTarget>, env = {}) {

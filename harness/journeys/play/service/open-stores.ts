@@ -1,10 +1,10 @@
 /** Opens each store that a run owns for checkpoints, and names the stores that it cannot restore. */
 import type { RestorableStore } from "../../../model/run/store-state.ts";
-import type { Stage } from "../../../runner/stage.ts";
-import { containerStores, type FolderStore, folderStores } from "../../../stores/folder-stores.ts";
-import { FurtherDatabases } from "../../../stores/further-databases.ts";
-import { storeAt } from "../../../stores/list.ts";
-import { namedStore } from "../../../stores/named-store.ts";
+import type { Stage } from "../../../operations/run/stage.ts";
+import { containerStores, type FolderStore, folderStores } from "../../../service/stores/folder-stores.ts";
+import { FurtherDatabases } from "../../../service/stores/further-databases.ts";
+import { storeAt } from "../../../service/stores/list.ts";
+import { namedStore } from "../../../service/stores/named-store.ts";
 import { foreignStores, NO_SUPPORT } from "./foreign-stores.ts";
 import type { UserRights } from "./user-rights.ts";
 

@@ -1,7 +1,7 @@
 /** Replaces tokens and ids in requests and responses. */
-import { bodyTextOf, changed, headersOf } from "../../../actions/request/exact-request.ts";
+import { bodyTextOf, changed, headersOf } from "../../../http/actions/request/exact-request.ts";
 import type { HttpRequest, Outcome } from "../../../model/target/operation.ts";
-import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
+import { keepSecretsOf } from "../../../service/recorded-secrets.ts";
 
 export type Rename = (text: string) => string;
 

@@ -1,7 +1,7 @@
 /** Kills and restarts the replicas and workers of the service. */
 import { settleAll } from "../../../core/settle-all.ts";
-import type { RunningTarget } from "../../../environment/running-target.ts";
-import { until } from "../../../environment/until.ts";
+import type { RunningTarget } from "../../../service/running-target.ts";
+import { until } from "../../../service/until.ts";
 import type { Polls } from "../background/polls.ts";
 import type { Gate } from "../gate/gate.ts";
 import type { SignIns } from "./sign-ins.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { EMPTY_CATALOGUE, type TableLink } from "../../../store-proxy/catalogue.ts";
-import { COMMIT, readStatement } from "../../../store-proxy/statement.ts";
+import { EMPTY_CATALOGUE, type TableLink } from "../../../service/store-proxy/catalogue.ts";
+import { COMMIT, readStatement } from "../../../service/store-proxy/statement.ts";
 import { SeenWrites } from "./seen-writes.ts";
 
 const CHANGE = { store: "postgres", table: "wallets", since: 10 };

@@ -3,9 +3,9 @@
  * has a connection that bypasses the proxies. Trials cannot pause or fail the statements of that connection.
  */
 
-import { type Catalogue, linkedTables } from "../../../store-proxy/catalogue.ts";
-import { type HeldSession, rowsIn } from "../../../store-proxy/held-session.ts";
-import type { Statement } from "../../../store-proxy/statement.ts";
+import { type Catalogue, linkedTables } from "../../../service/store-proxy/catalogue.ts";
+import { type HeldSession, rowsIn } from "../../../service/store-proxy/held-session.ts";
+import type { Statement } from "../../../service/store-proxy/statement.ts";
 import { ANY_TABLE, tablesOf } from "../background/polls.ts";
 
 type Session = Pick<HeldSession, "database" | "isInTransaction">;

@@ -7,11 +7,11 @@
  * cookie would not match the session rows that each trial restores.
  */
 
-import { replyOf } from "../../../actions/action.ts";
-import { type Offer, offersIn, valueIn } from "../../../actions/offers.ts";
-import { bodyTextOf } from "../../../actions/request/exact-request.ts";
+import { replyOf } from "../../../http/actions/action.ts";
+import { type Offer, offersIn, valueIn } from "../../../http/actions/offers.ts";
+import { bodyTextOf } from "../../../http/actions/request/exact-request.ts";
 import type { HttpRequest, Outcome } from "../../../model/target/operation.ts";
-import { keepSecretsOfOutcome } from "../../../runner/sending/recorded-secrets.ts";
+import { keepSecretsOfOutcome } from "../../../service/recorded-secrets.ts";
 import { type Checkpoint, changedRows } from "../state/checkpoint.ts";
 import type { Exchange } from "./aliases.ts";
 import { renamedOutcome, renamedRequest, renaming, textOf } from "./renaming.ts";

@@ -1,8 +1,8 @@
 /** Enforces row-level security on the service's database user, who is a superuser only during startup. */
 
-import type { Stage } from "../../../runner/stage.ts";
-import { storeAt } from "../../../stores/list.ts";
-import type { RowSecurity } from "../../../stores/store.ts";
+import type { Stage } from "../../../operations/run/stage.ts";
+import { storeAt } from "../../../service/stores/list.ts";
+import type { RowSecurity } from "../../../service/stores/store.ts";
 
 export class UserRights implements AsyncDisposable {
   /** The row-level security switch of each database, by name. */

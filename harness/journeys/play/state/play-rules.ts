@@ -1,6 +1,6 @@
 /** Finds the `rules` of the target file that one play has broken. A rule that its checkpoint breaks does not count. */
 import type { BrokenRule } from "../../../model/run/owner-rules.ts";
-import type { Stage } from "../../../runner/stage.ts";
+import type { Stage } from "../../../operations/run/stage.ts";
 import { type Checkpoint, changedRows } from "./checkpoint.ts";
 
 export class PlayRules {

@@ -1,7 +1,7 @@
 /** A breakpoint that is set for one play, and that records whether it was hit. */
 
-import { until } from "../../../environment/until.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
+import { until } from "../../../service/until.ts";
 import type { Breakpoint } from "../gate/breakpoints.ts";
 import type { Play } from "../play.ts";
 import { POLL_MS_MAX } from "../service/restorable-target.ts";

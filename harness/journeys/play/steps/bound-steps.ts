@@ -1,7 +1,7 @@
 /** Executes a trial that has a bound. Each step waits for its jobs, because the bound may hold only until they run. */
 
-import { until } from "../../../environment/until.ts";
 import { routeAt } from "../../../model/run/outbound.ts";
+import { until } from "../../../service/until.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import type { Play } from "../play.ts";
 import { POLL_MS_MAX } from "../service/restorable-target.ts";

@@ -1,5 +1,5 @@
 /** Watches which jobs the polls claim while a trial injects its fault. */
-import { until } from "../../../environment/until.ts";
+import { until } from "../../../service/until.ts";
 import type { Play } from "../play.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
 

@@ -1,7 +1,8 @@
 /** Plays two requests in turn, before the job of the first one begins. On its own, a job runs between them by chance. */
-import { deferred } from "../../../environment/deferred.ts";
-import { until } from "../../../environment/until.ts";
+
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
+import { deferred } from "../../../service/deferred.ts";
+import { until } from "../../../service/until.ts";
 import type { Play } from "../play.ts";
 
 /** The job goes on this long after the requests were due, because a request may need its lock or its connection. */

@@ -1,11 +1,11 @@
 /** Injects the fault of a trial at its statement or call. */
 
-import { deferred } from "../../../environment/deferred.ts";
-import { until } from "../../../environment/until.ts";
 import { isGenerated } from "../../../model/run/generated-plan.ts";
 import type { HandlerFault, HandlerPoint } from "../../../model/run/trial-plan.ts";
-import type { Arm } from "../../../runner/faults/placed-fault.ts";
-import { underFault } from "../../../runner/trials/handler-fault.ts";
+import { underFault } from "../../../operations/groups/handler-fault.ts";
+import type { Arm } from "../../../operations/run/faults/placed-fault.ts";
+import { deferred } from "../../../service/deferred.ts";
+import { until } from "../../../service/until.ts";
 import type { Process } from "../background/job-pace.ts";
 import { ANY_TABLE } from "../background/polls.ts";
 import { outlastJob, retryAfterDecline } from "../follow-up/final-failures.ts";

@@ -1,8 +1,9 @@
 /** Executes the steps of a trial that `fuzz` has generated. Unlike in other trials, a request can stay paused across steps. */
-import { deferred } from "../../../environment/deferred.ts";
-import { until } from "../../../environment/until.ts";
+
 import { expiredPauses, type GeneratedStep } from "../../../model/run/generated-plan.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
+import { deferred } from "../../../service/deferred.ts";
+import { until } from "../../../service/until.ts";
 import type { Play } from "../play.ts";
 import { QUIET_MS } from "../service/restorable-target.ts";
 import { failAt } from "./fail-at.ts";

@@ -1,7 +1,7 @@
 /** Pauses a request at a breakpoint, and runs the competing requests or jobs during that pause. */
 
-import { deferred } from "../../../environment/deferred.ts";
-import { until } from "../../../environment/until.ts";
+import { deferred } from "../../../service/deferred.ts";
+import { until } from "../../../service/until.ts";
 import type { Breakpoint } from "../gate/breakpoints.ts";
 import type { Play } from "../play.ts";
 import { ArmedBreakpoint } from "./armed-breakpoint.ts";

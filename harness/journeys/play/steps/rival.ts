@@ -1,8 +1,8 @@
 /** Runs a competing request or job while another request or job is paused, and decides when that pause may end. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { until } from "../../../environment/until.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
+import { until } from "../../../service/until.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import { ANY_TABLE } from "../background/polls.ts";
 import type { Play } from "../play.ts";

@@ -1,7 +1,7 @@
 /** Holds back the response of a provider that has done the work, until the service stops waiting for it. */
 
-import { until } from "../../../environment/until.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
+import { until } from "../../../service/until.ts";
 import type { Play } from "../play.ts";
 
 const LOOK_EVERY_MS = 25;

@@ -2,9 +2,10 @@
  * Finds credentials and signatures in headers with unknown names. The service refuses another value of both.
  * Beside a signature, it also refuses one more space in the body.
  */
-import { changed, wholeBodyOf } from "../../../actions/request/exact-request.ts";
+
 import { parseJson } from "../../../core/json.ts";
 import { onceFor } from "../../../core/once-for.ts";
+import { changed, wholeBodyOf } from "../../../http/actions/request/exact-request.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { isCredentialHeader } from "../credential-headers.ts";

@@ -1,10 +1,10 @@
 /** Sends changed copies of a recorded request after it, and sees whether they do the work that a plain repeat skips. */
 
-import { bodyTextOf } from "../../../actions/request/exact-request.ts";
+import { bodyTextOf } from "../../../http/actions/request/exact-request.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import { isRecordTable } from "../../../model/run/usual-names.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
-import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
+import { keepSecretsOf } from "../../../service/recorded-secrets.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { CleanPlays } from "../../play/clean/clean-plays.ts";
 import type { PlaySetting } from "../../play/play.ts";

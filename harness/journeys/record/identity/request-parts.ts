@@ -1,7 +1,12 @@
 /** Splits a request into the parts that an experiment can change: headers, fields, and ids in the path. */
 
-import { type BodyField, bodyFieldsOf, partFieldsOf, queryFieldsOf } from "../../../actions/request/body-fields.ts";
-import { changed, headersOf, withReplaced } from "../../../actions/request/exact-request.ts";
+import {
+  type BodyField,
+  bodyFieldsOf,
+  partFieldsOf,
+  queryFieldsOf,
+} from "../../../http/actions/request/body-fields.ts";
+import { changed, headersOf, withReplaced } from "../../../http/actions/request/exact-request.ts";
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import { isNamedAsQuantity } from "../../../model/run/usual-names.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";

@@ -1,9 +1,9 @@
 /** Finds how each signed request was signed, so that a changed copy can get a valid signature. */
 
-import { changed, headersOf, wholeBodyOf } from "../../../actions/request/exact-request.ts";
-import { signerOf } from "../../../actions/signing/signer.ts";
+import { changed, headersOf, wholeBodyOf } from "../../../http/actions/request/exact-request.ts";
+import { signerOf } from "../../../http/actions/signing/signer.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
-import type { Stage } from "../../../runner/stage.ts";
+import type { Stage } from "../../../operations/run/stage.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 
 export const NO_SIGNER =

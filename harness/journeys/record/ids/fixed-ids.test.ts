@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { exactRequest } from "../../../actions/request/exact-request.ts";
+import { exactRequest } from "../../../http/actions/request/exact-request.ts";
 import { tableOf } from "../../../model/run/table-state.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";

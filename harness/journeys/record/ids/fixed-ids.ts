@@ -3,10 +3,11 @@
  * changes the first id of each table before it records. Such a test may then still pass, although the payment never
  * runs. A false alarm costs only a second recording, so one sign of a hard-coded id is enough.
  */
-import type { Slot } from "../../../actions/slots.ts";
-import { slotsIn } from "../../../actions/templates.ts";
-import { isAmountSlot, likenessOf } from "../../../actions/value-sources.ts";
+
 import { grouped } from "../../../core/grouped.ts";
+import type { Slot } from "../../../http/actions/slots.ts";
+import { slotsIn } from "../../../http/actions/templates.ts";
+import { isAmountSlot, likenessOf } from "../../../http/actions/value-sources.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
 import { withoutIds } from "../../../model/target/operation.ts";

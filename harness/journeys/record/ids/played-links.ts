@@ -5,10 +5,10 @@
  * The request is first sent with the unused id 97, so that some of its writes no longer happen.
  * Then row 3 of each table in turn gets the id 97. If the writes happen again, the field refers to that table.
  */
-import { requestFor } from "../../../actions/action.ts";
-import type { Slot } from "../../../actions/slots.ts";
-import { slotsIn, templatesOf } from "../../../actions/templates.ts";
-import { isAmountSlot, isDistinct, likenessOf } from "../../../actions/value-sources.ts";
+import { requestFor } from "../../../http/actions/action.ts";
+import type { Slot } from "../../../http/actions/slots.ts";
+import { slotsIn, templatesOf } from "../../../http/actions/templates.ts";
+import { isAmountSlot, isDistinct, likenessOf } from "../../../http/actions/value-sources.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { type Checkpoint, changedRows, tablesIn, withCells } from "../../play/state/checkpoint.ts";

@@ -2,7 +2,7 @@
 
 import { routeOfJob, type TimedJob } from "../../../model/run/timed-job.ts";
 import { outcomeOfExit, RUN } from "../../../model/target/command.ts";
-import type { TrialTools } from "../../../runner/trials/trial.ts";
+import type { TrialTools } from "../../../operations/groups/trial.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { CleanPlays } from "../../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../../play/play.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readStatement } from "../../../store-proxy/statement.ts";
+import { readStatement } from "../../../service/store-proxy/statement.ts";
 import { mayFindDueRows } from "./start-jobs.ts";
 
 const FACTS = {

@@ -5,7 +5,7 @@
 
 import type { TimedJob } from "../../../model/run/timed-job.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
-import type { Statement } from "../../../store-proxy/statement.ts";
+import type { Statement } from "../../../service/store-proxy/statement.ts";
 import { comparesValues } from "../../play/background/polls.ts";
 import { changedRows, tablesIn } from "../../play/state/checkpoint.ts";
 import { writtenRows } from "../journey-actions.ts";

@@ -1,12 +1,12 @@
 /** Lists the writing routes in the OpenAPI document that the running service serves. */
-import { sendOnce } from "../../../burst/send-once.ts";
-import { BYTES_MAX, listOf, mapOf, pathIn, readDocument } from "../../../environment/openapi/document.ts";
-import { USUAL_PATHS } from "../../../environment/openapi/usual-paths.ts";
-import type { Written } from "../../../environment/openapi/written.ts";
+import { sendOnce } from "../../../http/burst/send-once.ts";
 import { routeFinder } from "../../../model/target/route-match.ts";
 import { routePath } from "../../../model/target/route-path.ts";
 import { type ServiceRoute, WRITING_METHODS } from "../../../model/target/service-routes.ts";
-import type { Stage } from "../../../runner/stage.ts";
+import type { Stage } from "../../../operations/run/stage.ts";
+import { BYTES_MAX, listOf, mapOf, pathIn, readDocument } from "../../../service/openapi/document.ts";
+import { USUAL_PATHS } from "../../../service/openapi/usual-paths.ts";
+import type { Written } from "../../../service/openapi/written.ts";
 import { QUIET_MS, type RestorableTarget } from "../../play/service/restorable-target.ts";
 import { changedRows } from "../../play/state/checkpoint.ts";
 

@@ -15,7 +15,7 @@ import {
   type RouteOrigin,
   type ServiceRoute,
 } from "../../../model/target/service-routes.ts";
-import type { Stage } from "../../../runner/stage.ts";
+import type { Stage } from "../../../operations/run/stage.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import { type JourneyRequest, withoutJobs } from "../journey-requests.ts";
 import { documentedRoutes } from "./documented.ts";

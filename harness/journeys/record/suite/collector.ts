@@ -1,9 +1,9 @@
 /** Answers the hooks of a suite. It logs each request, and keeps the test's rows for a request that writes something new. */
 
-import { bodyTextOf, exactRequest } from "../../../actions/request/exact-request.ts";
 import { messageOf } from "../../../core/fail.ts";
 import { SerialQueue } from "../../../core/serial-queue.ts";
-import { keepSecretsOf } from "../../../runner/sending/recorded-secrets.ts";
+import { bodyTextOf, exactRequest } from "../../../http/actions/request/exact-request.ts";
+import { keepSecretsOf } from "../../../service/recorded-secrets.ts";
 import { type RowReading, readRowsBefore } from "./database/row-reading.ts";
 import type { SuiteDatabase } from "./database/suite-database.ts";
 import type { WriteWindow } from "./database/write-window.ts";

@@ -2,9 +2,9 @@
 import { expect, test } from "vitest";
 import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
 import { GUARDED, runVouchers, voucherProject } from "../../../dev/testing/voucher-project.ts";
-import { Reaper } from "../../../environment/process/reaper.ts";
-import { startPostgres } from "../../../stores/postgres/postgres.ts";
-import { PostgresSession } from "../../../stores/postgres/session.ts";
+import { Reaper } from "../../../service/process/reaper.ts";
+import { startPostgres } from "../../../service/stores/postgres/postgres.ts";
+import { PostgresSession } from "../../../service/stores/postgres/session.ts";
 
 const REDEEM = "POST /vouchers/:id/redeem";
 /** Both tests sign up the same user and create the same code, which the real service accepts only once. */

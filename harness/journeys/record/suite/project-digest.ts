@@ -3,8 +3,8 @@ import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { join, relative } from "node:path";
 import { orElse } from "../../../core/or-else.ts";
-import { isByproduct, treeAround } from "../../../environment/migration/outside-code.ts";
 import type { Target } from "../../../model/target/target.ts";
+import { isByproduct, treeAround } from "../../../service/migration/outside-code.ts";
 import { projectOf } from "./test-files.ts";
 
 /** Lock files stand for installed packages. Tools write the other entries. */

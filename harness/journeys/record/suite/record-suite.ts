@@ -3,13 +3,13 @@
 import { join } from "node:path";
 import { Failure } from "../../../core/fail.ts";
 import { grouped } from "../../../core/grouped.ts";
-import { EMBEDDED } from "../../../environment/backend.ts";
-import { Environment } from "../../../environment/environment.ts";
-import { isErrorLine, mainErrorIn } from "../../../environment/process/log-errors.ts";
-import { logText } from "../../../environment/process/log-excerpt.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 import { redacted } from "../../../model/target/secrets.ts";
-import type { Stage } from "../../../runner/stage.ts";
+import type { Stage } from "../../../operations/run/stage.ts";
+import { EMBEDDED } from "../../../service/backend.ts";
+import { Environment } from "../../../service/environment.ts";
+import { isErrorLine, mainErrorIn } from "../../../service/process/log-errors.ts";
+import { logText } from "../../../service/process/log-excerpt.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import { PAUSES_MS, type Pauses, type RecordedTest, TestFailure } from "../record-test.ts";

@@ -1,9 +1,9 @@
 /** Runs a suite with the hooks, in an environment that ends with it. So the suite may reset every store that it finds. */
 
 import { join } from "node:path";
-import { ProjectFiles } from "../../../detect/source/project-files.ts";
-import type { RunningTarget } from "../../../environment/running-target.ts";
-import { NO_SANDBOX } from "../../../environment/sandbox/sandbox.ts";
+import type { RunningTarget } from "../../../service/running-target.ts";
+import { NO_SANDBOX } from "../../../service/sandbox/sandbox.ts";
+import { ProjectFiles } from "../../../service/source/project-files.ts";
 import { tellingCount } from "../request-count.ts";
 import { Collector } from "./collector.ts";
 import { copyMysqlDatabase } from "./database/mysql-copies.ts";

@@ -1,10 +1,10 @@
 /** Explains why a run of a suite gave no request to replay. */
 import { counted } from "../../../core/counted.ts";
 import { Failure, messageOf } from "../../../core/fail.ts";
-import { withBlocks } from "../../../environment/sandbox/blocks.ts";
 import type { RouteGap } from "../../../model/run/route-facts.ts";
 import { redacted, secretsOf } from "../../../model/target/secrets.ts";
 import type { Target } from "../../../model/target/target.ts";
+import { withBlocks } from "../../../service/sandbox/blocks.ts";
 import type { SuiteEnd } from "./suite-process.ts";
 
 const ROUTES_MAX = 3;

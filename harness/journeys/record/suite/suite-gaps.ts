@@ -1,9 +1,9 @@
 /** What the trials of a suite leave out. Each such route gets a line with its reason, in the report and in the snapshot. */
 import { grouped } from "../../../core/grouped.ts";
-import type { SeenCall } from "../../../environment/dependencies/seen-call.ts";
 import type { RouteGap, SuiteGap } from "../../../model/run/route-facts.ts";
 import { redacted } from "../../../model/target/secrets.ts";
-import type { TrialTools } from "../../../runner/trials/trial.ts";
+import type { TrialTools } from "../../../operations/groups/trial.ts";
+import type { SeenCall } from "../../../service/mocks/seen-call.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import { findWriters, type Stretch, type Writer } from "../find-writers.ts";
 import type { JourneyRequest } from "../journey-requests.ts";

@@ -1,6 +1,7 @@
 /** Names the route of a request of a suite, with the help of the application's router. */
-import type { SourceFile } from "../../../detect/source/project-files.ts";
+
 import type { HttpRequest } from "../../../model/target/operation.ts";
+import type { SourceFile } from "../../../service/source/project-files.ts";
 import { routeOf, withFormerIds } from "../route-names.ts";
 import { likelyHandlerOf } from "../selectors.ts";
 import type { NamedRequest } from "./harvest.ts";

@@ -3,8 +3,8 @@
  * of the run's stores and mocks.
  */
 import { basename } from "node:path";
-import { ProjectFiles } from "../../../detect/source/project-files.ts";
 import type { Target } from "../../../model/target/target.ts";
+import { ProjectFiles } from "../../../service/source/project-files.ts";
 import { assignmentsIn, ENV_FILE, MODE_VARIABLE, SAMPLE } from "../../../target-file/text/env-text.ts";
 import { projectOf, testFilesIn } from "./test-files.ts";
 

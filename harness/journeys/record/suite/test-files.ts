@@ -1,7 +1,7 @@
 import { type Dirent, readdirSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import type { SourceFile } from "../../../detect/source/project-files.ts";
 import type { Target } from "../../../model/target/target.ts";
+import type { SourceFile } from "../../../service/source/project-files.ts";
 
 const SKIPPED = /^(\..*|node_modules|v?env|site-packages|vendor|dist|build|coverage|htmlcov|__pycache__|logs?|te?mp)$/;
 const OF_TESTS =

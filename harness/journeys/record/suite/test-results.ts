@@ -1,7 +1,7 @@
 /** Reads the output of pytest, unittest, Jest, Vitest, Mocha, or `node --test`. */
 
 import { stripVTControlCharacters } from "node:util";
-import { isErrorLine } from "../../../environment/process/log-errors.ts";
+import { isErrorLine } from "../../../service/process/log-errors.ts";
 
 const SUMMARIES = [
   /^FAILED \(.*\)$/gm,

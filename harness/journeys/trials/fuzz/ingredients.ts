@@ -3,8 +3,8 @@
  * promises.
  */
 
-import { faultOf } from "../../../plan/trials/handler-faults.ts";
-import { membersIn } from "../../../plan/trials/trial-steps.ts";
+import { membersIn } from "../../../model/run/trial-steps.ts";
+import { faultOf } from "../../../operations/plan/trials/handler-faults.ts";
 import { AFTER_LEASE_MS } from "../../plans/lease-plans.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { AGES_MS } from "../../play/ending/ending.ts";

@@ -2,7 +2,7 @@
 
 import { Failure } from "../../../core/fail.ts";
 import type { GeneratedPlan } from "../../../model/run/generated-plan.ts";
-import { membersIn } from "../../../plan/trials/trial-steps.ts";
+import { membersIn } from "../../../model/run/trial-steps.ts";
 import { hasKill } from "../../play/findings.ts";
 import { tryAll } from "../columns/try-plans.ts";
 import { prepareRival } from "../experiments/rivals/join-rival.ts";

@@ -6,7 +6,7 @@
 import type { KeyCheck, KeySituation, RouteKey, Seen } from "../../../model/run/key-checks.ts";
 import { isChosen, type ScenarioChoice } from "../../../model/run/route-choice.ts";
 import type { SavedKeyChecks } from "../../../model/run/saved-progress.ts";
-import type { Stage } from "../../../runner/stage.ts";
+import type { Stage } from "../../../operations/run/stage.ts";
 import { keyAt } from "../../record/once-evidence.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { earlierWorkOn } from "../resume/earlier-work.ts";

@@ -3,8 +3,8 @@
  * user, and a breakpoint before the request's effect.
  */
 
-import { type BodyField, bodyFieldsOf } from "../../../actions/request/body-fields.ts";
 import { onceFor } from "../../../core/once-for.ts";
+import { type BodyField, bodyFieldsOf } from "../../../http/actions/request/body-fields.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";

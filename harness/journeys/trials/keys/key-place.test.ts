@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { bodyTextOf, exactRequest } from "../../../actions/request/exact-request.ts";
+import { bodyTextOf, exactRequest } from "../../../http/actions/request/exact-request.ts";
 import { freshKey, withFreshKey, withKey } from "./key-place.ts";
 
 const post = (path: string, headers: Record<string, string>, body: string) =>

@@ -1,8 +1,8 @@
 /** Locates the idempotency key in a recorded request, and makes copies of the request with a different key or none. */
 
-import { bodyFieldsOf } from "../../../actions/request/body-fields.ts";
-import { bodyTextOf, changed, headersOf, withReplaced } from "../../../actions/request/exact-request.ts";
 import { parseJson } from "../../../core/json.ts";
+import { bodyFieldsOf } from "../../../http/actions/request/body-fields.ts";
+import { bodyTextOf, changed, headersOf, withReplaced } from "../../../http/actions/request/exact-request.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { isNamedAsId } from "../../record/identity/client-ids.ts";

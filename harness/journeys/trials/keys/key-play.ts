@@ -3,7 +3,6 @@
  * Each request is recorded with its user, key, and kind of payload, which the invariants need to judge it.
  */
 import { randomBytes } from "node:crypto";
-import { until } from "../../../environment/until.ts";
 import type { KeySituation } from "../../../model/run/key-checks.ts";
 import type { ReadResponse } from "../../../model/run/route-facts.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
@@ -15,6 +14,7 @@ import {
   type Outcome,
   sameBody,
 } from "../../../model/target/operation.ts";
+import { until } from "../../../service/until.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { Play } from "../../play/play.ts";
 import { failAt } from "../../play/steps/fail-at.ts";

@@ -5,9 +5,9 @@
 
 import { Failure } from "../../../core/fail.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
-import { membersIn } from "../../../plan/trials/trial-steps.ts";
-import type { Stage } from "../../../runner/stage.ts";
-import type { RelatedStep } from "../../../runner/trials/related/group-run.ts";
+import { membersIn } from "../../../model/run/trial-steps.ts";
+import type { RelatedStep } from "../../../operations/groups/related/group-run.ts";
+import type { Stage } from "../../../operations/run/stage.ts";
 import { hasKill, isInJob } from "../../play/findings.ts";
 import { afterCrash } from "../columns/crash/database-crash.ts";
 import { agedAnew } from "../columns/expiry/aged-key.ts";

@@ -2,7 +2,7 @@
 
 import { formIn } from "../../../model/run/route-identity.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
-import { membersIn } from "../../../plan/trials/trial-steps.ts";
+import { membersIn } from "../../../model/run/trial-steps.ts";
 import { differentOperationPlans } from "../columns/payload/different-operations.ts";
 import { objectPlans } from "../columns/payload/object-plans.ts";
 import { payloadPlans, usedKeyPlans } from "../columns/payload/payload-plans.ts";

@@ -1,6 +1,6 @@
 /** The service of a journey after the verdict, on which the run tries its scripts. Each try can start from the seed data. */
 import { onceFor } from "../../../core/once-for.ts";
-import type { Stage } from "../../../runner/stage.ts";
+import type { Stage } from "../../../operations/run/stage.ts";
 import { RestorableTarget } from "../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";
 

@@ -1,6 +1,6 @@
-import type { RecordedAction } from "../../../actions/recorded-actions.ts";
-import { ScriptValues } from "../../../actions/script-values.ts";
 import { onceFor } from "../../../core/once-for.ts";
+import type { RecordedAction } from "../../../http/actions/recorded-actions.ts";
+import { ScriptValues } from "../../../http/actions/script-values.ts";
 import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
 import type { RouteTrial } from "../../../model/run/route-group.ts";
 import { type NoScript, responseFields, type TrialScript } from "../../../model/run/script-plan.ts";

@@ -4,7 +4,7 @@ import { joinedLives } from "../../../model/run/key-life.ts";
 import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { EarlierRecord, EarlierRoute } from "../../../model/run/saved-progress.ts";
-import type { Stage } from "../../../runner/stage.ts";
+import type { Stage } from "../../../operations/run/stage.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { PHASES } from "../columns/list.ts";
 import type { JourneyRoute } from "../journey-route.ts";

@@ -1,8 +1,8 @@
 /** Measures the progress of a run as the number of finished and remaining scorecard cells. */
 
 import { grouped } from "../../../core/grouped.ts";
+import type { CellCount } from "../../../model/run/progress.ts";
 import { SITUATION_IDS } from "../../../model/run/scorecard.ts";
-import type { CellCount } from "../../../runner/progress.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import type { Agenda } from "./agenda.ts";
 import type { JourneyRun } from "./journey-run.ts";

@@ -4,13 +4,13 @@
  * and for each user. Otherwise a rival might be refused here, and its race would look right.
  */
 
-import { bodyTextOf } from "../../../actions/request/exact-request.ts";
 import { messageOf } from "../../../core/fail.ts";
 import { grouped } from "../../../core/grouped.ts";
-import { until } from "../../../environment/until.ts";
+import { bodyTextOf } from "../../../http/actions/request/exact-request.ts";
 import { hasText } from "../../../model/run/row-search.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
-import type { TrialTools } from "../../../runner/trials/trial.ts";
+import type { TrialTools } from "../../../operations/groups/trial.ts";
+import { until } from "../../../service/until.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { CleanPlays } from "../../play/clean/clean-plays.ts";
 import { mayFillCache } from "../../play/clean/noise.ts";

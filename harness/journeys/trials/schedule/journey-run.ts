@@ -1,16 +1,16 @@
 /** Holds the state of one recorded test (a "journey") in one environment: its recording, its routes, and their trials. */
 
-import { unreadBodies } from "../../../actions/request/request-content.ts";
 import { counted } from "../../../core/counted.ts";
 import { grouped } from "../../../core/grouped.ts";
 import { suggestion } from "../../../core/nearest-name.ts";
-import { until } from "../../../environment/until.ts";
+import { unreadBodies } from "../../../http/actions/request/request-content.ts";
 import type { RouteGap } from "../../../model/run/route-facts.ts";
 import { isJobName } from "../../../model/run/timed-job.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import { contractOfJourney, type JourneyFile, plainRoute } from "../../../model/target/journeys.ts";
 import { plainAnswerOf } from "../../../model/target/route-answer.ts";
-import type { TrialTools } from "../../../runner/trials/trial.ts";
+import type { TrialTools } from "../../../operations/groups/trial.ts";
+import { until } from "../../../service/until.ts";
 import { CleanPlays } from "../../play/clean/clean-plays.ts";
 import { RouteRun } from "../../play/route-run.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";

@@ -3,8 +3,9 @@
  * by rerunning them and waiting. The remaining trial then runs with a final wait, so that its result includes the
  * write.
  */
+
+import { endingWith } from "../../../model/run/trial-steps.ts";
 import { isExtra, placeOfWrong } from "../../../model/run/wrong-place.ts";
-import { endingWith } from "../../../plan/trials/trial-steps.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { type EndedTrial, LATE_WRITE_MS, type Observation } from "../../play/background/stray-writes.ts";
 import { isWrong } from "../../play/ending/ending.ts";

@@ -5,7 +5,7 @@ import { routeLine, siteOf } from "../../../model/run/outbound.ts";
 import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
 import type { CellGap } from "../../../model/run/scorecard.ts";
 import { redacted } from "../../../model/target/secrets.ts";
-import { refusalNotes } from "../../../runner/calibration/learn-refusals.ts";
+import { refusalNotes } from "../../../operations/run/calibration/learn-refusals.ts";
 import { trialsApart } from "../../play/recorded-group.ts";
 import { guessesBetween } from "../../play/responses/guessed-replies.ts";
 import { tablesIn } from "../../play/state/checkpoint.ts";

@@ -1,8 +1,8 @@
 /** If several routes start the same background job, decides which of them tests that job. */
 
-import { digestOf } from "../../../environment/processor/keyed-request.ts";
-import { until } from "../../../environment/until.ts";
 import { implied } from "../../../model/run/candidates.ts";
+import { digestOf } from "../../../service/processor/keyed-request.ts";
+import { until } from "../../../service/until.ts";
 import { type PlannedTrial, settled } from "../../plans/planned-trial.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { isInJob } from "../../play/findings.ts";

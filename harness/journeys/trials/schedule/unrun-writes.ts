@@ -2,9 +2,10 @@
  * With `--since`, tracks which newly added function calls in the service's code run, over all journeys. It reports the
  * new code that may write data, and that never ran.
  */
-import { CallWatch } from "../../../environment/lines/call-watch.ts";
+
 import type { CoveredRecording, NewWrites, Selection } from "../../../model/target/selection.ts";
-import type { Stage } from "../../../runner/stage.ts";
+import type { Stage } from "../../../operations/run/stage.ts";
+import { CallWatch } from "../../../service/hooks/call-watch.ts";
 import type { RouteCensus } from "../../record/routes/route-census.ts";
 
 /**

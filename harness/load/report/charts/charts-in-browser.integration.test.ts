@@ -5,10 +5,10 @@ import { pathToFileURL } from "node:url";
 import { AxeBuilder } from "@axe-core/playwright";
 import { type Browser, type BrowserContextOptions, chromium } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { benchPage } from "../../../bench/report/html/bench-page.tsx";
 import { chromiumPath } from "../../../dev/testing/browser.ts";
 import { failedLoad, loadSketches } from "../../../dev/testing/load-sketch.ts";
 import { benchesOnRecord } from "../../../dev/testing/reports-on-record.ts";
+import { benchPage } from "../../bench/report/html/bench-page.tsx";
 import { loadPage } from "../html/load-page.tsx";
 
 const executablePath = chromiumPath();

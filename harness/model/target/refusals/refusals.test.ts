@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { neutral } from "../../../contracts/neutral.ts";
+import { neutral } from "../../contracts/neutral.ts";
 import { meantStatus } from "../inner-error.ts";
 import type { Responded } from "../operation.ts";
 import { namesTheKey, saysInProgress } from "../retry-signal.ts";

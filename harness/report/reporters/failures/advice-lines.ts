@@ -3,9 +3,9 @@
 import { grouped } from "../../../core/grouped.ts";
 import { shellWord } from "../../../core/shell-word.ts";
 import { sourceText } from "../../../core/source-line.ts";
-import { recipeLines } from "../../failures/recipe-lines.ts";
-import { triggerText } from "../../failures/trigger.ts";
-import { sequenceLines } from "../../fuzz/sequence-report.ts";
+import { recipeLines } from "../../../operations/failures/recipe-lines.ts";
+import { triggerText } from "../../../operations/failures/trigger.ts";
+import { sequenceLines } from "../../../operations/fuzz/sequence-report.ts";
 import type { ReportedViolation } from "../../report.ts";
 import type { FailedRoute } from "../../reported-route.ts";
 import { scriptNameOf } from "../../reported-script.ts";

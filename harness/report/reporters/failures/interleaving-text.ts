@@ -1,5 +1,5 @@
 /** Names an interleaving, and says how many were run. */
-import { isKeylessScenario } from "../../failures/keyless.ts";
+import { isKeylessScenario } from "../../../operations/failures/keyless.ts";
 import type { Report, ReportedViolation } from "../../report.ts";
 import { counted } from "../counted.ts";
 

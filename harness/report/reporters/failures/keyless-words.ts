@@ -1,5 +1,5 @@
 /** The headline and the title of a failure of an action without a key. */
-import type { ReportedAction, Symptom } from "../../failures/keyless.ts";
+import type { ReportedAction, Symptom } from "../../../operations/failures/keyless.ts";
 import type { ReportedViolation } from "../../report.ts";
 
 interface Words {

@@ -1,9 +1,9 @@
 // @module-tag mysql
 import { expect, test } from "vitest";
-import { Reaper } from "../../../../environment/process/reaper.ts";
-import type { RunningTarget } from "../../../../environment/running-target.ts";
-import { startMysql } from "../../../../stores/mysql/mysql.ts";
-import { MysqlSession } from "../../../../stores/mysql/session.ts";
+import { Reaper } from "../../../../service/process/reaper.ts";
+import type { RunningTarget } from "../../../../service/running-target.ts";
+import { startMysql } from "../../../../service/stores/mysql/mysql.ts";
+import { MysqlSession } from "../../../../service/stores/mysql/session.ts";
 import { copyMysqlDatabase } from "./mysql-copies.ts";
 
 const SCHEMA = `create table orders (id int primary key, twice int as (id * 2) stored);

@@ -1,7 +1,7 @@
 /** A suite on MySQL expects that a person has created and migrated its database. It gets a copy of the service's one. */
 
-import type { RunningTarget } from "../../../../environment/running-target.ts";
-import { quoted } from "../../../../stores/mysql/restored-schema.ts";
+import type { RunningTarget } from "../../../../service/running-target.ts";
+import { quoted } from "../../../../service/stores/mysql/restored-schema.ts";
 
 /** Does nothing unless the run has started its own MySQL server. `nameOf` gets the name of the service's database. */
 export async function copyMysqlDatabase(
@@ -10,7 +10,7 @@ export async function copyMysqlDatabase(
 ): Promise<void> {
   const url = databases["mysql"];
   if (url === undefined || !ownServers?.includes("mysql")) return;
-  const { MysqlSession } = await import("../../../../stores/mysql/session.ts");
+  const { MysqlSession } = await import("../../../../service/stores/mysql/session.ts");
   await using session = await MysqlSession.open(url);
   const rowsOf = async (sql: string) => (await session.query(sql)).rows.map((row) => Object.values(row).map(String));
   const name = new URL(url).pathname.slice(1);

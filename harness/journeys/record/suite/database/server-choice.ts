@@ -1,6 +1,6 @@
 /** Chooses the PostgreSQL server for a suite. The included one is safer, because the suite may drop anything there. */
 import { Failure } from "../../../../core/fail.ts";
-import { type Backend, EMBEDDED } from "../../../../environment/backend.ts";
+import { type Backend, EMBEDDED } from "../../../../service/backend.ts";
 import { SuiteFailure } from "../suite-failure.ts";
 import { SuiteDatabase } from "./suite-database.ts";
 

@@ -1,10 +1,10 @@
 import { writeFile } from "node:fs/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { redirectWarnings } from "../../../../core/warning.ts";
-import { Reaper } from "../../../../environment/process/reaper.ts";
-import { startPostgres } from "../../../../stores/postgres/postgres.ts";
-import { withDatabase } from "../../../../stores/postgres/server-session.ts";
-import { PostgresSession } from "../../../../stores/postgres/session.ts";
+import { Reaper } from "../../../../service/process/reaper.ts";
+import { startPostgres } from "../../../../service/stores/postgres/postgres.ts";
+import { withDatabase } from "../../../../service/stores/postgres/server-session.ts";
+import { PostgresSession } from "../../../../service/stores/postgres/session.ts";
 import { SuiteDatabase } from "./suite-database.ts";
 
 const STATE = `select array(select (datname, datdba, datallowconn, datacl)::text from pg_database order by 1) as databases,

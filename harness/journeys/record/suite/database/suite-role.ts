@@ -3,8 +3,8 @@
  * PostgreSQL itself refuses a change to any other. drop-database-process.ts removes the role and its databases.
  */
 import { createHash, createHmac, pbkdf2Sync, randomBytes } from "node:crypto";
-import { openServerSession, suiteRoleOf, withDatabase } from "../../../../stores/postgres/server-session.ts";
-import { PostgresSession } from "../../../../stores/postgres/session.ts";
+import { openServerSession, suiteRoleOf, withDatabase } from "../../../../service/stores/postgres/server-session.ts";
+import { PostgresSession } from "../../../../service/stores/postgres/session.ts";
 import { membershipsFor, ownershipFor, superuserProcedureFor, withSuperuserCalls } from "./role-statements.ts";
 
 const SCRAM_ITERATIONS = 4096;

@@ -5,7 +5,7 @@
 
 import { connect, type Socket } from "node:net";
 import { messageOf } from "../../../../core/fail.ts";
-import { BodyReader, type Message, MessageReader, message } from "../../../../stores/postgres/messages.ts";
+import { BodyReader, type Message, MessageReader, message } from "../../../../service/stores/postgres/messages.ts";
 
 /** The codes of the requests for TLS and for GSSAPI encryption. */
 const ENCRYPTION = [80_877_103, 80_877_104];

@@ -2,8 +2,8 @@
 import { createHash } from "node:crypto";
 import type { Row, StoreState, TableState } from "../../../../model/run/store-state.ts";
 import { tableOf } from "../../../../model/run/table-state.ts";
-import { readSchema } from "../../../../stores/postgres/restored-schema.ts";
-import { PostgresSession } from "../../../../stores/postgres/session.ts";
+import { readSchema } from "../../../../service/stores/postgres/restored-schema.ts";
+import { PostgresSession } from "../../../../service/stores/postgres/session.ts";
 
 /** Sends queries that have one value. */
 export interface RowSource extends AsyncDisposable {

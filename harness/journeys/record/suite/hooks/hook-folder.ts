@@ -4,7 +4,7 @@ import { copyFile, mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { orElse } from "../../../../core/or-else.ts";
 import { shellWord } from "../../../../core/shell-word.ts";
-import { copyPythonHook } from "../../../../environment/python/python-hook.ts";
+import { copyPythonHook } from "../../../../service/python/python-hook.ts";
 import type { HookMessage } from "./hook-message.ts";
 
 /** For a system whose file events come late. */

@@ -3,8 +3,8 @@
  * socket, which tests often mock.
  */
 
-import { contentIn } from "../../../../actions/request/request-content.ts";
 import { grouped } from "../../../../core/grouped.ts";
+import { contentIn } from "../../../../http/actions/request/request-content.ts";
 import type { SentRequest, TextResponse } from "../../../../model/run/suite-requests.ts";
 
 /** The ids that later requests use are near the start of a response. */

@@ -6,8 +6,8 @@
  * If the service refuses a request there, that request gets another try on empty stores.
  */
 
-import { exactRequest, fieldsOf } from "../../../../actions/request/exact-request.ts";
 import { grouped } from "../../../../core/grouped.ts";
+import { exactRequest, fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import type { RequestLinks, TextResponse } from "../../../../model/run/suite-requests.ts";
 import type { LoggedRequest, NamedRequest } from "../harvest.ts";
 import { READS, useOf } from "../ways.ts";

@@ -5,7 +5,7 @@
  */
 import type { SuiteGap } from "../../../../model/run/route-facts.ts";
 import { redacted } from "../../../../model/target/secrets.ts";
-import type { Stage } from "../../../../runner/stage.ts";
+import type { Stage } from "../../../../operations/run/stage.ts";
 import type { RestorableTarget } from "../../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";
 import type { Exchanged } from "../../record-test.ts";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { request as httpRequest } from "node:http";
 import { routeLine, siteOf } from "../../../../model/run/outbound.ts";
 import type { SentRequest, SuiteLinker, TextResponse } from "../../../../model/run/suite-requests.ts";
-import type { Stage } from "../../../../runner/stage.ts";
+import type { Stage } from "../../../../operations/run/stage.ts";
 import type { RestorableTarget } from "../../../play/service/restorable-target.ts";
 import { PathTokens } from "../../path-tokens.ts";
 import { type Exchanged, withCheckpoints } from "../../record-test.ts";

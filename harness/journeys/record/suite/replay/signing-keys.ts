@@ -1,7 +1,7 @@
 /** The values that may be the signing key of the service. Only a replay shows which one is. */
 
-import { ProjectFiles } from "../../../../detect/source/project-files.ts";
 import type { Target } from "../../../../model/target/target.ts";
+import { ProjectFiles } from "../../../../service/source/project-files.ts";
 import { testSettingsIn } from "../suite-variables.ts";
 import { projectOf, testFilesIn } from "../test-files.ts";
 

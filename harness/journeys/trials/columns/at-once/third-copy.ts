@@ -3,7 +3,7 @@
  * A duplicate that was turned away must not release the lock or the claim of the first request.
  */
 
-import { trialOf } from "../../../../plan/trials/trial-steps.ts";
+import { trialOf } from "../../../../model/run/trial-steps.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
 import { afterFirstEffect } from "../../../plans/route-plans.ts";
 import { isWrong } from "../../../play/ending/ending.ts";

@@ -2,7 +2,7 @@
 
 import { implied, impossible } from "../../../../model/run/candidates.ts";
 import type { HandlerFault, HandlerPoint, TrialPlan } from "../../../../model/run/trial-plan.ts";
-import { trialOf } from "../../../../plan/trials/trial-steps.ts";
+import { trialOf } from "../../../../model/run/trial-steps.ts";
 import { type PlannedTrial, settled } from "../../../plans/planned-trial.ts";
 import {
   afterFirstEffect,

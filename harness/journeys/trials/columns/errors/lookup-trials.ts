@@ -4,7 +4,7 @@
  */
 import { routeAt } from "../../../../model/run/outbound.ts";
 import type { HandlerFault, HandlerPoint, TrialPlan } from "../../../../model/run/trial-plan.ts";
-import { trialOf } from "../../../../plan/trials/trial-steps.ts";
+import { trialOf } from "../../../../model/run/trial-steps.ts";
 import { AGES_MS } from "../../../play/ending/ending.ts";
 import { takeSteps } from "../../../play/steps/play-steps.ts";
 import { effectAlone } from "../../experiments/requests/lone-effect.ts";

@@ -3,7 +3,7 @@
  * not treat the key as new, or as used with another payload.
  */
 
-import { inTurn, trialOf } from "../../../../plan/trials/trial-steps.ts";
+import { inTurn, trialOf } from "../../../../model/run/trial-steps.ts";
 import { settled } from "../../../plans/planned-trial.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";

@@ -4,7 +4,7 @@
  * let both do the work.
  */
 
-import { trialOf } from "../../../../plan/trials/trial-steps.ts";
+import { trialOf } from "../../../../model/run/trial-steps.ts";
 import { takeoverWrites } from "../../../plans/lease-plans.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
 import { AGES_MS } from "../../../play/ending/ending.ts";

@@ -2,8 +2,8 @@
  * Simulates an old idempotency key: moves its stored timestamps back, and wakes or awaits the service's cleanup job.
  */
 
-import { until } from "../../../../environment/until.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
+import { until } from "../../../../service/until.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { Sweep } from "../../../play/background/sweeps.ts";
 import { Play } from "../../../play/play.ts";

@@ -6,7 +6,7 @@
 import { pointInWords } from "../../../../model/run/handler-words.ts";
 import { routeOfJob } from "../../../../model/run/timed-job.ts";
 import type { HandlerPoint, TrialPlan } from "../../../../model/run/trial-plan.ts";
-import { trialOf } from "../../../../plan/trials/trial-steps.ts";
+import { trialOf } from "../../../../model/run/trial-steps.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { HOLD_MS } from "../../../play/steps/rival-waits.ts";
 import { requestOfJob } from "../../../record/jobs/job-run.ts";

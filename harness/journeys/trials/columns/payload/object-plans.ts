@@ -4,7 +4,7 @@
  */
 
 import { unescape as percentDecoded } from "node:querystring";
-import { changed } from "../../../../actions/request/exact-request.ts";
+import { changed } from "../../../../http/actions/request/exact-request.ts";
 import { type CandidateRule, implied } from "../../../../model/run/candidates.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";

@@ -1,7 +1,7 @@
 /** Plans the trials that reuse an idempotency key with a different payload, or on another route. */
 
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
-import { membersIn } from "../../../../plan/trials/trial-steps.ts";
+import { membersIn } from "../../../../model/run/trial-steps.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import {
   fieldCandidate,

@@ -1,6 +1,6 @@
 /** Finds bodies and idempotency keys in other recorded requests, which a trial can combine with a given request. */
 
-import { changed, fieldsOf, withReplaced } from "../../../../actions/request/exact-request.ts";
+import { changed, fieldsOf, withReplaced } from "../../../../http/actions/request/exact-request.ts";
 import { type CandidateRule, implied, impossible } from "../../../../model/run/candidates.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";

@@ -3,7 +3,7 @@
  * It also tests races with requests that wrote nothing in the test, because they may write if they arrive earlier.
  */
 
-import { fieldsOf } from "../../../../actions/request/exact-request.ts";
+import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { type PlannedTrial, toPlay } from "../../../plans/planned-trial.ts";

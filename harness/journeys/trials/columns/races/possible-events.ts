@@ -2,7 +2,7 @@
  * An unsigned webhook with unusual field names looks like a client's request. So each request that a provider could
  * have sent is also tried early and out of order. If that does harm, the run asks the user who sends the request.
  */
-import { fieldsOf } from "../../../../actions/request/exact-request.ts";
+import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import { answerLine } from "../../../../model/run/answer-line.ts";
 import type { Question } from "../../../../model/run/footprint.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";

@@ -1,6 +1,6 @@
 /** Runs the races of two requests. First one request is paused while the other runs, and then they swap roles. */
 
-import { bodyTextOf } from "../../../../actions/request/exact-request.ts";
+import { bodyTextOf } from "../../../../http/actions/request/exact-request.ts";
 import { implied } from "../../../../model/run/candidates.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";

@@ -4,9 +4,9 @@
  * The service may also refuse such a list, and do nothing.
  */
 
-import { bodyTextOf } from "../../../../actions/request/exact-request.ts";
 import { type ItemList, listsIn } from "../../../../core/item-lists.ts";
 import { onceFor } from "../../../../core/once-for.ts";
+import { bodyTextOf } from "../../../../http/actions/request/exact-request.ts";
 import type { BatchTrial } from "../../../../model/run/batch.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";

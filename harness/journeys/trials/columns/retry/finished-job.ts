@@ -2,7 +2,7 @@
 
 import type { StateDifference } from "../../../../model/run/state-changes.ts";
 import { SUM_TOLERANCE } from "../../../../model/run/tolerances.ts";
-import { trialOf } from "../../../../plan/trials/trial-steps.ts";
+import { trialOf } from "../../../../model/run/trial-steps.ts";
 import { AGES_MS } from "../../../play/ending/ending.ts";
 import type { Phase } from "../../journey-route.ts";
 

@@ -3,14 +3,14 @@
  * The report shows them when it asks the user whether that is intended.
  */
 
-import { until } from "../../../../environment/until.ts";
 import { routeAt } from "../../../../model/run/outbound.ts";
 import type { RouteGroup } from "../../../../model/run/route-group.ts";
 import type { StateChange } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
-import type { Sent } from "../../../../runner/trace/noted-texts.ts";
-import { PlayLines } from "../../../../runner/trace/play-lines.ts";
-import { isSentAs, sharedSource } from "../../../../runner/trace/with-lines.ts";
+import type { Sent } from "../../../../service/trace/noted-texts.ts";
+import { PlayLines } from "../../../../service/trace/play-lines.ts";
+import { isSentAs, sharedSource } from "../../../../service/trace/with-lines.ts";
+import { until } from "../../../../service/until.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { isWrong } from "../../../play/ending/ending.ts";
 import type { RouteRun } from "../../../play/route-run.ts";

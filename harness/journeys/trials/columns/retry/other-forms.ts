@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { changed, headersOf } from "../../../../actions/request/exact-request.ts";
+import { changed, headersOf } from "../../../../http/actions/request/exact-request.ts";
 import { FORMS } from "../../../../model/run/route-identity.ts";
 import { isNumeric, type StateChange } from "../../../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";

@@ -16,8 +16,8 @@
 
 import { breachOf } from "../../../../model/run/effect-bound.ts";
 import { stateName } from "../../../../model/run/object-states.ts";
+import { inTurn, trialOf } from "../../../../model/run/trial-steps.ts";
 import { isSameScope, scopeOf } from "../../../../model/target/route-answer.ts";
-import { inTurn, trialOf } from "../../../../plan/trials/trial-steps.ts";
 import { answerOf, customerPartOf, isStrict, mustRun } from "../../experiments/bounds/answers.ts";
 import { tryBound } from "../../experiments/bounds/bound-trials.ts";
 import { effectsOf } from "../../experiments/bounds/step-effects.ts";

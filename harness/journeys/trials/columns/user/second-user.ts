@@ -1,6 +1,6 @@
 /** Creates a second user by repeating requests of the test, with the cart, order, or funds that a request needs. */
 
-import { fieldsOf } from "../../../../actions/request/exact-request.ts";
+import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import { type CandidateRule, impossible } from "../../../../model/run/candidates.ts";
 import { meantStatus } from "../../../../model/target/inner-error.ts";
 import type { Start } from "../../../play/clean/clean-plays.ts";

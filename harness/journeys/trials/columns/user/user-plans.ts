@@ -3,7 +3,7 @@
  * or with a second credential of the same user.
  */
 
-import { fieldsOf } from "../../../../actions/request/exact-request.ts";
+import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import { SECOND_CREDENTIAL } from "../../../../model/run/key-use.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { snakeCased } from "../../../../model/target/secret-names.ts";

@@ -1,7 +1,7 @@
 /** Puts items into copies of a recorded request. Each copy must count as a new request, or its key would hide the items. */
 
-import { changed } from "../../../../actions/request/exact-request.ts";
 import type { ItemList } from "../../../../core/item-lists.ts";
+import { changed } from "../../../../http/actions/request/exact-request.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
 import type { FixedRequest } from "../../../play/play.ts";
 import { clientIdsOf, freshId } from "../../../record/identity/client-ids.ts";

@@ -1,6 +1,6 @@
 /** Makes further items for a batch. They are guesses, and only an experiment shows which of them are new operations. */
 
-import { bodyTextOf, exactRequest } from "../../../../actions/request/exact-request.ts";
+import { bodyTextOf, exactRequest } from "../../../../http/actions/request/exact-request.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
 import { changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
 import { clientIdsOf, freshId, isNamedAsId, isRandom } from "../../../record/identity/client-ids.ts";

@@ -2,7 +2,7 @@
 
 import type { Answers, EffectBound } from "../../../../model/run/effect-bound.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
-import { inTurn, trialOf } from "../../../../plan/trials/trial-steps.ts";
+import { inTurn, trialOf } from "../../../../model/run/trial-steps.ts";
 import type { FixedRequest } from "../../../play/play.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";

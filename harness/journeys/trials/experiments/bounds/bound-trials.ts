@@ -8,8 +8,8 @@
 import { answerLine } from "../../../../model/run/answer-line.ts";
 import type { Answers, AskedGap, BoundSetting, EffectBound } from "../../../../model/run/effect-bound.ts";
 import { BOUND_NAMES, BOUND_SETTINGS, breachOf } from "../../../../model/run/effect-bound.ts";
+import { membersIn } from "../../../../model/run/trial-steps.ts";
 import { redacted } from "../../../../model/target/secrets.ts";
-import { membersIn } from "../../../../plan/trials/trial-steps.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { answerOf, isStrict, mustRun } from "./answers.ts";
 import type { BoundPlan } from "./bound-plan.ts";

@@ -2,8 +2,8 @@
 
 import { grouped } from "../../../../core/grouped.ts";
 import { EFFECT } from "../../../../model/run/effect-bound.ts";
+import { inTurn, worded } from "../../../../model/run/trial-steps.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
-import { inTurn, worded } from "../../../../plan/trials/trial-steps.ts";
 import type { CleanPlay } from "../../../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../../../play/play.ts";
 import { RANDOM_ID } from "../../../play/state/row-cells.ts";

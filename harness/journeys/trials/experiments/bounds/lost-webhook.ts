@@ -1,7 +1,7 @@
 /** Plans a request whose webhook never arrives. The clock then moves on, and the test's scheduled tasks run. */
 
 import { spanText } from "../../../../core/span-text.ts";
-import { inTurn, worded } from "../../../../plan/trials/trial-steps.ts";
+import { inTurn, worded } from "../../../../model/run/trial-steps.ts";
 import { AGES_MS } from "../../../play/ending/ending.ts";
 import { isAboutCall, triggersWebhook } from "../../columns/races/event-trials.ts";
 import { mayBeEvent } from "../../columns/races/possible-events.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { exactRequest } from "../../../../actions/request/exact-request.ts";
+import { exactRequest } from "../../../../http/actions/request/exact-request.ts";
 import { newerThan } from "./newer-event.ts";
 
 const eventOf = (body: object) => exactRequest("POST", "/hook", [], Buffer.from(JSON.stringify(body)));

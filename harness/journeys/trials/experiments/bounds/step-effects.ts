@@ -1,7 +1,7 @@
 /** Reads what a request has done: the amounts and calls that it booked, and the states that it changed. */
 
-import { fieldsOf } from "../../../../actions/request/exact-request.ts";
 import { rounded } from "../../../../core/rounded.ts";
+import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import type { EffectPattern } from "../../../../model/run/effect-bound.ts";
 import type { Booking } from "../../../../model/run/object-states.ts";
 import type { RouteGroup } from "../../../../model/run/route-group.ts";

@@ -4,10 +4,10 @@
  * names. If only that comparison finds a problem, the scorecard shows the race as untested instead of passed.
  */
 
-import { isId } from "../../../../actions/origins.ts";
-import type { Slot } from "../../../../actions/slots.ts";
-import { likenessOf } from "../../../../actions/value-sources.ts";
 import { WHOLE_TIME } from "../../../../core/timestamps.ts";
+import { isId } from "../../../../http/actions/origins.ts";
+import type { Slot } from "../../../../http/actions/slots.ts";
+import { likenessOf } from "../../../../http/actions/value-sources.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Row } from "../../../../model/run/store-state.ts";
 import { isState, words } from "../../../../model/run/usual-names.ts";

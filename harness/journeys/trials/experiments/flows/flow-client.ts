@@ -3,9 +3,9 @@
  * Like a real client, it sends the customer's own idempotency keys, and copies values from earlier responses.
  */
 
-import { replyOf, takenText, type UserValues } from "../../../../actions/action.ts";
-import { UUID } from "../../../../actions/fresh-values.ts";
-import type { ClientValue, Use } from "../../../../actions/recorded-actions.ts";
+import { replyOf, takenText, type UserValues } from "../../../../http/actions/action.ts";
+import { UUID } from "../../../../http/actions/fresh-values.ts";
+import type { ClientValue, Use } from "../../../../http/actions/recorded-actions.ts";
 import type { SecondCustomer } from "../../../../model/run/flows.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Responded } from "../../../../model/target/operation.ts";

@@ -4,8 +4,8 @@
  * that the last request writes.
  */
 
-import { isAboutAccount } from "../../../../actions/request/routes.ts";
 import { grouped } from "../../../../core/grouped.ts";
+import { isAboutAccount } from "../../../../http/actions/request/routes.ts";
 import { isNamedAsBookkeeping } from "../../../../model/run/usual-names.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { exactRequest } from "../../../../actions/request/exact-request.ts";
+import { exactRequest } from "../../../../http/actions/request/exact-request.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
 import { choicesFor, chosenEntry, givenValue, signOfNoRoom, unlinkedOffer } from "./given-values.ts";
 

@@ -3,13 +3,13 @@
  * time slot, a version, or a price. Other code handles the ids of new rows.
  */
 
-import { replyOf } from "../../../../actions/action.ts";
-import { type Offer, offersIn, valueIn } from "../../../../actions/offers.ts";
-import { isId } from "../../../../actions/origins.ts";
-import type { Use } from "../../../../actions/recorded-actions.ts";
-import { slotsIn } from "../../../../actions/templates.ts";
-import { likenessOf } from "../../../../actions/value-sources.ts";
 import { onceFor } from "../../../../core/once-for.ts";
+import { replyOf } from "../../../../http/actions/action.ts";
+import { type Offer, offersIn, valueIn } from "../../../../http/actions/offers.ts";
+import { isId } from "../../../../http/actions/origins.ts";
+import type { Use } from "../../../../http/actions/recorded-actions.ts";
+import { slotsIn } from "../../../../http/actions/templates.ts";
+import { likenessOf } from "../../../../http/actions/value-sources.ts";
 import { words } from "../../../../model/run/usual-names.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
 import { snakeCased } from "../../../../model/target/secret-names.ts";

@@ -3,7 +3,7 @@
  * must choose them together: a time that is free in one room may be taken in another.
  */
 
-import type { Offer } from "../../../../actions/offers.ts";
+import type { Offer } from "../../../../http/actions/offers.ts";
 
 /** The copied fields of one list entry, in the order of the offers. */
 type Values = readonly (string | undefined)[];

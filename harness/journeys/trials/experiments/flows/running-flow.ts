@@ -1,6 +1,6 @@
 /** Sends one customer's sequence of requests (a flow), such as listing seats and booking one, and keeps the result. */
 
-import { slotsIn } from "../../../../actions/templates.ts";
+import { slotsIn } from "../../../../http/actions/templates.ts";
 import { isNamedAsBookkeeping } from "../../../../model/run/usual-names.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import type { Responded } from "../../../../model/target/operation.ts";

@@ -4,9 +4,9 @@
  * results do not depend on the prices in the test.
  */
 
-import type { Use } from "../../../../actions/recorded-actions.ts";
 import { grouped } from "../../../../core/grouped.ts";
 import { rounded } from "../../../../core/rounded.ts";
+import type { Use } from "../../../../http/actions/recorded-actions.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
 import type { JourneyRoute } from "../../journey-route.ts";

@@ -3,9 +3,9 @@
  * stock, or the sum or count of a table's rows, such as the number of bookings.
  */
 
-import { isId } from "../../../../actions/origins.ts";
 import { grouped } from "../../../../core/grouped.ts";
 import { rounded } from "../../../../core/rounded.ts";
+import { isId } from "../../../../http/actions/origins.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Row, TableState } from "../../../../model/run/store-state.ts";
 import { isInRedis } from "../../../../model/run/writes.ts";

@@ -1,9 +1,9 @@
 /** Lists and raises the amounts in a request's body, so that the search for limits can try larger ones. */
 
-import { isId } from "../../../../actions/origins.ts";
-import { bodyFieldsOf } from "../../../../actions/request/body-fields.ts";
 import { Failure } from "../../../../core/fail.ts";
 import { grouped } from "../../../../core/grouped.ts";
+import { isId } from "../../../../http/actions/origins.ts";
+import { bodyFieldsOf } from "../../../../http/actions/request/body-fields.ts";
 import { isNumeric, type StateChange } from "../../../../model/run/state-changes.ts";
 import type { RaisedAmount } from "../../../../model/run/trial-plan.ts";
 import { isShortSecret } from "../../../../model/target/short-secrets.ts";

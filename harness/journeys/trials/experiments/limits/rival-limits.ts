@@ -3,7 +3,7 @@
  * With 100 items in stock, both requests would succeed, and a missing lock would not show.
  */
 
-import type { Use } from "../../../../actions/recorded-actions.ts";
+import type { Use } from "../../../../http/actions/recorded-actions.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { type BuiltRival, buildRival } from "../rivals/build-rival.ts";

@@ -1,6 +1,6 @@
 /** Sends two requests one after the other on edited rows, and tells how many of them the service accepts. */
 
-import { until } from "../../../../environment/until.ts";
+import { until } from "../../../../service/until.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { Play } from "../../../play/play.ts";
 import { changedRows } from "../../../play/state/checkpoint.ts";

@@ -1,7 +1,7 @@
 /** Simulates earlier requests by copying the row that one such request has inserted. */
 
 import { createHash } from "node:crypto";
-import { isId } from "../../../../actions/origins.ts";
+import { isId } from "../../../../http/actions/origins.ts";
 import type { Row } from "../../../../model/run/store-state.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 import { type Changes, isSharedRow } from "./moves.ts";

@@ -2,9 +2,9 @@
 
 import { counted } from "../../../../core/counted.ts";
 import { Failure } from "../../../../core/fail.ts";
-import { until } from "../../../../environment/until.ts";
 import type { AfterRepeats, TrialPlan } from "../../../../model/run/trial-plan.ts";
-import { endingWith } from "../../../../plan/trials/trial-steps.ts";
+import { endingWith } from "../../../../model/run/trial-steps.ts";
+import { until } from "../../../../service/until.ts";
 import { burstTrials, heldTrials, sequenceTrial, twoJobTrials } from "../../../plans/route-plans.ts";
 import type { Play } from "../../../play/play.ts";
 import { handlerOf, tryHolds } from "../../columns/try-plans.ts";

@@ -3,9 +3,9 @@
  * stock, and writes the edits that bring those numbers to a limit.
  */
 
-import { fieldsOf } from "../../../../actions/request/exact-request.ts";
 import { Failure } from "../../../../core/fail.ts";
 import { grouped } from "../../../../core/grouped.ts";
+import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import { baseNameOf, FILE_TABLE } from "../../../../model/run/writes.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { CleanPlay, Start } from "../../../play/clean/clean-plays.ts";

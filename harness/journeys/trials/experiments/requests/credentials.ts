@@ -1,13 +1,13 @@
 /** Identifies the user behind a request's credentials, and obtains a second credential for that user. */
 
-import { changed, fieldsOf, headersOf } from "../../../../actions/request/exact-request.ts";
 import { parseJson, valueAt } from "../../../../core/json.ts";
 import { onceFor } from "../../../../core/once-for.ts";
+import { changed, fieldsOf, headersOf } from "../../../../http/actions/request/exact-request.ts";
 import { bodyFields, fieldText } from "../../../../model/client/request-fields.ts";
 import { SECOND_CREDENTIAL } from "../../../../model/run/key-use.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
-import { keepSecretsOf } from "../../../../runner/sending/recorded-secrets.ts";
+import { keepSecretsOf } from "../../../../service/recorded-secrets.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { FixedRequest } from "../../../play/play.ts";
 import { changedRows, tablesIn } from "../../../play/state/checkpoint.ts";

@@ -3,8 +3,13 @@
  * It also has the rules that explain why a field needs no such trial.
  */
 
-import { type BodyField, bodyFieldsOf, partFieldsOf, queryFieldsOf } from "../../../../actions/request/body-fields.ts";
 import { grouped } from "../../../../core/grouped.ts";
+import {
+  type BodyField,
+  bodyFieldsOf,
+  partFieldsOf,
+  queryFieldsOf,
+} from "../../../../http/actions/request/body-fields.ts";
 import { type CandidateRule, implied, impossible } from "../../../../model/run/candidates.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
 import { CSRF_NAME, isSecretField } from "../../../../model/target/secret-names.ts";

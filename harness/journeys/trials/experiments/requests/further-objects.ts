@@ -3,8 +3,8 @@
  * For `POST /orders/7/pay`, it repeats the request that created order 7.
  */
 
-import { bodyFieldsOf } from "../../../../actions/request/body-fields.ts";
-import { changed } from "../../../../actions/request/exact-request.ts";
+import { bodyFieldsOf } from "../../../../http/actions/request/body-fields.ts";
+import { changed } from "../../../../http/actions/request/exact-request.ts";
 import { bodyFields, fieldText } from "../../../../model/client/request-fields.ts";
 import type { RaisedAmount } from "../../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";

@@ -1,7 +1,7 @@
 /** Finds the stored rows that a request names by an id, and aims another request at them. */
 
-import { changed, fieldsOf, withReplaced } from "../../../../actions/request/exact-request.ts";
 import { onceFor } from "../../../../core/once-for.ts";
+import { changed, fieldsOf, withReplaced } from "../../../../http/actions/request/exact-request.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";

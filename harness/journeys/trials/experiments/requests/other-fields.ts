@@ -3,8 +3,8 @@
  * The idempotency key stays the same.
  */
 
-import { type BodyField, bodyFieldsOf } from "../../../../actions/request/body-fields.ts";
 import { onceFor } from "../../../../core/once-for.ts";
+import { type BodyField, bodyFieldsOf } from "../../../../http/actions/request/body-fields.ts";
 import { isSecretField } from "../../../../model/target/secret-names.ts";
 import type { FixedRequest } from "../../../play/play.ts";
 import type { RouteRun } from "../../../play/route-run.ts";

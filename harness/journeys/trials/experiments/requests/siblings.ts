@@ -3,7 +3,7 @@
  * If the request has no key and cannot be repeated, a unique value such as a name changes instead.
  */
 
-import { fieldsOf, withReplaced } from "../../../../actions/request/exact-request.ts";
+import { fieldsOf, withReplaced } from "../../../../http/actions/request/exact-request.ts";
 import type { FixedRequest } from "../../../play/play.ts";
 import { type ChangedRow, holds } from "../../../play/state/checkpoint.ts";
 import { RANDOM_ID } from "../../../play/state/row-cells.ts";

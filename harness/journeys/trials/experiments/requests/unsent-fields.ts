@@ -3,10 +3,10 @@
  * that the request does not send, and whose name the source code reads as a field.
  */
 
-import { type BodyField, bodyFieldsOf } from "../../../../actions/request/body-fields.ts";
-import { bodyTextOf, changed } from "../../../../actions/request/exact-request.ts";
 import { isMap, parseJson, pointerTo } from "../../../../core/json.ts";
 import { withValue } from "../../../../core/payload-text.ts";
+import { type BodyField, bodyFieldsOf } from "../../../../http/actions/request/body-fields.ts";
+import { bodyTextOf, changed } from "../../../../http/actions/request/exact-request.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
 import { isSecretOrCardField, snakeCased } from "../../../../model/target/secret-names.ts";

@@ -4,12 +4,18 @@
  * an exceeded limit.
  */
 
-import { bodyTextOf, changed, fieldsOf, headersOf, withReplaced } from "../../../../actions/request/exact-request.ts";
+import {
+  bodyTextOf,
+  changed,
+  fieldsOf,
+  headersOf,
+  withReplaced,
+} from "../../../../http/actions/request/exact-request.ts";
+import { cookiesIn, cookiesSentIn } from "../../../../http/cookies.ts";
 import { type HttpRequest, type Outcome, type Responded, withoutIds } from "../../../../model/target/operation.ts";
 import { CSRF_NAME } from "../../../../model/target/secret-names.ts";
-import { cookiesIn, cookiesSentIn } from "../../../../runner/sending/cookies.ts";
-import { keepSecretsOf } from "../../../../runner/sending/recorded-secrets.ts";
-import { pageOf } from "../../../../runner/trials/known-responses.ts";
+import { pageOf } from "../../../../operations/groups/known-responses.ts";
+import { keepSecretsOf } from "../../../../service/recorded-secrets.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { Start } from "../../../play/clean/clean-plays.ts";
 import type { FixedRequest, Play } from "../../../play/play.ts";

@@ -1,9 +1,9 @@
 /** Copies of a recorded request with one thing changed: its user, its key, or its object. */
 
-import { bodyTextOf, changed, headersOf, withReplaced } from "../../../../actions/request/exact-request.ts";
+import { bodyTextOf, changed, headersOf, withReplaced } from "../../../../http/actions/request/exact-request.ts";
 import { NEW_KEY } from "../../../../model/run/key-use.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
-import { keepSecretsOf } from "../../../../runner/sending/recorded-secrets.ts";
+import { keepSecretsOf } from "../../../../service/recorded-secrets.ts";
 import type { FixedRequest } from "../../../play/play.ts";
 import { isCredentialOf } from "../../../record/credential-headers.ts";
 import { isSealed } from "../../../record/identity/signers.ts";

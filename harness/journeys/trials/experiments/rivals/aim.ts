@@ -1,7 +1,7 @@
 /** Finds the values that make a request refer to another row of the same table, such as another product. */
-import { replyOf, takenText, type UserValues } from "../../../../actions/action.ts";
-import type { Use } from "../../../../actions/recorded-actions.ts";
-import { isDistinct, likenessOf } from "../../../../actions/value-sources.ts";
+import { replyOf, takenText, type UserValues } from "../../../../http/actions/action.ts";
+import type { Use } from "../../../../http/actions/recorded-actions.ts";
+import { isDistinct, likenessOf } from "../../../../http/actions/value-sources.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { isNamedAsQuantity } from "../../../../model/run/usual-names.ts";
 import { isSpreadId } from "../../../play/state/spread-ids.ts";

@@ -1,8 +1,8 @@
 /** Copies recorded requests with new values, for the second client of a race. */
 
-import { replyOf, requestFor, takenText, type UserValues } from "../../../../actions/action.ts";
-import type { Use } from "../../../../actions/recorded-actions.ts";
-import { exactRequest } from "../../../../actions/request/exact-request.ts";
+import { replyOf, requestFor, takenText, type UserValues } from "../../../../http/actions/action.ts";
+import type { Use } from "../../../../http/actions/recorded-actions.ts";
+import { exactRequest } from "../../../../http/actions/request/exact-request.ts";
 import type { HttpRequest, Responded } from "../../../../model/target/operation.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { copyOf, UNUSED_KEY, withCredentialsOf, withNewKey } from "../requests/variants.ts";

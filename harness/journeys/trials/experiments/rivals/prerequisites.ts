@@ -1,7 +1,7 @@
 /** Lists the earlier requests that a request may need, such as filling a cart. Only an experiment confirms the list. */
 
-import type { Variable } from "../../../../actions/action.ts";
-import type { Use } from "../../../../actions/recorded-actions.ts";
+import type { Variable } from "../../../../http/actions/action.ts";
+import type { Use } from "../../../../http/actions/recorded-actions.ts";
 import { hasText } from "../../../../model/run/row-search.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";

@@ -1,10 +1,10 @@
 /** A recording as a set of actions: who sent each request, where its values come from, and which rows it uses. */
 
-import { originOf, type RecordedAction, type Use } from "../../../../actions/recorded-actions.ts";
-import { isDistinct, likenessOf } from "../../../../actions/value-sources.ts";
 import { Failure } from "../../../../core/fail.ts";
 import { grouped } from "../../../../core/grouped.ts";
 import { onceFor } from "../../../../core/once-for.ts";
+import { originOf, type RecordedAction, type Use } from "../../../../http/actions/recorded-actions.ts";
+import { isDistinct, likenessOf } from "../../../../http/actions/value-sources.ts";
 import type { RowAt } from "../../../../model/run/rivals.ts";
 import { type ChangedRow, tablesIn } from "../../../play/state/checkpoint.ts";
 import { isCredentialOf } from "../../../record/credential-headers.ts";

@@ -2,9 +2,9 @@
  * Fills in the requests that prepare a race, as a client would: with new keys and names, and ids from its responses.
  */
 
-import type { UserValues } from "../../../../actions/action.ts";
-import { isId } from "../../../../actions/origins.ts";
-import type { ClientValue, Use } from "../../../../actions/recorded-actions.ts";
+import type { UserValues } from "../../../../http/actions/action.ts";
+import { isId } from "../../../../http/actions/origins.ts";
+import type { ClientValue, Use } from "../../../../http/actions/recorded-actions.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";

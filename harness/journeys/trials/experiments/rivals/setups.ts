@@ -7,7 +7,7 @@
  * the least with the anchor goes first, because a lock on a shared cart would hide a race for the stock.
  */
 
-import { isDistinct } from "../../../../actions/value-sources.ts";
+import { isDistinct } from "../../../../http/actions/value-sources.ts";
 import type { RivalSetup } from "../../../../model/run/rivals.ts";
 import { isSecretField } from "../../../../model/target/secret-names.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";

@@ -3,7 +3,7 @@
  * used up, such as the items of a cart.
  */
 
-import type { Use } from "../../../../actions/recorded-actions.ts";
+import type { Use } from "../../../../http/actions/recorded-actions.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";

@@ -1,8 +1,8 @@
 /** Turns a recorded request into a new operation, with a new idempotency key and the ids of the explored object. */
 
-import type { Variable } from "../../../../actions/action.ts";
-import { replyOf, takenText } from "../../../../actions/action.ts";
-import type { ClientValue, Use } from "../../../../actions/recorded-actions.ts";
+import type { Variable } from "../../../../http/actions/action.ts";
+import { replyOf, takenText } from "../../../../http/actions/action.ts";
+import type { ClientValue, Use } from "../../../../http/actions/recorded-actions.ts";
 import type { Row } from "../../../../model/run/store-state.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";

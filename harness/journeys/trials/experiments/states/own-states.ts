@@ -2,7 +2,7 @@
  * Decides to which object a request belongs. An order refers to its user, just as a payment refers to its order.
  * But only the order's state decides whether it can be shipped, so shipping belongs to the order and not to the user.
  */
-import { likenessOf } from "../../../../actions/value-sources.ts";
+import { likenessOf } from "../../../../http/actions/value-sources.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { isNamedAsQuantity } from "../../../../model/run/usual-names.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";

@@ -1,9 +1,9 @@
 /** An object, such as an order, at one checkpoint, with the requests that led to that checkpoint. */
 
-import type { Variable } from "../../../../actions/action.ts";
 import { grouped } from "../../../../core/grouped.ts";
 import { rounded } from "../../../../core/rounded.ts";
 import { WHOLE_TIME } from "../../../../core/timestamps.ts";
+import type { Variable } from "../../../../http/actions/action.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Row } from "../../../../model/run/store-state.ts";
 import { isSecretOrCardField } from "../../../../model/target/secret-names.ts";

@@ -3,7 +3,7 @@
  * It finds the requests that do more than when the snapshot was saved, and those that have lost their booking.
  */
 
-import { slotsIn } from "../../../../actions/templates.ts";
+import { slotsIn } from "../../../../http/actions/templates.ts";
 import { hasEffect } from "../../../../model/run/object-states.ts";
 import { isNumeric, type StateChange } from "../../../../model/run/state-changes.ts";
 import type { SavedState, StepOutcome } from "../../../../model/target/saved-state.ts";

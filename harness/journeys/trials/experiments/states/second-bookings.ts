@@ -1,7 +1,7 @@
 /** Finds requests that seem to do harm: they pay for a finished object again, or pay more than its total. */
 
-import { fieldsOf } from "../../../../actions/request/exact-request.ts";
 import { rounded } from "../../../../core/rounded.ts";
+import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import { EFFECT } from "../../../../model/run/effect-bound.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { isState } from "../../../../model/run/usual-names.ts";

@@ -3,9 +3,9 @@
  * requests the service accepts next. The search does not rely on the names of columns.
  */
 
-import { fieldsOf } from "../../../../actions/request/exact-request.ts";
 import { grouped } from "../../../../core/grouped.ts";
 import { rounded } from "../../../../core/rounded.ts";
+import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { isSpreadId } from "../../../play/state/spread-ids.ts";
 import type { Transition } from "../bounds/step-effects.ts";

@@ -1,9 +1,9 @@
 /** Finds the stored rows that a request is about: those that it names, and those whose state it changes. */
 
-import type { Use } from "../../../../actions/recorded-actions.ts";
-import { isDistinct, likenessOf } from "../../../../actions/value-sources.ts";
 import { byRanks } from "../../../../core/by-ranks.ts";
 import { grouped } from "../../../../core/grouped.ts";
+import type { Use } from "../../../../http/actions/recorded-actions.ts";
+import { isDistinct, likenessOf } from "../../../../http/actions/value-sources.ts";
 import { hasText } from "../../../../model/run/row-search.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Row, TableState } from "../../../../model/run/store-state.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Use } from "../../../../actions/recorded-actions.ts";
+import type { Use } from "../../../../http/actions/recorded-actions.ts";
 import { spelled, versionsAmong } from "./versions.ts";
 
 test.each([

@@ -1,0 +1,101 @@
+/** Extracts from the history what a failed trial did, and what went wrong. */
+
+import { extended } from "../../model/run/extended.ts";
+import { isGenerated } from "../../model/run/generated-plan.ts";
+import type { History } from "../../model/run/history.ts";
+import type { Violation } from "../../model/run/invariant.ts";
+import { type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
+import { olderMemberFacts } from "../../model/run/older-files.ts";
+import type { ConfirmedTrial } from "../../model/run/recipe.ts";
+import type { TrialKind } from "../../model/run/related.ts";
+import { hasRoutes, isRouteGroup, type RouteGroup } from "../../model/run/route-group.ts";
+import type { StateDifference } from "../../model/run/state-changes.ts";
+import { placeOfRule, RESPONSE } from "../../model/run/wrong-place.ts";
+import { entryOf } from "../../operations/failures/keyless-symptom.ts";
+import type { Trigger } from "../../operations/failures/trigger.ts";
+import type { FailedRoute } from "../../report/reported-route.ts";
+import { assessmentsOf, wordsOf } from "../judge/route-tallies.ts";
+import { factsOfFailure, regressionIn } from "../judge/route-violation.ts";
+import { damageOfTrial } from "./outcome.ts";
+import { withOwnStatements } from "./own-statements.ts";
+import { wrongTrialOf } from "./reported-trials.ts";
+import { problemOf } from "./route-problem.ts";
+import { triggerInWords } from "./trial-words.ts";
+
+export interface FailedTrial {
+  readonly group: RouteGroup;
+  readonly trial: ConfirmedTrial;
+  readonly violation: Violation;
+  readonly keyUse: KeyUse | undefined;
+  /** The differences from the baseline that fail the trial, the most harmful first. */
+  readonly wrong: readonly StateDifference[];
+  readonly route: FailedRoute;
+  readonly trigger: Trigger;
+  /** The history, reduced to the requests, faults, and trace of this trial. */
+  readonly history: History;
+}
+
+const DISTURBANCES: Partial<Record<TrialKind, FailedRoute["disturbance"]>> = {
+  repeat: "repeat",
+  order: "order",
+  early: "order",
+  fault: "fault",
+  variation: "other-request",
+};
+
+/** Finds the failed trial behind a violation. Undefined if the violation does not come from a recorded test. */
+export function failedTrialOf(history: History, violation: Violation): FailedTrial | undefined {
+  const entry = hasRoutes(history) ? entryOf(history, violation) : undefined;
+  if (entry === undefined || !isRouteGroup(entry.group) || violation.harm === undefined) return undefined;
+  const { group, use } = entry;
+  const trial = entry.trial as ConfirmedTrial;
+  const assessment = assessmentsOf(group).get(trial);
+  if (assessment === undefined) return undefined;
+  const { wrong, kept, state, got, details } = factsOfFailure(group, trial, assessment);
+  const bounded = trial.end.bound?.effects.map(({ place }) => place) ?? [];
+  const places = assessment.response?.ownerRules?.map(placeOfRule) ?? [
+    ...new Set([...wrong.map(({ change }) => change.place), ...kept, ...bounded]),
+  ];
+  const { route: name, formerRoute } = group.facts;
+  const sent = trial.sent.map((member) => group.facts.requests?.[member] ?? olderMemberFacts(member));
+  const partners = [...new Set(sent.map(({ route }) => route))].filter(
+    (other) => other !== name && !trial.plan?.flow && !trial.plan?.cleanup,
+  );
+  const keyUse = keyUseIn(group, trial);
+  const outcome = { group, trial, assessment, kind: violation.kind, worst: wrong[0], partner: partners[0], keyUse };
+  const words = wordsOf(trial, assessment);
+  const regression = regressionIn(group, trial);
+  const identity = wrongTrialOf(group, trial, assessment);
+  const route: FailedRoute = {
+    name,
+    ...(formerRoute !== undefined && { formerName: formerRoute }),
+    partners,
+    disturbance: (!trial.plan?.flow && DISTURBANCES[trial.kind]) || "race",
+    ...(identity && { identity }),
+    places: places.length > 0 ? places : [RESPONSE],
+    ...(wrong[0]?.change.kind === "insert" && wrong[0].side !== "other" && { isOfNewRows: true }),
+    ...(wrong[0]?.column !== undefined && { column: wrong[0].column }),
+    damage: damageOfTrial(outcome),
+    problem: `${regression.length > 0 ? "was safe, now runs again: " : ""}${problemOf(outcome)}`,
+    trial: words,
+    trigger: `${group.facts.dueAfter ? `${group.facts.dueAfter}: ` : ""}${triggerInWords(outcome)}${words.slice(trial.words.length)}`,
+    got,
+    expected: state
+      ? `${state.expected}, as after ${assessment.clean.words.replace(/ with new key \d+/g, "")}`
+      : violation.expected,
+    details: [...regression, ...(trial.end.bound?.advice ? [trial.end.bound.advice] : []), ...details],
+  };
+  const operations = new Set<unknown>(use.attempts.map(({ attempt }) => attempt.operation));
+  const faults = history.faults
+    .filter(({ operation }) => operations.has(operation))
+    .slice(0, isGenerated(trial.plan) ? undefined : 1);
+  const trace = trial.trace && withOwnStatements(trial.trace, use.attempts);
+  const own = extended(history, { attempts: use.attempts, faults, trace });
+  return { group, trial, violation, keyUse, wrong, route, trigger: triggerOf(trial, route), history: own };
+}
+
+function triggerOf({ fault, kind }: ConfirmedTrial, { disturbance }: FailedRoute): Trigger {
+  if (fault) return fault.id === "kill" ? "crash" : "error";
+  if (disturbance === "race" || kind === "early") return "concurrent";
+  return disturbance === "repeat" ? "plain" : "other-request";
+}

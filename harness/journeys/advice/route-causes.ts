@@ -1,0 +1,176 @@
+/** Groups the failed trials by root cause. Every violation is still listed, because `--known` matches each one separately. */
+
+import { grouped } from "../../core/grouped.ts";
+import { shellWord } from "../../core/shell-word.ts";
+import { isGenerated } from "../../model/run/generated-plan.ts";
+import { ingredientsOf } from "../../model/run/recipe.ts";
+import { routeGroupsIn } from "../../model/run/route-group.ts";
+import type { Step } from "../../model/run/scenario.ts";
+import { TRIGGERS } from "../../operations/failures/trigger.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
+import type { IsKnown } from "../../report/journey-report.ts";
+import type { Report, ReportedRecipe, ReportedViolation } from "../../report/report.ts";
+import { severityOf } from "../../report/reported-route.ts";
+import { witnessOf } from "../../report/reported-violation.ts";
+import type { Case } from "../../report/trace/case.ts";
+import { traceOf } from "../../report/trace/make-trace.ts";
+import { isWrong } from "../judge/assessment.ts";
+import { assessmentsOf } from "../judge/route-tallies.ts";
+import { adviceOf, ledByWorst } from "./cause-lead.ts";
+import { type FailedTrial, failedTrialOf } from "./failed-trial.ts";
+import { seenIn } from "./repairs/seen.ts";
+import { repairOf } from "./route-advice.ts";
+import { routeRemarks } from "./route-remarks.ts";
+import { routeSource } from "./route-source.ts";
+import { followsFrom, haveOneCause, type Listed } from "./same-cause.ts";
+import { stepAtFault } from "./step-at-fault.ts";
+
+type Cause = NonNullable<Report["causes"]>[number];
+
+/**
+ * Lists the violations and their causes.
+ * Known and new failures are never merged, so that the report shows each new one in full.
+ */
+export function routeFailuresOf(
+  { invariants, history }: Judgement,
+  isKnown?: IsKnown,
+): {
+  violations: readonly ReportedViolation[];
+  causes: Cause[];
+} {
+  const writers = routeGroupsIn(history.scenarios).map(({ facts }) => facts.route);
+  const all = invariants.flatMap(({ invariant: { id }, violations }) =>
+    violations.flatMap(({ scenario, violation }, index): Listed | [] => {
+      const own = history.scenarios.find((one) => one.scenario.id === scenario);
+      const failed = own && failedTrialOf(own, violation);
+      return failed ? listed(failed, id, index + 1, writers) : [];
+    }),
+  );
+  const kinds = [...grouped(all, ({ reported }) => isKnown?.(reported)).values()];
+  const found = kinds.flatMap(causesOf).sort((one, other) => severityOf(one.lead.route) - severityOf(other.lead.route));
+  // The trace normally belongs to the reproduction steps (`recipe`). If the history has none, attach it to the violation.
+  const shown = new Map(found.map(({ lead, cause }) => [cause.violation, cause.recipe ? lead.reported : traced(lead)]));
+  return {
+    violations: all.map(({ reported }) => shown.get(reported.id) ?? reported),
+    causes: found.map(({ cause }) => cause),
+  };
+}
+
+function causesOf(all: readonly Listed[]) {
+  const culpritOf = (one: Listed) => all.find((other) => followsFrom(one, other));
+  const rootOf = (one: Listed): Listed => {
+    const culprit = culpritOf(one);
+    return culprit ? rootOf(culprit) : one;
+  };
+  const clusters: [Listed, ...Listed[]][] = [];
+  for (const one of all.filter((any) => !culpritOf(any)).sort((first, second) => rankOf(first) - rankOf(second))) {
+    const cluster = clusters.find(([lead]) => haveOneCause(lead, one));
+    if (cluster) cluster.push(one);
+    else clusters.push([one]);
+  }
+  return clusters.map((members) => {
+    const followers = all.filter((one) => culpritOf(one) && members.includes(rootOf(one)));
+    const led = ledByWorst(members);
+    return { lead: led[0], cause: causeOf(led, followers) };
+  });
+}
+
+function listed(failed: FailedTrial, invariant: string, number: number, writers: readonly string[]): Listed {
+  const { violation, history, route, trigger } = failed;
+  const { kind, message, expected, actual, harm, permit, rule } = violation;
+  const { run, scenario } = history;
+  const id = `${invariant}.${number}`;
+  const seen = seenIn(failed);
+  const repair = repairOf(seen);
+  const source = routeSource(seen, repair);
+  const atFault = stepAtFault(seen, repair);
+  const partners = route.partners.filter((one) => writers.includes(one));
+  const flags = [route.name, ...partners].map((one) => `--route ${shellWord(one)}`);
+  const reported: ReportedViolation = {
+    id,
+    invariant,
+    kind,
+    route: { ...route, partners, ...(atFault && { atFault }), ...(source && { source: [...source] }) },
+    message,
+    scenario: scenario.id,
+    operation: route.name,
+    requirement: scenario.requirement,
+    expected,
+    actual,
+    key: null,
+    harm,
+    trigger,
+    ...(rule && { rule }),
+    ...(permit && { permit }),
+    ...(repair && { advice: adviceOf(repair) }),
+    attempts: [...violation.attempts],
+    witnesses: history.attempts.map((one) => witnessOf(one, history)),
+    repeat: [run.command, ...(isGenerated(failed.trial.plan) ? [`--seed ${run.seed}`] : []), ...flags].join(" "),
+    replay: run.recipe ? `${run.recipe.command} ${id}` : "",
+  };
+  return { ...seen, reported, repair };
+}
+
+/**
+ * Orders failures for grouping: those with the widest fix first, then by the most common trigger,
+ * then by the fewest concurrent requests and the least preparation.
+ */
+function rankOf({ repair, trigger, trial, violation }: Listed): number {
+  // A broken rule suggests no fix, and a clean sequence shows it best.
+  if (violation.rule) return trial.end.isOfRules ? 1000 : 1001;
+  const [step] = trial.plan?.steps ?? [];
+  const atOnce =
+    trial.kind === "at-once"
+      ? 3
+      : step?.do === "overtake"
+        ? step.members.length
+        : step?.do === "fail" && step.hasDuplicate
+          ? 2
+          : 1;
+  const preparation = Number(trial.plan?.setup !== undefined) + 2 * Number(trial.end.hasExpired === true);
+  return (repair?.isWholeClaim ? 0 : repair ? 100 : 200) + 10 * TRIGGERS.indexOf(trigger) + atOnce + preparation / 4;
+}
+
+function causeOf(members: readonly [Listed, ...Listed[]], followers: readonly Listed[]): Cause {
+  const [lead, ...others] = members;
+  const { id, harm, advice } = lead.reported;
+  const operations = [...new Set(members.map(({ route }) => route.name))];
+  const recipe = recipeOf(lead);
+  return {
+    harm,
+    ...(advice && { repair: advice.id }),
+    violation: id,
+    consequences: [...others, ...followers].map(({ reported }) => reported.id),
+    scenarios: [...new Set(members.map(({ reported }) => reported.scenario))],
+    ...(operations.length > 1 && { operations }),
+    ...(recipe && { recipe }),
+  };
+}
+
+/** Builds the steps to reproduce a failure from the trial's own plan, so nothing has to run again. */
+function recipeOf(lead: Listed): ReportedRecipe | undefined {
+  const { group, trial } = lead;
+  if (trial.plan === undefined) return undefined;
+  const only = { group: group.name, trials: [trial.plan] };
+  const steps: Step[] = [{ do: "related", kind: "journey", rounds: 1, withoutInterleavings: null, only }];
+  const plays = [...assessmentsOf(group)].filter(
+    ([{ words, story }]) => words === trial.words && story === trial.story,
+  );
+  return {
+    words: [trial.words],
+    failed: plays.filter(([, assessment]) => isWrong(assessment)).length,
+    tries: plays.length,
+    controls: [],
+    ingredients: [...ingredientsOf(steps)],
+    labels: {},
+    steps,
+    isFaulty: true,
+    failure: traced(lead),
+  };
+}
+
+function traced({ history, reported, route, trial, repair }: Listed): ReportedViolation {
+  const remarksOn = (failure: Case) => [...routeRemarks(failure, route), ...(repair?.notes ?? [])];
+  const trace = traceOf(history, reported, { remarksOn, end: trial.end });
+  return trace ? { ...reported, trace } : reported;
+}

@@ -1,0 +1,42 @@
+/** Selects the routes to which edited code of the test sends a request. Any other edit of it gives the first pass. */
+import type { CoveredRequest } from "../../../model/target/selection.ts";
+import { type Concern, type Evidence, unplaced } from "../reach/evidence.ts";
+import { stringsIn } from "../reach/tables.ts";
+import { hasWord, matchingRequests, methodsAmong } from "../syntax/declared-routes.ts";
+import { isCode } from "../syntax/languages.ts";
+import { type Piece, piecesAround } from "../syntax/piece.ts";
+
+const OF_TEST = "part of the test";
+
+export function concernsOfTest(file: string, evidence: Evidence): readonly Concern[] {
+  const { code } = evidence;
+  if (!isCode(file) || !code.isUnderstood(file)) return [unplaced(file, OF_TEST)];
+  return code.editsOf(file).map(({ piece }) => {
+    const change = `${file}:${piece.line}`;
+    const statement = piecesAround(piece).find(({ kind }) => !["member", "item", "list"].includes(kind)) ?? piece;
+    const requests = sentBy(statement, evidence);
+    return requests.length > 0 ? { change, requests, tie: "which sends it" } : unplaced(change, OF_TEST);
+  });
+}
+
+/** For a file of the service. The test shares the edited code if it imports the file, and mentions that code's name. */
+export function concernsOfShared(file: string, { code, imports, testFiles }: Evidence): readonly Concern[] {
+  const texts = [...testFiles].filter((one) => imports.importsOf(one).includes(file)).map(code.textOf);
+  if (texts.length === 0) return [];
+  const names = code.editsOf(file).flatMap(({ piece }) => piecesAround(piece).at(-2)?.names ?? []);
+  const words = new Set(texts.flatMap((text) => text.match(/[\w$]+/g) ?? []));
+  return names.some((name) => name === "default" || words.has(name)) ? [unplaced(file, OF_TEST)] : [];
+}
+
+/** Finds the recorded requests that this code sends, by the URL paths in its strings. */
+function sentBy(piece: Piece, { requests }: Evidence): readonly CoveredRequest[] {
+  const strings = stringsIn(piece);
+  const paths = strings
+    .flatMap(
+      (text) => /^(?:\{[^}]*\}|https?:\/\/[^/]+|[A-Z]+ )?(\/[^?\s]*)/.exec(text.replace(/\{[^}]*\}/g, "{}"))?.[1] ?? [],
+    )
+    .filter(hasWord);
+  const methods = paths.length === 1 ? methodsAmong(strings) : [];
+  // Also match prefixes, because code such as `"/orders/" + id` contains only the start of a path.
+  return matchingRequests({ methods, paths: paths.map((path) => path.replace(/\/$/, "/*")) }, requests);
+}

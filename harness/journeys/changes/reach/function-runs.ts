@@ -1,0 +1,111 @@
+/** Says when each function of the project ran during a recording. */
+import { posix } from "node:path";
+import { grouped } from "../../../core/grouped.ts";
+import { LineStarts } from "../../../core/line-starts.ts";
+import type { Coverage, CoverageWindow, CoveredRequest, RanFunction } from "../../../model/target/selection.ts";
+import { onceForFile, type ProjectCode } from "../project-code.ts";
+import { functionsIn, type Piece } from "../syntax/piece.ts";
+
+const COMPILED = /\.[cm]?js$/;
+/** Matches loaded files that have no source in the repository, such as Prisma's client or a bundler's runtime. */
+const WITHOUT_SOURCE = /(^|\/)(node_modules|webpack|\.?generated|\.?prisma)\//;
+
+export class FunctionRuns {
+  readonly loadedFiles: ReadonlySet<string>;
+  /** The compiled files that the service runs without a source map. */
+  readonly outputs: readonly string[];
+  /** The requests for which we cannot tell which code they run. */
+  readonly uncovered: readonly CoveredRequest[];
+  readonly #code: ProjectCode;
+  readonly #requests: readonly CoveredRequest[];
+  readonly #byFile: ReadonlyMap<string, readonly RanFunction[]>;
+
+  constructor(code: ProjectCode, coverage: Coverage, requests: readonly CoveredRequest[]) {
+    const [known, byName] = [new Set(code.changes.files), grouped(code.changes.files, (one) => posix.basename(one))];
+    const sourceOf = onceForFile((file): string => {
+      const found = known.has(file) ? [] : byName.get(posix.basename(file))?.filter((one) => one.endsWith(`/${file}`));
+      return (found?.length === 1 && found[0]) || file;
+    });
+    const loaded = [...coverage.loadedFiles].map(sourceOf);
+    this.loadedFiles = new Set(loaded.filter((file) => known.has(file)));
+    this.outputs = [
+      ...coverage.unmappedFiles,
+      ...loaded.filter((file) => !known.has(file) && COMPILED.test(file) && !WITHOUT_SOURCE.test(file)),
+    ];
+    this.#code = code;
+    this.#requests = requests;
+    this.#byFile = grouped(coverage.functions, ({ file }) => sourceOf(file));
+    this.uncovered = this.#uncoveredBy(coverage.silentProcesses);
+  }
+
+  hasRun(ran: Piece): boolean {
+    return this.#windowsOf(ran).size > 0;
+  }
+
+  ranIn(ran: Piece, kind: CoverageWindow["kind"]): boolean {
+    return [...this.#windowsOf(ran)].some((window) => window.kind === kind);
+  }
+
+  /** Whether this is the top level of a file, or a function that ran at the start, and for no request that writes. */
+  isOfStart(scope: Piece): boolean {
+    if (scope.kind === "file") return true;
+    const isForWrite = this.requestsOf(scope).some(({ writes }) => writes.length > 0);
+    return this.ranIn(scope, "start") && !this.ranIn(scope, "idle") && !isForWrite;
+  }
+
+  /** Lists the requests that ran a function, either in their handler or in a background job. */
+  requestsOf(ran: Piece): readonly CoveredRequest[] {
+    return this.#requestsIn(this.#windowsOf(ran), this.ranIn(ran, "idle"));
+  }
+
+  /** Lists the requests that ran any function of a file. */
+  readonly requestsOfFile = onceForFile((file) =>
+    this.#requestsIn(new Set(this.#byFile.get(file)?.map(({ window }) => window)), false),
+  );
+
+  /** A timer also fires after requests that have left it no work. Those requests do not count. */
+  #requestsIn(windows: ReadonlySet<CoverageWindow>, isTimed: boolean): readonly CoveredRequest[] {
+    return this.#requests.filter((request) =>
+      request.windows.some((one) => windows.has(one) && (!isTimed || one.kind === "request" || request.hasJob)),
+    );
+  }
+
+  #uncoveredBy(silentProcesses: readonly string[]): readonly CoveredRequest[] {
+    if (silentProcesses.some((name) => name.startsWith("replica"))) return this.#requests;
+    const covered = new Set([...this.loadedFiles].flatMap(this.requestsOfFile));
+    const routes = new Set([...covered].map(({ route }) => route));
+    // A library may refuse a request before any function of the project runs. The route's other requests then count.
+    return this.#requests.filter((one) =>
+      covered.has(one) ? one.hasJob && silentProcesses.length > 0 : one.writes.length > 0 || !routes.has(one.route),
+    );
+  }
+
+  #windowsOf(ran: Piece): ReadonlySet<CoverageWindow> {
+    return this.#windowsIn(ran.file).get(ran) ?? new Set();
+  }
+
+  readonly #windowsIn = onceForFile((file): ReadonlyMap<Piece, ReadonlySet<CoverageWindow>> => {
+    const [functions, lines] = [functionsIn(this.#code.treeOf(file)), new LineStarts(this.#code.textOf(file))];
+    const byPlace = grouped(this.#byFile.get(file) ?? [], ({ line, column, name }) => `${line} ${column ?? name}`);
+    const found = new Map<Piece, ReadonlySet<CoverageWindow>>();
+    for (const all of byPlace.values())
+      for (const one of functionsAt(all[0], functions, lines))
+        found.set(one, new Set([...(found.get(one) ?? []), ...all.map(({ window }) => window)]));
+    return found;
+  });
+}
+
+function functionsAt(
+  { line, column, name }: RanFunction,
+  functions: readonly Piece[],
+  lines: LineStarts,
+): readonly Piece[] {
+  if (column === undefined) {
+    const nameOf = ({ parent, to }: Piece) =>
+      parent?.defines === "function" && parent.to === to ? parent.names[0] : "<lambda>";
+    return functions.filter((one) => one.line === line && nameOf(one) === name);
+  }
+  const offset = lines.offsetOf(line, column);
+  const around = functions.filter(({ from, to }) => from <= offset && offset < to);
+  return around.sort((a, b) => b.from - a.from).slice(0, 1);
+}

@@ -1,0 +1,57 @@
+/**
+ * Probes a `--url` service for what the flags do not say: the key format, how to read its list of effects, and whether
+ * a request without a key works as the baseline.
+ */
+import { describe, sameBody } from "../../model/target/operation.ts";
+import { withLearnedRequest } from "../../operations/run/calibration/calibrate.ts";
+import { isSuccess, type Sent, sendPatiently } from "../../operations/run/calibration/plain-request.ts";
+import { withOperation } from "../../operations/run/remote/request-fields.ts";
+import { AttemptBuilder } from "../../operations/run/sending/attempt-builder.ts";
+import type { Stage } from "../../operations/run/stage.ts";
+import { type Choices, type MeasuredOperation, measuredOperationOf } from "./measured-operation.ts";
+
+export interface Learned {
+  readonly stage: Stage;
+  readonly operation: MeasuredOperation;
+  readonly notes: readonly string[];
+}
+
+export async function learnOperation(given: Stage, operation: MeasuredOperation, choices: Choices): Promise<Learned> {
+  if (!given.target.remote?.isDirect) return { stage: given, operation, notes: [] };
+  const { stage, notes } = await withLearnedRequest(given);
+  const why = await whyNoBaseline(stage, operation);
+  const found = measuredOperationOf(
+    why === null ? withOperation(stage.target, { baseline: {} }) : stage.target,
+    choices,
+  );
+  const whyNotMeasured = {
+    ...found.whyNotMeasured,
+    ...(why !== null && { baseline: `${why}. So the bench compares first uses with replays` }),
+    conflict: "no flag makes a request slow, so no duplicate is sure to arrive while one is in flight",
+  };
+  return {
+    stage: { ...stage, target: found.target },
+    operation: { ...found, whyNotMeasured },
+    notes,
+  };
+}
+
+/**
+ * Why the request without a key cannot be the baseline, or null if it can. A service may refuse such requests, or treat
+ * them all as the same request.
+ */
+async function whyNoBaseline(stage: Stage, { name: endpoint, caller }: MeasuredOperation): Promise<string | null> {
+  const builder = new AttemptBuilder(stage, "without-key");
+  const send = (operation: string, more = {}) =>
+    sendPatiently(stage, builder, { operation, endpoint, caller, ...more });
+  const first = await send("first", { key: null });
+  const second = isSuccess(stage, first) ? await send("second", { key: null }) : first;
+  if (!isSuccess(stage, second)) return `without a key, the request got ${describe(second.outcome)}`;
+  const isReplayed = areAlike(first, second) && !areAlike(first, await send("keyed"));
+  return isReplayed ? "two requests without a key got the same object" : null;
+}
+
+function areAlike({ outcome: one }: Sent, { outcome: other }: Sent): boolean {
+  if (one.kind !== "responded" || other.kind !== "responded") return false;
+  return sameBody(one.body, other.body) && one.headers["location"] === other.headers["location"];
+}

@@ -1,0 +1,52 @@
+/** The bytes stored for one key: the sum of the average record sizes in all places that store the key. */
+import { messageOf } from "../../../core/fail.ts";
+import { redacted } from "../../../model/target/secrets.ts";
+import type { Stage } from "../../../operations/run/stage.ts";
+import { storeAt } from "../../../service/stores/list.ts";
+import { DatabaseError } from "../../../service/stores/postgres/session.ts";
+import { RecordTables } from "../record-tables.ts";
+import type { MeasuredStorage } from "../storage.ts";
+import { filledIndexBytes, sumOf, type TableSize, tableSizes } from "../table-sizes.ts";
+import type { KeyPlace } from "./key-places.ts";
+import type { Priced } from "./key-price.ts";
+
+/** Call it after the load, when its keys have filled the database pages. `body` is the size of a response in bytes. */
+export async function keyStorageOf(stage: Stage, priced: Priced, body: number): Promise<MeasuredStorage> {
+  const without = (reason: string) => ({ reason: `storage was not measured: ${redacted(reason, stage.secrets)}` });
+  if ("reason" in priced) return without("no record of a key was found");
+  const places = priced.places.filter(({ isShared }) => !isShared);
+  if (places.length === 0) return without("the key has no record of its own");
+  const sizes: TableSize[] = [];
+  try {
+    for (const place of places) sizes.push(...(await sizesAt(stage, place)).filter(({ rows }) => rows > 0));
+  } catch (error) {
+    if (!(error instanceof DatabaseError)) throw error;
+    return without(messageOf(error));
+  }
+  if (sizes.length === 0) return without("the records of the keys were gone after the load");
+  const average = (part: "row" | "toast" | "index"): number =>
+    sizes.reduce((sum, size) => sum + size[part] / size.rows, 0);
+  const records = Math.max(...sizes.map(({ rows }) => rows));
+  return {
+    figures: {
+      tables: priced.price.places,
+      parts: priced.price.places.length,
+      sizes: [
+        { answer: "small", records, body, row: average("row"), toast: average("toast"), index: average("index") },
+      ],
+      largeLeft: null,
+      cycle: null,
+      cycleLeft: "the disk space after a cleanup was not measured",
+    },
+  };
+}
+
+async function sizesAt({ running }: Stage, { name, database }: KeyPlace): Promise<readonly TableSize[]> {
+  const url = running.databases[database] ?? "";
+  const size = await storeAt(url)?.sizeOf?.(url, name);
+  if (size !== undefined) return [{ rows: size.records, row: size.row, toast: 0, index: size.index }];
+  await using tables = await RecordTables.named(url, name);
+  if (tables === null) return [];
+  const sum = sumOf(await tableSizes(tables));
+  return [{ ...sum, index: Math.min(sum.index, (await filledIndexBytes(tables)) || sum.index) }];
+}

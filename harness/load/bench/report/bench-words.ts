@@ -1,0 +1,185 @@
+/** Results of a bench in words, the same in the terminal, in Markdown, and in HTML. */
+
+import { COSTS, type Cost } from "../../../model/run/cost.ts";
+import { counted } from "../../../report/reporters/counted.ts";
+import { countOf, NOTHING } from "../../report/load-words.ts";
+import type { Quantile } from "../../report/measurement.ts";
+import { spentTexts } from "../../report/spent-words.ts";
+import { type BenchReport, type BenchTarget, type ClassReport, type Estimated, statusesText } from "./bench-report.ts";
+import { isDistortedByShed, percentText, SHED_STATUSES, shedIn, shedShareOf } from "./bench-shed.ts";
+import { tailAdvice } from "./tail-advice.ts";
+
+export const SHOWN_QUANTILES: readonly Quantile[] = ["p50", "p90", "p99", "p99.9"];
+export const COST_NAMES: Readonly<Record<Cost, string>> = {
+  statements: "statements",
+  "round-trips": "round trips",
+  commits: "commits",
+  "wal-bytes": "WAL bytes",
+  "row-bytes": "row bytes",
+  "index-bytes": "index bytes",
+  "dead-rows": "dead rows left",
+  "redis-commands": "Redis commands",
+};
+
+export function millis(micros: number): string {
+  const value = micros / 1000;
+  return value.toFixed(Math.abs(value) >= 100 ? 0 : Math.abs(value) >= 10 ? 1 : 2);
+}
+
+export function signed(micros: number): string {
+  return `${micros < 0 ? "−" : "+"}${millis(Math.abs(micros))}`;
+}
+
+export function absoluteText(report: ClassReport, quantile: Quantile): string {
+  const found = report.figures.find((one) => one.quantile === quantile);
+  return found === undefined ? NOTHING : millis(found.absolute.value);
+}
+
+export function differenceText(report: ClassReport, quantile: Quantile): string {
+  const found = report.figures.find((one) => one.quantile === quantile)?.difference;
+  return found ? `${signed(found.value)} [${signed(found.low)}, ${signed(found.high)}]` : NOTHING;
+}
+
+export function ratioText(report: ClassReport, quantile: Quantile): string {
+  const found = report.figures.find((one) => one.quantile === quantile)?.ratio;
+  return found ? `${times(found)} [${found.low.toFixed(2)}, ${found.high.toFixed(2)}]` : NOTHING;
+}
+
+function times({ value }: Estimated): string {
+  return `×${value.toFixed(2)}`;
+}
+
+/** The cost of one request, and in brackets the difference to the class that it is compared with. */
+export function costText({ costs, costsOfReference }: ClassReport, cost: Cost): string {
+  const value = costs?.[cost];
+  if (value === undefined) return NOTHING;
+  const base = costsOfReference?.[cost];
+  const text = (number: number): string => countOf(Math.round(number * 100) / 100);
+  if (base === undefined) return text(value);
+  const more = value - base;
+  return `${text(value)} (${more < 0 ? "−" : "+"}${text(Math.abs(more))})`;
+}
+
+/** Describes the requests of a class that were shed, got an unexpected response or none, or were not sent. */
+export function asideText(report: ClassReport): string {
+  const { unmeasured, impossible, shed = 0, timedOut = 0 } = report;
+  const refusals = report.strayedAs.filter(({ status }) => shed > 0 && SHED_STATUSES.includes(status));
+  const others = report.strayedAs.filter((one) => !refusals.includes(one));
+  const strayed = report.strayed - (shed - timedOut);
+  const unanswered = report.unanswered - timedOut;
+  const kinds = [
+    ...refusals.map(({ status, count }) => `${countOf(count)} got ${status}`),
+    ...(timedOut > 0 ? [`${countOf(timedOut)} timed out`] : []),
+  ];
+  return [
+    ...(shed > 0 ? [`${percentText(shedShareOf(report))} shed (${kinds.join(", ")})`] : []),
+    ...(report.throttled ? [`${countOf(report.throttled)} throttled and not timed`] : []),
+    ...(strayed > 0 ? [`${countOf(strayed)} got an unexpected response${statusesText(others)}`] : []),
+    ...(unmeasured > 0 ? [`${countOf(unmeasured)} of them not measured because the key was free`] : []),
+    ...(unanswered > 0 ? [`${countOf(unanswered)} got no response`] : []),
+    ...(impossible > 0 ? [`${countOf(impossible)} not sent because no key was ready`] : []),
+  ].join(", ");
+}
+
+export function loadText({ load, seed, targets }: BenchReport): string {
+  const seconds = `${Number((load.durationMs / 1000).toFixed(1))} s`;
+  const rate = hasRoutes(targets)
+    ? `one route after another, at up to ${load.rate} requests per second, for ${seconds} in all`
+    : `${load.rate} requests per second for ${seconds}`;
+  return `${rate}, ${load.pace} gaps, ${load.blocks} blocks, seed ${seed}`;
+}
+
+/**
+ * Whether several routes of a target were measured. Each route is then an entry with the name and verdict of that
+ * target.
+ */
+export function hasRoutes(targets: readonly BenchTarget[]): boolean {
+  return firstOfEach(targets).length < targets.length;
+}
+
+/** Keeps the first entry of each target. A target has several entries if several of its routes were measured. */
+export function firstOfEach(targets: readonly BenchTarget[]): BenchTarget[] {
+  return targets.filter((one, at) => targets.findIndex(({ target }) => target === one.target) === at);
+}
+
+/** A name that distinguishes this entry from the others. */
+export function nameOf({ target, operation }: BenchTarget, all: readonly BenchTarget[]): string {
+  if (!hasRoutes(all)) return target;
+  return firstOfEach(all).length === 1 ? operation : `${target}: ${operation}`;
+}
+
+/** Gives each entry a unique `target` name, because plots and titles show only that field. */
+export function withOwnNames(report: BenchReport): BenchReport {
+  return { ...report, targets: report.targets.map((one) => ({ ...one, target: nameOf(one, report.targets) })) };
+}
+
+export function generatorText({ generator: { started, lateMicros, mostInFlight } }: BenchReport): string {
+  return `${countOf(started)} requests, started late by ${millis(lateMicros.p50)} ms (p50), ${millis(lateMicros.p99)} ms (p99), ${millis(lateMicros.max)} ms (max); at most ${countOf(mostInFlight)} in flight`;
+}
+
+export function againText(holdsZero: boolean): string {
+  return holdsZero
+    ? "A/A: two sets of equal requests showed no difference at p50, as they should"
+    : "A/A: two sets of equal requests showed a difference at p50, so the measurement is noisy";
+}
+
+export function measuredIn(classes: readonly ClassReport[]): readonly ClassReport[] {
+  return classes.filter(({ left }) => left === null);
+}
+
+/**
+ * The classes whose costs were measured. Without a baseline, no difference is shown, because a difference to a replay
+ * would look like the cost of a key.
+ */
+export function countedIn({ classes, comparedWith }: BenchTarget): readonly ClassReport[] {
+  return measuredIn(classes)
+    .filter(({ costs }) => costs !== null)
+    .map((one) => (comparedWith === "baseline" ? one : { ...one, costsOfReference: null }));
+}
+
+export function countedText({ comparedWith }: BenchTarget): string {
+  return `counted at the service's databases${comparedWith === "baseline" ? " (in brackets: the difference to baseline)" : ""}`;
+}
+
+/** The costs that were measured for at least one class. Not every target has every store. */
+export function costsIn(target: BenchTarget): readonly Cost[] {
+  return COSTS.filter((cost) => countedIn(target).some(({ costs }) => costs?.[cost] !== undefined));
+}
+
+export const NO_PROOF = "a bench plants no defects: `idemproof run` shows which ones Idemproof would notice";
+
+export function heldRulesOf({ target, rules, verdict }: BenchTarget): string[] {
+  return rules !== undefined && verdict === "pass" ? [`${counted(rules.length, "rule")} of ${target} held`] : [];
+}
+
+/** What this bench did not check or could not measure. It is shown with every verdict. */
+export function unseenIn(report: BenchReport): string[] {
+  const { targets, generator } = report;
+  const { lateMicros, lateMicrosMax, isLate } = generator;
+  return [
+    ...new Set(targets.flatMap((target) => unseenAt(target, nameOf(target, targets)))),
+    ...targets.flatMap(({ notes = [], spent }) => [...notes, ...(spent ? spentTexts(spent, "bench.json") : [])]),
+    ...tailAdvice(report),
+    ...(isLate === false && lateMicros.p99 > lateMicrosMax
+      ? [
+          `1 % of the requests started more than ${millis(lateMicros.p99)} ms late, so p99 and max may be that much too high`,
+        ]
+      : []),
+  ];
+}
+
+function unseenAt(measured: BenchTarget, name: string): string[] {
+  const { target, booksNote, capacityNote, classes } = measured;
+  const shed = percentText(shedShareOf(shedIn([measured])));
+  const hasConflicts = classes.some(({ class: name, left }) => name === "conflict" && left === null);
+  return [
+    ...(classes.some(isDistortedByShed)
+      ? [`${name} shed ${shed} of the requests, so its latencies include refusals or timeouts: lower --rate`]
+      : []),
+    ...(capacityNote ? [`the capacity of ${name} is unknown: ${capacityNote}`] : []),
+    ...(booksNote === null ? [] : [booksNote]),
+    ...(hasConflicts
+      ? []
+      : [`${target} was sent no duplicate while its key was in flight: use \`idemproof run\` to test that`]),
+  ];
+}

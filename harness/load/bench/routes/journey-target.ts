@@ -1,0 +1,143 @@
+/**
+ * A started target and the routes that a bench measures on it. As in a load, the database totals judge all routes
+ * together.
+ */
+
+import { Failure } from "../../../core/fail.ts";
+import { shellWord } from "../../../core/shell-word.ts";
+import type { Target } from "../../../model/target/target.ts";
+import { endedProcessOf } from "../../../service/running-target.ts";
+import { Books } from "../../journeys/books.ts";
+import type { JourneyStep } from "../../journeys/journey.ts";
+import { type ReadyJourneys, readyJourneys } from "../../journeys/ready-journeys.ts";
+import type { Sums } from "../../journeys/sums.ts";
+import { verdictOf } from "../../journeys/verdict.ts";
+import { gapOf } from "../../judging/findings.ts";
+import type { Sender } from "../../sender/sender.ts";
+import { directTransport } from "../../traffic/transport.ts";
+import type { BenchOptions } from "../bench-options.ts";
+import { commitCaveats } from "../caveats/cheap-commits.ts";
+import { developmentCaveats } from "../caveats/development-server.ts";
+import type { MeasuredTarget } from "../finished-report.ts";
+import { keyStorageOf } from "../price/key-storage.ts";
+import { checkDurable } from "../target-bench.ts";
+import { chooseSteps } from "./chosen-steps.ts";
+import { surveyRoutes } from "./route-survey.ts";
+import { RouteTraffic } from "./route-traffic.ts";
+import { WaitingUsers } from "./waiting-users.ts";
+
+const LATE_WORK_MS = 60_000;
+
+type Judged = Pick<MeasuredTarget["judged"], "verdict" | "reasons" | "violations" | "booksNote">;
+
+export class JourneyTarget implements AsyncDisposable {
+  readonly routes: RouteTraffic[] = [];
+  readonly #ready: ReadyJourneys;
+  readonly #books = new Books();
+  readonly #users: WaitingUsers[] = [];
+  #caveats: readonly string[] = [];
+  #before: Sums = new Map();
+  #judged: Judged = { verdict: "inconclusive", reasons: [], violations: [], booksNote: null };
+
+  /** `route`: the text of `--route`. */
+  static async open(target: Target, route: string | undefined, sender: Sender, options: BenchOptions) {
+    const chosen: JourneyStep[] = [];
+    const ready = await readyJourneys(target, {
+      ...options,
+      usesLinks: false,
+      onRecorded: (journeys) => void chosen.push(...chooseSteps(journeys, route)),
+    });
+    const opened = new JourneyTarget(ready);
+    try {
+      await opened.#prepare(playableOf(chosen, ready), sender, options);
+      return opened;
+    } catch (error) {
+      await ready[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  private constructor(ready: ReadyJourneys) {
+    this.#ready = ready;
+  }
+
+  /** Describes the target's process that has exited. Null if all are still running. */
+  get loss(): string | null {
+    return endedProcessOf(this.#ready.stage.running);
+  }
+
+  async finishUsers(): Promise<void> {
+    for (const users of this.#users) await users.finish();
+  }
+
+  /** Checks the database totals after the load. `gaps` has further reasons that make the verdict inconclusive. */
+  async judge(gaps: readonly string[], signal: AbortSignal): Promise<void> {
+    const [ready, books, before] = [this.#ready, this.#books, this.#before];
+    for (const users of this.#users) users.abandon();
+    const cut = signal.aborted ? "the bench was interrupted" : this.loss;
+    const { findings } =
+      cut === null
+        ? await verdictOf(ready, { books, before, hasFaults: false, leftMs: () => LATE_WORK_MS })
+        : { findings: gapOf(cut) };
+    const reasons = [...ready.gaps, ...gaps, ...findings.gaps];
+    const violations = findings.violations.map(({ invariant, statement, count, message, expected, actual }) => ({
+      invariant,
+      statement,
+      count,
+      message,
+      expected,
+      actual,
+    }));
+    const verdict = violations.length > 0 ? "fail" : reasons.length > 0 ? "inconclusive" : "pass";
+    const booksNote = ready.stage.state.rules ? "a bench of a route does not read `rules`" : null;
+    this.#judged = { verdict, reasons, violations, booksNote };
+  }
+
+  /** Collects one route's measurements and verdict for the report. Call this after `judge`. */
+  async measuredAt({ operation, measurements, survey, attempts }: RouteTraffic): Promise<MeasuredTarget> {
+    const { priced, exactCosts, step } = survey;
+    const storage =
+      this.loss === null
+        ? await keyStorageOf(this.#ready.stage, priced, step.response.body.bytes)
+        : { reason: `storage was not measured: ${this.loss}` };
+    const check = this.routes.length > 1 ? "idemproof run" : `idemproof run --route ${shellWord(operation.name)}`;
+    const judged = { ...this.#judged, attempts, history: "", check };
+    return { operation, measurements, exactCosts, priced, storage, cleanup: null, caveats: this.#caveats, judged };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#ready[Symbol.asyncDispose]();
+  }
+
+  async #prepare(steps: readonly JourneyStep[], sender: Sender, options: BenchOptions): Promise<void> {
+    const [ready, books] = [this.#ready, this.#books];
+    await checkDurable(ready.stage);
+    const server = steps[0]?.response.headers["server"];
+    this.#caveats = [
+      ...developmentCaveats(ready.stage.target.file.start, server),
+      ...(await commitCaveats(ready.stage)),
+    ];
+    const surveys = await surveyRoutes(ready, steps, options);
+    const replicas = ready.stage.running.urls.map((url, number) => ({ number, url }));
+    const transport = directTransport(sender, replicas);
+    for (const journey of ready.journeys) {
+      const users = new WaitingUsers(journey, { ready, transport: ready.transport, books, signal: options.signal });
+      this.#users.push(users);
+      for (const survey of surveys.filter(({ step }) => journey.steps.includes(step)))
+        this.routes.push(new RouteTraffic(survey, { ready, users, books, transport }, options));
+    }
+    this.#before = await ready.plays.settled();
+  }
+}
+
+/** The chosen steps that work for a new user. The others are reported as gaps, which make the bench inconclusive. */
+function playableOf(chosen: readonly JourneyStep[], { journeys, gaps, notes }: ReadyJourneys): readonly JourneyStep[] {
+  const steps = chosen.filter((step) => journeys.some(({ steps: all }) => all.includes(step)));
+  const [first] = steps;
+  if (first === undefined) throw new Failure("not-ready", [...gaps, ...notes].join("\n  "));
+  if (first.isOnce) return steps;
+  throw new Failure(
+    "usage",
+    `--route: ${first.route} does not promise to take effect once, so it has no replay. Choose a route with a key, or write \`once\` in \`routes\``,
+  );
+}

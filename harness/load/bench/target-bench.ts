@@ -1,0 +1,299 @@
+/** The bench of one target: its environment, its history, and everything that is measured of it. */
+
+import { join } from "node:path";
+import { Failure } from "../../core/fail.ts";
+import { settleAll } from "../../core/settle-all.ts";
+import { Journal } from "../../history/journal.ts";
+import { emptyOf, makeLogs } from "../../history/report-directory.ts";
+import type { Ending } from "../../model/run/event.ts";
+import type { InvariantId } from "../../model/run/invariant.ts";
+import { BENCH_SCENARIO } from "../../model/run/scenario.ts";
+import { secretsOf } from "../../model/target/secrets.ts";
+import { learnSetups } from "../../operations/run/calibration/learn-setups.ts";
+import { teachSetups } from "../../operations/run/calibration/lessons.ts";
+import { checkPlainRequest, checkSlowness } from "../../operations/run/calibration/readiness.ts";
+import { runFactsOf } from "../../operations/run/run-facts.ts";
+import { newRunId, openStage, type Stage } from "../../operations/run/stage.ts";
+import { stoppedBesideReports } from "../../operations/run/wind-down.ts";
+import { serversIn, urlOf } from "../../service/backend.ts";
+import { Environment } from "../../service/environment.ts";
+import { watchWallClock } from "../../service/machine/wall-clock.ts";
+import type { CountedReplicas } from "../../service/replicas/bench-replicas.ts";
+import { mainDatabases, STORES } from "../../service/stores/list.ts";
+import { allowanceOf } from "../remote/allowance.ts";
+import { Sender } from "../sender/sender.ts";
+import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";
+import { commitCaveats } from "./caveats/cheap-commits.ts";
+import { developmentCaveats } from "./caveats/development-server.ts";
+import { type MeasuredCleanup, measureCleanup } from "./cleanup.ts";
+import { learnOperation } from "./direct-operation.ts";
+import { type ExactCosts, exactCostsOf } from "./exact-costs.ts";
+import { checkFill } from "./expired-records.ts";
+import type { LoadTarget } from "./load-target.ts";
+import type { MeasuredOperation } from "./measured-operation.ts";
+import { type Measurements, newMeasurement } from "./measurements.ts";
+import type { Priced } from "./price/key-price.ts";
+import { keyStorageOf } from "./price/key-storage.ts";
+import { priceOperation } from "./price/operation-price.ts";
+import { StatementLog } from "./price/statement-log.ts";
+import { NOT_STARTED, Tracer } from "./price/tracer.ts";
+import { type Replicas, replicasOf } from "./replica-numbers.ts";
+import type { BenchClass } from "./report/bench-class.ts";
+import type { BenchTarget } from "./report/bench-report.ts";
+import type { Load } from "./schedule.ts";
+import { makeUsedKeys, sendSingle } from "./single-request.ts";
+import { type MeasuredStorage, measureStorage } from "./storage.ts";
+import { type Amount, exactly, type Subject } from "./subject.ts";
+import { Traffic } from "./traffic.ts";
+
+/** The files to delete first, so that results of an earlier bench are not mistaken for new ones. */
+export const REPORT_FILES = [
+  "bench.html",
+  "bench.json",
+  "bench.md",
+  "percentiles.svg",
+  "differences.svg",
+  "storage.svg",
+  "history.ndjson",
+  "logs",
+];
+
+interface Started {
+  readonly environment: Environment;
+  /** The replicas behind a store proxy, or a string that says why there are none. */
+  readonly counted: CountedReplicas | string;
+  readonly replicas: Replicas;
+  readonly sender: Sender;
+  readonly notes: readonly string[];
+}
+
+export class TargetBench implements Subject, AsyncDisposable {
+  readonly operation: MeasuredOperation;
+  readonly loadTarget: LoadTarget;
+  /** The path of this target's history file, relative to the report folder. */
+  readonly history: string;
+  exactCosts: ExactCosts = { costs: new Map(), note: null };
+  priced: Priced = { reason: "the statements were not read" };
+  storage: MeasuredStorage = { reason: "storage was not measured" };
+  /** Null without `--expired`. */
+  cleanup: MeasuredCleanup | null = null;
+  readonly caveats: string[] = [];
+  readonly #started: Started;
+  #bodyBytes = 0;
+  readonly #clockSetMs = watchWallClock();
+
+  private constructor(operation: MeasuredOperation, loadTarget: LoadTarget, history: string, started: Started) {
+    this.operation = operation;
+    this.loadTarget = loadTarget;
+    this.history = history;
+    this.#started = started;
+  }
+
+  static async open(
+    given: MeasuredOperation,
+    isOneOfMany: boolean,
+    now: () => number,
+    options: BenchOptions,
+  ): Promise<TargetBench> {
+    const { target } = given;
+    const { backends = {}, signal, progress, timeoutMs } = options;
+    const folder = isOneOfMany ? target.file.name : "";
+    const directory = join(options.directory, folder);
+    await emptyOf(directory, REPORT_FILES);
+    await makeLogs(join(directory, "logs"));
+    const secrets = secretsOf(target.file, serversIn(backends).flatMap(urlOf));
+    const shared = { ...backends, logs: join(directory, "logs"), secrets, signal, onStep: progress.step };
+    const environment = await Environment.open(target, {
+      ...shared,
+      stores: STORES,
+      stage: "calm",
+      usesLinks: false,
+      isBench: true,
+      startsBaseline: true,
+    });
+    const journal = new Journal(join(directory, "history.ndjson"));
+    try {
+      const { target: running } = environment;
+      const counted = (await running.startCounted?.()) ?? NOT_STARTED;
+      const replicas = replicasOf(running, typeof counted === "string" ? null : counted);
+      const parts = { runId: newRunId(), target, running, journal, secrets, now, signal, timeoutMs };
+      // Logins and setups skip the replicas behind the store proxy, which stop before the load.
+      const opened = { ...openStage({ ...parts, name: "calm" }), running: { ...running, urls: replicas.urls } };
+      await opened.sessions.open();
+      const { stage, operation, notes } = await learnOperation(opened, given, options.choices);
+      // Waits for late effects, because a duplicate may be written after the last response.
+      stage.groundTruth.expectLate();
+      const traffic = new Traffic(operation, stage, replicas.underLoad, options.load.seed);
+      const measurements = new Map(operation.classes.map((one) => [one, newMeasurement()]));
+      const started = { environment, counted, replicas, notes, sender: new Sender(timeoutMs) };
+      return new TargetBench(operation, { stage, traffic, measurements }, join(folder, "history.ndjson"), started);
+    } catch (error) {
+      await environment[Symbol.asyncDispose]();
+      await journal[Symbol.asyncDispose]();
+      throw error;
+    }
+  }
+
+  get measurements(): Measurements {
+    return this.loadTarget.measurements;
+  }
+
+  get stage(): Stage {
+    return this.loadTarget.stage;
+  }
+
+  get remoteFacts(): Pick<BenchTarget, "spent" | "notes"> {
+    const spent = allowanceOf(this.stage.target)?.spent(this.stage.secrets);
+    return spent ? { spent, notes: [...this.#started.notes] } : {};
+  }
+
+  /**
+   * Checks that the target is ready. Then sends single requests to measure the database work and the storage that a key
+   * costs.
+   */
+  async measureSingles(options: BenchOptions): Promise<void> {
+    const { stage, loadTarget, operation } = this;
+    await checkDurable(stage);
+    await stage.state.rules?.begin(stage.signal);
+    stage.journal.record({ type: "run", format: 1, at: stage.now(), run: this.#facts(options) });
+    teachSetups([stage], await learnSetups(stage));
+    await this.#checkRequests();
+    this.caveats.push(...(await commitCaveats(stage)));
+    if (options.expired !== null) await checkFill(stage);
+    this.#recordStart();
+    if (stage.target.remote?.isDirect) {
+      this.priced = { reason: "a URL shows no statements" };
+      this.storage = { reason: "storage was not measured: a URL shows no database" };
+      return;
+    }
+    options.progress.step(`counting what one request of ${operation.target.file.name} costs`);
+    await this.#count();
+    this.storage = await measureStorage(loadTarget, operation, this.#started.sender, options.progress.step);
+  }
+
+  async prepare(classes: readonly BenchClass[], amount: Amount): Promise<number> {
+    const { traffic } = this.loadTarget;
+    // Creates new keys for the replays, because the earlier keys may have expired.
+    await makeUsedKeys(this.loadTarget, this.#started.sender);
+    const withinMs = amount.withinMs / classes.length;
+    const firstUses = await traffic.prepare("first-use", { ...amount, withinMs });
+    const bare = classes.filter((name) => name !== "first-use").length;
+    if (bare === 0) return firstUses;
+    const wanted = { least: bare * amount.least, most: bare * firstUses, withinMs: bare * withinMs };
+    return Math.floor((await traffic.prepare("baseline", wanted)) / bare);
+  }
+
+  async sendOne(name: BenchClass): Promise<boolean> {
+    return (await sendSingle(this.loadTarget, name, this.#started.sender)).stray === null;
+  }
+
+  /** Measures the storage of a target file without `records`. Call it after the load. */
+  async measureFoundRecords(): Promise<void> {
+    const isKnown = "figures" in this.storage || this.stage.target.file.records !== undefined;
+    if (!isKnown && "price" in this.priced) this.storage = await keyStorageOf(this.stage, this.priced, this.#bodyBytes);
+  }
+
+  async measureCleanup(load: Load, { expired, timeoutMs, signal, progress }: BenchOptions): Promise<void> {
+    if (expired === null || signal.aborted) return;
+    using sender = new Sender(timeoutMs);
+    const inFlightMax = inFlightMaxOf(load);
+    this.cleanup = await measureCleanup(this.loadTarget, {
+      expired,
+      load,
+      sender,
+      inFlightMax,
+      signal,
+      onStep: progress.step,
+    });
+  }
+
+  end(ending: Ending, message: string | null): void {
+    const { journal, now } = this.stage;
+    journal.record({ type: "scenario", at: now(), id: BENCH_SCENARIO, state: "finished" });
+    journal.record({ type: "ended", at: now(), ending, message, clockSetMs: this.#clockSetMs() });
+  }
+
+  async #count(): Promise<void> {
+    const { loadTarget, operation, stage } = this;
+    const { counted, replicas, sender } = this.#started;
+    if (typeof counted === "string") {
+      this.priced = { reason: counted };
+      this.exactCosts = await exactCostsOf(loadTarget, operation, sender, null);
+      return;
+    }
+    // Stops these replicas afterwards, so that they take no CPU time from the others.
+    await using _ = counted;
+    const log = new StatementLog(counted.proxy);
+    const tracer = await Tracer.listen(log, stage.signal);
+    loadTarget.traffic.turnTo(replicas.counted);
+    this.exactCosts = await exactCostsOf(loadTarget, operation, sender, log);
+    ({ priced: this.priced, bodyBytes: this.#bodyBytes } = await priceOperation(loadTarget, tracer, sender));
+    loadTarget.traffic.turnTo(replicas.underLoad);
+  }
+
+  #facts({ version, command, load }: BenchOptions) {
+    const facts = runFactsOf(this.stage, { seed: load.seed, version, command });
+    const { baseline } = this.operation;
+    const endpoint = baseline === null ? undefined : facts.endpoints[baseline];
+    if (baseline === null || endpoint === undefined) return facts;
+    return { ...facts, endpoints: { ...facts.endpoints, [baseline]: { ...endpoint, isBaseline: true } } };
+  }
+
+  async #checkRequests(): Promise<void> {
+    const { traffic } = this.loadTarget;
+    await settleAll([
+      ...(["first-use", "baseline"] as const).map(async (name) => {
+        if (this.operation.classes.includes(name)) await traffic.prepare(name, exactly(1));
+        const plan = traffic.plan(name, 0, null);
+        const outcome = plan && (await checkPlainRequest(this.stage, traffic.builder, plan)).acknowledged[0]?.outcome;
+        if (name === "first-use" && outcome?.kind === "responded")
+          this.caveats.push(...developmentCaveats(this.stage.target.file.start, outcome.headers["server"]));
+      }),
+      checkSlowness(this.stage, traffic.builder, this.operation.name),
+    ]);
+  }
+
+  #recordStart(): void {
+    const { journal, now } = this.stage;
+    journal.record({
+      type: "scenario",
+      at: now(),
+      id: BENCH_SCENARIO,
+      state: "started",
+      title: "Bench",
+      requirement:
+        "Under load every operation takes effect once, and every key gets the same responses as without load",
+      exercises: exercisedBy(this.operation),
+      stage: "calm",
+    });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const { environment, counted, sender } = this.#started;
+    sender[Symbol.dispose]();
+    if (typeof counted !== "string") await counted[Symbol.asyncDispose]();
+    await stoppedBesideReports(environment, this.stage.signal)[Symbol.asyncDispose]();
+    await this.stage.journal[Symbol.asyncDispose]();
+  }
+}
+
+export async function checkDurable(stage: Stage): Promise<void> {
+  for (const { store, url } of mainDatabases(stage.running.databases)) {
+    if (store.isDurable === undefined || (await store.isDurable(url))) continue;
+    throw new Failure(
+      "not-ready",
+      "the database runs with fsync off, so commits cost nothing and the figures would be too good: switch fsync on",
+    );
+  }
+}
+
+/** The invariants that the measured classes put to the test. */
+function exercisedBy({ classes }: MeasuredOperation): readonly InvariantId[] {
+  return [
+    "at-most-one-effect",
+    "acknowledged-effect-exists",
+    "replay-is-identical",
+    ...(classes.includes("conflict") ? (["conflict-only-while-in-flight"] as const) : []),
+    ...(classes.includes("mismatch") ? (["no-replay-across-mismatch"] as const) : []),
+  ];
+}

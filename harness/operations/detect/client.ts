@@ -1,0 +1,281 @@
+/**
+ * Sends the requests that probe a service. They are built like the requests of a run, so that both get the same
+ * responses.
+ */
+import { randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { Failure, type Refusal } from "../../core/fail.ts";
+import { parseJson, valueAt } from "../../core/json.ts";
+import { burst } from "../../http/burst/burst.ts";
+import { lossInWords } from "../../http/burst/send-once.ts";
+import { retryAfterMs } from "../../model/run/retry-policy.ts";
+import type { AttemptPlan } from "../../model/run/scenario.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
+import { meaningOf } from "../../model/target/meaning.ts";
+import type { Outcome, Responded } from "../../model/target/operation.ts";
+import type { Values } from "../../model/target/payload-format.ts";
+import { redactedOutcome, secretsOf } from "../../model/target/secrets.ts";
+import type { Target, TargetOperation } from "../../model/target/target.ts";
+import { AttemptBuilder, type BuiltAttempt } from "../run/sending/attempt-builder.ts";
+import { setupFailure } from "../run/sending/caller-request.ts";
+import type { CallerSessions } from "../run/sending/caller-sessions.ts";
+import { SentNames } from "../run/sending/sent-names.ts";
+import { SharedSessions } from "./shared-sessions.ts";
+import { sendCounted, TIMEOUT_MS, type Traffic, timeoutOf } from "./traffic.ts";
+
+/** The maximum number of tries for a new operation that keeps getting server errors. */
+const ERROR_TRIES = 3;
+const SHOWN_CHARACTERS = 100;
+/** The most retries after a 429 or an expired token, counted over all clients. */
+const REPEATS_MAX = 20;
+/** The most retries after a server error, counted over all clients. */
+const ERROR_REPEATS_MAX = 100;
+export const ALL_REPEATS_MAX = REPEATS_MAX + ERROR_REPEATS_MAX;
+
+export interface Exchange {
+  /** Send another request with this `operation` to make a retry. */
+  readonly operation: string;
+  readonly key: string;
+  readonly reference: string;
+  readonly path: string;
+  /** The response, without secrets. Status 0 means that there was no response. */
+  readonly answer: Responded;
+  readonly isSuccess: boolean;
+  /** True for a 4xx that rejects the request itself. Excludes 401, 408, and 429. */
+  readonly isRefusal: boolean;
+  /** A 5xx, or no response. */
+  readonly isError: boolean;
+  /** The response in one short line. */
+  readonly shown: string;
+}
+
+export class Client {
+  readonly traffic: Traffic;
+  readonly target: Target;
+  readonly operation: TargetOperation;
+  readonly #defaults: Pick<AttemptPlan, "endpoint" | "caller">;
+  readonly #sessions: CallerSessions;
+  readonly #secrets: readonly string[];
+  readonly #builder: AttemptBuilder;
+
+  private constructor(traffic: Traffic, target: Target, endpoint: string, sessions: CallerSessions) {
+    const operation = target.file.operations[endpoint];
+    if (operation === undefined) throw new Error(`the target has no operation ${endpoint}`);
+    this.traffic = traffic;
+    this.target = target;
+    this.operation = operation;
+    this.#defaults = { endpoint, caller: Object.keys(target.file.callers)[0] ?? "" };
+    this.#sessions = sessions;
+    this.#secrets = secretsOf(target.file);
+    const stage = {
+      runId: traffic.runId,
+      target,
+      secrets: this.#secrets,
+      keys: new SentNames(),
+      sessions,
+      running: traffic,
+    };
+    this.#builder = new AttemptBuilder(stage, "look");
+  }
+
+  /** Opens a client for the target's first operation. The callers log in and run their `setup`. */
+  static async open(traffic: Traffic, target: Target): Promise<Client> {
+    const { urls, signal } = traffic;
+    const sessions = new SharedSessions(traffic.madeByCallers, {
+      target,
+      url: urls[0],
+      secrets: secretsOf(target.file),
+      timeoutMs: TIMEOUT_MS.most,
+      signal,
+      onThrottled: (response) => traffic.limit.allowWait(response),
+    });
+    await sessions.open();
+    return new Client(traffic, target, Object.keys(target.file.operations)[0] ?? "", sessions);
+  }
+
+  /** A client for another target or operation that shares the callers' sessions. */
+  for(target: Target, endpoint = this.#defaults.endpoint): Client {
+    return new Client(this.traffic, target, endpoint, this.#sessions);
+  }
+
+  /**
+   * Runs the `setup` of an operation once, and throws if it fails. A run would instead retry it for 20 seconds after a
+   * 5xx.
+   */
+  async trySetup(): Promise<void> {
+    const { setup } = this.operation;
+    if (setup === undefined) return;
+    this.traffic.sent += Object.keys(setup).length;
+    await this.#sessions
+      .setUp(this.#defaults.caller, setup, { place: "setup", tries: 2 }, { operation: randomUUID() })
+      .catch((error: unknown) => {
+        throw setupFailure(error, "cannot create the data that it needs");
+      });
+  }
+
+  /**
+   * Runs the `setup` of a new operation. `marks` holds the values that may identify the operation in a table, by step
+   * name.
+   */
+  async prepare(): Promise<{ readonly operation: string; readonly marks: Values }> {
+    const { operation } = await this.#prepared({});
+    const { reference } = this.#builder.namesOf(operation);
+    return { operation, marks: { operation: reference, ...this.#sessions.setups.valuesOf(reference) } };
+  }
+
+  async #prepared(given: Partial<AttemptPlan>): Promise<AttemptPlan> {
+    const plan = { operation: randomUUID(), ...this.#defaults, ...given };
+    const before = [...this.#sessions.setups.finished].length;
+    await this.#builder.prepare([plan]);
+    if ([...this.#sessions.setups.finished].length > before)
+      this.traffic.sent += Object.keys(this.operation.setup ?? {}).length;
+    return plan;
+  }
+
+  /** Sends a new operation with a new key, unless `given` sets them. Throws if the service cannot be reached. */
+  send(given: Partial<AttemptPlan> = {}): Promise<Exchange> {
+    const isNew = [given.operation, given.key ?? undefined, given.condition].every((one) => one === undefined);
+    return isNew ? this.sendNew(() => given) : this.#sendPatiently(given);
+  }
+
+  /** Sends the request of an earlier operation again, with a new idempotency key. */
+  sendTwin({ operation }: Pick<Exchange, "operation">, given: Partial<AttemptPlan> = {}): Promise<Exchange> {
+    return this.sendNew(() => ({ ...given, operation, key: `\${uuid:${randomUUID()}}` }));
+  }
+
+  /**
+   * Sends a new plan from `next` after each server error. A sporadic error is recorded, and is not mistaken for the
+   * usual behaviour.
+   */
+  async sendNew(next: () => Partial<AttemptPlan>): Promise<Exchange> {
+    const errors: string[] = [];
+    for (;;) {
+      const exchange = await this.#sendPatiently(next());
+      if (exchange.isSuccess) this.traffic.sporadicErrors.push(...errors);
+      if (meantStatus(exchange.answer) < 500 || errors.push(exchange.shown) === ERROR_TRIES) return exchange;
+      if (this.traffic.errorRepeats >= ERROR_REPEATS_MAX) return exchange;
+      this.traffic.errorRepeats += 1;
+    }
+  }
+
+  async #sendPatiently(given: Partial<AttemptPlan>): Promise<Exchange> {
+    const plan = await this.#prepared(given);
+    for (let tries = 1; ; tries += 1) {
+      const built = this.#builder.build(plan);
+      const exchange = this.#exchangeOf(plan, built, await sendCounted(this.traffic, built.request, plan.replica));
+      const { status } = exchange.answer;
+      const isExpired = status === 401 && tries === 1 && this.target.file.callers[plan.caller]?.login !== undefined;
+      if (status !== 429 && !isExpired) return exchange;
+      this.traffic.repeats += 1;
+      if (this.traffic.repeats > REPEATS_MAX) {
+        const advice = isExpired ? "raise the limits of this user for the test" : this.traffic.limit.advice;
+        throw new Failure("not-ready", `requests got ${exchange.shown} again and again: ${advice}`, {
+          refusal: { status, shown: exchange.shown },
+        });
+      }
+      if (isExpired) await this.#sessions.renew(plan.caller);
+      else this.traffic.limit.allowWait(exchange.answer);
+      await sleep(retryAfterMs(exchange.answer), undefined, { signal: this.traffic.signal });
+    }
+  }
+
+  /** Sends identical requests of a new operation concurrently. */
+  async sendTogether(copies: number, given: Partial<AttemptPlan>): Promise<readonly Exchange[]> {
+    const plan = await this.#prepared(given);
+    const built = this.#builder.build(plan);
+    const { urls, signal } = this.traffic;
+    this.traffic.sent += copies;
+    const landed = await burst(
+      Array.from({ length: copies }, (_, copy) => ({
+        replica: copy % urls.length,
+        request: built.request,
+        abortAfterMs: null,
+      })),
+      {
+        barrier: "last-body-byte",
+        timeoutMs: timeoutOf(this.traffic),
+        urls,
+        http2Urls: [],
+        now: () => performance.now() * 1000,
+        signal,
+      },
+      () => undefined,
+    );
+    return landed.map(({ outcome }) => this.#exchangeOf(plan, built, outcome));
+  }
+
+  /**
+   * Sends a GET as the first caller. Strips the base path from `link` if it is there, because it is added to every
+   * request.
+   */
+  async get(link: string): Promise<Responded> {
+    const base = this.traffic.urls[0]?.pathname.replace(/\/$/, "") ?? "";
+    const path = link.startsWith(`${base}/`) ? link.slice(base.length) : link;
+    const headers = this.#sessions.headersOf(this.#defaults.caller);
+    return this.#responseOf(await sendCounted(this.traffic, { method: "GET", path, headers, body: "" }));
+  }
+
+  #exchangeOf({ operation }: AttemptPlan, { attempt }: BuiltAttempt, outcome: Outcome): Exchange {
+    const answer = this.#responseOf(outcome);
+    const { status, body } = answer;
+    const success = status >= 200 && status < 300 ? [status] : this.operation.success;
+    const rules = { success, invalidStatus: [], refused: this.operation.refused ?? [] };
+    const isSuccess = meaningOf(this.target.contract, rules, answer).success;
+    const meant = meantStatus(answer);
+    return {
+      operation,
+      key: attempt.key ?? "",
+      reference: attempt.reference,
+      path: attempt.request.path,
+      answer,
+      isSuccess,
+      isRefusal: !isSuccess && meant >= 400 && meant < 500 && ![401, 408, 429].includes(meant),
+      isError: !isSuccess && (status === 0 || meant >= 500),
+      shown: shownResponse(status, isSuccess ? "" : body.text),
+    };
+  }
+
+  #responseOf(outcome: Outcome): Responded {
+    const clean = redactedOutcome(outcome, this.#secrets, this.target.file.redact);
+    if (clean.kind === "responded") return clean;
+    return {
+      kind: "responded",
+      status: 0,
+      headers: {},
+      body: { text: lossInWords(clean, timeoutOf(this.traffic)), bytes: 0 },
+    };
+  }
+}
+
+export function refusalOf({ answer, shown }: Exchange, of: "first" | "repeat"): Refusal {
+  return { status: answer.status, shown, of };
+}
+
+/** The status and the error message in one short line. Status 0 means that there was no response. */
+export function shownResponse(status: number, body: string): string {
+  const text = oneLine(reasonIn(body)).replace(new RegExp(`^${status} `), "");
+  return `${status || ""} ${text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text}`.trim();
+}
+
+/** Extracts the message from a JSON or HTML error body. */
+function reasonIn(body: string): string {
+  const error = parseJson(body);
+  // FastAPI gives the field name separately from the message.
+  const place = valueAt(error, "/detail/0/loc");
+  return (
+    (Array.isArray(place) ? `${place.at(-1)}: ` : "") +
+    (["/detail", "/detail/0/msg", "/message", "/message/0", "/error/message", "/error", "/errors/0/message", "/title"]
+      .map((pointer) => valueAt(error, pointer))
+      .find((one) => typeof one === "string") ??
+      /<title>\s*([^<]+?)\s*<\//.exec(body)?.[1] ??
+      body)
+  );
+}
+
+/**
+ * Removes line breaks and control characters, so that text from a service or document cannot end a comment or control a
+ * terminal.
+ */
+export function oneLine(text: string): string {
+  return text.replaceAll(/[\s\p{C}]+/gu, " ");
+}

@@ -1,0 +1,120 @@
+/** Infers a contract from how a service treats keys. Promises that no request reveals stay `undocumented`. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
+import { Failure } from "../../../core/fail.ts";
+import { distinct } from "../../../http/samples/sample.ts";
+import { type Client, type Exchange, refusalOf } from "../client.ts";
+import { Identity } from "../identity.ts";
+import { ofDuplicates } from "./duplicates.ts";
+import { ofKeys } from "./keys.ts";
+import { type Observation, type PromiseName, UNSEEN, unseen } from "./observation.ts";
+import { ofReplay } from "./retries.ts";
+import { ofError, ofPayloads, ofScope } from "./reuse.ts";
+import { sendSettled } from "./settled.ts";
+
+/**
+ * The most requests for one operation with one caller: 3 plain, 17 keys, 21 duplicates, 9 payloads, 3 invalid, 5 of
+ * another operation, 2 late retries.
+ */
+export const OBSERVING_REQUESTS_MAX = 60;
+/** The most extra requests for a further caller, query, or failure that a file names. */
+export const OPTIONAL_REQUESTS_MAX = 13;
+/** The wait before a failed retry is sent again. A busy service may store its response this long after sending it. */
+const STORED_LATE_MS = 1_000;
+
+/** Thrown if an ordinary request with a new key fails, although earlier requests succeeded. */
+export class PlainRequestFailed extends Failure {
+  readonly exchange: Exchange;
+
+  constructor(method: string, exchange: Exchange) {
+    super(
+      "not-ready",
+      `${method} ${exchange.path} got ${exchange.shown}, expected a success: check the request and its user`,
+      { refusal: refusalOf(exchange, "repeat") },
+    );
+    this.exchange = exchange;
+  }
+}
+
+const WHY_UNSEEN: Partial<Record<PromiseName, string>> = {
+  "scope.caller": "not tried: it needs a second user",
+  "scope.endpoint": "not tried: it needs a second operation",
+  "scope.query": "not tried: it needs `query`",
+  "stored.validation": "not tried: it needs `invalid`",
+  "stored.failedBeforeEffect": "not tried: it needs `fails`",
+  retentionMs: "not tried: say how long a key is kept, in milliseconds",
+  leaseMs: "not tried: say when a retry may take over the key of a request that died",
+  internalHeaders: "not tried: name the headers that only your own servers may set",
+};
+
+/** Observes the client's operation. `earlier` is the client of another operation, for testing the scope of keys. */
+export async function observe(client: Client, earlier?: Client): Promise<readonly Observation[]> {
+  const { query, invalid, fails, request } = client.operation;
+  const [other, first] = [await client.send(), await sendSettled(client)];
+  const failed = [other, first].find(({ isSuccess }) => !isSuccess);
+  if (failed !== undefined) throw new PlainRequestFailed(request.method, failed);
+  const trial = { client, first, identity: new Identity(first, other) };
+  let retry = await client.send({ operation: first.operation });
+  if (!retry.isSuccess) {
+    await sleep(STORED_LATE_MS, undefined, { signal: client.traffic.signal });
+    retry = await client.send({ operation: first.operation });
+  }
+  const wrong =
+    retry.isRefusal && invalid !== undefined ? await client.send({ payload: { kind: "invalid" } }) : undefined;
+  const found = [...ofReplay(trial, retry, wrong), ...(await ofKeys(trial))];
+  // Stops if retries are not replayed. A conflict or a mismatch would then look like the response to any retry.
+  if (!trial.identity.isSame(first, retry)) return found.filter(({ promise }) => promise !== "key.caseSensitive");
+  const [, caller] = Object.keys(client.target.file.callers);
+  found.push(...(await ofPayloads(trial)), ...(await ofDuplicates(trial)));
+  if (caller !== undefined) found.push(await ofScope("scope.caller", client, client, { caller }));
+  if (earlier !== undefined) found.push(await ofScope("scope.endpoint", earlier, client));
+  if (query !== undefined) found.push(await ofScope("scope.query", client, client, { withQuery: true }));
+  if (invalid !== undefined) found.push(await ofError("stored.validation", client, { payload: { kind: "invalid" } }));
+  if (fails !== undefined) found.push(await ofError("stored.failedBeforeEffect", client, { condition: "fails" }));
+  // Retries again at the end, because a replay of the current state differs only after that state has changed.
+  const late = await client.send({ operation: first.operation });
+  const body = ofReplay(trial, late).find(({ promise, actual }) => promise === "replay.body" && actual === undefined);
+  return found.map((one) => (one.promise === body?.promise && one.value === "verbatim" ? body : one));
+}
+
+export type SamePromise = readonly [Observation, ...Observation[]];
+
+/** Groups the observations of all operations by promise. */
+export function byPromise(observations: readonly Observation[]): readonly SamePromise[] {
+  return (Object.keys(UNSEEN) as PromiseName[]).map((promise) => {
+    const [first = unseen(promise, WHY_UNSEEN[promise] ?? "not tried"), ...others] = observations.filter(
+      (one) => one.promise === promise,
+    );
+    return [first, ...others];
+  });
+}
+
+/** Combines the observations into what all operations keep, because a target file has only one contract. */
+function keptByAll(all: SamePromise): Observation {
+  const [first] = all;
+  const harm = all.find(({ actual }) => actual !== undefined);
+  if (all.every(({ value }) => isDeepStrictEqual(value, first.value))) return harm ?? first;
+  const { promise } = first;
+  const seen = `the operations differ: ${[...new Set(all.map((one) => one.seen))].join("; ")}`;
+  // Ignores operations for which this promise could not be tested.
+  const tried = /^(mismatch|inFlight\.answers)$/.test(promise) ? all.filter(({ isOpen }) => !isOpen) : all;
+  const values = tried.map(({ value }) => value);
+  if (values.every(Array.isArray)) return { promise, value: distinct(values.flat()), seen };
+  const lengths = values.filter((value) => typeof value === "number");
+  return harm ?? (lengths.length > 0 ? { promise, value: Math.min(...lengths), seen } : unseen(promise, seen));
+}
+
+/** Merges the observations of all operations into the target file's single contract. */
+export function contractFrom(observations: readonly Observation[]): readonly Observation[] {
+  const groups = byPromise(observations);
+  const keysDiffer = groups.some(
+    (all) =>
+      /^key\.(missing|maxLength|format)$/.test(all[0].promise) &&
+      new Set(all.map(({ value }) => String(value))).size > 1,
+  );
+  return groups
+    .map(keptByAll)
+    .map((one) =>
+      one.promise === "key.malformed" && keysDiffer ? unseen(one.promise, "the operations accept different keys") : one,
+    );
+}

@@ -1,0 +1,83 @@
+/** Finds acknowledged operations, and how many effects they must have. */
+
+import type { Recorded } from "../../../../model/run/history.ts";
+import { AFTER_RETENTION_MS } from "../../../../model/run/tolerances.ts";
+import type { Contract } from "../../../../model/target/contract.ts";
+import { hasSpoiledItem } from "../../../../model/target/invalid-item.ts";
+import type { Attempt, Micros } from "../../../../model/target/operation.ts";
+import { operationIdentity } from "../keys/key-scope.ts";
+import { oncePerHistory } from "../once.ts";
+import { isAlwaysNewAgain, isSuccess } from "../responses/responses.ts";
+import { promisesEffect } from "./jobs.ts";
+
+export interface Acknowledged {
+  /** The first successful attempt of each operation that needs its own effect. */
+  readonly witnesses: Recorded[];
+  /** The effects may have any of these markers. */
+  readonly references: Set<string>;
+}
+
+/** The operations that were acknowledged with one key, and when the last of them ended. */
+interface Use {
+  readonly acknowledged: Acknowledged;
+  usedUntil: Micros;
+}
+
+/**
+ * Collects the successful operations by marker. Operations with the same key count as one unless the contract promises
+ * to separate them, because the service may treat the second as a retry. This applies to:
+ * - users that may share a key scope,
+ * - requests that differ only in their marker, which the service need not compare,
+ * - different payloads, if only the key counts or mismatches are undocumented.
+ *
+ * They count separately if the key must have expired in between.
+ */
+export const acknowledgementsByReference = oncePerHistory((history): ReadonlyMap<string, Acknowledged> => {
+  const { contract } = history;
+  const byReference = new Map<string, Acknowledged>();
+  const uses = new Map<string, Use>();
+  for (const { reference, attempts, lastAt } of history.operations) {
+    // Skips changed payloads, because the changed field may be the marker that identifies the effect.
+    const first = attempts.find(
+      (one) =>
+        one.attempt.payload.kind !== "changed" &&
+        one.attempt.payload.kind !== "compensated" &&
+        !hasSpoiledItem(one.attempt) &&
+        isSuccess(history, one) &&
+        promisesEffect(history, one),
+    );
+    if (first === undefined) continue;
+    const asked = askedBy(contract, first.attempt);
+    const before = uses.get(asked);
+    if (before !== undefined && !isNewAgain(contract, before.usedUntil, first)) {
+      before.acknowledged.references.add(reference);
+      before.usedUntil = Math.max(before.usedUntil, lastAt);
+      continue;
+    }
+    const known = byReference.get(reference) ?? { witnesses: [], references: new Set([reference]) };
+    known.witnesses.push(first);
+    byReference.set(reference, known);
+    uses.set(asked, { acknowledged: known, usedUntil: lastAt });
+  }
+  return byReference;
+});
+
+/** Returns an id that is equal for attempts which the service may treat as duplicates of each other. */
+function askedBy(contract: Contract, attempt: Attempt): string {
+  const identity = operationIdentity(contract, attempt);
+  const { payload } = attempt;
+  if ("isFanOut" in payload) return `${identity} at ${attempt.endpoint}`;
+  const isPlain = payload.kind === "original" || payload.kind === "spelling";
+  return isPlain || !tellsPayloadsApart(contract) ? identity : `${identity} ${JSON.stringify(payload)}`;
+}
+
+function tellsPayloadsApart({ fingerprint, mismatch }: Contract): boolean {
+  return fingerprint !== "none" && fingerprint !== "undocumented" && mismatch !== "undocumented";
+}
+
+/** Whether the key was unused for longer than its retention, so that this attempt must start a new operation. */
+function isNewAgain(contract: Contract, usedUntil: Micros, { invokedAt }: Recorded): boolean {
+  const { retentionMs } = contract;
+  if (retentionMs === "undocumented" || !isAlwaysNewAgain(contract)) return false;
+  return invokedAt > usedUntil + (retentionMs + AFTER_RETENTION_MS) * 1000;
+}

@@ -1,0 +1,215 @@
+/**
+ * Checks the reuse of a key with a different payload. The second request must not get the first response, and its error
+ * must not reveal data of the first request.
+ */
+
+import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
+import {
+  type Invariant,
+  type Proof,
+  undocumented,
+  type Verdict,
+  type Violation,
+  verdictOf,
+  violation,
+} from "../../../model/run/invariant.ts";
+import { type Contract, matchesAny, patternsText } from "../../../model/target/contract.ts";
+import { excerpt, excerptAround } from "../../../model/target/operation.ts";
+import { carries, hasOrdinaryKey, isAfter, ownerOf } from "../evidence/keys/key-group.ts";
+import { contractFlagFor } from "../evidence/keys/mismatch-advice.ts";
+import { isToldApart } from "../evidence/keys/told-apart.ts";
+import { DistinguishableBodies } from "../evidence/responses/distinguishable-bodies.ts";
+import { saySame } from "../evidence/responses/response-difference.ts";
+import {
+  hasResponse,
+  isAccepted,
+  isConflict,
+  isMarkedReplay,
+  isMismatch,
+  isServerError,
+  isTurnedAway,
+  isValidationError,
+  name,
+  type RecordedResponse,
+  withinRetention,
+} from "../evidence/responses/responses.ts";
+import { showsSameResult } from "../evidence/responses/same-result.ts";
+import { weighed } from "../ledger/harm.ts";
+
+export const noReplayAcrossMismatch = {
+  id: "no-replay-across-mismatch",
+  level: "must",
+  statement: "A request that reuses a key with a different payload is refused, and sees no data of the first request",
+
+  check(history: History): Verdict {
+    const { fingerprint, mismatch } = history.contract;
+    if (fingerprint === "none") {
+      return {
+        result: "skip",
+        kind: "not-promised",
+        reason: "by the contract only the key counts, not the payload",
+        excused: true,
+      };
+    }
+    const bodies = new DistinguishableBodies(history);
+    const violations: Violation[] = [];
+    let checked = 0;
+    let reused: Recorded | undefined;
+    for (const group of history.groups) {
+      // A key with only one kind of request has no other payload to check.
+      if (group.kinds.length < 2 || !hasOrdinaryKey(group)) continue;
+      const owner = ownerOf(history, group);
+      if (owner === null) continue;
+      const result = judged(history, group, owner, bodies);
+      checked += result.checked;
+      reused ??= result.unjudged;
+      if (result.violation) violations.push(result.violation);
+    }
+    if (checked === 0 && mismatch === "undocumented") return undocumented("the response to a payload mismatch");
+    const verdict = verdictOf(checked, violations, nothingJudged(history, reused));
+    return verdict.result === "skip" && reused && isValidationError(history, reused)
+      ? { ...verdict, isLasting: true }
+      : verdict;
+  },
+} as const satisfies Invariant;
+
+function nothingJudged(history: History, reused: Recorded | undefined): string {
+  if (reused === undefined) return "no valid request with a different payload got a response under a used key";
+  const found = `${name(reused)} reused a key with a different payload, but its response`;
+  const flag = contractFlagFor(history, reused);
+  return isValidationError(history, reused)
+    ? `${found} is that of an invalid request. If the service refuses a mismatch that way, ${flag ? `use ${flag}` : "name it in `contract.mismatch`"}`
+    : `${found} does not show whether the payloads were compared`;
+}
+
+/** Checks the attempts that reuse one key with a different payload. Stops at the first violation. */
+function judged(
+  history: History,
+  group: KeyGroup,
+  owner: RecordedResponse,
+  bodies: DistinguishableBodies,
+): { readonly checked: number; readonly violation: Violation | null; readonly unjudged?: Recorded | undefined } {
+  let checked = 0;
+  let unjudged: Recorded | undefined;
+  for (const other of withinRetention(history.contract, group)) {
+    if (other.attempt.fingerprint === owner.attempt.fingerprint || !hasResponse(other)) continue;
+    const found = leak(history, owner, other) ?? treatment(history, owner, other, bodies);
+    if (found === "unjudged") {
+      if (other.attempt.payload.kind !== "invalid") unjudged ??= other;
+      continue;
+    }
+    checked += 1;
+    if (found !== "right") return { checked, violation: violation([owner, other], found) };
+  }
+  return { checked, violation: null, unjudged };
+}
+
+/**
+ * Finds a data leak: the error response to `other` contains a marker that only the key's first request (`owner`) sent.
+ */
+function leak(history: History, owner: RecordedResponse, other: RecordedResponse): Proof | null {
+  const { reference } = owner.attempt;
+  const { text } = other.outcome.body;
+  if (history.contract.mismatch === "undocumented") return null;
+  if (isAccepted(history, other) || !text.includes(reference) || carries(other.attempt, reference)) return null;
+  return {
+    kind: "foreign-response",
+    message:
+      `the response to ${name(other)} reveals ${reference}, which only ${name(owner)} had sent, with the same key ` +
+      "and a different payload",
+    expected: "an error that shows nothing of the other payload",
+    actual: excerptAround(text, reference),
+  };
+}
+
+function treatment(
+  history: History,
+  owner: RecordedResponse,
+  other: RecordedResponse,
+  bodies: DistinguishableBodies,
+): "right" | "unjudged" | Proof {
+  const { contract } = history;
+  if (mayBeTheSame(contract, owner, other) || !isToldApart(history, other)) return "unjudged";
+  if (isAccepted(history, other)) {
+    if (isOwnersResponse(history, owner, other, bodies)) return wrongResponse(owner, other);
+    return contract.mismatch === "undocumented" ? "unjudged" : notRefused(history, owner, other, "succeeded");
+  }
+  if (contract.mismatch === "undocumented") return "unjudged";
+  // Skips an attempt that ended before the successful request was sent, because the key was not yet bound to that
+  // payload.
+  if (other.completedAt <= owner.invokedAt) return "unjudged";
+  if (isMismatch(contract, other)) return "right";
+  return isAfter(other, owner) ? treatmentAfter(history, owner, other) : treatmentInFlight(history, owner, other);
+}
+
+/** Whether the request with a different payload got a replay of the first request's response. */
+function isOwnersResponse(
+  history: History,
+  owner: RecordedResponse,
+  other: RecordedResponse,
+  bodies: DistinguishableBodies,
+): boolean {
+  if (!isAfter(other, owner)) return false;
+  if (isMarkedReplay(history.contract, other) === true || showsSameResult(history, owner, other)) return true;
+  return bodies.tellsExecutionsApart(owner) && saySame(owner.outcome.body, other.outcome.body);
+}
+
+function wrongResponse(owner: RecordedResponse, other: RecordedResponse): Proof {
+  return {
+    ...weighed("foreign-response"),
+    permit: "contract.fingerprint: none",
+    message:
+      `${name(other)} reused the key of ${name(owner)} with a different payload ` +
+      "and got the response of that request",
+    expected: "its own response, or a refusal",
+    actual: `${other.outcome.status} ${excerpt(other.outcome.body.text)}`,
+  };
+}
+
+/**
+ * Whether the service may treat both payloads as equal. If the contract does not say which fields are compared, they
+ * certainly differ only if all fields changed.
+ */
+function mayBeTheSame({ fingerprint }: Contract, ...both: readonly Recorded[]): boolean {
+  return fingerprint === "undocumented" && both.every(({ attempt: { payload } }) => payload.kind !== "other");
+}
+
+function treatmentAfter(history: History, owner: RecordedResponse, other: RecordedResponse): "unjudged" | Proof {
+  if (isConflict(history.contract, other) || saysNothing(history, other)) return "unjudged";
+  return notRefused(history, owner, other, "was not refused as a mismatch");
+}
+
+function treatmentInFlight(
+  history: History,
+  owner: RecordedResponse,
+  other: RecordedResponse,
+): "right" | "unjudged" | Proof {
+  const { contract } = history;
+  const { mismatchInFlight } = contract;
+  if (mismatchInFlight !== "undocumented" && matchesAny(mismatchInFlight, other.outcome)) return "right";
+  if (isConflict(contract, other)) return "right";
+  if (mismatchInFlight === "undocumented" || saysNothing(history, other)) return "unjudged";
+  return notRefused(history, owner, other, "was not refused as a mismatch while that request was in flight");
+}
+
+/**
+ * Whether the request may have failed before its payload was compared, as with a server error, a rate limit, or a
+ * validation error.
+ */
+function saysNothing(history: History, other: Recorded): boolean {
+  return isServerError(other) || isTurnedAway(other) || isValidationError(history, other);
+}
+
+function notRefused({ contract }: History, owner: RecordedResponse, other: RecordedResponse, what: string): Proof {
+  const { mismatch, mismatchInFlight } = contract;
+  const patterns = [
+    ...(mismatch === "undocumented" ? [] : mismatch),
+    ...(isAfter(other, owner) || mismatchInFlight === "undocumented" ? [] : mismatchInFlight),
+  ];
+  return {
+    kind: "not-refused",
+    message: `${name(other)} reused the key of ${name(owner)} with a different payload and ${what}`,
+    expected: patternsText(patterns),
+    actual: `${other.outcome.status} ${excerpt(other.outcome.body.text)}`,
+  };
+}

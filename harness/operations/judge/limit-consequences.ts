@@ -1,0 +1,22 @@
+/**
+ * Excuses the violations that follow from a documented limit. For example, if an operation may take effect twice, its
+ * retries cannot all get the first response.
+ */
+import { type Verdict, type Violation, verdictOf } from "../../model/run/invariant.ts";
+
+interface Judged {
+  readonly verdict: Verdict;
+  /** The violations that the service documents as known limits. */
+  readonly limited: readonly { readonly violation: Violation }[];
+}
+
+/** Removes the broken promises of a key that has a documented harm. Other harms of that key are kept. */
+export function withoutConsequences<Finding extends Judged>(findings: readonly Finding[]): readonly Finding[] {
+  const keys = new Set(findings.flatMap(({ limited }) => limited.map(({ violation }) => violation.key)));
+  return findings.map((finding) => {
+    const { verdict } = finding;
+    if (verdict.result !== "fail") return finding;
+    const left = verdict.violations.filter(({ harm, key }) => harm !== undefined || key === null || !keys.has(key));
+    return { ...finding, verdict: verdictOf(verdict.checked, left, "") };
+  });
+}

@@ -1,0 +1,23 @@
+/** Lists all tables, columns, queries, and routes at which the self-check can plant a defect in a run's history. */
+
+import type { RunHistory } from "../../../model/run/history.ts";
+import type { Memory } from "../footprints/memory.ts";
+import { journeyJudgeOf } from "../journey-judge.ts";
+import { callPlaces } from "./call-places.ts";
+import { groupPlaces } from "./group-places.ts";
+import type { Place, PlaceFinder } from "./place.ts";
+import { queryPlaces } from "./query-places.ts";
+import { refundPlaces } from "./refund-places.ts";
+import { tablePlaces } from "./table-places.ts";
+
+export function placesOf(recorded: RunHistory, tallied: RunHistory, memory: Memory): readonly Place[] {
+  const finders: readonly PlaceFinder[] = [
+    queryPlaces,
+    callPlaces,
+    refundPlaces,
+    (history) => tablePlaces(history, memory),
+    groupPlaces,
+    (history) => journeyJudgeOf(history.scenarios)?.places(history) ?? [],
+  ];
+  return finders.flatMap((find) => find(recorded, tallied));
+}

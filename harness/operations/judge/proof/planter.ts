@@ -1,0 +1,95 @@
+/** Plants a defect into the history of a judged run, and judges the affected scenarios again. */
+
+import type { RunHistory } from "../../../model/run/history.ts";
+import type { Reaction } from "../../../model/run/proof.ts";
+import { missingCalls } from "../evidence/calls/missing-calls.ts";
+import { missingLateCalls } from "../evidence/calls/missing-late-calls.ts";
+import { weight } from "../finding.ts";
+import { withFootprints } from "../footprints/footprints.ts";
+import { Memory } from "../footprints/memory.ts";
+import { type Judgement, judgeScenarios } from "../judge.ts";
+import { callFindings } from "../ledger/call-findings.ts";
+import { callQuestions } from "../ledger/call-questions.ts";
+import { withQuestions } from "../ledger/questions.ts";
+import type { ScenarioVerdict } from "../scenario-verdict.ts";
+import type { Defect, Place, Victim } from "./place.ts";
+import { placesOf } from "./places.ts";
+
+/** `allowed`: the judge found the defect, but the target file permits it. */
+export type Outcome = Reaction | "allowed";
+
+/** The interface that the planters of runs and of load tests share. */
+export type AnyPlanter = Pick<Planter, "places" | "outcomeOf">;
+
+export class Planter {
+  readonly places: readonly Place[];
+  readonly #judgement: Judgement;
+  readonly #memory = new Memory();
+  /** The pairs of defect and predicted outcome that the full judge has confirmed once. */
+  readonly #confirmed = new Set<string>();
+
+  constructor(recorded: RunHistory, judgement: Judgement) {
+    this.#judgement = judgement;
+    this.places = placesOf(recorded, judgement.history, this.#memory);
+  }
+
+  /** Plants the defect and returns how the judge reacts. Null if the defect does not apply to this place. */
+  outcomeOf(place: Place, defect: Defect, victims: readonly Victim[]): Outcome | null {
+    const foreseen = place.foresee?.(defect, victims);
+    if (foreseen && this.#confirmed.has(`${defect} ${foreseen}`)) return foreseen;
+    const planted = place.plant(defect, victims);
+    if (planted === null) return null;
+    const tallied = withFootprints(planted, this.#memory);
+    const outcome = this.#outcomeIn(tallied, place, victims, place.isShared ?? false);
+    if (outcome === foreseen) this.#confirmed.add(`${defect} ${foreseen}`);
+    return outcome === "passes" && place.isBookedByTime ? this.#outcomeIn(tallied, place, victims, true) : outcome;
+  }
+
+  /** With `isWide`, judges all scenarios of the victims' environments. */
+  #outcomeIn(tallied: RunHistory, place: Place, victims: readonly Victim[], isWide: boolean): Outcome {
+    const stageAt = (index: number) => tallied.scenarios[index]?.scenario.stage;
+    const isHit = (_: unknown, index: number): boolean =>
+      victims.some(({ scenario }) => (isWide ? stageAt(scenario) === stageAt(index) : scenario === index));
+    const invariants = this.#judgement.invariants.map(({ invariant }) => invariant);
+    const before = this.#judgement.scenarios.filter(isHit);
+    const after = judgeScenarios({ ...tallied, scenarios: tallied.scenarios.filter(isHit) }, invariants);
+    const hasMore = (count: (verdict: ScenarioVerdict) => number): boolean =>
+      after.some((one, index) => count(one) > count(before[index] ?? one));
+    if (hasMore(failuresIn)) return "fails";
+    if (
+      hasMore(({ doubts, reasons, awaitedWork = 0 }) => doubts.length + reasons.length + awaitedWork) ||
+      this.#asks(tallied, place)
+    )
+      return "asks";
+    if (hasMore(callWarningsIn)) return "asks";
+    return hasMore(harmsIn) ? "allowed" : "passes";
+  }
+
+  /** Whether the run raises a question about this place, or reports a new blind spot. */
+  #asks(tallied: RunHistory, { name }: Place): boolean {
+    const { history, scenarios } = this.#judgement;
+    const doubts = scenarios.flatMap((one) => one.doubts);
+    const { warnings = [], blindSpots = [] } = withQuestions(tallied, doubts).watchedTables ?? {};
+    if (blindSpots.length > (history.watchedTables?.blindSpots.length ?? 0)) return true;
+    return [...warnings, ...callQuestions(tallied)].some((one) => one.name === name);
+  }
+}
+
+/** Counts the warnings about calls. The report lists each with the setting that would make it a failure. */
+function callWarningsIn({ history }: ScenarioVerdict): number {
+  const missing = [...missingCalls(history), ...missingLateCalls(history)].filter(({ absence }) => absence !== "lost");
+  return missing.length + callFindings(history).findings.filter(({ kind }) => kind === "after-fault").length;
+}
+
+function failuresIn(verdict: ScenarioVerdict): number {
+  return harmsIn({
+    findings: verdict.findings.flatMap((one) => (weight(one) === "fail" ? { ...one, limited: [] } : [])),
+  });
+}
+
+function harmsIn({ findings }: Pick<ScenarioVerdict, "findings">): number {
+  return findings.flatMap(({ verdict, limited }) => [
+    ...(verdict.result === "fail" ? verdict.violations : []),
+    ...limited,
+  ]).length;
+}

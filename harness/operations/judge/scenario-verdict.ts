@@ -1,0 +1,268 @@
+/** Checks every invariant on the history of one scenario, and explains any result other than a pass. */
+
+import { counted } from "../../core/counted.ts";
+import { isKeyCheck } from "../../model/run/contract-checks.ts";
+import type { History, RunHistory } from "../../model/run/history.ts";
+import { checkSafely, combine, type Invariant, type Result, type Verdict } from "../../model/run/invariant.ts";
+import type { Route } from "../../model/run/outbound.ts";
+import type { Reason, Repeat } from "../../model/run/repeat.ts";
+import { hasRoutes } from "../../model/run/route-group.ts";
+import { isWorkFault } from "../../model/run/work.ts";
+import { invariantsOfScenario, untestedOrder } from "./applicable.ts";
+import { hasFailedRead } from "./evidence/calls/failed-read.ts";
+import { endedNotes } from "./evidence/excuses/ended-replicas.ts";
+import { type Excuse, excusedCounts } from "./evidence/excuses/excuses.ts";
+import { refusalNotes } from "./evidence/excuses/refusals.ts";
+import { abandonedNotes } from "./evidence/keys/abandoned-keys.ts";
+import { hasSeveralIds, tellsReplays } from "./evidence/responses/relevance.ts";
+import { isAccepted } from "./evidence/responses/responses.ts";
+import { type Exhaustion, exhaustionReasons, withoutExhaustion } from "./exhaustion.ts";
+import { despiteFailedRestart } from "./failed-restart.ts";
+import { type Finding, weight, withoutLimits } from "./finding.ts";
+import { refundNotes } from "./invariants/failure-is-refunded.ts";
+import { awaitedWorkIn, lateWorkNotes, lateWorkReasons } from "./late-work-notes.ts";
+import { lockAdvice } from "./ledger/outlasted-lease.ts";
+import { type Doubt, doubtsIn } from "./ledger/questions.ts";
+import { withoutConsequences } from "./limit-consequences.ts";
+import { absentFaultNotes, impossibility, nothingTestedReasons } from "./nothing-tested.ts";
+import { invariantsFor, withoutLateExecutions, withoutUnsentKeys } from "./overload.ts";
+import { withRateLimit } from "./rate-limit.ts";
+import { notReconciled, type Reconciliation, reconcile } from "./reconciliation.ts";
+import { reasonTexts, repeatFor } from "./repeat.ts";
+import { scenarioReasons, unresolvedReasons } from "./scenario-reasons.ts";
+import { uncheckedRoutes } from "./unchecked-routes.ts";
+import { unlessUnmodelled } from "./undeclared-calls.ts";
+import { openRepeatsIn } from "./work-questions.ts";
+
+export interface ScenarioVerdict {
+  readonly history: History;
+  readonly result: Result;
+  /** Why the scenario does not pass, apart from its violations. */
+  readonly reasons: readonly string[];
+  /** The repeat that could decide the scenario. Set only if it is inconclusive and each reason has a remedy. */
+  readonly repeat?: Repeat | undefined;
+  /**
+   * Set if the target file's settings left none of the scenario's own invariants to check: the reason for that.
+   * Otherwise null.
+   */
+  readonly excuse: string | null;
+  /** Facts for the reader that do not change the verdict. */
+  readonly notes: readonly string[];
+  /** The notes about keys that were still in progress when their clients stopped. */
+  readonly abandoned: readonly string[];
+  /** How many server errors and timeouts each explanation excused. */
+  readonly excused: ReadonlyMap<Excuse, number>;
+  readonly findings: readonly Finding[];
+  /** Possible harm in writes that are not proved to be effects. */
+  readonly doubts: readonly Doubt[];
+  /** The number of operations with missing background work that a job may still retry. */
+  readonly awaitedWork?: number;
+  /** The calls that a job repeated after a fault, where only the user knows whether that is allowed. */
+  readonly openRepeats?: readonly Route[];
+  /** Null if the scenario was skipped. */
+  readonly reconciliation: Reconciliation | null;
+  /**
+   * Whether responses distinguish a replay from a second execution. Null if unknown, or if observed effects do that.
+   */
+  readonly tellsReplays: boolean | null;
+  /** One request got several ids, and no source counts the scenario's effects. */
+  readonly hasSeveralIds?: boolean;
+}
+
+export type OnShare = (share: number) => void;
+
+/**
+ * Replaces a failure if the environment lost a component. For example, even a correct service fails without its
+ * database.
+ */
+const ENVIRONMENT_LOST: Verdict = {
+  result: "inconclusive",
+  reason:
+    "the test environment lost one of its components during this scenario, which may " +
+    "have caused what looks like a violation",
+};
+
+export function judgeScenario(
+  history: History,
+  invariants: readonly Invariant[],
+  { lostAt, failedRestarts = [] }: RunHistory,
+  exhaustion: Exhaustion,
+  onShare: OnShare,
+): ScenarioVerdict {
+  const { scenario } = history;
+  if (scenario.skipped !== null && history.attemptCount === 0) return skipped(history, scenario.skipped);
+  const isOutlived = lostAt !== null && history.operations.some(({ lastAt }) => lastAt >= lostAt);
+  const checked = invariantsFor(history, invariantsOfScenario(history, invariants)).map(
+    (invariant, index, all): Finding => {
+      onShare(index / all.length);
+      const level = history.contract.levels[invariant.id] ?? invariant.level;
+      const found = withoutExhaustion(
+        history,
+        exhaustion,
+        withoutLateExecutions(history, withoutUnsentKeys(history, invariant, checkSafely(invariant, history))),
+      );
+      if (isOutlived && found.result === "fail")
+        return { invariant, history, level, verdict: ENVIRONMENT_LOST, limited: [] };
+      const standing = despiteFailedRestart(history, failedRestarts, unlessUnmodelled(history, found));
+      return { invariant, history, level, ...withoutLimits(history, standing) };
+    },
+  );
+  const findings = withoutConsequences(scenario.isCutShort ? checked.filter(holdsWithoutTheEnd) : checked);
+  if (scenario.isCutShort && !findings.some((one) => weight(one) === "fail")) return cutShort(history);
+  const abandoned = abandonedNotes(history);
+  const reconciled = reconcileSafely(history, findings);
+  const reconciliation = reconciled instanceof Error ? notReconciled(reconciled.message) : reconciled;
+  const impossible = impossibility(history);
+  const found: readonly Reason[] = [
+    ...exhaustionReasons(history, exhaustion).map((text) => ({ text })),
+    ...scenarioReasons(history),
+    ...(impossible === null || history.impossibleFault !== undefined ? notExercised(history, findings) : []),
+    ...inconclusiveReasons(findings),
+    ...(reconciled instanceof Error ? [{ text: `the reconciliation itself failed: ${reconciled.message}` }] : []),
+    ...unresolvedReasons(history, reconciliation),
+    ...(reconciled instanceof Error ? [] : lateWorkReasons(history)),
+  ];
+  const reasons = withRateLimit(history, found.length > 0 ? found : nothingTestedReasons(history));
+  const result = combine([...findings.map(weight), ...(reasons.length > 0 ? (["inconclusive"] as const) : [])]);
+  const untested = impossible ?? untestedOrder(history);
+  const isSkipped = result === "pass" && untested !== null;
+  return {
+    history,
+    result: isSkipped ? "skip" : result,
+    reasons: isSkipped ? [untested] : reasonTexts(history, reasons),
+    repeat: result === "inconclusive" ? repeatFor(history, reasons, reconciliation) : undefined,
+    excuse: excuseOf(history, findings) ?? (abandoned.length > 0 ? "keys whose clients gave up" : null),
+    notes: [
+      ...refusalNotes(history),
+      ...(reconciled instanceof Error ? [] : lateWorkNotes(history)),
+      ...forestalledNotes(history),
+      ...(isSkipped ? [] : absentFaultNotes(history).map((note) => `${scenario.id}: ${note}`)),
+      ...endedNotes(history),
+      ...refundNotes(history),
+      ...lockAdvice(history),
+    ],
+    abandoned,
+    excused: excusedCounts(history),
+    findings,
+    doubts: reconciled instanceof Error ? [] : doubtsIn(history),
+    awaitedWork: reconciled instanceof Error ? 0 : awaitedWorkIn(history),
+    openRepeats: reconciled instanceof Error ? [] : openRepeatsIn(history),
+    reconciliation,
+    tellsReplays: history.related === undefined ? tellsReplays(history) : null,
+    hasSeveralIds: result === "pass" && hasSeveralIds(history),
+  };
+}
+
+function skipped(history: History, reason: string): ScenarioVerdict {
+  return {
+    history,
+    result: history.scenario.isLacking ? "inconclusive" : "skip",
+    reasons: [reason],
+    excuse: null,
+    notes: [],
+    abandoned: [],
+    excused: new Map(),
+    findings: [],
+    doubts: [],
+    reconciliation: null,
+    tellsReplays: null,
+  };
+}
+
+/** A scenario that ended early cannot pass. A journey's trials are complete, so their questions and counts remain. */
+function cutShort(history: History): ScenarioVerdict {
+  const verdict = skipped(history, history.scenario.skipped ?? "");
+  const reconciliation = hasRoutes(history) ? reconcileSafely(history, []) : null;
+  if (reconciliation === null || reconciliation instanceof Error) return verdict;
+  return { ...verdict, reconciliation, doubts: doubtsIn(history) };
+}
+
+/**
+ * Whether a failure counts although its scenario was cut short. After a fault, the missing retries could have repaired
+ * anything but a duplicate. With `--bail`, which already has a failure, only duplicates count even without a fault. A
+ * journey's trials always count, because they are recorded only when complete.
+ */
+function holdsWithoutTheEnd({ history, verdict }: Finding): boolean {
+  return (
+    verdict.result === "fail" &&
+    (hasRoutes(history) ||
+      (history.faults.length === 0 && history.scenario.skipKind !== "bail") ||
+      verdict.violations.some(({ harm }) => harm === "twice"))
+  );
+}
+
+/** Notes faults that missed their phase because the target's reconciler finished the operation first. */
+function forestalledNotes({ scenario, forestalledFaults }: History): readonly string[] {
+  // Skips faults in jobs, which miss if the job takes another path. If most of them miss, the scenario is inconclusive.
+  const [first, ...others] = forestalledFaults.filter(({ fault }) => !isWorkFault(fault));
+  if (first === undefined) return [];
+  const why = "the service's own background recovery finished the operation first";
+  return [
+    `${scenario.id}: ${counted(others.length + 1, "fault")} did not fire, because ${why}, such as ${first.words}`,
+  ];
+}
+
+/** Returns an exception instead of throwing it, because an error in this code proves nothing about the service. */
+function reconcileSafely(history: History, findings: readonly Finding[]): Reconciliation | Error {
+  const violations = findings.flatMap(({ verdict, limited }) => [
+    ...(verdict.result === "fail" ? verdict.violations : []),
+    ...limited.map(({ violation }) => violation),
+  ]);
+  try {
+    return reconcile(history, violations);
+  } catch (error) {
+    return error instanceof Error ? error : new Error(String(error));
+  }
+}
+
+/**
+ * Returns a reason for each invariant that the scenario should test, but that had nothing to check. The scenario is
+ * then inconclusive.
+ */
+function notExercised(history: History, findings: readonly Finding[]): Reason[] {
+  if (isKeyCheck(history))
+    return uncheckedRoutes(history, findings).map(({ route, reason }) => ({ text: `${route}: ${reason}` }));
+  // Does not require a writing call if a fault failed a read from the dependency. Other invariants check whether the
+  // work was done.
+  const exercises = history.scenario.exercises.filter(
+    (id) => id !== "one-downstream-operation" || !hasFailedRead(history),
+  );
+  return findings.flatMap(({ invariant, verdict }): Reason[] =>
+    verdict.result === "skip" &&
+    exercises.includes(invariant.id) &&
+    !verdict.excused &&
+    !(NEED_A_REJECTION.includes(invariant.id) && acceptedAll(history))
+      ? [
+          {
+            text: `the check ${invariant.id} could not run: ${verdict.reason}`,
+            remedy: verdict.isLasting ? undefined : "run-again",
+          },
+        ]
+      : [],
+  );
+}
+
+const NEED_A_REJECTION: readonly string[] = ["no-effect-without-acceptance", "original-survives-rejection"];
+
+/**
+ * Whether every operation was accepted with a valid payload. Other checks decide whether that is allowed. An accepted
+ * `invalid` request is a mistake in the target file.
+ */
+function acceptedAll(history: History): boolean {
+  const valid = history.attempts.filter((one) => one.attempt.payload.kind !== "invalid" && isAccepted(history, one));
+  return new Set(valid.map(({ attempt }) => attempt.operation)).size === history.operations.length;
+}
+
+function excuseOf({ scenario }: History, findings: readonly Finding[]): string | null {
+  const exercised = findings.filter(({ invariant }) => scenario.exercises.includes(invariant.id));
+  const excuses = exercised.flatMap(({ verdict }) =>
+    verdict.result === "skip" && verdict.excused ? [verdict.reason] : [],
+  );
+  return excuses.length === exercised.length ? (excuses[0] ?? null) : null;
+}
+
+function inconclusiveReasons(findings: readonly Finding[]): Reason[] {
+  return findings.flatMap(({ invariant, verdict }) =>
+    verdict.result === "inconclusive" ? [{ text: `${invariant.id}: ${verdict.reason}`, remedy: verdict.remedy }] : [],
+  );
+}

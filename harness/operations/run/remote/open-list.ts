@@ -1,0 +1,62 @@
+/** Reads the list endpoint of a running service before the run creates any object. */
+
+import { Failure, messageOf } from "../../../core/fail.ts";
+import { redacted } from "../../../model/target/secrets.ts";
+import { followList, listSourceOf, readingOf } from "../../probes/http.ts";
+import { hasMore } from "../../probes/list/page.ts";
+import { PageWalker } from "../../probes/list/page-walker.ts";
+import { PagedList } from "../../probes/list/paged-list.ts";
+import type { Stage } from "../stage.ts";
+import { listedOf } from "./created.ts";
+import { meterOf } from "./meter.ts";
+
+/** Returns undefined if neither `--effects` nor the target file's `effects` names a paginated list. */
+export async function openList(stage: Stage): Promise<PagedList | undefined> {
+  const { target, running, signal, timeoutMs } = stage;
+  const { effects } = target.file;
+  const meter = meterOf(target);
+  const written = effects && "http" in effects ? effects : undefined;
+  const http = written?.http ?? target.remote?.list;
+  if (meter === undefined || !http?.startsWith("GET ")) return undefined;
+  const source = listSourceOf(running.urls, written ?? { http, headers: listHeaders(stage) }, {
+    signal,
+    timeoutMs,
+    send: meter.read,
+  });
+  // Retry once, because a shared sandbox sometimes fails.
+  const get: typeof source.get = async (path) => {
+    const response = await source.get(path).catch(() => undefined);
+    return response && response.status < 500 ? response : source.get(path);
+  };
+  const path = http.slice("GET ".length);
+  const list = new PagedList(new PageWalker({ ...source, get }, written?.rows, written?.columns["id"]), path);
+  listedOf(meter).list = list;
+  if (written === undefined) {
+    await onList(stage, async () => list.open(await list.walker.page(path)));
+    return list;
+  }
+  // Ignore a read error here. The first plain request reports it with its line in the target file.
+  const first = await list.walker.page(path).catch(() => undefined);
+  if (first === undefined || hasMore(first) === undefined) return undefined;
+  await onList(stage, () => list.open(first));
+  followList(written, list, (rows) => readingOf(rows, written));
+  return list;
+}
+
+/** The first caller's headers, without the `content-*` headers. */
+export function listHeaders({ target }: Stage): Record<string, string> {
+  const [{ headers = {} } = {}] = Object.values(target.file.callers);
+  return Object.fromEntries(Object.entries(headers).filter(([name]) => !/^content-/i.test(name)));
+}
+
+/** Runs `work`, and turns its errors into `not-ready` failures that name the `effects` setting to correct. */
+export async function onList<Value>({ target, signal, secrets }: Stage, work: () => Promise<Value>): Promise<Value> {
+  try {
+    return await work();
+  } catch (error) {
+    signal.throwIfAborted();
+    if (error instanceof Failure) throw error;
+    const place = target.remote?.isDirect ? "--effects" : (target.places?.["effects"] ?? "effects");
+    throw new Failure("not-ready", redacted(`${place}: ${messageOf(error)}`, secrets));
+  }
+}

@@ -1,0 +1,95 @@
+/**
+ * Chooses which fields of the `--url` request to experiment with. A field's name sets its rank, and the experiment
+ * decides.
+ */
+
+import { isMap, parseJson, pointerTo } from "../../../core/json.ts";
+import { type Leaf, leavesOf } from "../../../core/leaves.ts";
+import { withValue } from "../../../core/payload-text.ts";
+import { plainText } from "../../../model/target/payload.ts";
+import { otherValueOf } from "../../../model/target/payload-value.ts";
+import { isSecretName } from "../../../model/target/secrets.ts";
+import type { Target, TargetOperation } from "../../../model/target/target.ts";
+import { ID_NAME } from "../../probes/list/page.ts";
+
+/** The name of the single operation of a `--url` run. */
+export const ENDPOINT = "request";
+export const MARKER = "${operation}";
+export const AMOUNT = /amount|price|total|cents|money/i;
+/** Fields with these names determine the outcome, even if no response shows them. */
+export const DECISIVE = /amount|price|total|quantity|currency|money/i;
+
+/** Changing a field with such a name could affect another person or account. */
+const RECIPIENT = /account|customer|user|recipient|destination|phone|mail|iban|card|\/(to|from)$/i;
+const FREE_TEXT = /description|reference|memo|note|comment|label|title|subject|message|remark|external/i;
+const USUAL_TEXTS = ["/description", "/reference"];
+
+export function operationOf({ file }: Target): TargetOperation {
+  const operation = file.operations[ENDPOINT];
+  if (operation === undefined) throw new Error("a target of --url has one operation");
+  return operation;
+}
+
+export function withOperation(target: Target, change: Partial<TargetOperation>): Target {
+  const operations = { ...target.file.operations, [ENDPOINT]: { ...operationOf(target), ...change } };
+  return { ...target, file: { ...target.file, operations } };
+}
+
+export function bodyOf(target: Target): unknown {
+  return parseJson(plainText(operationOf(target)));
+}
+
+export function withField(target: Target, { pointer, value }: Leaf): Target {
+  const { request } = operationOf(target);
+  const body = withValue(plainText(operationOf(target)), pointer, value);
+  const form = request.form && (parseJson(body) as typeof request.form);
+  return withOperation(target, { request: { ...request, ...(form ? { form, body: form } : { body }) } });
+}
+
+/** The fields that an experiment may change. */
+export function freeFields(target: Target): readonly Leaf[] {
+  const body = bodyOf(target);
+  const namesSomething = (pointer: string): boolean =>
+    ID_NAME.test(pointer) || RECIPIENT.test(pointer) || isSecretName(pointer, false);
+  return (isMap(body) ? leavesOf(body) : []).filter(
+    ({ pointer, value }) =>
+      (FREE_TEXT.test(pointer) || !namesSomething(pointer)) && !/\$\{|@|:\/\//.test(String(value)),
+  );
+}
+
+/**
+ * Possible outcome fields, each with a changed value. Amounts and numbers come first. A low `--max-objects` allows
+ * fewer.
+ */
+export function outcomeCandidates(target: Target): readonly Leaf[] {
+  const cap = target.remote?.objectsMax ?? Infinity;
+  const rankOf = ({ pointer, value }: Leaf): number => 2 * Number(DECISIVE.test(pointer)) + Number(Number(value) > 0);
+  return freeFields(target)
+    .toSorted((one, other) => rankOf(other) - rankOf(one))
+    .map(({ pointer, value }) => ({ pointer, value: otherValueOf(pointer, value) }))
+    .filter(({ value }) => value !== undefined)
+    .slice(0, cap < 40 ? 1 : cap < 200 ? 2 : 4);
+}
+
+/**
+ * Pointers to fields that could carry the marker, most likely first. `row` is the list row of a plain request, if
+ * found.
+ */
+export function markerCandidates(target: Target, row: unknown): readonly string[] {
+  const body = bodyOf(target);
+  if (!isMap(body)) return [];
+  const shown = leavesOf(row).map(({ value }) => value);
+  const own = freeFields(target)
+    .filter(({ pointer, value }) => typeof value === "string" && Number.isNaN(Number(value)) && !DECISIVE.test(pointer))
+    // Prefer long texts, because a short one is often a fixed code.
+    .sort((one, other) => String(other.value).length - String(one.value).length)
+    .flatMap(({ pointer, value }) => (row === undefined || shown.includes(value) ? pointer : []));
+  const fields = isMap(row) ? [row, ...Object.values(row).filter(isMap)].flatMap((one) => Object.entries(one)) : [];
+  const empty = fields.flatMap(([name, value]) => ((value ?? "") === "" && !(name in body) ? pointerTo(name) : []));
+  const maps = fields
+    .filter(([name, value]) => /^meta/i.test(name) && isMap(value ?? {}) && isMap(name in body ? body[name] : {}))
+    .map(([name]) => `${pointerTo(name)}/idemproof`);
+  const named = [...own, ...empty].filter((pointer) => FREE_TEXT.test(pointer));
+  const usual = USUAL_TEXTS.filter((pointer) => !(pointer.slice(1) in body));
+  return [...new Set([...named, ...maps, ...own, ...empty.filter((one) => !/_at$|At$/.test(one)), ...usual])];
+}

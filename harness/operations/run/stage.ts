@@ -1,0 +1,209 @@
+/**
+ * Everything that a plan needs to run in one environment: the running target, the effect queries, the clock, and the
+ * history writer.
+ */
+
+import { randomBytes } from "node:crypto";
+import type { CellCount } from "../../model/run/progress.ts";
+import type { RelatedGroup } from "../../model/run/related.ts";
+import type { Repeat } from "../../model/run/repeat.ts";
+import type { RouteJudge } from "../../model/run/route-judge.ts";
+import type { ProgressLog } from "../../model/run/saved-progress.ts";
+import type { Step } from "../../model/run/scenario.ts";
+import type { SuiteLinker } from "../../model/run/suite-requests.ts";
+import type { TrialIdentity } from "../../model/run/trial-identity.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import type { Micros } from "../../model/target/operation.ts";
+import { Refusals } from "../../model/target/refusals/refusals.ts";
+import { probeDirectory } from "../../service/running-target.ts";
+import { sqlAt } from "../../service/stores/list.ts";
+import { type GroundTruthOptions, GroundTruthProbe } from "../probes/ground-truth.ts";
+import { RequestHabits } from "./interleavings/request-habits.ts";
+import { meterOf } from "./remote/meter.ts";
+import { RuleWatch } from "./rules/rule-watch.ts";
+import { CallerSessions } from "./sending/caller-sessions.ts";
+import { Jobs } from "./sending/jobs.ts";
+import { BackgroundClients } from "./sending/retrying-client.ts";
+import { SentNames } from "./sending/sent-names.ts";
+import { SetupRows } from "./sending/setup-rows.ts";
+import type { StageParts } from "./stage-parts.ts";
+import type { TableWatch } from "./tables/table-watch.ts";
+
+export interface Stage extends StageParts {
+  /** Clients that keep retrying after their scenario has ended. */
+  readonly background: BackgroundClients;
+  /** The jobs that the target has accepted. */
+  readonly jobs: Jobs;
+  /**
+   * What the scheduler learned about the requests in earlier interleavings. All scenarios share it, because they send
+   * the same requests.
+   */
+  readonly habits: RequestHabits;
+  readonly state: StageState;
+  /** Called after the steps of a scenario, and before the check that the target has recovered from its faults. */
+  readonly afterSteps?: () => Promise<void>;
+  /** Skips the recovery check, so that a person who watches the service sees no extra requests. */
+  readonly skipsRecovery?: true;
+  /** Judges groups of related requests while their trials run. Absent if groups are judged only at the end. */
+  readonly trialWatch?: TrialWatch;
+  /**
+   * Runs the journeys. Absent in commands that test none. `tools` is a `TrialTools`, whose type cannot be imported
+   * here.
+   */
+  runJourneys?(step: Extract<Step, { do: "related" }>, tools: { readonly stage: Stage }): Promise<void>;
+  /** The questions that the trials of a journey may ask the judge. */
+  readonly routeJudge?: RouteJudge;
+  /** Loads the code in `journeys/recordings/` that links ids between requests when a test suite is replayed. */
+  readonly loadSuiteLinker?: () => Promise<SuiteLinker>;
+  /**
+   * Starts an extra environment, runs `work` in it, and stops it. Absent if two environments would share a resource.
+   */
+  readonly withAnother?: (signal: AbortSignal, work: (stage: Stage) => Promise<void>) => Promise<void>;
+  /** A prefix that keeps ids distinct between parallel environments, and between a resumed run and earlier ones. */
+  readonly idPrefix?: string;
+  /** The file to which journeys save their progress, and from which `--resume` reads it. Only `run` has such a file. */
+  readonly progressLog?: ProgressLog | undefined;
+}
+
+/** Reports progress and early failures while a scenario runs trials on groups of related requests. */
+export interface TrialWatch {
+  /** True with `--bail`, where the first failure ends the run. */
+  readonly bails: boolean;
+  /** The end of `--budget`, by the clock of `performance.now`. */
+  readonly endsAt?: number | undefined;
+  /** Reports progress. If `phase` is given, the time from now on is attributed to it. */
+  tell(progress: string, phase?: string): void;
+  /** Sets the source of the cell count that later progress lines show. */
+  countWith?(count: () => CellCount): void;
+  /**
+   * The harm that the judge finds in a group. `other` means that it found no new duplicate effect, or could not judge
+   * the group.
+   */
+  harmIn(group: RelatedGroup): "none" | "twice" | "other";
+  /** Reports a confirmed duplicate effect in this group. For a journey, it reports any confirmed failure. */
+  fail(group: RelatedGroup): void;
+  /** For a journey route that has only known failures so far: whether this failure is not among them. */
+  isUnknown?(route: string, trial: TrialIdentity, wrong: readonly string[]): boolean;
+  /** Whether a reported failure of this journey route is missing from the known failures. */
+  hasNewFailure?(route: string): boolean;
+  /** Reports that a quick run skipped the remaining trials of a failed group. */
+  endEarly(): void;
+}
+
+/** Repeats a scenario that has run, in the same environment. `stage` may have another signal and timeout. */
+export type Again = (stage: Stage, repeat: Repeat) => Promise<void>;
+
+/**
+ * The mutable state of an environment. A `Stage` is copied to change its signal or timeout, and all copies share this
+ * state.
+ */
+interface StageState {
+  /** When the target last responded, in any scenario. */
+  respondedAt: Micros;
+  /**
+   * The target did not recover from a fault. Further recovery checks are skipped, because they would only show that
+   * again.
+   */
+  isBroken: boolean;
+  /** True if a replica failed to restart after a fault. */
+  hasFailedRestart?: true;
+  /**
+   * The probes of a recovery check failed concurrently but succeeded one at a time. Later checks send them one at a
+   * time.
+   */
+  hasCollidingProbes?: true;
+  /** For each scenario that finished in this environment, by id: a function that repeats it. */
+  readonly played: Map<string, Again>;
+  /**
+   * For each scenario that began in this environment, by id: its steps, and the running target with the proxies that
+   * they use.
+   */
+  readonly plans: Map<string, { readonly steps: readonly Step[]; readonly running: StageParts["running"] }>;
+  /** The plan of each trial, keyed by the trial's marker (its unique `${operation}` value). */
+  readonly trialPlans: Map<string, TrialPlan>;
+  /** When the last fault was healed, by the clock of `performance.now`. */
+  healedAt?: number;
+  /** True if a fault-free sample request failed while the tables were being watched. */
+  hasFailedSample?: true;
+  /** The operations for which the retry of a successful sample request got a 4xx. */
+  readonly refusesRetries: Set<string>;
+  /** Watches the database's changes. Absent before watching begins, or if there is no database to watch. */
+  tables?: TableWatch;
+  /** Left out if the target file has no `rules`. */
+  readonly rules?: RuleWatch;
+}
+
+/**
+ * Creates the random prefix of a run's `${operation}` values. It separates this run's rows from those of other runs.
+ */
+export function newRunId(): string {
+  return `ip${randomBytes(4).toString("hex")}`;
+}
+
+const refusalsByFile = new WeakMap<Stage["target"]["file"], Refusals>();
+
+/** The only way to create a `Stage`. It adds the reader of the effects, the callers' sessions, and empty state. */
+export function openStage(
+  parts: Omit<StageParts, "groundTruth" | "keys" | "refusals" | "sessions" | "setups" | "setupRows">,
+): Stage {
+  const { target, running, secrets, signal, runId, timeoutMs } = parts;
+  const refusals = refusalsByFile.get(target.file) ?? new Refusals(target.contract, target.file.envelope);
+  refusalsByFile.set(target.file, refusals);
+  const keys = new SentNames();
+  const sessions = new CallerSessions({ target, running, url: running.urls[0], secrets, timeoutMs, signal });
+  const { setups } = sessions;
+  const setupRows = new SetupRows(setups);
+  const groundTruth = new GroundTruthProbe({
+    ...sourcesOf(parts),
+    processor: running.processor,
+    ofOperations: (source, rows) => setupRows.ofOperations(source, rows),
+    isOurs: (reference) => reference.startsWith(runId),
+    isOurKey: (key) => keys.has(key),
+  });
+  return {
+    ...parts,
+    groundTruth,
+    keys,
+    refusals,
+    sessions,
+    setups,
+    setupRows,
+    background: new BackgroundClients(),
+    jobs: new Jobs(),
+    habits: new RequestHabits(),
+    state: {
+      respondedAt: -Infinity,
+      isBroken: false,
+      refusesRetries: new Set(),
+      played: new Map(),
+      plans: new Map(),
+      trialPlans: new Map(),
+      ...(Object.keys(target.file.rules ?? {}).length > 0 && { rules: new RuleWatch(parts) }),
+    },
+  };
+}
+
+/** Creates a reader for all rows of `effects` and `totals`, including those of setups and of other runs. */
+export function allRowsOf(stage: Stage): GroundTruthProbe {
+  return new GroundTruthProbe({ ...sourcesOf(stage), isOurs: () => true, isOurKey: () => false });
+}
+
+function sourcesOf({
+  target,
+  running,
+  secrets,
+  signal,
+}: Pick<Stage, "target" | "running" | "secrets" | "signal">): Omit<GroundTruthOptions, "isOurs" | "isOurKey"> {
+  const directory = probeDirectory(target.directory, running);
+  return {
+    file: target.file,
+    urls: running.urls,
+    send: meterOf(target)?.read,
+    directory,
+    databases: running.databases,
+    names: running.names,
+    sqlAt: (url) => sqlAt(url, { directory, names: running.names }),
+    secrets,
+    signal,
+  };
+}

@@ -1,0 +1,150 @@
+/** Restores a database in place, while the service keeps its connections. */
+
+import { SerialQueue } from "../../../core/serial-queue.ts";
+import type { RestorableStore, StoreState } from "../../../model/run/store-state.ts";
+import { RESTORE_LOCK_MS, type Rewrite, rewriteOf } from "../restoring.ts";
+import { restoringLargeObjects } from "./large-objects.ts";
+import { literalOf } from "./literal.ts";
+import { NO_FUNCTION } from "./quick-reading.ts";
+import { type RenewedSession, renewedSession } from "./renewed-session.ts";
+import { type RestoredTable, readSchema, type Sequence } from "./restored-schema.ts";
+import { PostgresSession } from "./session.ts";
+import { type Hidden, StateReader } from "./state-reader.ts";
+import { sqlStateOf, tryAgainOn } from "./user-tables.ts";
+
+/**
+ * In the replica role, a session fires no triggers and so checks no foreign keys. The other settings override the
+ * database's own defaults.
+ */
+const SETTINGS = `
+  set session_replication_role = replica; set lock_timeout = ${RESTORE_LOCK_MS}; set statement_timeout = 0;
+  set timezone = 'UTC'; set datestyle = 'ISO'; set extra_float_digits = 3; set row_security = off;
+  set jit = off; set max_parallel_workers_per_gather = 0; set synchronize_seqscans = off; set synchronous_commit = off`;
+
+const BEGIN = "begin isolation level repeatable read";
+
+const NO_PRIVILEGE = "42501";
+/**
+ * The SQLSTATE codes for a row that the service has changed, or a table that it has dropped, since the transaction
+ * began.
+ */
+const OVERTAKEN = ["40001", "42P01"];
+
+export async function openRestorable(url: string, signal: AbortSignal): Promise<RestorableStore | string> {
+  const sessions = await renewedSession(() => PostgresSession.open(url, { signal, name: "idemproof-checkpoints" }));
+  const session = await sessions.current();
+  try {
+    await session.query(SETTINGS);
+    // Disable sequence caches, because values cached by the service's sessions would survive a restore.
+    for (const { stored, isCached } of (await readSchema(session)).sequences)
+      if (isCached) await session.query(`alter sequence ${stored} cache 1`);
+    return new RestorableDatabase(sessions, session);
+  } catch (error) {
+    await sessions[Symbol.asyncDispose]();
+    if (sqlStateOf(error) !== NO_PRIVILEGE) throw error;
+    return "its user may not switch off triggers: use a superuser, or run `grant set on parameter session_replication_role to USER`";
+  }
+}
+
+class RestorableDatabase implements RestorableStore {
+  readonly #sessions: RenewedSession;
+  /** Each reading builds on the one before it. */
+  readonly #queue = new SerialQueue();
+  #session: PostgresSession;
+  #reader: StateReader;
+
+  constructor(sessions: RenewedSession, session: PostgresSession) {
+    this.#sessions = sessions;
+    this.#session = session;
+    this.#reader = new StateReader(session);
+  }
+
+  read(): Promise<StoreState> {
+    return this.#attempt(async () => (await this.#reader.readQuickly()) ?? this.#readInFull());
+  }
+
+  write(state: StoreState): Promise<void> {
+    return this.#attempt(async () => {
+      const present = (await this.#reader.readQuickly(BEGIN)) ?? (await this.#reader.read());
+      const { tables, sequences } = this.#reader.schema;
+      const ofTables = tables.flatMap((table) => {
+        const rewrite = rewriteOf(present.tables.get(table.name), state.tables.get(table.name));
+        return rewrite === null ? [] : this.#rewriting(table, rewrite);
+      });
+      const ofSequences = sequences.flatMap((sequence) => {
+        const next = state.counters.get(sequence.name) ?? BigInt(sequence.start);
+        return next === present.counters.get(sequence.name) ? [] : this.#setting(sequence, next);
+      });
+      const saved = state.hidden as Hidden | undefined;
+      const ofObjects = restoringLargeObjects(this.#reader.hidden.largeObjects, saved?.largeObjects ?? []);
+      // A materialized view cannot be written. Refresh it, so that it at least loses the rows of later requests.
+      const marks = new Map(saved?.views.map(({ stored, mark }) => [stored, mark]));
+      const ofViews = this.#reader.hidden.views.flatMap(({ stored, mark }) =>
+        marks.get(stored) === mark ? [] : `refresh materialized view ${stored}`,
+      );
+      await this.#session.query(
+        [...ofTables, ...ofObjects, ...ofViews, ...ofSequences, ...this.#reader.tidying, "commit"].join(";"),
+      );
+    });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#reader[Symbol.asyncDispose]();
+    await this.#sessions[Symbol.asyncDispose]();
+  }
+
+  async #readInFull(): Promise<StoreState> {
+    await this.#session.query(BEGIN);
+    const state = await this.#reader.read();
+    await this.#session.query("commit");
+    return state;
+  }
+
+  /** Rolls back if `work` fails, and repeats it if the service has interfered. */
+  #attempt<Value>(work: () => Promise<Value>): Promise<Value> {
+    return this.#queue.run(async () => {
+      let value: Value | undefined;
+      await this.#followSession();
+      await tryAgainOn([...OVERTAKEN, ...NO_FUNCTION], async () => {
+        await this.#reader.prepare();
+        value = await work().catch(async (error: unknown) => {
+          await this.#session.query("rollback");
+          throw error;
+        });
+      });
+      return value as Value;
+    });
+  }
+
+  /**
+   * After a reconnect, a new reader reads all rows again. The write log is an unlogged table, so a crash empties it.
+   */
+  async #followSession(): Promise<void> {
+    const session = await this.#sessions.current();
+    if (session === this.#session) return;
+    await session.query(SETTINGS);
+    await this.#reader[Symbol.asyncDispose]();
+    this.#session = session;
+    this.#reader = new StateReader(session);
+  }
+
+  #rewriting({ name, stored, source, columns, triggers }: RestoredTable, { removed, added }: Rewrite): string[] {
+    // Leave out columns that were added after the checkpoint, so that they get their default values.
+    const given = columns.filter((column) => !column.isGenerated && added[0]?.[column.name] !== undefined);
+    const values = JSON.stringify(added.map((row) => given.map((column) => row[column.name])));
+    const insert = `insert into ${stored} (${given.map(({ quoted }) => quoted)}) overriding system value
+      select ${given.map(({ type }, at) => `(cells->>${at})::${type}`)}
+      from jsonb_array_elements(${literalOf(values)}) cells`;
+    return [
+      ...triggers.map(({ off }) => off),
+      `delete from ${source} where ${removed === "all" ? "true" : this.#reader.conditionFor(name, removed)}`,
+      ...(added.length > 0 ? [insert] : []),
+      ...triggers.map(({ on }) => on),
+    ];
+  }
+
+  #setting({ stored, min, max }: Sequence, next: bigint): string {
+    const limit = next > BigInt(max) ? max : next < BigInt(min) ? min : null;
+    return `select setval(${literalOf(stored)}, ${limit ?? next}, ${limit !== null})`;
+  }
+}

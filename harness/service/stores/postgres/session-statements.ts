@@ -1,0 +1,16 @@
+import type { SessionStatement } from "../../databases/session-statement.ts";
+import { readSql } from "./query.ts";
+
+const STATEMENTS = `
+  select query, case when state = 'active' and wait_event_type is distinct from 'Lock' then pid || ' ' || query_start end as id
+  from pg_stat_activity
+  where datname = current_database() and pid <> pg_backend_pid() and backend_type = 'client backend'`;
+
+export async function sessionStatements(
+  url: string,
+  signal: AbortSignal,
+  timeoutMs: number,
+): Promise<readonly SessionStatement[]> {
+  const [reading] = await readSql(url, [STATEMENTS], signal, timeoutMs);
+  return (reading?.rows ?? []).map(({ query, id }) => ({ text: String(query), runningId: id ? String(id) : null }));
+}

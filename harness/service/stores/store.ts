@@ -1,0 +1,99 @@
+/**
+ * The interface that each kind of store implements. Omitting an optional member disables that feature. Members import
+ * their drivers lazily, because reading a target file loads every store.
+ */
+
+import type { RestorableStore } from "../../model/run/store-state.ts";
+import type { TargetFile } from "../../model/target/target.ts";
+import type { StartedStore } from "../store.ts";
+import type { ChangeLog } from "./changes/change-log.ts";
+import type { DatabaseList } from "./further-databases.ts";
+import type { QueryReader } from "./reading.ts";
+import type { CommandCounter, OpenedMeter } from "./request-costs.ts";
+import type { SqlSyntax } from "./sql-syntax.ts";
+
+export interface Store extends StartedStore {
+  /** The URL schemes, without the colon. Messages show the first one. */
+  readonly schemes: readonly [string, ...string[]];
+  /** Returns the command line with which a user can connect to the store. */
+  clientCommand(url: URL): readonly string[];
+  /** Whether the store has a table or a key, or another client is connected. */
+  isInUse(url: string, signal: AbortSignal): Promise<boolean>;
+  /** Opens a log of all committed changes as table rows, or returns the reason why this server has none. */
+  changeLog?(url: string, options: ChangeLogOptions): Promise<ChangeLog | string>;
+  /**
+   * Opens the database for checkpoints. The run must own it. A string result says why it cannot be restored, and how to
+   * fix that. `logsWrites` allows a log of writes to large tables, stored outside that database.
+   */
+  restorable?(url: string, signal: AbortSignal, logsWrites?: boolean): Promise<RestorableStore | string>;
+  /** Opens the server's other databases for checkpoints. The run must own the server. */
+  databaseList?(url: string, signal: AbortSignal): Promise<DatabaseList>;
+  /**
+   * Returns null if no table forces row security, or if it already applies to the URL's user. Returns a message if the
+   * user bypasses it and the run may not change users.
+   */
+  rowSecurity?(url: string, mayChangeUsers: boolean, signal: AbortSignal): Promise<RowSecurity | string | null>;
+  /** Runs the target file's SQL queries. Absent for a store without SQL. */
+  readonly sql?: SqlAccess;
+  /** Whether commits survive a machine crash. Benchmarks refuse a server without durable commits. */
+  isDurable?(url: string): Promise<boolean>;
+  /** Counts statements, commits, and bytes for a bench. */
+  costMeter?(url: string, roundTrips?: () => number): Promise<OpenedMeter>;
+  /**
+   * Opens a command counter for benchmarks, as for Redis. Its count is reported in addition to the main database's
+   * costs.
+   */
+  commandCounter?(url: string): Promise<CommandCounter>;
+  /**
+   * Measures the key records for a bench. Returns null if `records` in the target file shows that they are in another
+   * store.
+   */
+  growth?(url: string, records: TargetFile["records"]): StoreGrowth | null;
+  /**
+   * Measures the table or key named `place`. A benchmark uses this after it has detected where idempotency keys are
+   * stored.
+   */
+  sizeOf?(url: string, place: string): Promise<StoreBytes & { readonly records: number }>;
+}
+
+/** Removes the privileges that bypass row security from the service's user. Disposal restores them. */
+export interface RowSecurity extends AsyncDisposable {
+  /** The tables that force row security. */
+  readonly tables: readonly string[];
+  /** The URL for another user, who keeps all privileges. */
+  readonly url: string;
+  /** Switches enforcement on or off, also for sessions that are already open. */
+  enforce(isOn: boolean): Promise<void>;
+}
+
+export interface SqlAccess {
+  readonly query: QueryReader;
+  readonly syntax: SqlSyntax;
+  /** Returns a statement that sets the server's query timeout. Omitted if `query` sets the timeout itself. */
+  readonly timeLimit?: (ms: number) => string;
+}
+
+export interface ChangeLogOptions {
+  readonly signal: AbortSignal;
+  /** Whether the database, or the whole server, is removed after the run. Only then may the log leave objects in it. */
+  readonly isOwnDatabase: boolean;
+  readonly isOwnServer: boolean;
+  /** Set for a load run. The log then keeps nothing that grows with the changes, in memory or in the database. */
+  readonly isEndless?: boolean;
+  /**
+   * Words from requests that count as data if they appear in a key's name. Used by stores without tables. See
+   * `requestWords`.
+   */
+  readonly values?: readonly string[];
+}
+
+export interface StoreGrowth {
+  /** The report's name for the measured storage, such as a table name. */
+  readonly name: string;
+  read(): Promise<StoreBytes>;
+}
+
+export interface StoreBytes {
+  readonly row: number;
+  readonly index: number;
+}
