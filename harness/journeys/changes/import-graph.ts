@@ -4,7 +4,7 @@ import { posix } from "node:path";
 import { grouped } from "../../core/grouped.ts";
 import { onceForFile, type ProjectCode } from "./project-code.ts";
 import { isCode, isPython } from "./syntax/languages.ts";
-import type { Piece } from "./syntax/piece.ts";
+import type { SyntaxNode } from "./syntax/syntax-node.ts";
 
 const ENDING = /(\/(index|__init__))?\.([cm]?[jt]s|[jt]sx|py)$/;
 const TYPE_IMPORT = /^(import|export) type [^"';]*["'][^"'\n]*["']/gm;
@@ -45,7 +45,10 @@ export class ImportGraph {
   }
 
   /** Finds the files that an import loads, and the name that it takes. `from a import b` may load `a/b.py`. */
-  sourcesOf({ modules, file, imported = "*" }: Piece): { readonly files: readonly string[]; readonly name: string } {
+  sourcesOf({ modules, file, imported = "*" }: SyntaxNode): {
+    readonly files: readonly string[];
+    readonly name: string;
+  } {
     const inner = isPython(file) ? modules.flatMap((one) => this.#filesOf(submodule(one, imported), file)) : [];
     return inner.length > 0
       ? { files: inner, name: "*" }

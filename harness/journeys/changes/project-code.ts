@@ -2,8 +2,8 @@
 import { posix } from "node:path";
 import { type Changes, UNREADABLE } from "./git-changes.ts";
 import { type Edit, editsBetween } from "./syntax/edits.ts";
-import { isCode, piecesOf } from "./syntax/languages.ts";
-import { filePiece, type Piece, piecesIn } from "./syntax/piece.ts";
+import { isCode, nodesOf } from "./syntax/languages.ts";
+import { fileNode, nodesIn, type SyntaxNode } from "./syntax/syntax-node.ts";
 
 /** A larger source file is generated, and parsing it would take seconds. */
 const FILE_CHARACTERS_MAX = 300_000;
@@ -20,7 +20,7 @@ export class ProjectCode {
   readonly textOf = onceForFile((file) => this.changes.textOf(file) ?? "");
   readonly treeOf = onceForFile((file) => this.#parsed(file, this.textOf(file)));
   readonly oldTreeOf = onceForFile((file) => this.#parsed(file, this.changes.oldTextOf(file) ?? ""));
-  readonly piecesOf = onceForFile((file) => piecesIn(this.treeOf(file)));
+  readonly nodesOf = onceForFile((file) => nodesIn(this.treeOf(file)));
   readonly editsOf = onceForFile((file): readonly Edit[] => editsBetween(this.oldTreeOf(file), this.treeOf(file)));
   readonly #unparsed = new Set<string>();
 
@@ -50,9 +50,9 @@ export class ProjectCode {
     return folder === path || this.packages.has(folder) ? folder : this.packageOf(folder);
   }
 
-  #parsed(file: string, text: string): Piece {
+  #parsed(file: string, text: string): SyntaxNode {
     const isSkipped = text === UNREADABLE || text.length > FILE_CHARACTERS_MAX || this.#unparsed.has(file);
-    return isSkipped ? { ...filePiece(file, text), hasErrors: true } : piecesOf(file, text);
+    return isSkipped ? { ...fileNode(file, text), hasErrors: true } : nodesOf(file, text);
   }
 }
 

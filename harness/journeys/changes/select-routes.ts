@@ -5,7 +5,7 @@
  * 1. git-changes.ts lists the changed files, and files/inert-files.ts drops documents and comments.
  * 2. The run records the whole test. Hooks in the service report which functions each request runs.
  * 3. This file gives each changed file to the rule for its kind, in files/.
- * 4. For code, syntax/ finds the smallest pieces that differ, and reach/edit-concerns.ts finds their requests.
+ * 4. For code, syntax/ finds the smallest syntax nodes that differ, and reach/edit-concerns.ts finds their requests.
  */
 import { posix } from "node:path";
 import { grouped } from "../../core/grouped.ts";

@@ -6,7 +6,7 @@ import type { ProjectCode } from "../project-code.ts";
 import { type Concern, type Evidence, unplaced } from "../reach/evidence.ts";
 import { concernOfTables, tablesInSql, tablesOfModel } from "../reach/tables.ts";
 import { isCode } from "../syntax/languages.ts";
-import { type Piece, piecesAround, piecesIn } from "../syntax/piece.ts";
+import { nodesAround, nodesIn, type SyntaxNode } from "../syntax/syntax-node.ts";
 
 /** The tables that each changed statement of a migration names. `isPartial` says that it may also affect others. */
 type Touched = readonly {
@@ -37,10 +37,11 @@ export function isMigration(file: string): boolean {
  * a function `up` or `upgrade`. Migration tools call that function.
  */
 export function looksLikeMigration(file: string, { code, users }: Evidence): boolean {
-  const isStep = ({ names, defines }: Piece): boolean => defines === "function" && /^up(grade)?$/.test(names[0] ?? "");
+  const isStep = ({ names, defines }: SyntaxNode): boolean =>
+    defines === "function" && /^up(grade)?$/.test(names[0] ?? "");
   return (
     isNumberedCode(file) &&
-    [code.oldTreeOf(file), code.treeOf(file)].flatMap(piecesIn).some(isStep) &&
+    [code.oldTreeOf(file), code.treeOf(file)].flatMap(nodesIn).some(isStep) &&
     users.importersOf(file).length === 0
   );
 }
@@ -104,20 +105,20 @@ function touchedBySql(old: string, now: string, tables: readonly string[]): Touc
     .map((sql) => ({ statement: sql, tables: tablesInSql(own(sql), tables), isPartial: !ON_TABLES.test(sql) }));
 }
 
-function touchedByCode(versions: readonly Piece[], tables: readonly string[]): Touched | undefined {
-  const isSkipped = ({ names, defines }: Piece): boolean =>
+function touchedByCode(versions: readonly SyntaxNode[], tables: readonly string[]): Touched | undefined {
+  const isSkipped = ({ names, defines }: SyntaxNode): boolean =>
     (defines ? /^down(grade)?$/ : /^dependencies$/).test(names[0] ?? "");
-  const pieces = versions.flatMap(piecesIn).filter((one) => !piecesAround(one).some(isSkipped));
-  const touched = pieces.flatMap((piece): Touched => {
-    const queries = piece.strings.filter((text) => IS_SQL.test(text));
-    const named = piece.strings.flatMap((text) => tablesOfModel(text, tables));
+  const nodes = versions.flatMap(nodesIn).filter((one) => !nodesAround(one).some(isSkipped));
+  const touched = nodes.flatMap((node): Touched => {
+    const queries = node.strings.filter((text) => IS_SQL.test(text));
+    const named = node.strings.flatMap((text) => tablesOfModel(text, tables));
     const hidesTables = (name: string): boolean =>
-      /^(execute|query|raw|RunSQL|drop_index)$/.test(name) || (/table$/i.test(name) && piece.strings.length === 0);
-    const unclear = piece.calls.find((chain) => hidesTables(chain.at(-1) ?? ""));
+      /^(execute|query|raw|RunSQL|drop_index)$/.test(name) || (/table$/i.test(name) && node.strings.length === 0);
+    const unclear = node.calls.find((chain) => hidesTables(chain.at(-1) ?? ""));
     if (queries.length > 0)
       return queries.flatMap((sql) => touchedBySql("", sql, tables) ?? { statement: spaced(sql), tables: [] });
     return named.length > 0 || unclear
-      ? [{ statement: `${unclear?.join(".")}(${spaced(piece.strings[0] ?? "…")})`, tables: named }]
+      ? [{ statement: `${unclear?.join(".")}(${spaced(node.strings[0] ?? "…")})`, tables: named }]
       : [];
   });
   return touched.length > 0 ? touched : undefined;

@@ -11,7 +11,7 @@ import type { CoveredRequest } from "../../../model/target/selection.ts";
 import { declaredRoutesOf, hasWord, matchingRequests } from "../syntax/declared-routes.ts";
 import type { Edit } from "../syntax/edits.ts";
 import { isPython } from "../syntax/languages.ts";
-import { functionsIn, type Piece, piecesAround, piecesIn, scopeOf } from "../syntax/piece.ts";
+import { functionsIn, nodesAround, nodesIn, type SyntaxNode, scopeOf } from "../syntax/syntax-node.ts";
 import { type Concern, type Evidence, unplaced } from "./evidence.ts";
 import { isOnErrorPath, isRegistered, mayHandleErrors, onlyLogs, tablesDefinedBy } from "./roles.ts";
 import { concernOfTables, requestsUsing, stringsIn, tablesInSql } from "./tables.ts";
@@ -27,27 +27,27 @@ export const IN_FILE = "in a file that it runs";
 const USED = "which its code uses";
 
 export function concernsOfEdit(edit: Edit, evidence: Evidence): readonly Concern[] {
-  const { piece } = edit;
+  const { node } = edit;
   const { runs } = evidence;
-  const change = placeOf(piece);
-  const scope = scopeThatRan(piece, evidence);
+  const change = placeOf(node);
+  const scope = scopeThatRan(node, evidence);
   if (!runs.isOfStart(scope)) return concernsOfFunction(change, scope, evidence);
-  const outer = outsideFunctions(piece, scope);
-  const inside = { change, requests: functionsIn(piece).flatMap((one) => runs.requestsOf(one)) };
+  const outer = outsideFunctions(node, scope);
+  const inside = { change, requests: functionsIn(node).flatMap((one) => runs.requestsOf(one)) };
   const tables = outer.slice(0, 1).flatMap((one) => tablesDefinedBy(one, evidence.tables));
-  if (tables.length > 0 && scopeOf(piece) === scope)
+  if (tables.length > 0 && scopeOf(node) === scope)
     return [inside, concernOfTables({ change, tie: "whose table it uses" }, tables, evidence)];
   const route = outer.find(declaredRoutesOf);
   const own = route ? { change, requests: requestsOfRoute(route, evidence) } : inside;
-  const isWhole = route !== undefined || (piece.defines === "function" && edit.kind === "changed");
-  if (isWhole && (own.requests.length > 0 || (edit.kind === "added" && piece === route))) return [own];
-  if (onlyLogs(piece)) return [own];
+  const isWhole = route !== undefined || (node.defines === "function" && edit.kind === "changed");
+  if (isWhole && (own.requests.length > 0 || (edit.kind === "added" && node === route))) return [own];
+  if (onlyLogs(node)) return [own];
   return concernsOutside(edit, scope, own, evidence);
 }
 
-function concernsOfFunction(change: string, ran: Piece, evidence: Evidence): readonly Concern[] {
+function concernsOfFunction(change: string, ran: SyntaxNode, evidence: Evidence): readonly Concern[] {
   const { runs, tables } = evidence;
-  const named = piecesAround(ran).find(({ defines }) => defines === "function");
+  const named = nodesAround(ran).find(({ defines }) => defines === "function");
   // A poller may recover the rows of a request that left it no work in the recording.
   const polled = runs.ranIn(ran, "idle") ? tablesInSql(stringsIn(ran).join(" "), tables) : [];
   return [
@@ -62,16 +62,16 @@ function concernsOfFunction(change: string, ran: Piece, evidence: Evidence): rea
   ];
 }
 
-function concernsOutside(edit: Edit, scope: Piece, own: Concern, evidence: Evidence): readonly Concern[] {
-  const [{ piece }, { change }] = [edit, own];
-  const outer = outsideFunctions(piece, scope);
-  const named = namedAround(piece, scope);
+function concernsOutside(edit: Edit, scope: SyntaxNode, own: Concern, evidence: Evidence): readonly Concern[] {
+  const [{ node }, { change }] = [edit, own];
+  const outer = outsideFunctions(node, scope);
+  const named = namedAround(node, scope);
   const uses = named ? usesOf(named, evidence) : { requests: [], isUsed: false, isUsedAtStart: false };
   const isAside = onlyAccompanies(edit, uses, evidence);
   const concerns = [
     own,
     { change, requests: uses.requests, tie: USED },
-    { change, requests: isAside ? [] : evidence.runs.requestsOfFile(piece.file), tie: IN_FILE },
+    { change, requests: isAside ? [] : evidence.runs.requestsOfFile(node.file), tie: IN_FILE },
   ];
   const isPlaced = isAside || concerns.some(({ requests }) => requests.length > 0);
   const hidden = outer.some(declaredRoutesOf) ? undefined : hiddenUseOf(edit, scope, uses, isAside);
@@ -79,44 +79,42 @@ function concernsOutside(edit: Edit, scope: Piece, own: Concern, evidence: Evide
 }
 
 /** Says why the edit may also affect routes whose code does not use it. */
-function hiddenUseOf({ kind, piece }: Edit, scope: Piece, uses: Uses, isAside: boolean): string | undefined {
-  const outer = outsideFunctions(piece, scope);
+function hiddenUseOf({ kind, node }: Edit, scope: SyntaxNode, uses: Uses, isAside: boolean): string | undefined {
+  const outer = outsideFunctions(node, scope);
   // A statement, such as `app.use(…)`, does its work at the start. So does a variable of a function that ran only then.
-  const actsAtStart = outer[0]?.names.length === 0 || (scope.kind !== "file" && scopeOf(piece) === scope);
+  const actsAtStart = outer[0]?.names.length === 0 || (scope.kind !== "file" && scopeOf(node) === scope);
   if (actsAtStart || uses.isUsedAtStart || outer.some(isRegistered)) return "used at the start";
   const isOfOwn =
-    (piece.kind === "import" && isAside) || (kind !== "changed" && piece.defines && piece.kind === "definition");
+    (node.kind === "import" && isAside) || (kind !== "changed" && node.defines && node.kind === "definition");
   return uses.isUsed || isOfOwn ? undefined : "a library may use it";
 }
 
 /** Whether the edit has an effect only through other code: an import, a new definition, or the mounting of new code. */
-function onlyAccompanies({ kind, piece }: Edit, { isUsed }: Uses, { code, imports }: Evidence): boolean {
-  const sources = (one: Piece): readonly string[] => (one.kind === "import" ? imports.sourcesOf(one).files : []);
-  if (piece.kind === "import") {
+function onlyAccompanies({ kind, node }: Edit, { isUsed }: Uses, { code, imports }: Evidence): boolean {
+  const sources = (one: SyntaxNode): readonly string[] => (one.kind === "import" ? imports.sourcesOf(one).files : []);
+  if (node.kind === "import") {
     // Python has no syntax for an import that is there for its effect, such as `from . import signals`.
-    const wasUsed = isUsedIn(code.oldTreeOf(piece.file), piece);
-    const mayAct = isPython(piece.file) && !isUsed && !wasUsed && imports.sourcesOf(piece).name === "*";
-    return piece.names.length > 0 && !(mayAct && sources(piece).length > 0);
+    const wasUsed = isUsedIn(code.oldTreeOf(node.file), node);
+    const mayAct = isPython(node.file) && !isUsed && !wasUsed && imports.sourcesOf(node).name === "*";
+    return node.names.length > 0 && !(mayAct && sources(node).length > 0);
   }
   if (kind !== "added") return false;
-  if (piece.kind === "definition") return true;
-  if (piece.kind === "member") return functionsIn(piece).length > 0;
-  const isNewCode = (one: Piece): boolean =>
+  if (node.kind === "definition") return true;
+  if (node.kind === "member") return functionsIn(node).length > 0;
+  const isNewCode = (one: SyntaxNode): boolean =>
     one.defines !== undefined || sources(one).some((file) => code.changes.changed.includes(file));
-  return code
-    .editsOf(piece.file)
-    .some((one) => one.kind === "added" && isUsedIn(piece, one.piece) && isNewCode(one.piece));
+  return code.editsOf(node.file).some((one) => one.kind === "added" && isUsedIn(node, one.node) && isNewCode(one.node));
 }
 
-function isUsedIn(code: Piece, { names }: Piece): boolean {
-  return piecesIn(code).some(({ uses }) => uses.some(([name = ""]) => names.includes(name)));
+function isUsedIn(code: SyntaxNode, { names }: SyntaxNode): boolean {
+  return nodesIn(code).some(({ uses }) => uses.some(([name = ""]) => names.includes(name)));
 }
 
 /**
  * Finds the requests that ran a function which uses `named`. If a user never ran, or is a constant, its own users in the
  * same file count in its place.
  */
-function usesOf(named: Piece, evidence: Evidence, counts = (_user: Piece): boolean => true): Uses {
+function usesOf(named: SyntaxNode, evidence: Evidence, counts = (_user: SyntaxNode): boolean => true): Uses {
   const { users, runs } = evidence;
   const far = users.farUsersOf(named);
   const found = new Set([...users.nearUsersOf(named), ...far.users]);
@@ -142,24 +140,22 @@ function usesOf(named: Piece, evidence: Evidence, counts = (_user: Piece): boole
   return { requests: [...requests], isUsed: found.size + far.unsearched.length > 0, isUsedAtStart };
 }
 
-/** The innermost function around a piece that ran, or else its file. */
-function scopeThatRan(piece: Piece, { runs }: Evidence): Piece {
-  return (
-    piecesAround(piece).find((one) => one.kind === "file" || (one.kind === "function" && runs.hasRun(one))) ?? piece
-  );
+/** The innermost function around a syntax node that ran, or else its file. */
+function scopeThatRan(node: SyntaxNode, { runs }: Evidence): SyntaxNode {
+  return nodesAround(node).find((one) => one.kind === "file" || (one.kind === "function" && runs.hasRun(one))) ?? node;
 }
 
 /** The requests that ran a route's handler. If the handler is elsewhere, those whose path fits the declared one. */
-function requestsOfRoute(route: Piece, { runs, requests }: Evidence): readonly CoveredRequest[] {
+function requestsOfRoute(route: SyntaxNode, { runs, requests }: Evidence): readonly CoveredRequest[] {
   const { methods = [], paths = [] } = declaredRoutesOf(route) ?? {};
   const own = functionsIn(route).flatMap((one) => runs.requestsOf(one));
   const hasHandler = route.decorators.length > 0 || route.children.at(-1)?.kind === "function";
   return hasHandler ? own : [...own, ...matchingRequests({ methods, paths: paths.filter(hasWord) }, requests)];
 }
 
-/** Formats the location of a piece of code, such as `src/orders.js:12 (ship)`. */
-function placeOf(piece: Piece): string {
-  const around = piecesAround(piece);
+/** Formats the location of a syntax node, such as `src/orders.js:12 (ship)`. */
+function placeOf(node: SyntaxNode): string {
+  const around = nodesAround(node);
   const inner =
     around.find((one) => one.defines !== undefined || declaredRoutesOf(one)) ??
     around.findLast(({ kind }) => kind === "definition");
@@ -167,5 +163,5 @@ function placeOf(piece: Piece): string {
   // Name an anonymous handler by its HTTP method, as in `POST handler`. Omit the route's path, because the code here
   // may show only a part of it: a router can add a prefix.
   const name = inner?.names[0] ?? (routes && `${routes.methods.join(", ") || "route"} handler`);
-  return `${piece.file}:${piece.line}${name ? ` (${name})` : ""}`;
+  return `${node.file}:${node.line}${name ? ` (${name})` : ""}`;
 }

@@ -4,7 +4,7 @@ import { grouped } from "../../../core/grouped.ts";
 import { LineStarts } from "../../../core/line-starts.ts";
 import type { Coverage, CoverageWindow, CoveredRequest, RanFunction } from "../../../model/target/selection.ts";
 import { onceForFile, type ProjectCode } from "../project-code.ts";
-import { functionsIn, type Piece } from "../syntax/piece.ts";
+import { functionsIn, type SyntaxNode } from "../syntax/syntax-node.ts";
 
 const COMPILED = /\.[cm]?js$/;
 /** Matches loaded files that have no source in the repository, such as Prisma's client or a bundler's runtime. */
@@ -38,23 +38,23 @@ export class FunctionRuns {
     this.uncovered = this.#uncoveredBy(coverage.silentProcesses);
   }
 
-  hasRun(ran: Piece): boolean {
+  hasRun(ran: SyntaxNode): boolean {
     return this.#windowsOf(ran).size > 0;
   }
 
-  ranIn(ran: Piece, kind: CoverageWindow["kind"]): boolean {
+  ranIn(ran: SyntaxNode, kind: CoverageWindow["kind"]): boolean {
     return [...this.#windowsOf(ran)].some((window) => window.kind === kind);
   }
 
   /** Whether this is the top level of a file, or a function that ran at the start, and for no request that writes. */
-  isOfStart(scope: Piece): boolean {
+  isOfStart(scope: SyntaxNode): boolean {
     if (scope.kind === "file") return true;
     const isForWrite = this.requestsOf(scope).some(({ writes }) => writes.length > 0);
     return this.ranIn(scope, "start") && !this.ranIn(scope, "idle") && !isForWrite;
   }
 
   /** Lists the requests that ran a function, either in their handler or in a background job. */
-  requestsOf(ran: Piece): readonly CoveredRequest[] {
+  requestsOf(ran: SyntaxNode): readonly CoveredRequest[] {
     return this.#requestsIn(this.#windowsOf(ran), this.ranIn(ran, "idle"));
   }
 
@@ -80,14 +80,14 @@ export class FunctionRuns {
     );
   }
 
-  #windowsOf(ran: Piece): ReadonlySet<CoverageWindow> {
+  #windowsOf(ran: SyntaxNode): ReadonlySet<CoverageWindow> {
     return this.#windowsIn(ran.file).get(ran) ?? new Set();
   }
 
-  readonly #windowsIn = onceForFile((file): ReadonlyMap<Piece, ReadonlySet<CoverageWindow>> => {
+  readonly #windowsIn = onceForFile((file): ReadonlyMap<SyntaxNode, ReadonlySet<CoverageWindow>> => {
     const [functions, lines] = [functionsIn(this.#code.treeOf(file)), new LineStarts(this.#code.textOf(file))];
     const byPlace = grouped(this.#byFile.get(file) ?? [], ({ line, column, name }) => `${line} ${column ?? name}`);
-    const found = new Map<Piece, ReadonlySet<CoverageWindow>>();
+    const found = new Map<SyntaxNode, ReadonlySet<CoverageWindow>>();
     for (const all of byPlace.values())
       for (const one of functionsAt(all[0], functions, lines))
         found.set(one, new Set([...(found.get(one) ?? []), ...all.map(({ window }) => window)]));
@@ -97,11 +97,11 @@ export class FunctionRuns {
 
 function functionsAt(
   { line, column, name }: RanFunction,
-  functions: readonly Piece[],
+  functions: readonly SyntaxNode[],
   lines: LineStarts,
-): readonly Piece[] {
+): readonly SyntaxNode[] {
   if (column === undefined) {
-    const nameOf = ({ parent, to }: Piece) =>
+    const nameOf = ({ parent, to }: SyntaxNode) =>
       parent?.defines === "function" && parent.to === to ? parent.names[0] : "<lambda>";
     return functions.filter((one) => one.line === line && nameOf(one) === name);
   }

@@ -1,5 +1,5 @@
 /** Recognises code that a framework calls or reads, although no code of the project refers to it. */
-import { type Chain, type Piece, piecesAround, piecesRunWith } from "../syntax/piece.ts";
+import { type Chain, nodesAround, nodesRunWith, type SyntaxNode } from "../syntax/syntax-node.ts";
 import { tablesOfModel } from "./tables.ts";
 
 const ERROR_WORD = /error|exception|catch|teardown|rollback/i;
@@ -9,26 +9,26 @@ const PLAIN_DECORATOR =
 const LOGGER = /^(console|print|log|logger|logging)$/;
 
 /** Whether a decorator may register this function with a framework, as a task, a listener, or an error handler. */
-export function isRegistered({ defines, decorators }: Piece): boolean {
+export function isRegistered({ defines, decorators }: SyntaxNode): boolean {
   return defines === "function" && decorators.some((one) => !PLAIN_DECORATOR.test(one));
 }
 
 /** Whether a function is named or registered like a handler of errors. Express knows one by its four parameters. */
-export function mayHandleErrors({ names: parameters, parent }: Piece): boolean {
+export function mayHandleErrors({ names: parameters, parent }: SyntaxNode): boolean {
   const { names = [], decorators = [], calls = [] } = parent ?? {};
   const words = [...names, ...decorators, ...calls.flatMap((chain) => (chain[0] === "" ? [] : chain.slice(-1)))];
   return words.some((word) => ERROR_WORD.test(word)) || (parameters.length === 4 && /^_?e/.test(parameters[0] ?? ""));
 }
 
-export function isOnErrorPath(piece: Piece): boolean {
-  return piecesAround(piece).some(
+export function isOnErrorPath(node: SyntaxNode): boolean {
+  return nodesAround(node).some(
     ({ handlesErrors, calls }) => handlesErrors || calls.some((chain) => chain.at(-1) === "catch"),
   );
 }
 
-export function onlyLogs(piece: Piece): boolean {
-  const calls = piecesRunWith(piece).flatMap((one) => one.calls);
-  const isPlainCall = /^ExpressionStatement\(( expression:)?CallExpression/.test(piece.code);
+export function onlyLogs(node: SyntaxNode): boolean {
+  const calls = nodesRunWith(node).flatMap((one) => one.calls);
+  const isPlainCall = /^ExpressionStatement\(( expression:)?CallExpression/.test(node.code);
   return isPlainCall && calls.every(isLogger);
 }
 
@@ -37,14 +37,14 @@ export function isLogger(callee: Chain): boolean {
 }
 
 /** The tables that a definition describes, if it is a model of an ORM. */
-export function tablesDefinedBy(piece: Piece, tables: readonly string[]): readonly string[] {
-  if (piece.kind !== "definition" || piece.defines === "function") return [];
-  const parts = piecesRunWith(piece);
+export function tablesDefinedBy(node: SyntaxNode, tables: readonly string[]): readonly string[] {
+  if (node.kind !== "definition" || node.defines === "function") return [];
+  const parts = nodesRunWith(node);
   const isColumn = (chain: readonly string[]): boolean =>
     /[cC]olumn$|(^t|T)able$|^define$/.test(chain.at(-1) ?? "") || chain[0] === "models";
-  if (!parts.some(({ calls }) => calls.some(isColumn)) && !/ table = True/.test(piece.code)) return [];
+  if (!parts.some(({ calls }) => calls.some(isColumn)) && !/ table = True/.test(node.code)) return [];
   const given = parts
-    .filter((one) => one === piece || /^(__tablename__|db_table|tableName)$/.test(one.names[0] ?? ""))
+    .filter((one) => one === node || /^(__tablename__|db_table|tableName)$/.test(one.names[0] ?? ""))
     .flatMap(({ strings }) => strings.slice(0, 1));
-  return [...given, ...piece.names].flatMap((name) => tablesOfModel(name.replace(/(Entity|Model)$/, ""), tables));
+  return [...given, ...node.names].flatMap((name) => tablesOfModel(name.replace(/(Entity|Model)$/, ""), tables));
 }

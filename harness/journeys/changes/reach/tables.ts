@@ -1,6 +1,6 @@
 /** Finds the tables that a text names, and the requests that use them. */
 import type { CoveredRecording, CoveredRequest } from "../../../model/target/selection.ts";
-import { type Piece, piecesIn } from "../syntax/piece.ts";
+import { nodesIn, type SyntaxNode } from "../syntax/syntax-node.ts";
 import type { Concern } from "./evidence.ts";
 
 /** Lists the tables whose exact names occur as words in the SQL. */
@@ -42,8 +42,8 @@ export function concernOfTables(
   return { ...named, requests, ...(isUnclear && { firstPass: "the tables that a route reads are unknown" }) };
 }
 
-export function stringsIn(piece: Piece): readonly string[] {
-  return piecesIn(piece).flatMap(({ strings }) => strings);
+export function stringsIn(node: SyntaxNode): readonly string[] {
+  return nodesIn(node).flatMap(({ strings }) => strings);
 }
 
 function stemOf(name: string): string {

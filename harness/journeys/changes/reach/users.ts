@@ -3,7 +3,7 @@ import { grouped } from "../../../core/grouped.ts";
 import { onceFor } from "../../../core/once-for.ts";
 import type { ImportGraph } from "../import-graph.ts";
 import { onceForFile, type ProjectCode } from "../project-code.ts";
-import { type Chain, functionsIn, type Piece, piecesAround, scopeOf } from "../syntax/piece.ts";
+import { type Chain, functionsIn, nodesAround, type SyntaxNode, scopeOf } from "../syntax/syntax-node.ts";
 
 /** How much unchanged code is parsed in search of users. This takes about a second. */
 const SEARCHED_CHARACTERS_MAX = 500_000;
@@ -31,23 +31,25 @@ export class Users {
   });
 
   /** The code of its own file that uses a definition, a member, or an import. */
-  nearUsersOf(named: Piece): readonly Piece[] {
+  nearUsersOf(named: SyntaxNode): readonly SyntaxNode[] {
     return this.#usersIn(named.file, named);
   }
 
   /** The code of other files that uses it. `unsearched` has the files that may use it, but were too much to parse. */
-  readonly farUsersOf = onceFor((named: Piece): { users: readonly Piece[]; unsearched: readonly string[] } => {
-    const isShared = named.kind === "member" || (named.kind === "definition" && scopeOf(named).kind === "file");
-    const words = [...named.names, ...(isMethod(named) ? [] : (ownerOf(named)?.names ?? []))];
-    const files = (isShared ? this.importersOf(named.file) : []).filter((file) =>
-      words.some((word) => word === "default" || this.#code.textOf(file).includes(word)),
-    );
-    const searched = files.filter((file) => this.#maySearch(file));
-    return {
-      users: searched.flatMap((file) => this.#usersIn(file, named)),
-      unsearched: files.filter((file) => !this.#searched.has(file)),
-    };
-  });
+  readonly farUsersOf = onceFor(
+    (named: SyntaxNode): { users: readonly SyntaxNode[]; unsearched: readonly string[] } => {
+      const isShared = named.kind === "member" || (named.kind === "definition" && scopeOf(named).kind === "file");
+      const words = [...named.names, ...(isMethod(named) ? [] : (ownerOf(named)?.names ?? []))];
+      const files = (isShared ? this.importersOf(named.file) : []).filter((file) =>
+        words.some((word) => word === "default" || this.#code.textOf(file).includes(word)),
+      );
+      const searched = files.filter((file) => this.#maySearch(file));
+      return {
+        users: searched.flatMap((file) => this.#usersIn(file, named)),
+        unsearched: files.filter((file) => !this.#searched.has(file)),
+      };
+    },
+  );
 
   #maySearch(file: string): boolean {
     const { length } = this.#code.textOf(file);
@@ -56,7 +58,7 @@ export class Users {
     return !this.#code.treeOf(file).hasErrors && Boolean(this.#searched.add(file));
   }
 
-  #usersIn(file: string, named: Piece): readonly Piece[] {
+  #usersIn(file: string, named: SyntaxNode): readonly SyntaxNode[] {
     const owner = ownerOf(named);
     const byWord = this.#usesIn(file);
     const usesOf = (names: readonly string[]) => names.flatMap((name) => byWord.get(name) ?? []);
@@ -65,55 +67,55 @@ export class Users {
       named.kind === "member"
         ? [...usesOf(named.names).filter(({ at }) => at > 0), ...usesOf(wholes).filter(takesWhole)]
         : usesOf(this.#namesIn(file, named)).filter(({ at }) => at === 0 || file !== named.file);
-    return [...new Set(uses.map(({ piece }) => piece))].filter((one) => !piecesAround(one).includes(named));
+    return [...new Set(uses.map(({ node }) => node))].filter((one) => !nodesAround(one).includes(named));
   }
 
   /** The names of a definition in a file, which may import it under another name. */
-  #namesIn(file: string, { names, file: source }: Piece): readonly string[] {
-    const isMeant = (one: Piece): boolean => {
+  #namesIn(file: string, { names, file: source }: SyntaxNode): readonly string[] {
+    const isMeant = (one: SyntaxNode): boolean => {
       const { files, name } = this.#imports.sourcesOf(one);
       return name === "*" || name === "default"
         ? names.includes("default") && files.includes(source)
         : names.includes(name);
     };
-    const imports = file === source ? [] : this.#code.piecesOf(file).filter(({ kind }) => kind === "import");
+    const imports = file === source ? [] : this.#code.nodesOf(file).filter(({ kind }) => kind === "import");
     const aliases = imports.filter(({ imported = "" }) => names.includes(imported) || names.includes("default"));
     return [...names, ...aliases.filter(isMeant).flatMap((one) => one.names)];
   }
 
   readonly #usesIn = onceForFile((file) => {
-    const chains = this.#code.piecesOf(file).flatMap((piece) => piece.uses.map((chain) => ({ piece, chain })));
-    const uses = chains.flatMap(({ piece, chain }) => chain.map((word, at) => ({ piece, chain, word, at })));
+    const chains = this.#code.nodesOf(file).flatMap((node) => node.uses.map((chain) => ({ node, chain })));
+    const uses = chains.flatMap(({ node, chain }) => chain.map((word, at) => ({ node, chain, word, at })));
     return grouped(uses, ({ word }) => word);
   });
 }
 
 /**
- * The definition, member, or import by whose name other code reaches this piece: a method, a field of a class, or an
+ * The definition, member, or import by whose name other code reaches this node: a method, a field of a class, or an
  * entry of a constant. It looks only outside `scope`'s nested functions, whose variables no other code sees.
  */
-export function namedAround(piece: Piece, scope: Piece): Piece | undefined {
-  const named = outsideFunctions(piece, scope).filter(({ names }) => names.length > 0);
+export function namedAround(node: SyntaxNode, scope: SyntaxNode): SyntaxNode | undefined {
+  const named = outsideFunctions(node, scope).filter(({ names }) => names.length > 0);
   return named.findLast(isMethod) ?? named[1] ?? named[0];
 }
 
-/** The pieces around `piece` that run with `scope` itself, outermost first. */
-export function outsideFunctions(piece: Piece, scope: Piece): readonly Piece[] {
-  const around = piecesAround(piece);
+/** The syntax nodes around `node` that run with `scope` itself, outermost first. */
+export function outsideFunctions(node: SyntaxNode, scope: SyntaxNode): readonly SyntaxNode[] {
+  const around = nodesAround(node);
   const inside = around.slice(0, around.indexOf(scope));
   return inside.slice(inside.findLastIndex(({ kind }) => kind === "function") + 1).reverse();
 }
 
-function isMethod(piece: Piece): boolean {
-  const hasFunction = piece.defines === "function" || (piece.calls.length > 0 && functionsIn(piece).length > 0);
-  return piece.kind === "member" && hasFunction && !CONSTRUCTOR.test(piece.names[0] ?? "");
+function isMethod(node: SyntaxNode): boolean {
+  const hasFunction = node.defines === "function" || (node.calls.length > 0 && functionsIn(node).length > 0);
+  return node.kind === "member" && hasFunction && !CONSTRUCTOR.test(node.names[0] ?? "");
 }
 
-function ownerOf(named: Piece): Piece | undefined {
-  return named.kind === "member" ? piecesAround(named).find(({ kind }) => kind === "definition") : undefined;
+function ownerOf(named: SyntaxNode): SyntaxNode | undefined {
+  return named.kind === "member" ? nodesAround(named).find(({ kind }) => kind === "definition") : undefined;
 }
 
 /** Whether code takes a whole object, as in `load(config)` or `schema.parse()`, and not one of its other entries. */
-function takesWhole({ piece, chain, at }: { piece: Piece; chain: Chain; at: number }): boolean {
-  return at === chain.length - 1 || (at === chain.length - 2 && piece.calls.some((one) => `${one}` === `${chain}`));
+function takesWhole({ node, chain, at }: { node: SyntaxNode; chain: Chain; at: number }): boolean {
+  return at === chain.length - 1 || (at === chain.length - 2 && node.calls.some((one) => `${one}` === `${chain}`));
 }

@@ -1,5 +1,5 @@
 /** Helpers that read the nodes of Babel's syntax tree generically, whatever their types. */
-import type { Chain, Span } from "./piece.ts";
+import type { Chain, Span } from "./syntax-node.ts";
 
 export interface BabelNode {
   readonly type: string;

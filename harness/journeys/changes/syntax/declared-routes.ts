@@ -1,7 +1,7 @@
 /** Recognises code that declares routes, such as `app.post("/orders", create)`. */
 import { onceFor } from "../../../core/once-for.ts";
 import type { CoveredRequest } from "../../../model/target/selection.ts";
-import { type Piece, piecesRunWith } from "./piece.ts";
+import { nodesRunWith, type SyntaxNode } from "./syntax-node.ts";
 
 interface DeclaredRoutes {
   /** The HTTP methods, in upper case. An empty list means any method. */
@@ -17,25 +17,25 @@ const ROUTE_CALL = /^(path|re_path|url|add_url_rule|add_api_route|add_route|Rout
 /** Calls that take a URL path but do not declare a route: they add middleware, or send a request. */
 const WIDER_CALL = /^(use|include|addHook|onError|fetch|inject)$/;
 
-export const declaredRoutesOf = onceFor((piece: Piece): DeclaredRoutes | undefined => {
-  const { kind, decorators, names, calls } = piece;
+export const declaredRoutesOf = onceFor((node: SyntaxNode): DeclaredRoutes | undefined => {
+  const { kind, decorators, names, calls } = node;
   if (kind === "file" || kind === "function" || kind === "list") return undefined;
   const isDecorated =
-    piece.defines === "function" && decorators.some((one) => METHOD.test(one) || ROUTE_DECORATOR.test(one));
-  if (isDecorated) return { methods: methodsAmong(decorators), paths: piece.strings.filter(isPath) };
-  const [, method, path] = METHOD_AND_PATH.exec((kind === "member" ? names[0] : piece.strings[0]) ?? "") ?? [];
+    node.defines === "function" && decorators.some((one) => METHOD.test(one) || ROUTE_DECORATOR.test(one));
+  if (isDecorated) return { methods: methodsAmong(decorators), paths: node.strings.filter(isPath) };
+  const [, method, path] = METHOD_AND_PATH.exec((kind === "member" ? names[0] : node.strings[0]) ?? "") ?? [];
   if (method && path && kind !== "definition") return { methods: [method], paths: [path] };
   const called = calls.map((chain) => chain.at(-1) ?? "");
-  if ((kind !== "statement" && kind !== "item") || piece.awaits || called.some((one) => WIDER_CALL.test(one)))
+  if ((kind !== "statement" && kind !== "item") || node.awaits || called.some((one) => WIDER_CALL.test(one)))
     return undefined;
-  const parts = piecesRunWith(piece);
+  const parts = nodesRunWith(node);
   if (parts.slice(1).some((one) => one.kind === "statement" || one.kind === "return")) return undefined;
-  if (ROUTE_CALL.test(called[0] ?? "") && piece.strings.length > 0)
-    return { methods: [], paths: piece.strings.slice(0, 1) };
+  if (ROUTE_CALL.test(called[0] ?? "") && node.strings.length > 0)
+    return { methods: [], paths: node.strings.slice(0, 1) };
   // A project may wrap the methods of its router, as in `api.postInTransaction("/orders", handler)`. So if the last
   // argument is a function, take the first word of the called name as the HTTP method, here `post`.
   const verbs = called.map((name) =>
-    piece.children.at(-1)?.kind === "function" ? name.replace(/(?<=[a-z])[A-Z_].*/, "") : name,
+    node.children.at(-1)?.kind === "function" ? name.replace(/(?<=[a-z])[A-Z_].*/, "") : name,
   );
   const strings = parts.flatMap((one) => one.strings);
   const routes = { methods: methodsAmong([...verbs, ...strings]), paths: strings.filter(isPath) };

@@ -1,5 +1,5 @@
 /** Adds a node for one imported name to our syntax tree of a source file. */
-import { addPiece, type Piece, type Span } from "./piece.ts";
+import { addNode, type Span, type SyntaxNode } from "./syntax-node.ts";
 
 interface Imported {
   readonly module: string;
@@ -8,10 +8,10 @@ interface Imported {
   readonly name?: string;
 }
 
-export function addImport(parent: Piece, span: Span, { module, imported, name }: Imported): void {
-  const piece = addPiece(parent, "import", span);
-  piece.code = JSON.stringify([module, imported, name]);
-  piece.imported = imported;
-  piece.modules.push(module);
-  if (name !== undefined) piece.names.push(name);
+export function addImport(parent: SyntaxNode, span: Span, { module, imported, name }: Imported): void {
+  const node = addNode(parent, "import", span);
+  node.code = JSON.stringify([module, imported, name]);
+  node.imported = imported;
+  node.modules.push(module);
+  if (name !== undefined) node.names.push(name);
 }

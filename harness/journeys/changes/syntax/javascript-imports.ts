@@ -4,14 +4,14 @@
  */
 import { type BabelNode, loadedModule, namesIn, nodeAt, nodesAt, spanOf, wordOf } from "./babel-node.ts";
 import { addImport } from "./imports.ts";
-import type { Piece } from "./piece.ts";
+import type { SyntaxNode } from "./syntax-node.ts";
 
 /** Adds a syntax node to `parent` for each name in an `import … from` or `export … from` statement. */
-export function addImports(node: BabelNode, parent: Piece): void {
-  const module = wordOf(nodeAt(node, "source"));
-  const specifiers = nodesAt(node, "specifiers");
-  if (node.type === "ExportAllDeclaration") addImport(parent, spanOf(node), { module, imported: "*", name: "*" });
-  else if (specifiers.length === 0) addImport(parent, spanOf(node), { module, imported: "*" });
+export function addImports(parsed: BabelNode, parent: SyntaxNode): void {
+  const module = wordOf(nodeAt(parsed, "source"));
+  const specifiers = nodesAt(parsed, "specifiers");
+  if (parsed.type === "ExportAllDeclaration") addImport(parent, spanOf(parsed), { module, imported: "*", name: "*" });
+  else if (specifiers.length === 0) addImport(parent, spanOf(parsed), { module, imported: "*" });
   for (const one of specifiers.filter((specifier) => !isOfTypes(specifier))) {
     const name = wordOf(nodeAt(one, "exported") ?? nodeAt(one, "local"));
     addImport(parent, spanOf(one), { module, imported: importedBy(one), name });
@@ -19,7 +19,7 @@ export function addImports(node: BabelNode, parent: Piece): void {
 }
 
 /** Adds a syntax node for each name in `const … = require("…")`. Returns false for any other declaration. */
-export function addRequired(declarator: BabelNode, parent: Piece): boolean {
+export function addRequired(declarator: BabelNode, parent: SyntaxNode): boolean {
   const [module, pattern] = [loadedModule(nodeAt(declarator, "init")), nodeAt(declarator, "id")];
   if (module === undefined || pattern === undefined) return false;
   for (const one of pattern.type === "ObjectPattern" ? nodesAt(pattern, "properties") : [pattern])
@@ -28,8 +28,8 @@ export function addRequired(declarator: BabelNode, parent: Piece): boolean {
   return true;
 }
 
-export function isOfTypes(node: BabelNode): boolean {
-  return node["importKind"] === "type" || node["exportKind"] === "type";
+export function isOfTypes(parsed: BabelNode): boolean {
+  return parsed["importKind"] === "type" || parsed["exportKind"] === "type";
 }
 
 function importedBy(specifier: BabelNode): string {

@@ -1,4 +1,4 @@
-/** Parses JavaScript and TypeScript into a tree of pieces, such as functions and statements. */
+/** Parses JavaScript and TypeScript into a tree of syntax nodes, such as functions and statements. */
 import { type ParserPlugin, parse } from "@babel/parser";
 import {
   type BabelNode,
@@ -14,15 +14,15 @@ import {
 } from "./babel-node.ts";
 import { noteJavascriptSites } from "./call-sites.ts";
 import { addImports, addRequired, isOfTypes } from "./javascript-imports.ts";
-import { addPiece, filePiece, type Piece, piecesAround } from "./piece.ts";
+import { addNode, fileNode, nodesAround, type SyntaxNode } from "./syntax-node.ts";
 
 const FUNCTION = /^(Function(Declaration|Expression)|ArrowFunctionExpression|(Object|Class|ClassPrivate)Method)$/;
 const ERASED = /^(TS(Interface|TypeAlias)Declaration|TSDeclare\w+|TSIndexSignature|EmptyStatement)$/;
 const LAYOUT = new Set(["type", "start", "end", "loc", "range", "extra", "shorthand"]);
 const TYPES = /^(typeAnnotation|returnType|(superT|t)ype(Parameters|Arguments)|implements|accessibility|readonly)$/;
 
-export function javascriptPieces(file: string, text: string): Piece {
-  const root = filePiece(file, text);
+export function javascriptNodes(file: string, text: string): SyntaxNode {
+  const root = fileNode(file, text);
   const plugins: ParserPlugin[] = ["decorators-legacy", "decoratorAutoAccessors", "deprecatedImportAssert"];
   if (/\.[cm]?tsx?$/.test(file)) plugins.push("typescript");
   if (!/\.[cm]?ts$/.test(file)) plugins.push("jsx");
@@ -37,40 +37,41 @@ export function javascriptPieces(file: string, text: string): Piece {
   return root;
 }
 
-function addBody(block: BabelNode, parent: Piece): void {
+function addBody(block: BabelNode, parent: SyntaxNode): void {
   for (const one of [...nodesAt(block, "directives"), ...nodesAt(block, "body")]) addStatement(one, parent);
 }
 
-function addStatement(whole: BabelNode, parent: Piece): void {
-  const node = nodeAt(whole, "declaration") ?? whole;
-  if (ERASED.test(node.type) || node["declare"] || isOfTypes(whole)) return;
-  const names = nodesAt(node, "id").map(wordOf);
-  if (nodeAt(node, "source")) addImports(node, parent);
-  else if (whole.type === "ExportDefaultDeclaration") addDefinition(whole, [...names, "default"], node, parent);
-  else if (names.length > 0) addDefinition(whole, names, node, parent);
-  else if (node.type === "VariableDeclaration")
-    for (const one of nodesAt(node, "declarations")) addVariable(node, one, parent);
-  else if (node.type === "ExportNamedDeclaration")
-    for (const one of nodesAt(node, "specifiers"))
+function addStatement(whole: BabelNode, parent: SyntaxNode): void {
+  const parsed = nodeAt(whole, "declaration") ?? whole;
+  if (ERASED.test(parsed.type) || parsed["declare"] || isOfTypes(whole)) return;
+  const names = nodesAt(parsed, "id").map(wordOf);
+  if (nodeAt(parsed, "source")) addImports(parsed, parent);
+  else if (whole.type === "ExportDefaultDeclaration") addDefinition(whole, [...names, "default"], parsed, parent);
+  else if (names.length > 0) addDefinition(whole, names, parsed, parent);
+  else if (parsed.type === "VariableDeclaration")
+    for (const one of nodesAt(parsed, "declarations")) addVariable(parsed, one, parent);
+  else if (parsed.type === "ExportNamedDeclaration")
+    for (const one of nodesAt(parsed, "specifiers"))
       addExport(one, wordOf(nodeAt(one, "exported")), nodeAt(one, "local"), parent);
-  else if (!addCommonExports(nodeAt(node, "expression"), parent))
-    read(node, addPiece(parent, node.type === "ReturnStatement" ? "return" : "statement", spanOf(node)));
+  else if (!addCommonExports(nodeAt(parsed, "expression"), parent))
+    read(parsed, addNode(parent, parsed.type === "ReturnStatement" ? "return" : "statement", spanOf(parsed)));
 }
 
-function addVariable(declaration: BabelNode, declarator: BabelNode, parent: Piece): void {
+function addVariable(declaration: BabelNode, declarator: BabelNode, parent: SyntaxNode): void {
   if (addRequired(declarator, parent)) return;
   const patterns = nodesAt(declarator, "id");
-  const piece = addDefinition(declarator, patterns.flatMap(namesIn), nodeAt(declarator, "init"), parent);
-  piece.code += declaration["kind"];
-  for (const one of patterns.filter(({ type }) => type !== "Identifier")) read(one, piece);
+  const node = addDefinition(declarator, patterns.flatMap(namesIn), nodeAt(declarator, "init"), parent);
+  node.code += declaration["kind"];
+  for (const one of patterns.filter(({ type }) => type !== "Identifier")) read(one, node);
 }
 
 /** Adds the syntax nodes for `module.exports = …` and `exports.name = …`. Returns false for any other expression. */
-function addCommonExports(node: BabelNode | undefined, parent: Piece): boolean {
-  const [isExport, name] = /^(?:module\.)?exports(?:\.([\w$]+))?$/.exec(chainOf(nodeAt(node, "left")).join(".")) ?? [];
-  if (node?.type !== "AssignmentExpression" || !isExport) return false;
-  const value = nodeAt(node, "right");
-  if (name !== undefined || value?.type !== "ObjectExpression") addExport(node, name ?? "default", value, parent);
+function addCommonExports(parsed: BabelNode | undefined, parent: SyntaxNode): boolean {
+  const [isExport, name] =
+    /^(?:module\.)?exports(?:\.([\w$]+))?$/.exec(chainOf(nodeAt(parsed, "left")).join(".")) ?? [];
+  if (parsed?.type !== "AssignmentExpression" || !isExport) return false;
+  const value = nodeAt(parsed, "right");
+  if (name !== undefined || value?.type !== "ObjectExpression") addExport(parsed, name ?? "default", value, parent);
   else
     for (const one of nodesAt(value, "properties"))
       addExport(one, keyOf(one) || "default", nodeAt(one, "value") ?? one, parent);
@@ -81,130 +82,135 @@ function addCommonExports(node: BabelNode | undefined, parent: Piece): boolean {
  * Adds a definition for an export such as `export { a as b }`. A plain `export { a }` needs none, because we treat
  * every top-level definition as exported.
  */
-function addExport(node: BabelNode, name: string, value: BabelNode | undefined, parent: Piece): void {
-  if (value?.type !== "Identifier" || wordOf(value) !== name) addDefinition(node, [name], value, parent);
+function addExport(parsed: BabelNode, name: string, value: BabelNode | undefined, parent: SyntaxNode): void {
+  if (value?.type !== "Identifier" || wordOf(value) !== name) addDefinition(parsed, [name], value, parent);
 }
 
-function addDefinition(node: BabelNode, names: readonly string[], value: BabelNode | undefined, parent: Piece): Piece {
-  const piece = addPiece(parent, "definition", spanOf(node));
-  piece.names.push(...names);
-  if (value) readValue(value, piece);
-  return piece;
+function addDefinition(
+  parsed: BabelNode,
+  names: readonly string[],
+  value: BabelNode | undefined,
+  parent: SyntaxNode,
+): SyntaxNode {
+  const node = addNode(parent, "definition", spanOf(parsed));
+  node.names.push(...names);
+  if (value) readValue(value, node);
+  return node;
 }
 
-function readValue(value: BabelNode, piece: Piece): void {
-  if (FUNCTION.test(value.type)) piece.defines = "function";
+function readValue(value: BabelNode, node: SyntaxNode): void {
+  if (FUNCTION.test(value.type)) node.defines = "function";
   if (/^Class(Declaration|Expression)$/.test(value.type))
-    piece.defines = value["superClass"] || value["implements"] ? "subclass" : "class";
-  read(value, piece);
+    node.defines = value["superClass"] || value["implements"] ? "subclass" : "class";
+  read(value, node);
 }
 
 /**
- * Reads a Babel node into `piece`, a node of our own simpler tree. Nested functions, blocks, objects, and arrays become
- * children of `piece`.
+ * Reads a Babel node into `node`, which is of our own simpler tree. Nested functions, blocks, objects, and arrays become
+ * children of `node`.
  */
-function read(node: BabelNode, piece: Piece): void {
-  for (const one of nodesAt(node, "decorators")) readDecorator(one, piece);
-  if (FUNCTION.test(node.type)) addFunction(node, piece);
-  else if (node.type === "BlockStatement") addBody(node, addPiece(piece, "list", spanOf(node)));
-  else if (/^(ClassBody|ObjectExpression|ArrayExpression)$/.test(node.type)) addEntries(node, piece);
-  else if (isMemberAccess(node) || node.type.endsWith("Identifier")) readChain(node, piece);
+function read(parsed: BabelNode, node: SyntaxNode): void {
+  for (const one of nodesAt(parsed, "decorators")) readDecorator(one, node);
+  if (FUNCTION.test(parsed.type)) addFunction(parsed, node);
+  else if (parsed.type === "BlockStatement") addBody(parsed, addNode(node, "list", spanOf(parsed)));
+  else if (/^(ClassBody|ObjectExpression|ArrayExpression)$/.test(parsed.type)) addEntries(parsed, node);
+  else if (isMemberAccess(parsed) || parsed.type.endsWith("Identifier")) readChain(parsed, node);
   else {
-    noteFacts(node, piece);
-    noteJavascriptSites(node, piece);
-    readFields(node, piece, []);
+    noteFacts(parsed, node);
+    noteJavascriptSites(parsed, node);
+    readFields(parsed, node, []);
   }
 }
 
-function readFields(node: BabelNode, piece: Piece, skipped: readonly string[]): void {
-  piece.code += `${node.type}(`;
-  for (const field of Object.keys(node)) {
+function readFields(parsed: BabelNode, node: SyntaxNode, skipped: readonly string[]): void {
+  node.code += `${parsed.type}(`;
+  for (const field of Object.keys(parsed)) {
     if (LAYOUT.has(field) || field === "decorators" || skipped.includes(field)) continue;
-    if (TYPES.test(field) && !readsTypes(piece)) continue;
-    const value = node[field];
-    piece.code += ` ${field}:`;
-    if (Array.isArray(value) && value.includes(null)) piece.code += value.map(Boolean).join();
-    if (!isNode(value) && !Array.isArray(value)) piece.code += JSON.stringify(value);
-    const earlier = piece.children.length;
-    for (const one of nodesAt(node, field)) read(one, piece);
+    if (TYPES.test(field) && !readsTypes(node)) continue;
+    const value = parsed[field];
+    node.code += ` ${field}:`;
+    if (Array.isArray(value) && value.includes(null)) node.code += value.map(Boolean).join();
+    if (!isNode(value) && !Array.isArray(value)) node.code += JSON.stringify(value);
+    const earlier = node.children.length;
+    for (const one of nodesAt(parsed, field)) read(one, node);
     if (field === "handler" || field === "finalizer")
-      for (const one of piece.children.slice(earlier)) one.handlesErrors = true;
+      for (const one of node.children.slice(earlier)) one.handlesErrors = true;
   }
-  piece.code += ")";
+  node.code += ")";
 }
 
 /** Whether the type annotations of this code matter at run time, because a decorator can read them, as in NestJS. */
-function readsTypes(piece: Piece): boolean {
-  const declared = piece.kind === "function" ? piece.parent : piece;
+function readsTypes(node: SyntaxNode): boolean {
+  const declared = node.kind === "function" ? node.parent : node;
   return (
     declared?.kind === "member" &&
-    piecesAround(declared)
+    nodesAround(declared)
       .slice(0, 3)
       .some(({ decorators }) => decorators.length > 0)
   );
 }
 
-function noteFacts(node: BabelNode, piece: Piece): void {
-  const [callee, module] = [nodeAt(node, "callee") ?? nodeAt(node, "tag"), loadedModule(node)];
-  if (callee) piece.calls.push(chainOf(callee));
-  if (module !== undefined) piece.modules.push(module);
+function noteFacts(parsed: BabelNode, node: SyntaxNode): void {
+  const [callee, module] = [nodeAt(parsed, "callee") ?? nodeAt(parsed, "tag"), loadedModule(parsed)];
+  if (callee) node.calls.push(chainOf(callee));
+  if (module !== undefined) node.modules.push(module);
   // Treat `const { free } = keys` and `keys["free"]` as reads of the member `free`.
-  const key = node.type === "ObjectProperty" ? keyOf(node) : nodeAt(node, "property")?.["value"];
-  if (typeof key === "string") piece.uses.push(["", key]);
-  if (node.type === "AwaitExpression") piece.awaits = true;
-  if (node.type === "StringLiteral") piece.strings.push(wordOf(node));
-  if (node.type === "TemplateLiteral")
-    piece.strings.push(
-      nodesAt(node, "quasis")
+  const key = parsed.type === "ObjectProperty" ? keyOf(parsed) : nodeAt(parsed, "property")?.["value"];
+  if (typeof key === "string") node.uses.push(["", key]);
+  if (parsed.type === "AwaitExpression") node.awaits = true;
+  if (parsed.type === "StringLiteral") node.strings.push(wordOf(parsed));
+  if (parsed.type === "TemplateLiteral")
+    node.strings.push(
+      nodesAt(parsed, "quasis")
         .map((one) => (one["value"] as { raw: string }).raw)
         .join("{}"),
     );
 }
 
-function readChain(node: BabelNode, piece: Piece): void {
-  const chain = chainOf(node);
-  piece.uses.push(chain);
-  let root: BabelNode | undefined = node;
-  for (; isMemberAccess(root); root = nodeAt(root, "object")) piece.code += root?.["optional"] ? "?." : ".";
-  piece.code += chain.join(".");
-  if (root && chain[0] === "") read(root, piece);
-  else if (root) readFields(root, piece, ["optional"]);
+function readChain(parsed: BabelNode, node: SyntaxNode): void {
+  const chain = chainOf(parsed);
+  node.uses.push(chain);
+  let root: BabelNode | undefined = parsed;
+  for (; isMemberAccess(root); root = nodeAt(root, "object")) node.code += root?.["optional"] ? "?." : ".";
+  node.code += chain.join(".");
+  if (root && chain[0] === "") read(root, node);
+  else if (root) readFields(root, node, ["optional"]);
 }
 
-function readDecorator(decorator: BabelNode, piece: Piece): void {
+function readDecorator(decorator: BabelNode, node: SyntaxNode): void {
   const expression = nodeAt(decorator, "expression");
-  piece.decorators.push(chainOf(nodeAt(expression, "callee") ?? expression).at(-1) ?? "");
-  read(decorator, piece);
+  node.decorators.push(chainOf(nodeAt(expression, "callee") ?? expression).at(-1) ?? "");
+  read(decorator, node);
 }
 
-function addFunction(node: BabelNode, parent: Piece): void {
+function addFunction(parsed: BabelNode, parent: SyntaxNode): void {
   // Start the function's range at the start of its whole declaration, including `export` and the name. A source map may
   // place the function's coverage data at either of those words, and that position must be inside the range.
-  const piece = addPiece(parent, "function", {
-    ...spanOf(node),
-    ...(parent.defines === "function" && node.type !== "ArrowFunctionExpression" && { from: parent.from }),
+  const node = addNode(parent, "function", {
+    ...spanOf(parsed),
+    ...(parent.defines === "function" && parsed.type !== "ArrowFunctionExpression" && { from: parent.from }),
   });
-  piece.names.push(...nodesAt(node, "params").flatMap(namesIn));
-  readFields(node, piece, ["body", "id", "key", "expression"]);
-  const body = nodeAt(node, "body");
-  if (body?.type === "BlockStatement") addBody(body, piece);
-  else if (body) read(body, addPiece(piece, "return", spanOf(body)));
+  node.names.push(...nodesAt(parsed, "params").flatMap(namesIn));
+  readFields(parsed, node, ["body", "id", "key", "expression"]);
+  const body = nodeAt(parsed, "body");
+  if (body?.type === "BlockStatement") addBody(body, node);
+  else if (body) read(body, addNode(node, "return", spanOf(body)));
 }
 
-function addEntries(node: BabelNode, parent: Piece): void {
-  const list = addPiece(parent, "list", spanOf(node));
-  list.code = node.type;
-  for (const one of ["body", "properties", "elements"].flatMap((field) => nodesAt(node, field))) {
+function addEntries(parsed: BabelNode, parent: SyntaxNode): void {
+  const list = addNode(parent, "list", spanOf(parsed));
+  list.code = parsed.type;
+  for (const one of ["body", "properties", "elements"].flatMap((field) => nodesAt(parsed, field))) {
     if (ERASED.test(one.type)) continue;
     const [name, value] = [keyOf(one), nodeAt(one, "value")];
-    const piece = addPiece(list, name === "" ? "item" : "member", spanOf(one));
-    if (name !== "") piece.names.push(name);
-    if (one["computed"]) for (const key of nodesAt(one, "key")) read(key, piece);
-    if (!one.type.endsWith("Property")) readValue(one, piece);
+    const node = addNode(list, name === "" ? "item" : "member", spanOf(one));
+    if (name !== "") node.names.push(name);
+    if (one["computed"]) for (const key of nodesAt(one, "key")) read(key, node);
+    if (!one.type.endsWith("Property")) readValue(one, node);
     else {
-      for (const decorator of nodesAt(one, "decorators")) readDecorator(decorator, piece);
-      readFields(one, piece, ["key", "value"]);
-      if (value) readValue(value, piece);
+      for (const decorator of nodesAt(one, "decorators")) readDecorator(decorator, node);
+      readFields(one, node, ["key", "value"]);
+      if (value) readValue(value, node);
     }
   }
 }

@@ -1,7 +1,7 @@
 /** The languages for which a recording can collect coverage. */
-import { javascriptPieces } from "./javascript.ts";
-import type { Piece } from "./piece.ts";
-import { pythonPieces } from "./python.ts";
+import { javascriptNodes } from "./javascript.ts";
+import { pythonNodes } from "./python.ts";
+import type { SyntaxNode } from "./syntax-node.ts";
 
 export function isCode(file: string): boolean {
   return /\.([cm]?[jt]s|[jt]sx|py)$/.test(file);
@@ -16,6 +16,6 @@ export function isPython(file: string): boolean {
   return file.endsWith(".py");
 }
 
-export function piecesOf(file: string, text: string): Piece {
-  return isPython(file) ? pythonPieces(file, text) : javascriptPieces(file, text);
+export function nodesOf(file: string, text: string): SyntaxNode {
+  return isPython(file) ? pythonNodes(file, text) : javascriptNodes(file, text);
 }

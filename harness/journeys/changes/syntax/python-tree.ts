@@ -1,7 +1,7 @@
 /** The syntax tree of a Python file as plain data, without its comments. */
 import { parser } from "@lezer/python";
 import { LineStarts } from "../../../core/line-starts.ts";
-import type { Span } from "./piece.ts";
+import type { Span } from "./syntax-node.ts";
 
 export interface PythonNode {
   readonly name: string;

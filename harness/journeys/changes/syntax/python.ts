@@ -1,20 +1,20 @@
-/** Parses Python into a tree of pieces, such as functions and statements. */
+/** Parses Python into a tree of syntax nodes, such as functions and statements. */
 import { notePythonBranches } from "./call-sites.ts";
 import { addImport } from "./imports.ts";
-import { addPiece, type Chain, filePiece, isClass, type Piece } from "./piece.ts";
 import { type PythonNode, pythonTree } from "./python-tree.ts";
+import { addNode, type Chain, fileNode, isClass, type SyntaxNode } from "./syntax-node.ts";
 
 const STRING = /^(\w*)("""|'''|"|')(.*)\2$/s;
 
-export function pythonPieces(file: string, text: string): Piece {
+export function pythonNodes(file: string, text: string): SyntaxNode {
   const { root, hasErrors } = pythonTree(text);
-  const piece = filePiece(file, text);
-  piece.hasErrors = hasErrors;
-  addBody(root, piece);
-  return piece;
+  const node = fileNode(file, text);
+  node.hasErrors = hasErrors;
+  addBody(root, node);
+  return node;
 }
 
-function addBody({ children }: PythonNode, parent: Piece): void {
+function addBody({ children }: PythonNode, parent: SyntaxNode): void {
   for (const one of children)
     if (![":", ";", "PassStatement"].includes(one.name) && !isDocstring(one)) addStatement(one, parent);
 }
@@ -23,22 +23,22 @@ function isDocstring({ name, children }: PythonNode): boolean {
   return name === "ExpressionStatement" && children.every((one) => one.name === "String");
 }
 
-function addStatement(node: PythonNode, parent: Piece): void {
-  const defined = node.name === "DecoratedStatement" ? (node.children.at(-1) ?? node) : node;
-  if (node.name === "StatementGroup") addBody(node, parent);
-  else if (node.name === "ImportStatement") addImports(node, parent);
-  else if (namesDefinedBy(defined).length > 0) addDefinition(node, defined, parent);
-  else read(node, addPiece(parent, node.name === "ReturnStatement" ? "return" : "statement", node.span));
+function addStatement(parsed: PythonNode, parent: SyntaxNode): void {
+  const defined = parsed.name === "DecoratedStatement" ? (parsed.children.at(-1) ?? parsed) : parsed;
+  if (parsed.name === "StatementGroup") addBody(parsed, parent);
+  else if (parsed.name === "ImportStatement") addImports(parsed, parent);
+  else if (namesDefinedBy(defined).length > 0) addDefinition(parsed, defined, parent);
+  else read(parsed, addNode(parent, parsed.name === "ReturnStatement" ? "return" : "statement", parsed.span));
 }
 
-/** `defined` is the function or the class. `node` is the same definition, including its decorators. */
-function addDefinition(node: PythonNode, defined: PythonNode, parent: Piece): void {
-  const piece = addPiece(parent, parent.kind === "list" && isClass(parent.parent) ? "member" : "definition", node.span);
-  piece.names.push(...namesDefinedBy(defined));
-  if (defined.name === "FunctionDefinition") piece.defines = "function";
+/** `defined` is the function or the class. `parsed` is the same definition, including its decorators. */
+function addDefinition(parsed: PythonNode, defined: PythonNode, parent: SyntaxNode): void {
+  const node = addNode(parent, parent.kind === "list" && isClass(parent.parent) ? "member" : "definition", parsed.span);
+  node.names.push(...namesDefinedBy(defined));
+  if (defined.name === "FunctionDefinition") node.defines = "function";
   if (defined.name === "ClassDefinition")
-    piece.defines = defined.children.some(({ name }) => name === "ArgList") ? "subclass" : "class";
-  read(node, piece);
+    node.defines = defined.children.some(({ name }) => name === "ArgList") ? "subclass" : "class";
+  read(parsed, node);
 }
 
 function namesDefinedBy({ name, children }: PythonNode): readonly string[] {
@@ -55,7 +55,7 @@ function variablesAmong(nodes: readonly PythonNode[]): readonly string[] {
   return nodes.filter(({ name }) => name === "VariableName").map(({ text }) => text);
 }
 
-function addImports({ children, span }: PythonNode, parent: Piece): void {
+function addImports({ children, span }: PythonNode, parent: SyntaxNode): void {
   const words = children.map(({ text }) => text).filter((text) => text !== "(" && text !== ")");
   const from = words.slice(1, words.indexOf("import")).join("");
   const list = words.slice(words.indexOf("import") + 1).map((word) => (word === "as" ? " " : word));
@@ -66,90 +66,90 @@ function addImports({ children, span }: PythonNode, parent: Piece): void {
 }
 
 /**
- * Reads a node of the Python parser into `piece`, a node of our own simpler tree. Nested functions, blocks, and lists
- * become children of `piece`.
+ * Reads a node of the Python parser into `node`, which is of our own simpler tree. Nested functions, blocks, and lists
+ * become children of `node`.
  */
-function read(node: PythonNode, piece: Piece): void {
-  const { name, children, span } = node;
-  notePythonBranches(node, piece);
-  if (name === "FunctionDefinition" || name === "LambdaExpression") addFunction(node, piece);
-  else if (name === "Body") addBody(node, addPiece(piece, "list", span));
-  else if (name === "ArrayExpression") addItems(node, addPiece(piece, "list", span));
-  else if (name === "Decorator") readDecorator(node, piece);
-  else if (name === "String" || name === "FormatString") readString(node, piece);
-  else if (name === "VariableName" || isAttribute(node)) readChain(node, piece);
-  else if (children.length === 0) piece.code += ` ${node.text}`;
-  else readChildren(node, piece);
+function read(parsed: PythonNode, node: SyntaxNode): void {
+  const { name, children, span } = parsed;
+  notePythonBranches(parsed, node);
+  if (name === "FunctionDefinition" || name === "LambdaExpression") addFunction(parsed, node);
+  else if (name === "Body") addBody(parsed, addNode(node, "list", span));
+  else if (name === "ArrayExpression") addItems(parsed, addNode(node, "list", span));
+  else if (name === "Decorator") readDecorator(parsed, node);
+  else if (name === "String" || name === "FormatString") readString(parsed, node);
+  else if (name === "VariableName" || isAttribute(parsed)) readChain(parsed, node);
+  else if (children.length === 0) node.code += ` ${parsed.text}`;
+  else readChildren(parsed, node);
 }
 
-function readChildren({ name, children, span }: PythonNode, piece: Piece): void {
+function readChildren({ name, children, span }: PythonNode, node: SyntaxNode): void {
   const [callee] = name === "CallExpression" ? children : [];
-  if (callee) piece.calls.push(chainOf(callee));
-  if (callee) piece.sites.push({ ...span, piece, chain: chainOf(callee), calleeTo: callee.span.to });
+  if (callee) node.calls.push(chainOf(callee));
+  if (callee) node.sites.push({ ...span, node, chain: chainOf(callee), calleeTo: callee.span.to });
   const [field] = name === "AssignStatement" || name === "UpdateStatement" ? children : [];
   if (field && isAttribute(field))
-    piece.sites.push({ ...span, piece, chain: chainOf(field), calleeTo: field.span.to, isAssignment: true });
-  if (name === "AwaitExpression") piece.awaits = true;
+    node.sites.push({ ...span, node, chain: chainOf(field), calleeTo: field.span.to, isAssignment: true });
+  if (name === "AwaitExpression") node.awaits = true;
   const hasArguments = name === "ArgList" || name === "ParamList";
-  piece.code += `${name}(`;
+  node.code += `${name}(`;
   for (const [index, one] of children.entries()) {
     const next = children[index + 1]?.name;
     if (hasArguments && one.name === "," && next === ")") continue;
-    if (name === "ArgList" && next === "AssignOp") piece.code += ` ${one.text}`;
-    else read(one, piece);
+    if (name === "ArgList" && next === "AssignOp") node.code += ` ${one.text}`;
+    else read(one, node);
   }
-  piece.code += ")";
-  if (name === "TryStatement") for (const one of piece.children.slice(1)) one.handlesErrors = true;
+  node.code += ")";
+  if (name === "TryStatement") for (const one of node.children.slice(1)) one.handlesErrors = true;
 }
 
-function readString({ text, children }: PythonNode, piece: Piece): void {
+function readString({ text, children }: PythonNode, node: SyntaxNode): void {
   const [, prefix, , value = text] = STRING.exec(text) ?? [];
-  piece.code += JSON.stringify([prefix, value]);
-  piece.strings.push(value);
-  if (piece.calls.at(-1)?.[0] === "getattr") piece.uses.push(["", value]);
-  for (const one of children) if (one.name === "FormatReplacement") read(one, piece);
+  node.code += JSON.stringify([prefix, value]);
+  node.strings.push(value);
+  if (node.calls.at(-1)?.[0] === "getattr") node.uses.push(["", value]);
+  for (const one of children) if (one.name === "FormatReplacement") read(one, node);
 }
 
-function isAttribute(node: PythonNode | undefined): boolean {
-  return node?.name === "MemberExpression" && node.children.at(-1)?.name === "PropertyName";
+function isAttribute(parsed: PythonNode | undefined): boolean {
+  return parsed?.name === "MemberExpression" && parsed.children.at(-1)?.name === "PropertyName";
 }
 
-function chainOf(node: PythonNode | undefined): Chain {
-  if (isAttribute(node)) return [...chainOf(node?.children[0]), node?.children.at(-1)?.text ?? ""];
-  return [node?.name === "VariableName" ? node.text : ""];
+function chainOf(parsed: PythonNode | undefined): Chain {
+  if (isAttribute(parsed)) return [...chainOf(parsed?.children[0]), parsed?.children.at(-1)?.text ?? ""];
+  return [parsed?.name === "VariableName" ? parsed.text : ""];
 }
 
-function readChain(node: PythonNode, piece: Piece): void {
-  const chain = chainOf(node);
-  piece.uses.push(chain);
-  piece.code += ` ${chain.join(".")}`;
-  let root: PythonNode | undefined = node;
+function readChain(parsed: PythonNode, node: SyntaxNode): void {
+  const chain = chainOf(parsed);
+  node.uses.push(chain);
+  node.code += ` ${chain.join(".")}`;
+  let root: PythonNode | undefined = parsed;
   while (isAttribute(root)) root = root?.children[0];
-  if (root && chain[0] === "") read(root, piece);
+  if (root && chain[0] === "") read(root, node);
 }
 
-function readDecorator({ children }: PythonNode, piece: Piece): void {
+function readDecorator({ children }: PythonNode, node: SyntaxNode): void {
   const chain = variablesAmong(children);
-  piece.decorators.push(chain.at(-1) ?? "");
-  piece.uses.push(chain);
-  piece.calls.push(chain);
-  piece.code += `@${chain.join(".")}`;
-  for (const one of children) if (one.name !== "VariableName") read(one, piece);
+  node.decorators.push(chain.at(-1) ?? "");
+  node.uses.push(chain);
+  node.calls.push(chain);
+  node.code += `@${chain.join(".")}`;
+  for (const one of children) if (one.name !== "VariableName") read(one, node);
 }
 
-function addFunction({ name, children, span }: PythonNode, parent: Piece): void {
+function addFunction({ name, children, span }: PythonNode, parent: SyntaxNode): void {
   // Give the function the line of its first decorator, because Python's coverage data identifies it by that line.
-  const piece = addPiece(parent, "function", name === "LambdaExpression" ? span : { ...span, line: parent.line });
+  const node = addNode(parent, "function", name === "LambdaExpression" ? span : { ...span, line: parent.line });
   for (const one of children) {
     if (one.name === "ParamList")
-      piece.names.push(
+      node.names.push(
         ...variablesAmong(one.children.filter((_, index) => one.children[index - 1]?.name !== "AssignOp")),
       );
-    if (one.name === "Body") addBody(one, piece);
-    else if (one.name !== "VariableName" || name === "LambdaExpression") read(one, piece);
+    if (one.name === "Body") addBody(one, node);
+    else if (one.name !== "VariableName" || name === "LambdaExpression") read(one, node);
   }
 }
 
-function addItems({ children }: PythonNode, list: Piece): void {
-  for (const one of children.slice(1, -1)) if (one.name !== ",") read(one, addPiece(list, "item", one.span));
+function addItems({ children }: PythonNode, list: SyntaxNode): void {
+  for (const one of children.slice(1, -1)) if (one.name !== ",") read(one, addNode(list, "item", one.span));
 }

@@ -7,7 +7,7 @@ import { LineStarts } from "../../../core/line-starts.ts";
 import type { WatchedCall } from "../../../model/target/selection.ts";
 import { onceForFile, type ProjectCode } from "../project-code.ts";
 import { isLogger } from "../reach/roles.ts";
-import { type CallSite, type Piece, piecesIn, scopeOf } from "../syntax/piece.ts";
+import { type CallSite, nodesIn, type SyntaxNode, scopeOf } from "../syntax/syntax-node.ts";
 import { functionNameOf } from "./block-names.ts";
 import { sqlIn } from "./sql-texts.ts";
 
@@ -32,26 +32,26 @@ export class AddedCalls {
   constructor(code: ProjectCode, files: readonly string[]) {
     const edits = files.filter((file) => code.isUnderstood(file)).flatMap(code.editsOf);
     this.#code = code;
-    const sites = edits.flatMap(({ kind, piece }) => (kind === "removed" ? [] : sitesIn(piece, kind === "added")));
-    const byFunction = [...grouped(sites, ({ piece }) => scopeOf(piece)).values()];
+    const sites = edits.flatMap(({ kind, node }) => (kind === "removed" ? [] : sitesIn(node, kind === "added")));
+    const byFunction = [...grouped(sites, ({ node }) => scopeOf(node)).values()];
     this.#watched = byFunction.flatMap((all) => all.slice(0, WATCHED_IN_FUNCTION_MAX));
     this.edited = [...this.#watched, ...byFunction.flatMap((all) => all.slice(WATCHED_IN_FUNCTION_MAX))];
     const defined = (wanted: string) =>
       new Set(
         edits
-          .flatMap(({ kind, piece }) => (kind === wanted ? piecesIn(piece) : []))
+          .flatMap(({ kind, node }) => (kind === wanted ? nodesIn(node) : []))
           .flatMap(({ defines, names }) => (defines ? names : [])),
       );
     const [old, now] = [defined("removed"), defined("added")];
     this.#renamed = new Set([...old, ...now].filter((name) => old.has(name) !== now.has(name)));
-    this.#removed = edits.flatMap(({ kind, piece, was }) =>
-      kind === "removed" ? sitesIn(piece, true) : was ? sitesIn(was, false) : [],
+    this.#removed = edits.flatMap(({ kind, node, was }) =>
+      kind === "removed" ? sitesIn(node, true) : was ? sitesIn(was, false) : [],
     );
   }
 
   get watched(): readonly WatchedCall[] {
     const linesOf = onceForFile((file) => new LineStarts(this.#code.textOf(file)));
-    return this.#watched.map(({ piece: { file }, from, calleeTo }) => {
+    return this.#watched.map(({ node: { file }, from, calleeTo }) => {
       const [text, starts] = [this.#code.textOf(file), linesOf(file)];
       const at = (offset: number) =>
         [starts.lineOf(offset), offset - starts.offsetOf(starts.lineOf(offset), 0)] as const;
@@ -66,13 +66,13 @@ export class AddedCalls {
    */
   without(hasRun: (site: CallSite) => boolean, ignored: ReadonlySet<string>): readonly CallSite[] {
     const oldTextOf = onceForFile((file) => this.#code.changes.oldTextOf(file) ?? "");
-    const counts = ({ piece }: CallSite): boolean => !ignored.has(piece.file);
+    const counts = ({ node }: CallSite): boolean => !ignored.has(node.file);
     const [edited, unpaired] = [this.edited.filter(counts), new Set(this.#removed.filter(counts))];
     const unpairedAmong = (sites: readonly CallSite[], keyOf: typeof movedKeyOf): readonly CallSite[] => {
-      const groups = grouped([...unpaired], (one) => keyOf(one, oldTextOf(one.piece.file)));
+      const groups = grouped([...unpaired], (one) => keyOf(one, oldTextOf(one.node.file)));
       const byKey = new Map([...groups].map(([key, all]) => [key, all.toReversed()]));
       return sites.filter((site) => {
-        const old = byKey.get(keyOf(site, this.#code.textOf(site.piece.file)))?.pop();
+        const old = byKey.get(keyOf(site, this.#code.textOf(site.node.file)))?.pop();
         return old === undefined || !unpaired.delete(old);
       });
     };
@@ -86,10 +86,10 @@ export class AddedCalls {
   }
 }
 
-function sitesIn(piece: Piece, isWhole: boolean): readonly CallSite[] {
+function sitesIn(node: SyntaxNode, isWhole: boolean): readonly CallSite[] {
   // The top level of a file runs when the file is loaded, so its calls need no watching.
-  const pieces = (isWhole ? piecesIn(piece) : [piece]).filter((one) => scopeOf(one).kind !== "file");
-  return pieces.flatMap(({ sites }) => sites).filter(({ chain }) => !isLogger(chain));
+  const nodes = (isWhole ? nodesIn(node) : [node]).filter((one) => scopeOf(one).kind !== "file");
+  return nodes.flatMap(({ sites }) => sites).filter(({ chain }) => !isLogger(chain));
 }
 
 /** Returns a key for matching an old call with a new call. The key ignores the position, whitespace, and quotes. */
@@ -104,8 +104,8 @@ function movedKeyOf({ from, to }: CallSite, text: string): string {
  * Returns a key that stays equal when only the arguments of a call change. The key consists of the enclosing
  * function, the called method, and the tables that the call's SQL writes.
  */
-function editedKeyOf({ piece, chain, from, to }: CallSite, text: string): string {
-  return JSON.stringify([functionNameOf(piece) ?? piece.file, chain.at(-1), sqlIn(text.slice(from, to))]);
+function editedKeyOf({ node, chain, from, to }: CallSite, text: string): string {
+  return JSON.stringify([functionNameOf(node) ?? node.file, chain.at(-1), sqlIn(text.slice(from, to))]);
 }
 
 /**

@@ -8,17 +8,17 @@ import {
   type CallSite,
   type Chain,
   isClass,
-  type Piece,
-  piecesAround,
-  piecesIn,
-  piecesRunWith,
+  nodesAround,
+  nodesIn,
+  nodesRunWith,
+  type SyntaxNode,
   scopeOf,
-} from "../syntax/piece.ts";
+} from "../syntax/syntax-node.ts";
 import { COMMON_METHOD, methodOf, receiversOf } from "./seen-calls.ts";
 
 interface Binding {
   /** The code that declares the name: a definition, a function with that parameter, or an import of a library. */
-  readonly piece: Piece;
+  readonly node: SyntaxNode;
   /** The members that follow the name, such as `policy` and `keyless` in `config.policy.keyless`. */
   readonly rest: Chain;
 }
@@ -28,45 +28,45 @@ export const SELF = /^(this|self|cls)$/;
 /** Finds the definition of an expression's first name, such as `config` in `config.fee`. Empty for a global name. */
 export function bindingsOf(
   [name = "", ...rest]: Chain,
-  user: Piece,
+  user: SyntaxNode,
   evidence: Evidence,
-  via: readonly Piece[] = [],
+  via: readonly SyntaxNode[] = [],
 ): readonly Binding[] {
-  const scopes = piecesAround(user).filter((one) => one === scopeOf(one));
+  const scopes = nodesAround(user).filter((one) => one === scopeOf(one));
   const find = (word: string) =>
     scopes.map((scope) => declaredIn(scope).filter(({ names }) => names.includes(word))).find((all) => all.length > 0);
-  return (find(name) ?? find("*") ?? []).flatMap((piece) => {
-    if (via.includes(piece)) return [];
-    const { files, name: imported } = evidence.imports.sourcesOf(piece);
-    if (piece.kind !== "import" || files.length === 0) return { piece, rest };
+  return (find(name) ?? find("*") ?? []).flatMap((node) => {
+    if (via.includes(node)) return [];
+    const { files, name: imported } = evidence.imports.sourcesOf(node);
+    if (node.kind !== "import" || files.length === 0) return { node, rest };
     // Parse only the files that can have the name. An index file may pass on the exports of hundreds.
     const inFiles = (chain: Chain) =>
       files
         .filter((file) =>
           ["* from", "import *", "exports", chain[0] ?? ""].some((word) => evidence.code.textOf(file).includes(word)),
         )
-        .flatMap((file) => bindingsOf(chain, evidence.code.treeOf(file), evidence, [...via, piece]));
-    if (piece.names.includes("*")) return inFiles([name, ...rest]);
+        .flatMap((file) => bindingsOf(chain, evidence.code.treeOf(file), evidence, [...via, node]));
+    if (node.names.includes("*")) return inFiles([name, ...rest]);
     // In CommonJS, an import of the whole module and an import of its default export give the same value.
     const ways = imported === "*" || imported === "default" ? [rest, ["default", ...rest]] : [[imported, ...rest]];
     const found = ways.flatMap(inFiles);
-    return found.length > 0 ? found : { piece, rest };
+    return found.length > 0 ? found : { node, rest };
   });
 }
 
-const declaredIn = onceFor((scope: Piece) =>
-  piecesRunWith(scope).filter(({ kind, names }) => kind !== "member" && names.length > 0),
+const declaredIn = onceFor((scope: SyntaxNode) =>
+  nodesRunWith(scope).filter(({ kind, names }) => kind !== "member" && names.length > 0),
 );
 
 /** The functions of the project that a call may run. */
-export function functionsCalled(site: CallSite, evidence: Evidence): readonly Piece[] {
-  const { chain, piece: user } = site;
-  const bindings = bindingsOf(chain, user, evidence).filter(({ piece }) => piece.kind === "definition");
-  const defined = bindings.flatMap(({ piece, rest }) => {
+export function functionsCalled(site: CallSite, evidence: Evidence): readonly SyntaxNode[] {
+  const { chain, node: user } = site;
+  const bindings = bindingsOf(chain, user, evidence).filter(({ node }) => node.kind === "definition");
+  const defined = bindings.flatMap(({ node, rest }) => {
     if (rest.length === 0)
-      return isClass(piece) ? ["constructor", "__init__"].flatMap((one) => methodsOf(piece, one)) : piece;
-    const makers = piece.calls.flatMap((one) => bindingsOf(one, piece, evidence)).map((one) => one.piece);
-    return [piece, ...makers].flatMap((one) => methodsOf(one, methodOf(site)));
+      return isClass(node) ? ["constructor", "__init__"].flatMap((one) => methodsOf(node, one)) : node;
+    const makers = node.calls.flatMap((one) => bindingsOf(one, node, evidence)).map((one) => one.node);
+    return [node, ...makers].flatMap((one) => methodsOf(one, methodOf(site)));
   });
   const isOwn = chain.length === 2 && SELF.test(chain[0] ?? "");
   const found = isOwn ? inheritedMethods(site, evidence) : defined;
@@ -75,19 +75,19 @@ export function functionsCalled(site: CallSite, evidence: Evidence): readonly Pi
   );
 }
 
-function methodsOf(owner: Piece, name: string): readonly Piece[] {
-  return piecesIn(owner).filter(({ kind, names }) => kind === "member" && names[0] === name);
+function methodsOf(owner: SyntaxNode, name: string): readonly SyntaxNode[] {
+  return nodesIn(owner).filter(({ kind, names }) => kind === "member" && names[0] === name);
 }
 
 /** The method that `this.save()` calls, in the call's class or object, or else in the nearest parent that has it. */
-function inheritedMethods(site: CallSite, evidence: Evidence): readonly Piece[] {
-  const method = piecesAround(scopeOf(site.piece)).find(({ kind }) => kind === "member");
+function inheritedMethods(site: CallSite, evidence: Evidence): readonly SyntaxNode[] {
+  const method = nodesAround(scopeOf(site.node)).find(({ kind }) => kind === "member");
   const owners = new Set([method?.parent?.parent ?? []].flat());
   for (const owner of owners) {
     const found = methodsOf(owner, methodOf(site));
     if (found.length > 0) return found;
     for (const chain of owner.uses)
-      for (const { piece } of bindingsOf(chain, owner, evidence)) if (isClass(piece)) owners.add(piece);
+      for (const { node } of bindingsOf(chain, owner, evidence)) if (isClass(node)) owners.add(node);
   }
   return [];
 }
@@ -96,17 +96,17 @@ function inheritedMethods(site: CallSite, evidence: Evidence): readonly Piece[] 
  * The class of an injected object is unknown, so guess it from the object's name. For `orders.save()`, look for the
  * method `save` in a class or a file with a name like `Orders`. A rare name needs no such likeness.
  */
-function guessedMethods(site: CallSite, evidence: Evidence): readonly Piece[] {
+function guessedMethods(site: CallSite, evidence: Evidence): readonly SyntaxNode[] {
   const [name, receivers] = [methodOf(site), receiversOf(site).map(stemOf)];
   const isAlike = (owner = ""): boolean =>
     stemOf(owner) !== "" && receivers.some((one) => one.includes(stemOf(owner)) || stemOf(owner).includes(one));
-  const files = (definersOf(evidence).get(name) ?? []).filter((file) => isPython(file) === isPython(site.piece.file));
+  const files = (definersOf(evidence).get(name) ?? []).filter((file) => isPython(file) === isPython(site.node.file));
   const isRare = files.length === 1 && !COMMON_METHOD.test(name);
   const mayHave = (file: string): boolean =>
     isRare || isAlike(moduleNameOf(file)) || classesOf(evidence)(file).some(isAlike);
   const methods = files.filter(mayHave).flatMap((file) => methodsOf(evidence.code.treeOf(file), name));
   const meant = methods.filter(
-    (one) => isAlike(piecesAround(one).find(isClass)?.names[0]) || isAlike(moduleNameOf(one.file)),
+    (one) => isAlike(nodesAround(one).find(isClass)?.names[0]) || isAlike(moduleNameOf(one.file)),
   );
   return meant.length === 0 && isRare && methods.length === 1 ? methods : meant;
 }

@@ -3,7 +3,7 @@
  * numbers or numeric values, so most edits do not change it.
  */
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
-import { type Branch, type CallSite, isClass, type Piece, piecesAround } from "../syntax/piece.ts";
+import { type Branch, type CallSite, isClass, nodesAround, type SyntaxNode } from "../syntax/syntax-node.ts";
 
 /**
  * A code block is named after its condition, such as `if amount`. This limits the number of words in that name, because
@@ -13,8 +13,8 @@ const WORDS_MAX = 6;
 const CONDITION_CHARACTERS_MAX = 100;
 
 /** Names the function that contains this code, such as `POST /orders` or `Wallet.pay`. Undefined outside a function. */
-export function functionNameOf(piece: Piece): string | undefined {
-  const around = piecesAround(piece);
+export function functionNameOf(node: SyntaxNode): string | undefined {
+  const around = nodesAround(node);
   const inner = around.find((one) => one.defines === "function" || declaredRoutesOf(one));
   const routes = inner && declaredRoutesOf(inner);
   if (routes && inner?.names[0] === undefined) return `${routes.methods.join(",")} ${routes.paths[0] ?? ""}`.trim();
@@ -24,8 +24,8 @@ export function functionNameOf(piece: Piece): string | undefined {
 }
 
 /** Finds the innermost branch, such as an `if` block, around a call. It looks only inside the enclosing function. */
-export function branchOf({ piece, from, to }: CallSite): Branch | undefined {
-  const around = piecesAround(piece);
+export function branchOf({ node, from, to }: CallSite): Branch | undefined {
+  const around = nodesAround(node);
   const end = around.findIndex((one) => one.defines === "function" || declaredRoutesOf(one));
   return around
     .slice(0, end < 0 ? undefined : end)

@@ -11,7 +11,7 @@ import { onceFor } from "../../../core/once-for.ts";
 import type { Evidence } from "../reach/evidence.ts";
 import { isLogger } from "../reach/roles.ts";
 import { tablesOfModel } from "../reach/tables.ts";
-import { type CallSite, functionsIn, type Piece, piecesIn } from "../syntax/piece.ts";
+import { type CallSite, functionsIn, nodesIn, type SyntaxNode } from "../syntax/syntax-node.ts";
 import { bindingsOf, functionsCalled } from "./bindings.ts";
 import { effectOfAssignment } from "./model-fields.ts";
 import { COMMON_METHOD, hasWritingName, methodOf, receiversOf, type SeenCall, seenCallsOf } from "./seen-calls.ts";
@@ -50,19 +50,18 @@ export class CallEffects {
   }
 
   /** The functions of the project that a call may run, directly or not. */
-  functionsBelow(site: CallSite): ReadonlySet<Piece> {
+  functionsBelow(site: CallSite): ReadonlySet<SyntaxNode> {
     return new Set([...this.#sitesBelow(site)].flatMap((one) => this.#functionsCalledBy(one)).flatMap(functionsIn));
   }
 
   *#sitesBelow(site: CallSite): Iterable<CallSite> {
-    const [found, entered] = [new Set([site]), new Set<Piece>()];
+    const [found, entered] = [new Set([site]), new Set<SyntaxNode>()];
     for (const one of found) {
       yield one;
       for (const called of this.#functionsCalledBy(one)) {
         if (entered.has(called) || entered.size >= FUNCTIONS_MAX) continue;
         entered.add(called);
-        for (const inner of piecesIn(called).flatMap(({ sites }) => sites))
-          if (!isLogger(inner.chain)) found.add(inner);
+        for (const inner of nodesIn(called).flatMap(({ sites }) => sites)) if (!isLogger(inner.chain)) found.add(inner);
       }
     }
   }
@@ -111,13 +110,13 @@ export class CallEffects {
     const [, only = ""] = /^\s*\(\s*([\w$]+)\s*[,)]/.exec(own.slice(site.calleeTo - site.from)) ?? [];
     const definitions = [site.chain[0] ?? "", first, only]
       .filter(Boolean)
-      .flatMap((name) => bindingsOf([name], site.piece, this.#evidence))
-      .flatMap(({ piece }) => (holdsSql(piece, this.#textOf(piece)) ? this.#textOf(piece) : []));
+      .flatMap((name) => bindingsOf([name], site.node, this.#evidence))
+      .flatMap(({ node }) => (holdsSql(node, this.#textOf(node)) ? this.#textOf(node) : []));
     return sqlIn([own, ...definitions].join("\n"));
   }
 
-  #textOf(part: CallSite | Piece): string {
-    return this.#evidence.code.textOf(("piece" in part ? part.piece : part).file).slice(part.from, part.to);
+  #textOf(part: CallSite | SyntaxNode): string {
+    return this.#evidence.code.textOf(("node" in part ? part.node : part).file).slice(part.from, part.to);
   }
 }
 
@@ -125,7 +124,7 @@ export class CallEffects {
  * Whether a variable holds an SQL statement. In `const row = await one(db, "update …")`, the variable holds only the
  * statement's result, so it does not count.
  */
-function holdsSql({ kind, defines, calls, awaits }: Piece, text: string): boolean {
+function holdsSql({ kind, defines, calls, awaits }: SyntaxNode, text: string): boolean {
   const isStatement = calls.every((chain) => /^(prepare|text|sql|SQL|dedent)$/.test(chain.at(-1) ?? ""));
   return kind === "definition" && !defines && !awaits && isStatement && sqlIn(text) !== undefined;
 }

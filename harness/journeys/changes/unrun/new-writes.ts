@@ -12,7 +12,7 @@ import { grouped } from "../../../core/grouped.ts";
 import type { CallRuns, NewWrites, UnreachedRoute } from "../../../model/target/selection.ts";
 import { accepts, type UnrunWrite } from "../../../model/target/unrun-write.ts";
 import type { Evidence } from "../reach/evidence.ts";
-import { type CallSite, type Piece, piecesAround, scopeOf } from "../syntax/piece.ts";
+import { type CallSite, nodesAround, type SyntaxNode, scopeOf } from "../syntax/syntax-node.ts";
 import type { AddedCalls } from "./added-calls.ts";
 import { branchOf, conditionNameOf, conditionOf, functionNameOf } from "./block-names.ts";
 import { CallEffects } from "./call-effects.ts";
@@ -31,21 +31,21 @@ export function newWritesOf(added: AddedCalls, evidence: Evidence, given: Watche
   const effects = new CallEffects(evidence);
   const writes = added
     .without((site) => isIn(recorded.ran, site), given.supportFiles)
-    .filter((site) => given.files.has(site.piece.file) || given.scripts.has(site.piece.file))
-    .filter(({ piece }) => !runsOnlyAtStart(piece, evidence))
+    .filter((site) => given.files.has(site.node.file) || given.scripts.has(site.node.file))
+    .filter(({ node }) => !runsOnlyAtStart(node, evidence))
     .flatMap((site): Write | [] => {
       const effect = effects.of(site);
       return effect ? { site, effect } : [];
     });
   const leftAfter: NewWrites["leftAfter"] = ({ ran, watched }, unreached) => {
-    const entered = new Set(added.edited.filter((site) => isIn(ran, site)).map(({ piece }) => scopeOf(piece)));
-    const hasRun = (scope: Piece): boolean => entered.has(scope) || runs.hasRun(scope);
+    const entered = new Set(added.edited.filter((site) => isIn(ran, site)).map(({ node }) => scopeOf(node)));
+    const hasRun = (scope: SyntaxNode): boolean => entered.has(scope) || runs.hasRun(scope);
     const left = writes.filter(({ site }) => !isIn(ran, site));
     // A framework may load the file of a route only at its first request.
-    const isAside = ({ piece: { file } }: CallSite): boolean =>
+    const isAside = ({ node: { file } }: CallSite): boolean =>
       given.scripts.has(file) && unreached.every(({ code }) => code?.file !== file);
     const unknown = new Set(
-      left.filter(({ site }) => isAside(site) || (!isIn(watched, site) && hasRun(scopeOf(site.piece)))),
+      left.filter(({ site }) => isAside(site) || (!isIn(watched, site) && hasRun(scopeOf(site.node)))),
     );
     const unrun = outermost(
       left.filter((one) => !unknown.has(one)),
@@ -58,52 +58,56 @@ export function newWritesOf(added: AddedCalls, evidence: Evidence, given: Watche
     );
     return {
       unrunWrites: [...blocks.values()].map(([first]) => first),
-      unwatched: [...new Set([...given.unwatched, ...[...unknown].map(({ site }) => site.piece.file)])],
+      unwatched: [...new Set([...given.unwatched, ...[...unknown].map(({ site }) => site.node.file)])],
     };
   };
   return { ids: writes.map(({ site }) => ids.get(site) ?? -1), leftAfter };
 }
 
 /** A worker's loop begins at the start too, but goes on. */
-function runsOnlyAtStart(piece: Piece, { runs }: Evidence): boolean {
-  const isInLoop = piecesAround(piece).some(({ branches }) => branches.some((one) => /for|while/.test(one.keyword)));
-  return runs.isOfStart(scopeOf(piece)) && runs.requestsOf(scopeOf(piece)).length === 0 && !isInLoop;
+function runsOnlyAtStart(node: SyntaxNode, { runs }: Evidence): boolean {
+  const isInLoop = nodesAround(node).some(({ branches }) => branches.some((one) => /for|while/.test(one.keyword)));
+  return runs.isOfStart(scopeOf(node)) && runs.requestsOf(scopeOf(node)).length === 0 && !isInLoop;
 }
 
 /**
  * Avoids reporting the same untested write twice. If a new call `book()` never ran, and neither did the function
  * `book`, this keeps the call and drops the writes inside `book`.
  */
-function outermost(all: readonly Write[], effects: CallEffects, hasRun: (scope: Piece) => boolean): readonly Write[] {
+function outermost(
+  all: readonly Write[],
+  effects: CallEffects,
+  hasRun: (scope: SyntaxNode) => boolean,
+): readonly Write[] {
   const below = new Map(all.map((one) => [one, effects.functionsBelow(one.site)]));
   const edges = [...below].flatMap(([caller, functions]) => [...functions].map((called) => ({ caller, called })));
   const callers = grouped(edges, ({ called }) => called);
   return all.filter((one) => {
-    const scope = scopeOf(one.site.piece);
-    const isCalledBack = ({ caller }: { caller: Write }) => below.get(one)?.has(scopeOf(caller.site.piece));
+    const scope = scopeOf(one.site.node);
+    const isCalledBack = ({ caller }: { caller: Write }) => below.get(one)?.has(scopeOf(caller.site.node));
     return hasRun(scope) || (callers.get(scope) ?? []).every(isCalledBack);
   });
 }
 
 function blockOf({ site, effect }: Write, evidence: Evidence, unreached: readonly UnreachedRoute[]): UnrunWrite {
-  const { piece, line, from, calleeTo, chain } = site;
-  const text = evidence.code.textOf(piece.file);
-  const [within, branch] = [functionNameOf(piece), branchOf(site)];
-  const hasRun = (one: Piece): boolean => one.kind === "function" && evidence.runs.hasRun(one);
-  const isEntered = piecesAround(piece).some((one) => hasRun(one) && functionNameOf(one) === within);
+  const { node, line, from, calleeTo, chain } = site;
+  const text = evidence.code.textOf(node.file);
+  const [within, branch] = [functionNameOf(node), branchOf(site)];
+  const hasRun = (one: SyntaxNode): boolean => one.kind === "function" && evidence.runs.hasRun(one);
+  const isEntered = nodesAround(node).some((one) => hasRun(one) && functionNameOf(one) === within);
   const calls = chain[0] === "" ? (chain.at(-1) ?? "") : text.slice(from, calleeTo).replace(/\s+/g, "");
   // If the whole function never ran, name the untested block after the function alone, without a condition. All writes
   // in the function then share one name, and the user gets one question about them.
   const part = isEntered || within === undefined ? (branch ? conditionNameOf(branch, text) : calls) : undefined;
-  const name = [piece.file, within, part].filter(Boolean).join(" > ");
-  const nearestRequest = nearestRequestOf(piece, evidence);
-  const routes = routesTo(piece, unreached, evidence);
+  const name = [node.file, within, part].filter(Boolean).join(" > ");
+  const nearestRequest = nearestRequestOf(node, evidence);
+  const routes = routesTo(node, unreached, evidence);
   const isLeftUntested = (route: string): boolean =>
     unreached.some((one) => one.route === route && (one.isMarked || one.isNewlyListed));
   const isAccepted = accepts(evidence.run.accepted, name) || (routes.length > 0 && routes.every(isLeftUntested));
   return {
     name,
-    file: piece.file,
+    file: node.file,
     line,
     calls,
     ...(site.isAssignment && { isAssignment: true }),

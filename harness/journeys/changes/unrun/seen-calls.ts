@@ -10,7 +10,7 @@ import type { SentStep } from "../../../model/target/selection.ts";
 import { onceForFile, type ProjectCode } from "../project-code.ts";
 import type { Evidence } from "../reach/evidence.ts";
 import { isCode } from "../syntax/languages.ts";
-import type { CallSite } from "../syntax/piece.ts";
+import type { CallSite } from "../syntax/syntax-node.ts";
 
 /**
  * Method names that suggest a write, such as `save`. A name alone is weak evidence. So such a call counts as a write
@@ -41,7 +41,7 @@ export const seenCallsOf = onceFor(({ code, sent, runs }: Evidence): readonly Se
     if (inner === undefined || !isCode(inner.file) || !runs.loadedFiles.has(inner.file)) return [];
     const lines = linesOf(inner.file);
     const onLine = code
-      .piecesOf(inner.file)
+      .nodesOf(inner.file)
       .flatMap(({ sites }) => sites)
       .filter(
         ({ line, calleeTo, isAssignment }) =>
@@ -61,7 +61,7 @@ function seenCallOf(site: CallSite, steps: readonly SentStep[]): SeenCall {
  */
 function sendersAmong(sites: readonly CallSite[], code: ProjectCode): readonly CallSite[] {
   const innermost = (all: readonly CallSite[]) => all.filter((one) => !all.some((other) => isInArguments(other, one)));
-  const isAwaited = ({ piece, from }: CallSite) => /\bawait\s+$/.test(code.textOf(piece.file).slice(from - 12, from));
+  const isAwaited = ({ node, from }: CallSite) => /\bawait\s+$/.test(code.textOf(node.file).slice(from - 12, from));
   const awaited = innermost(sites.filter(isAwaited));
   const named = innermost(sites.filter(hasWritingName));
   const outermost = sites.filter((one) => !sites.some((other) => isInArguments(one, other)));
@@ -87,6 +87,6 @@ export function hasWritingName(site: CallSite): boolean {
 
 /** Returns the names before the method: `prisma` and `order` in `prisma.order.create`, `knex` in `knex("a").update`. */
 export function receiversOf(site: CallSite): readonly string[] {
-  const first = site.piece.sites.filter(({ from, to }) => from === site.from && to < site.to).at(-1);
+  const first = site.node.sites.filter(({ from, to }) => from === site.from && to < site.to).at(-1);
   return [...(first?.chain ?? []), ...site.chain.slice(0, -1)].filter((name) => !OF_ANY_OBJECT.test(name));
 }

@@ -54,6 +54,6 @@ export function watchedFilesAmong(changed: readonly string[], evidence: Evidence
 /** Whether the service loads the file as a migration. A test never runs its `down` step. */
 function isRunAsMigration(file: string, { code, runs }: Evidence): boolean {
   const hasEntry = (): boolean =>
-    code.piecesOf(file).some(({ names, defines }) => defines !== undefined && MIGRATION_ENTRY.test(names[0] ?? ""));
+    code.nodesOf(file).some(({ names, defines }) => defines !== undefined && MIGRATION_ENTRY.test(names[0] ?? ""));
   return isCode(file) && runs.requestsOfFile(file).length === 0 && hasEntry();
 }

@@ -1,5 +1,5 @@
 /**
- * A source file as a tree of pieces: functions, definitions, statements, and so on. The tree omits comments,
+ * A source file as a tree of syntax nodes: functions, definitions, statements, and so on. The tree omits comments,
  * whitespace, and types that the compiler erases.
  */
 
@@ -7,7 +7,7 @@
  * A `list` is a block, an array, an object, or the body of a class. A `member` is an entry of a `list` that has a name,
  * and an `item` is an entry without a name. A `definition` gives a name to a value, a function, or a class.
  */
-export type PieceKind =
+export type NodeKind =
   | "file"
   | "function"
   | "list"
@@ -29,7 +29,7 @@ export interface Span {
 }
 
 export interface CallSite extends Span {
-  readonly piece: Piece;
+  readonly node: SyntaxNode;
   readonly chain: Chain;
   /** The offset at which the called expression ends. In `db.save(order)`, that is the end of `db.save`. */
   readonly calleeTo: number;
@@ -51,11 +51,11 @@ export interface Branch extends Span {
  * A node in the syntax tree of a source file. Only the parsers modify it. Its arrays, such as `calls` and `strings`,
  * describe only the node's own code, and not the code of its children.
  */
-export interface Piece extends Span {
-  readonly kind: PieceKind;
+export interface SyntaxNode extends Span {
+  readonly kind: NodeKind;
   readonly file: string;
-  readonly parent: Piece | undefined;
-  readonly children: Piece[];
+  readonly parent: SyntaxNode | undefined;
+  readonly children: SyntaxNode[];
   /** This node's code in a form that ignores formatting and comments. It excludes the code of the node's children. */
   code: string;
   /** The names that this node defines. For a function, these are its parameters. */
@@ -79,53 +79,53 @@ export interface Piece extends Span {
   hasErrors?: boolean;
 }
 
-export function filePiece(file: string, text: string): Piece {
-  return emptyPiece("file", file, { from: 0, to: text.length, line: 1 }, undefined);
+export function fileNode(file: string, text: string): SyntaxNode {
+  return emptyNode("file", file, { from: 0, to: text.length, line: 1 }, undefined);
 }
 
-export function addPiece(parent: Piece, kind: PieceKind, span: Span): Piece {
-  const piece = emptyPiece(kind, parent.file, span, parent);
+export function addNode(parent: SyntaxNode, kind: NodeKind, span: Span): SyntaxNode {
+  const node = emptyNode(kind, parent.file, span, parent);
   if (kind === "function" || kind === "list") parent.code += `<${kind}>`;
-  parent.children.push(piece);
-  return piece;
+  parent.children.push(node);
+  return node;
 }
 
-function emptyPiece(kind: PieceKind, file: string, span: Span, parent: Piece | undefined): Piece {
+function emptyNode(kind: NodeKind, file: string, span: Span, parent: SyntaxNode | undefined): SyntaxNode {
   const { from, to, line } = span;
   const lists = { children: [], names: [], uses: [], calls: [], strings: [], decorators: [], modules: [] };
   return { kind, file, parent, code: "", from, to, line, sites: [], branches: [], ...lists };
 }
 
 /** Lists a syntax node and all its descendants, in the order in which they appear in the file. */
-export function piecesIn(piece: Piece): readonly Piece[] {
-  const found: Piece[] = [];
-  const add = (one: Piece): void => {
+export function nodesIn(node: SyntaxNode): readonly SyntaxNode[] {
+  const found: SyntaxNode[] = [];
+  const add = (one: SyntaxNode): void => {
     found.push(one);
     one.children.forEach(add);
   };
-  add(piece);
+  add(node);
   return found;
 }
 
 /** Lists a syntax node and the descendants that run when it runs. So it leaves out nested functions. */
-export function piecesRunWith(piece: Piece): readonly Piece[] {
-  return [piece, ...piece.children.filter(({ kind }) => kind !== "function").flatMap(piecesRunWith)];
+export function nodesRunWith(node: SyntaxNode): readonly SyntaxNode[] {
+  return [node, ...node.children.filter(({ kind }) => kind !== "function").flatMap(nodesRunWith)];
 }
 
-export function functionsIn(piece: Piece): readonly Piece[] {
-  return piecesIn(piece).filter(({ kind }) => kind === "function");
+export function functionsIn(node: SyntaxNode): readonly SyntaxNode[] {
+  return nodesIn(node).filter(({ kind }) => kind === "function");
 }
 
 /** Lists a syntax node and all its ancestors, innermost first. */
-export function piecesAround(piece: Piece | undefined): readonly Piece[] {
-  return piece ? [piece, ...piecesAround(piece.parent)] : [];
+export function nodesAround(node: SyntaxNode | undefined): readonly SyntaxNode[] {
+  return node ? [node, ...nodesAround(node.parent)] : [];
 }
 
 /** Returns the innermost function that contains this code, or the file for top-level code. */
-export function scopeOf(piece: Piece): Piece {
-  return piece.kind === "function" || piece.parent === undefined ? piece : scopeOf(piece.parent);
+export function scopeOf(node: SyntaxNode): SyntaxNode {
+  return node.kind === "function" || node.parent === undefined ? node : scopeOf(node.parent);
 }
 
-export function isClass(piece: Piece | undefined): boolean {
-  return piece?.defines === "class" || piece?.defines === "subclass";
+export function isClass(node: SyntaxNode | undefined): boolean {
+  return node?.defines === "class" || node?.defines === "subclass";
 }
