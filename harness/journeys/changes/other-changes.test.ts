@@ -146,3 +146,14 @@ test("a file that the test and the service share counts as both", () => {
   const selected = [own, shared].map((all) => selectedAfter({ ...project, files: all }, { "keys.js": ["1", "2"] }));
   expect(selected).toEqual(["pay", "pay +"]);
 });
+
+test("a file that the test imports selects the route that may load it after an error", () => {
+  const own = {
+    ...files,
+    "app.js": `serve(() => { /*@join,pay,refund*/ });
+app.post("/ship", async () => { /*@ship*/ try { send(); } catch { (await import("./steps.js")).undo(); } });`,
+    "steps.js": "export function undo() { return 1; }",
+    "smoke.js": `import { undo } from "./steps.js";\n${files["smoke.js"]}`,
+  };
+  expect(selectedAfter({ ...project, files: own }, { "steps.js": ["1", "2"] })).toBe("ship +");
+});

@@ -106,7 +106,7 @@ function readValue(value: BabelNode, node: SyntaxNode): void {
 }
 
 /**
- * Reads a Babel node into `node`, which is of our own simpler tree. Nested functions, blocks, objects, and arrays become
+ * Reads a Babel node into `node`, a node of our own simpler tree. Nested functions, blocks, objects, and arrays become
  * children of `node`.
  */
 function read(parsed: BabelNode, node: SyntaxNode): void {

@@ -66,7 +66,7 @@ function addImports({ children, span }: PythonNode, parent: SyntaxNode): void {
 }
 
 /**
- * Reads a node of the Python parser into `node`, which is of our own simpler tree. Nested functions, blocks, and lists
+ * Reads a node of the Python parser into `node`, a node of our own simpler tree. Nested functions, blocks, and lists
  * become children of `node`.
  */
 function read(parsed: PythonNode, node: SyntaxNode): void {
