@@ -10,8 +10,8 @@ import type { Progress } from "../model/run/progress.ts";
 import { invariants } from "../operations/judge/invariants/list.ts";
 import { type Judgement, judge } from "../operations/judge/judge.ts";
 import { withProof } from "../operations/judge/proof/proof.ts";
+import { withFit } from "../operations/report/with-fit.ts";
 import type { Report } from "../report/report.ts";
-import { withFit } from "../report/with-fit.ts";
 import { reportOf } from "./reports/run-report.ts";
 
 export interface StoredRun {

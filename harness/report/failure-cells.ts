@@ -2,9 +2,9 @@
 import { plainRequests } from "../model/run/key-use.ts";
 import type { SituationId } from "../model/run/scorecard.ts";
 import { situationOfFamily } from "../model/run/trial-situation.ts";
-import { columnsOfScenario } from "../operations/scorecard/scenario-columns.ts";
 import { splitId } from "./parts/report-parts.ts";
 import type { Report, ReportedViolation } from "./report.ts";
+import { columnsOfScenario } from "./scenario-columns.ts";
 
 /**
  * Maps a scorecard column to the columns whose trials include its trial. They fail together with it, and are not

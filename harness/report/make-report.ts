@@ -1,19 +1,22 @@
 /** Makes the finished report from a judgement. */
 
 import type { ScenarioFacts } from "../model/run/history.ts";
+import { together } from "../model/run/reconciliation.ts";
 import { routeGroupsIn } from "../model/run/route-group.ts";
 import type { SkipKind } from "../model/run/skip-kind.ts";
 import { joinedSelection } from "../model/target/selection.ts";
 import { failuresOf, reportedLimits } from "../operations/failures/causes.ts";
-import { foundIn } from "../operations/failures/found.ts";
-import { searchIn, withSequence } from "../operations/fuzz/make-sequence-report.ts";
 import { UNTESTED_ORDER } from "../operations/judge/applicable.ts";
 import { unfollowedReasons } from "../operations/judge/evidence/effects/jobs.ts";
 import { agedClaimNotes, endingClaimsText } from "../operations/judge/evidence/keys/claim-words.ts";
 import type { Finding } from "../operations/judge/finding.ts";
 import type { Judgement } from "../operations/judge/judge.ts";
 import { goneRowNotes } from "../operations/judge/owner-rule-reasons.ts";
-import { together } from "../operations/judge/reconciliation.ts";
+import { foundIn } from "../operations/report/failures/found.ts";
+import { searchIn, withSequence } from "../operations/report/fuzz/make-sequence-report.ts";
+import { excusedIn } from "../operations/report/remarks/excused-counts.ts";
+import { watchedIn } from "../operations/report/remarks/make-watched.ts";
+import { withTraces } from "../operations/report/trace/with-traces.ts";
 import type { JourneyReport } from "./journey-report.ts";
 import type { KnownFile } from "./known-file.ts";
 import { routesToday, withRenames } from "./known-renames.ts";
@@ -21,15 +24,12 @@ import { isKnownIn } from "./known-routes.ts";
 import { besideOpenCells, summaryOf } from "./make-summary.ts";
 import { shardNote } from "./parts/shard-report.ts";
 import { raceOf } from "./race.ts";
-import { excusedIn } from "./remarks/excused.ts";
 import { withFewQuestions } from "./remarks/few-questions.ts";
-import { watchedIn } from "./remarks/make-watched.ts";
 import type { Report, ReportedViolation } from "./report.ts";
 import { reportedInterleavings } from "./reported-interleaving.ts";
 import { objectsIn } from "./reported-objects.ts";
 import { fewNames } from "./reporters/few-names.ts";
 import { routesIn } from "./route-table.ts";
-import { withTraces } from "./trace/with-traces.ts";
 
 /** `known` is used only to keep known and new failures in separate causes. */
 export function makeReport(judgement: Judgement, journeys: JourneyReport, known?: readonly KnownFile[]): Report {

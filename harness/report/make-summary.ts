@@ -7,7 +7,6 @@ import { counted } from "../core/counted.ts";
 import { combine, INVARIANT_IDS, type InvariantId } from "../model/run/invariant.ts";
 import type { PlaceProof } from "../model/run/proof.ts";
 import type { Harm } from "../model/target/harm.ts";
-import type { Found } from "../operations/failures/found.ts";
 import { IN_TRIALS, mayHideWrongAnswers } from "./not-covered.ts";
 import { isKeylessRun } from "./parts/report-parts.ts";
 import { sourcesOf } from "./remarks/sources.ts";
@@ -16,9 +15,11 @@ import type { Summary, SummaryResult } from "./summary.ts";
 
 /** Extra input for the summary, because the report lists only some of the violations. */
 export interface Seen {
-  readonly found: readonly (Pick<Found, "scenario" | "state"> & {
+  readonly found: readonly {
+    readonly scenario: string;
+    readonly state: "broken" | "advice" | "limit";
     readonly violation: { readonly harm?: Harm | undefined; readonly kind?: string | undefined };
-  })[];
+  }[];
   /** The note about a key that was still in progress when its client stopped. */
   readonly abandoned?: string | undefined;
   /** Describes the locked keys that will expire in time, but only after the run. */

@@ -4,11 +4,11 @@ import { z } from "zod";
 import { INTERLEAVING_STARTS } from "../model/run/interleaving.ts";
 import { VIOLATION_KINDS } from "../model/run/violation-kind.ts";
 import { HARM_IDS } from "../model/target/harm.ts";
-import { reportedAction } from "../operations/failures/keyless.ts";
-import { TRIGGERS } from "../operations/failures/trigger.ts";
-import { reportedSequence } from "../operations/fuzz/sequence-report.ts";
+import { TRIGGERS } from "./failures/trigger.ts";
+import { reportedAction } from "./reported-action.ts";
 import { failedRoute } from "./reported-route.ts";
 import { reportedScript } from "./reported-script.ts";
+import { reportedSequence } from "./reported-sequence.ts";
 import { reportedSource, reportedTrace } from "./reported-trace.ts";
 
 const witness = z.strictObject({

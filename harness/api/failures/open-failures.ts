@@ -12,7 +12,7 @@ import { z } from "zod";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import { ReportDirectory } from "../../history/report-directory.ts";
-import type { Story } from "../../operations/failures/story.ts";
+import type { Story } from "../../report/failures/story.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
 import { shownFailure } from "../../report/reporters/failures/shown-failure.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";

@@ -2,14 +2,14 @@
 
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type BrokenInvariant, requestsIn } from "../../model/run/recipe.ts";
+import { isSuccess } from "../../model/run/responses.ts";
 import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
 import { isWorkFault } from "../../model/run/work.ts";
-import { isBefore, overlap } from "../../operations/advice/attempts.ts";
-import { faultsAround } from "../../operations/advice/faults.ts";
-import { keysAlike } from "../../operations/failures/keys-alike.ts";
-import { isSuccess } from "../../operations/judge/evidence/responses/responses.ts";
 import { copies } from "../../operations/plan/attempts.ts";
 import { isDivisible, sliceOf } from "../../operations/plan/recipe-slice.ts";
+import { isBefore, overlap } from "../../operations/report/advice/attempts.ts";
+import { keysAlike } from "../../operations/report/failures/keys-alike.ts";
+import { faultsAround } from "../../report/failures/active-faults.ts";
 import { orderOf } from "../../report/reported-interleaving.ts";
 import { CONTEXT } from "./trials.ts";
 

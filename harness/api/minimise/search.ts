@@ -13,8 +13,8 @@ import {
   requestsIn,
   type Tried,
 } from "../../model/run/recipe.ts";
+import { isTurnedAway } from "../../model/run/responses.ts";
 import type { Step } from "../../model/run/scenario.ts";
-import { isTurnedAway } from "../../operations/judge/evidence/responses/responses.ts";
 import { type Cut, cutOut, cutsOf, ONE_REPLICA } from "../../operations/plan/recipe-cuts.ts";
 import { shortened } from "../../operations/plan/recipe-slice.ts";
 import type { Stage } from "../../operations/run/stage.ts";

@@ -2,9 +2,9 @@
 
 import { clientPage } from "../../clients/report/client-page.tsx";
 import { recordedPlaces } from "../../history/recorded-places.ts";
-import { storiesOf } from "../../operations/failures/make-story.ts";
-import type { Story } from "../../operations/failures/story.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
+import { storiesOf } from "../../operations/report/failures/make-story.ts";
+import type { Story } from "../../report/failures/story.ts";
 import type { Report } from "../../report/report.ts";
 import { htmlReport } from "../../report/reporters/html/report-page.tsx";
 

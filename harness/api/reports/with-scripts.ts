@@ -4,10 +4,10 @@ import { routeDrafts } from "../../journeys/advice/route-script.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { NoScript } from "../../model/run/script-plan.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
+import { operationDrafts } from "../../operations/report/scripts/operation-script.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
 import type { ReportedScript } from "../../report/reported-script.ts";
 import { idOf, type ScriptDraft } from "../../report/scripts/draft.ts";
-import { operationDrafts } from "../../report/scripts/operation-script.ts";
 import { scriptOf } from "../../report/scripts/script-text.ts";
 
 const UNTRIED = {

@@ -6,10 +6,10 @@
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import { siteOf } from "../../model/run/outbound.ts";
+import { hasResponse, isServerError, isSuccess } from "../../model/run/responses.ts";
 import { EFFECT_WITHIN_MS } from "../../model/run/tolerances.ts";
 import { OF_GROUND_TRUTH } from "../../model/run/violation-kind.ts";
 import type { Micros } from "../../model/target/operation.ts";
-import { hasResponse, isServerError, isSuccess } from "../../operations/judge/evidence/responses/responses.ts";
 
 export interface Circumstances {
   /** True if the service writes effects after its response, so a queue may delay them indefinitely. */

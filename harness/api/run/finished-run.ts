@@ -2,9 +2,9 @@
 
 import type { Result } from "../../model/run/invariant.ts";
 import type { Progress } from "../../model/run/progress.ts";
-import { storiesOf } from "../../operations/failures/make-story.ts";
-import type { Story } from "../../operations/failures/story.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
+import { storiesOf } from "../../operations/report/failures/make-story.ts";
+import type { Story } from "../../report/failures/story.ts";
 import type { Report } from "../../report/report.ts";
 import { resultOf } from "../../report/reporters/failures/known-text.ts";
 import { withoutPass } from "../../report/without-pass.ts";

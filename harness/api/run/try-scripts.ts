@@ -6,12 +6,12 @@ import { openScriptService, type ScriptService, scriptMemoryOf } from "../../jou
 import type { Progress } from "../../model/run/progress.ts";
 import type { ScriptTry } from "../../model/run/script-plan.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import { variableOf } from "../../operations/failures/curl.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
 import { WIND_DOWN_MS } from "../../operations/run/budget.ts";
 import type { RunSize } from "../../operations/run/plan-context.ts";
 import type { Stages } from "../../operations/run/running-order.ts";
 import type { Stage } from "../../operations/run/stage.ts";
+import { variableOf } from "../../report/failures/curl.ts";
 import type { Report } from "../../report/report.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import { DATABASE } from "../../report/scripts/database-client.ts";

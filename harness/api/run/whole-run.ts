@@ -1,8 +1,8 @@
 /** The parts of a target as one run: one report to show, one result, and one page. */
 import { join } from "node:path";
 import { type Result, worstOf } from "../../model/run/invariant.ts";
-import { storiesOf } from "../../operations/failures/make-story.ts";
-import type { Story } from "../../operations/failures/story.ts";
+import { storiesOf } from "../../operations/report/failures/make-story.ts";
+import type { Story } from "../../report/failures/story.ts";
 import { joinedReport, type PlannedPart } from "../../report/parts/join-reports.ts";
 import { idIn } from "../../report/parts/report-parts.ts";
 import type { PartFolder, PartName } from "../../report/parts/whole.ts";

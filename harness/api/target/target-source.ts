@@ -6,7 +6,7 @@ import { isHonoured, withoutPassword } from "../../http/curl/curl-access.ts";
 import type { DirectSource, Source } from "../../model/run/replay-settings.ts";
 import { REDACTED, redacted, secretsOf, withoutEnvironment } from "../../model/target/secrets.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
-import { connectionWords } from "../../operations/failures/curl.ts";
+import { connectionWords } from "../../report/failures/curl.ts";
 import { chosenTarget } from "./chosen-target.ts";
 import type { DirectOptions } from "./direct-options.ts";
 import { directTarget } from "./direct-target.ts";

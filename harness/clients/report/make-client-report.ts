@@ -5,7 +5,8 @@
 
 import { grouped } from "../../core/grouped.ts";
 import type { ClientRequest } from "../../model/client/client-history.ts";
-import { notReconciled, type UsualClass } from "../../operations/judge/reconciliation.ts";
+import type { UsualClass } from "../../model/run/reconciliation.ts";
+import { notReconciled } from "../../operations/judge/reconciliation.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
 import { responseText } from "../judge/client-invariant.ts";
 import type { ClientFinding, ClientJudgement } from "../judge/judge-client.ts";

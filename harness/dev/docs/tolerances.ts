@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { packageRoot } from "../../api/package.ts";
-import { EXCUSES } from "../../operations/judge/evidence/excuses/excuses.ts";
+import { EXCUSES } from "../../model/run/excuse.ts";
 import { code, table, text } from "./markdown.ts";
 
 export const TOLERANCES_SOURCE = "harness/model/run/tolerances.ts";

@@ -4,10 +4,10 @@
 
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
+import { isConflict, isSuccess } from "../../model/run/responses.ts";
 import { sameBody } from "../../model/target/operation.ts";
-import { foundIn } from "../../operations/failures/found.ts";
-import { isConflict, isSuccess } from "../../operations/judge/evidence/responses/responses.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
+import { foundIn } from "../../operations/report/failures/found.ts";
 import { isInTable, situationOf } from "./situation-of.ts";
 import { stepsOf } from "./steps.ts";
 import type { Situation, Symptom } from "./vocabulary.ts";

@@ -2,8 +2,8 @@
 
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import { type Proof, violation } from "../../model/run/invariant.ts";
+import { isServerError, isSuccess } from "../../model/run/responses.ts";
 import { sameBody } from "../../model/target/operation.ts";
-import { isServerError, isSuccess } from "../../operations/judge/evidence/responses/responses.ts";
 import { situationsOf } from "../../operations/judge/evidence/situation.ts";
 import type { Situation, Symptom } from "./vocabulary.ts";
 

@@ -1,7 +1,7 @@
 /** Formats the attempts and faults of one idempotency key as a short timeline. */
 
 import type { History, Recorded } from "../../model/run/history.ts";
-import { hasResponse } from "../../operations/judge/evidence/responses/responses.ts";
+import { hasResponse } from "../../model/run/responses.ts";
 import { faultsOf } from "./situation-of.ts";
 
 const ATTEMPTS_SHOWN_MAX = 6;

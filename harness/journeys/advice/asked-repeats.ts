@@ -10,9 +10,10 @@ import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference, valueInWords } from "../../model/run/state-changes.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
+import { witnessOf } from "../../report/failures/witness.ts";
 import type { ReportedViolation } from "../../report/report.ts";
-import { witnessOf } from "../../report/reported-violation.ts";
 import type { Warning } from "../../report/reporters/questions.ts";
+import { caseOf } from "../../report/trace/case.ts";
 import { deedsOf } from "../../report/trace/deeds.ts";
 import { traceOf } from "../../report/trace/make-trace.ts";
 import { questionedRepeat, repeatedEffect, routeQuestions } from "../judge/repeat-question.ts";
@@ -59,7 +60,7 @@ function likelyDefect(group: RouteGroup, history: History, mark: Mark, again: St
   const deeds = deedsOf(history, history.trace?.steps ?? [], history.attempts);
   const { title, text, notes = [] } = markRepair(deeds, history.attempts, mark, again);
   const places = [again.change.place, mark.change.place];
-  const trace = traceOf(history, asViolation(group, history, places), { remarksOn: () => notes, end: {} });
+  const trace = traceOf(caseOf(history, asViolation(group, history, places)), () => ({ remarks: notes }));
   const value = mark.actual?.startsWith("<") ? "" : ` to ${valueInWords(mark.actual)}`;
   return {
     sign: plainPlaces(`the first request sets ${siteOfDifference(mark)}${value}, and that does not stop the repeat`),

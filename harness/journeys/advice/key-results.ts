@@ -11,8 +11,8 @@ import { joinedCells, type ScoreCell, withCandidates } from "../../model/run/sco
 import { type Finding, weight } from "../../operations/judge/finding.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
 import { uncheckedRoutes } from "../../operations/judge/unchecked-routes.ts";
-import { columnsOfScenario } from "../../operations/scorecard/scenario-columns.ts";
 import type { ReportedRoute } from "../../report/reported-route.ts";
+import { columnsOfScenario } from "../../report/scenario-columns.ts";
 
 const uncheckedIn = onceFor(({ history, findings }: Judgement["scenarios"][number]) =>
   uncheckedRoutes(history, findings),

@@ -1,7 +1,7 @@
 /** Picks the fix to suggest for a failed trial. A rule applies only if the trace shows its pattern. */
 
 import { isGenerated } from "../../model/run/generated-plan.ts";
-import { fittedToStatements } from "../../operations/advice/without-sql.ts";
+import { fittedToStatements } from "../../report/failures/without-sql.ts";
 import type { FailedTrial } from "./failed-trial.ts";
 import { batchRepair } from "./repairs/batches.ts";
 import { boundRepair } from "./repairs/bounds.ts";

@@ -6,13 +6,13 @@ import { isGenerated } from "../../model/run/generated-plan.ts";
 import { ingredientsOf } from "../../model/run/recipe.ts";
 import { routeGroupsIn } from "../../model/run/route-group.ts";
 import type { Step } from "../../model/run/scenario.ts";
-import { TRIGGERS } from "../../operations/failures/trigger.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
+import { TRIGGERS } from "../../report/failures/trigger.ts";
+import { witnessOf } from "../../report/failures/witness.ts";
 import type { IsKnown } from "../../report/journey-report.ts";
 import type { Report, ReportedRecipe, ReportedViolation } from "../../report/report.ts";
 import { severityOf } from "../../report/reported-route.ts";
-import { witnessOf } from "../../report/reported-violation.ts";
-import type { Case } from "../../report/trace/case.ts";
+import { type Case, caseOf } from "../../report/trace/case.ts";
 import { traceOf } from "../../report/trace/make-trace.ts";
 import { isWrong } from "../judge/assessment.ts";
 import { assessmentsOf } from "../judge/route-tallies.ts";
@@ -171,6 +171,6 @@ function recipeOf(lead: Listed): ReportedRecipe | undefined {
 
 function traced({ history, reported, route, trial, repair }: Listed): ReportedViolation {
   const remarksOn = (failure: Case) => [...routeRemarks(failure, route), ...(repair?.notes ?? [])];
-  const trace = traceOf(history, reported, { remarksOn, end: trial.end });
+  const trace = traceOf(caseOf(history, reported), (failure) => ({ remarks: remarksOn(failure), end: trial.end }));
   return trace ? { ...reported, trace } : reported;
 }

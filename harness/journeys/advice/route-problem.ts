@@ -15,7 +15,7 @@ import { JOB_AFTER_ITS_END, RETRY_AT_LIMIT } from "../../model/run/trial-identit
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import { rowWordsOf } from "../../model/run/writes.ts";
-import { resourceNameOf, rowNameOf } from "../../operations/failures/resource-name.ts";
+import { resourceNameOf, rowNameOf } from "../../report/failures/resource-name.ts";
 import { isSurplus } from "../judge/differences.ts";
 import { amountIn } from "../judge/roles/rank.ts";
 import { shownAmountIn } from "../judge/roles/shown-difference.ts";

@@ -2,13 +2,7 @@
 import type { TracedStatement } from "../../model/run/trace.ts";
 import type { FailedRoute } from "../../report/reported-route.ts";
 import type { Case } from "../../report/trace/case.ts";
-import {
-  hasSameValues,
-  isSameStep,
-  leftByFailure,
-  repeatedCall,
-  wrongSteps,
-} from "../../report/trace/keyless-remarks.ts";
+import { hasSameValues, isSameStep, leftByFailure, repeatedCall } from "../../report/trace/step-remarks.ts";
 import {
   type Deed,
   isAt,
@@ -33,8 +27,8 @@ export function routeRemarks(failure: Case, route: FailedRoute): readonly Remark
 function marksOf(failure: Case, { places, column, disturbance, isOfNewRows }: FailedRoute): readonly Remark[] {
   const { kind } = failure.violation;
   if (kind === "broken-rule") return [];
-  const there = wrongSteps(failure).filter(
-    (one) => isAt(one, places.slice(0, 1)) && (!isOfNewRows || placeOf(one).startsWith("insert")),
+  const there = failure.own.filter(
+    (one) => isLasting(one) && isAt(one, places.slice(0, 1)) && (!isOfNewRows || placeOf(one).startsWith("insert")),
   );
   const ofColumn = there.filter((one) => isStatement(one) && one.step.text.split(/\W+/).includes(column ?? " "));
   const steps = ofColumn.length > 0 ? ofColumn : there;

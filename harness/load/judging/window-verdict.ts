@@ -11,7 +11,7 @@ import { invariants } from "../../operations/judge/invariants/list.ts";
 import { oncePerObject } from "../../operations/judge/invariants/once-per-object.ts";
 import { type Judgement, judge, judgeQuietly } from "../../operations/judge/judge.ts";
 import { undeclaredCallReasons } from "../../operations/judge/undeclared-calls.ts";
-import { watchedIn } from "../../report/remarks/make-watched.ts";
+import { watchedIn } from "../../operations/report/remarks/make-watched.ts";
 import type { LoadViolation } from "../report/load-report.ts";
 import { NOTHING_WATCHED } from "../report/load-watched.ts";
 import { type Findings, rankOf } from "./findings.ts";

@@ -5,11 +5,11 @@
  */
 import type { History, Recorded } from "../../model/run/history.ts";
 import { type Verdict, type Violation, verdictOf } from "../../model/run/invariant.ts";
+import { hasResponse, isMarkedReplay, isSuccess, type RecordedResponse } from "../../model/run/responses.ts";
 import { excerpt, withoutIds } from "../../model/target/operation.ts";
 import { namesTheKey, saysInProgress } from "../../model/target/retry-signal.ts";
 import { hasDeclinedCall } from "./evidence/calls/declines.ts";
 import { plainOperations, refusalOf } from "./evidence/responses/final-refusal.ts";
-import { hasResponse, isMarkedReplay, isSuccess, type RecordedResponse } from "./evidence/responses/responses.ts";
 import { falseRefusals } from "./ledger/false-refusals.ts";
 
 /** The refusals that new operations got in a run, with request-specific values masked. */

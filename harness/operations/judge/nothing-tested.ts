@@ -2,12 +2,12 @@
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Reason } from "../../model/run/repeat.ts";
+import { hasResponse, isKeyRefused, isSuccess } from "../../model/run/responses.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import { describe } from "../../model/target/operation.ts";
 import { repeatedErrors, storesErrors } from "./evidence/excuses/errors.ts";
 import { isVariation } from "./evidence/keys/told-apart.ts";
-import { hasResponse, isKeyRefused, isSuccess } from "./evidence/responses/responses.ts";
 import { attemptsOfLastTry } from "./evidence/tries.ts";
 
 /** Explains why the scenario's test situation cannot occur in this service. Null if it can occur. */

@@ -5,6 +5,7 @@
 import { counted } from "../../core/counted.ts";
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
 import type { Reason } from "../../model/run/repeat.ts";
+import { name } from "../../model/run/responses.ts";
 import { isFinal } from "../../model/run/retry-policy.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import { isShed, isUnderLoad } from "../../model/run/shed-load.ts";
@@ -12,7 +13,6 @@ import { excusesOf, isSlowness } from "./evidence/excuses/excuses.ts";
 import { explanationOf } from "./evidence/excuses/explanation.ts";
 import { clientsThatGaveUp } from "./evidence/keys/abandoned-keys.ts";
 import { isVariation } from "./evidence/keys/told-apart.ts";
-import { name } from "./evidence/responses/responses.ts";
 import { isInLastTry } from "./evidence/tries.ts";
 
 export function openOperations(history: History): readonly OperationRecord[] {

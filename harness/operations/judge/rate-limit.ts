@@ -1,8 +1,8 @@
 /** Tells the user when a rate limit made a scenario inconclusive. A throttled request tests nothing. */
 import type { History, OperationRecord, Recorded } from "../../model/run/history.ts";
 import type { Reason } from "../../model/run/repeat.ts";
+import { hasResponse, meaningIn } from "../../model/run/responses.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
-import { hasResponse, meaningIn } from "./evidence/responses/responses.ts";
 import { attemptsOfLastTry } from "./evidence/tries.ts";
 
 /**

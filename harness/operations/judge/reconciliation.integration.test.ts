@@ -12,8 +12,8 @@ import {
 import { reconciled } from "../../dev/testing/reconciled.ts";
 import type { History } from "../../model/run/history.ts";
 import type { InvariantId } from "../../model/run/invariant.ts";
+import { type KeyClass, together } from "../../model/run/reconciliation.ts";
 import { invariants } from "./invariants/list.ts";
-import { type KeyClass, together } from "./reconciliation.ts";
 
 const completed = [{ key: "key", state: "completed" }];
 const inProgress = [{ key: "key", state: "in_progress" }];

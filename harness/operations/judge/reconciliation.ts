@@ -3,52 +3,22 @@
  * violation says so. The other keys are classified by comparing the ledger with the key records.
  */
 
+import { mainCallsOf } from "../../model/run/calls-of.ts";
 import type { History, KeyGroup } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
+import { type KeyClass, noCounts, type Reconciliation, type UnresolvedKey } from "../../model/run/reconciliation.ts";
+import { endpointOf, isConflict, isServerError, isSuccess } from "../../model/run/responses.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
 import { describe } from "../../model/target/operation.ts";
-import { mainCallsOf } from "./evidence/calls/calls-of.ts";
 import { refusedCallsOf } from "./evidence/calls/refused-calls.ts";
 import { effectCounter } from "./evidence/effects/effect-counts.ts";
 import type { ReferenceUse } from "./evidence/effects/reference-use.ts";
 import { keyAsTaken } from "./evidence/keys/key-group.ts";
 import { isVariation } from "./evidence/keys/told-apart.ts";
-import { endpointOf, isConflict, isServerError, isSuccess } from "./evidence/responses/responses.ts";
 import { type Entry, ledgerOf } from "./ledger/ledger.ts";
 import { doubtsOf } from "./ledger/questions.ts";
 import { CHARGES } from "./ledger/words.ts";
-
-const CLASSES = [
-  /** Acknowledged, and in the database once. */
-  "exactly-once",
-  /** Took effect more than once (the harm `twice`). */
-  "duplicated",
-  /** Acknowledged, but without its effect (the harm `lost`). */
-  "lost",
-  /** Refused, although it took effect. */
-  "ghost",
-  /** Certainly rejected, and not in the database. */
-  "refused",
-  /**
-   * The client never learned the outcome, but all sources agree on one effect or none. Also used for a refused request
-   * that made an allowed call.
-   */
-  "resolved-unknown",
-  /** The sources disagree with each other or with what the client was told, or they show unfinished work. */
-  "unresolved-unknown",
-] as const;
-
-/** The classes that are omitted from the counts while they are 0. */
-type RareClass =
-  /** Every retry fails (the harm `fails-for-good`). */
-  | "failed-for-good"
-  /** The result depends on an open question, or on whether a job is retried. */
-  | "undecided";
-
-export type UsualClass = (typeof CLASSES)[number];
-export type KeyClass = UsualClass | RareClass;
-type Counts = Record<UsualClass, number> & { [Name in RareClass]?: number | undefined };
 
 const OF_HARMS: Readonly<Partial<Record<Harm, KeyClass>>> = {
   twice: "duplicated",
@@ -56,28 +26,6 @@ const OF_HARMS: Readonly<Partial<Record<Harm, KeyClass>>> = {
   "wrong-answer": "ghost",
   "fails-for-good": "failed-for-good",
 };
-
-/** A key whose outcome the history does not show, with all that is known about it. */
-export interface UnresolvedKey {
-  readonly scenario: string;
-  readonly reference: string;
-  readonly key: string | null;
-  readonly lastAnswer: string;
-  readonly effects: number;
-  /** The number of charges. Null if no processor call is expected, or if the processor's log is unknown. */
-  readonly charges: number | null;
-  /** The state of the key's record. Null if there is no record, or if the target file has no `records`. */
-  readonly record: string | null;
-}
-
-export interface Reconciliation {
-  readonly counts: Readonly<Counts>;
-  /** The number of keys that were skipped because they had expired, which allows a second execution. */
-  readonly notCompared: number;
-  readonly unresolved: readonly UnresolvedKey[];
-  /** Why nothing was compared, or null. */
-  readonly reason: string | null;
-}
 
 /** An empty reconciliation, with the reason why nothing was compared. */
 export function notReconciled(reason: string): Reconciliation {
@@ -134,25 +82,6 @@ function harmClassOf({ told, harms: own }: Entry, harms: readonly Harm[] | undef
   return HARM_IDS.filter((harm) => harms.includes(harm) && (harm !== "wrong-answer" || isGhost))
     .map((harm) => OF_HARMS[harm])
     .find((found) => found !== undefined);
-}
-
-/** Combines the reconciliations of a whole run. */
-export function together(parts: readonly Reconciliation[]): Reconciliation {
-  const counts = noCounts();
-  for (const [name, count] of parts.flatMap((part) => Object.entries(part.counts) as [KeyClass, number][])) {
-    counts[name] = (counts[name] ?? 0) + count;
-  }
-  const compared = parts.filter(({ reason }) => reason === null);
-  return {
-    counts,
-    notCompared: parts.reduce((sum, part) => sum + part.notCompared, 0),
-    unresolved: parts.flatMap((part) => part.unresolved),
-    reason: compared.length > 0 ? null : (parts[0]?.reason ?? "no scenario ran to its end"),
-  };
-}
-
-function noCounts(): Counts {
-  return Object.fromEntries(CLASSES.map((name) => [name, 0])) as Counts;
 }
 
 /** The observed effects, charges, and key records for one operation marker. */

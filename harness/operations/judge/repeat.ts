@@ -1,10 +1,10 @@
 /** Decides whether to rerun an inconclusive scenario, and gives the user advice if the reruns did not help. */
 import { counted } from "../../core/counted.ts";
 import type { History } from "../../model/run/history.ts";
+import type { Reconciliation } from "../../model/run/reconciliation.ts";
 import type { Reason, Repeat } from "../../model/run/repeat.ts";
 import { REPEATS_MAX } from "../../model/run/tolerances.ts";
 import { awaitsResponse, openOperations } from "./open-operations.ts";
-import type { Reconciliation } from "./reconciliation.ts";
 
 /** Returns undefined if a repeat cannot resolve every reason, or if the scenario has no repeats left. */
 export function repeatFor(

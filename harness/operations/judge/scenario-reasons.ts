@@ -2,17 +2,17 @@
 
 import { counted } from "../../core/counted.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
+import type { Reconciliation } from "../../model/run/reconciliation.ts";
 import type { Reason } from "../../model/run/repeat.ts";
+import { name } from "../../model/run/responses.ts";
 import { hasRoutes } from "../../model/run/route-group.ts";
 import { UNANSWERED_SHARE_MAX } from "../../model/run/tolerances.ts";
 import { describe } from "../../model/target/operation.ts";
 import { unfollowedReasons } from "./evidence/effects/jobs.ts";
 import { credentialsLostAt } from "./evidence/excuses/credentials.ts";
 import { clientsThatGaveUp } from "./evidence/keys/abandoned-keys.ts";
-import { name } from "./evidence/responses/responses.ts";
 import { attemptsOfLastTry, isInLastTry } from "./evidence/tries.ts";
 import { awaitsResponse, isUnanswered, stillOpenReasons } from "./open-operations.ts";
-import type { Reconciliation } from "./reconciliation.ts";
 
 export function scenarioReasons(history: History): readonly Reason[] {
   return [

@@ -3,8 +3,8 @@
 import { extended } from "../../model/run/extended.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { checkSafely, type Invariant } from "../../model/run/invariant.ts";
+import { isKeyRefused, name } from "../../model/run/responses.ts";
 import { ABOUT_THE_CALLER, explanationOf } from "./evidence/excuses/explanation.ts";
-import { isKeyRefused, name } from "./evidence/responses/responses.ts";
 
 interface UncheckedRoute {
   readonly route: string;

@@ -3,8 +3,8 @@
 import { grouped } from "../../core/grouped.ts";
 import { joinedComparison } from "../../model/run/base-comparison.ts";
 import { worstOf } from "../../model/run/invariant.ts";
+import { together } from "../../model/run/reconciliation.ts";
 import { joinedSelection } from "../../model/target/selection.ts";
-import { together } from "../../operations/judge/reconciliation.ts";
 import { missesWrites } from "../older-report.ts";
 import { withFewQuestions } from "../remarks/few-questions.ts";
 import { sourcesOf } from "../remarks/sources.ts";

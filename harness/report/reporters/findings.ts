@@ -1,6 +1,6 @@
 /** One record for each cause of a report, from the same list that the terminal and the pages show. */
 import { lineText } from "../../core/source-line.ts";
-import { triggerText } from "../../operations/failures/trigger.ts";
+import { triggerText } from "../failures/trigger.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import { scriptNameOf } from "../reported-script.ts";
 import type { ReportedFinding } from "../run-summary-schema.ts";

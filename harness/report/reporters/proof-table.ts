@@ -3,10 +3,10 @@
  */
 
 import { grouped } from "../../core/grouped.ts";
-import { isKeylessKind } from "../../operations/failures/keyless.ts";
 import { isJoined } from "../parts/report-parts.ts";
 import type { ProofRow } from "../proof.ts";
 import type { Report } from "../report.ts";
+import { isKeylessKind } from "../reported-action.ts";
 import { resultOf } from "./failures/known-text.ts";
 
 export interface ProofBlock {

@@ -3,7 +3,6 @@
  * this list.
  */
 
-import { searchRemarks } from "../../operations/fuzz/sequence-report.ts";
 import { fromParts, reportsIn } from "../parts/report-parts.ts";
 import { excusedLines } from "../remarks/excused.ts";
 import { firstOperationRemarks } from "../remarks/first-operation.ts";
@@ -13,6 +12,7 @@ import { repeatRemarks } from "../remarks/repeat-remarks.ts";
 import { spendingRemarks } from "../remarks/spending-remarks.ts";
 import { omittedIn } from "../remarks/uncalled.ts";
 import type { Report } from "../report.ts";
+import { searchRemarks } from "../reported-sequence.ts";
 import { fewNames } from "./few-names.ts";
 import { isQuestion } from "./questions.ts";
 import { TABLES_NAMED_MAX } from "./watched-text.ts";

@@ -1,13 +1,14 @@
 /** The input for building the trace of one failure. */
 
 import type { History } from "../../model/run/history.ts";
-import type { Tally } from "../../model/run/tally.ts";
-import { isLost, isTwice } from "../../operations/judge/ledger/harm.ts";
-import { entryOf } from "../../operations/judge/ledger/ledger.ts";
-import { measureOf } from "../older-report.ts";
 import type { ReportedViolation } from "../report.ts";
-import type { Cast } from "./labels.ts";
-import type { Deed } from "./timeline.ts";
+import { cleanDeedsOf, latenessIn } from "./clean-request.ts";
+import { deedsOf } from "./deeds.ts";
+import { keyLayerIn } from "./key-layer.ts";
+import { type Cast, castOf, type Letters } from "./labels.ts";
+import { processStepsIn } from "./process-steps.ts";
+import { recordedDeedsOf, withTies } from "./recorded-steps.ts";
+import { belongsTo, type Deed } from "./timeline.ts";
 
 export interface Case extends Cast {
   readonly history: History;
@@ -24,18 +25,28 @@ export interface Case extends Cast {
   readonly clean: readonly Deed[] | null;
 }
 
-/**
- * The ledger counts that show the violation's harm to the affected requests. The count that the violation measures
- * comes first.
- */
-export function wrongTallies({ history, victims, violation }: Case): readonly Tally[] {
-  const { what } = measureOf(violation);
-  const isWrong = violation.harm === "twice" ? isTwice : isLost;
-  return [...new Set(victims.flatMap(({ attempt }) => entryOf(history, attempt.reference) ?? []))]
-    .flatMap((entry) => entry.tallies.filter((one) => one.isProof && isWrong(one, entry)))
-    .sort((one, other) => Number(other.amounts?.what === what) - Number(one.amounts?.what === what));
+export interface Experiment {
+  readonly letters: Letters;
+  /** The trials to search for a fault-free request, as a baseline. */
+  readonly trials: readonly History[];
 }
 
-export function isInTable({ site }: Pick<Tally, "site">, table: string): boolean {
-  return site.split(/[^\w$]+/).includes(table);
+export function caseOf(history: History, violation: ReportedViolation, experiment?: Experiment): Case {
+  const cast = castOf(history, violation, experiment?.letters);
+  const trials = experiment?.trials ?? [];
+  const isUnasked = processStepsIn(history, trials);
+  const clean = cleanDeedsOf(trials, cast.victims[0]?.attempt.endpoint ?? "", { isUnasked });
+  const others = { isUnasked, isLate: latenessIn(clean) };
+  const deeds =
+    history.trace === undefined
+      ? recordedDeedsOf(history, cast.requests)
+      : deedsOf(history, withTies(history, history.trace.steps, cast.requests), history.attempts, others);
+  const from = cast.requests[0]?.invokedAt ?? 0;
+  // Skip steps before the first request, because they belong to its setup.
+  const since = deeds.filter(({ step }) => step.at >= from);
+  // A journey trial runs alone on a restored checkpoint, so all steps belong to it.
+  const own = violation.route ? since : since.filter((deed) => belongsTo(deed, cast.victims));
+  const ofRequests = [...since.filter((deed) => belongsTo(deed, cast.requests)), ...(clean ?? [])];
+  const isOfKey = violation.action ? () => false : keyLayerIn(ofRequests);
+  return { ...cast, history, violation, deeds, own, clean, isOfKey, isTrial: Boolean(experiment ?? violation.route) };
 }

@@ -1,8 +1,8 @@
 /** Finds the steps of a default request without faults. They are the baseline for a failure's trace. */
 import { grouped } from "../../core/grouped.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
+import { isSuccess } from "../../model/run/responses.ts";
 import type { TracedStep } from "../../model/run/trace.ts";
-import { isSuccess } from "../../operations/judge/evidence/responses/responses.ts";
 import { deedsOf, type OtherSteps } from "./deeds.ts";
 import { withTies } from "./recorded-steps.ts";
 import { belongsTo, type Deed, isLasting, isUnnamed, placeOf } from "./timeline.ts";

@@ -4,7 +4,7 @@ import { grouped } from "../../core/grouped.ts";
 import type { FaultWindow, Recorded } from "../../model/run/history.ts";
 import type { TrialEnd } from "../../model/run/route-facts.ts";
 import { describe } from "../../model/target/operation.ts";
-import { faultsAround } from "../../operations/advice/faults.ts";
+import { faultsAround } from "../failures/active-faults.ts";
 import type { Case } from "./case.ts";
 import {
   type Deed,

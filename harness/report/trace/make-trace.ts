@@ -1,68 +1,42 @@
 /** Makes the trace of one violation from the history of its scenario. A scenario without recorded steps gives a shorter one. */
 
 import { counted } from "../../core/counted.ts";
-import type { History, Recorded } from "../../model/run/history.ts";
+import type { Recorded } from "../../model/run/history.ts";
 import type { TrialEnd } from "../../model/run/route-facts.ts";
-import { curlOf } from "../../operations/failures/curl.ts";
-import { shownAttempt } from "../../operations/failures/shown-attempt.ts";
-import type { ReportedViolation } from "../report.ts";
+import { curlOf } from "../failures/curl.ts";
+import { shownAttempt } from "../failures/shown-attempt.ts";
 import type { ReportedTrace, TraceRow } from "../reported-trace.ts";
 import type { Case } from "./case.ts";
-import { cleanDeedsOf, latenessIn } from "./clean-request.ts";
-import { deedsOf } from "./deeds.ts";
 import { entriesOf, shownRequests } from "./entries.ts";
-import { foldedIn } from "./folding.ts";
 import { foldedAroundHarm } from "./harm-window.ts";
-import { keyLayerIn } from "./key-layer.ts";
-import { castOf, type Letters } from "./labels.ts";
-import { processStepsIn } from "./process-steps.ts";
-import { recordedDeedsOf, withTies } from "./recorded-steps.ts";
-import { remarksOn } from "./remarks.ts";
 import { ageingWords, rowOf } from "./row-words.ts";
-import {
-  belongsTo,
-  type Deed,
-  type Entry,
-  isChange,
-  isStatement,
-  isUnnamed,
-  type Remark,
-  type Subject,
-} from "./timeline.ts";
-import { isEffect } from "./write-marks.ts";
+import { type Deed, type Entry, isChange, isStatement, isUnnamed, type Remark, type Subject } from "./timeline.ts";
 
 /** The maximum number of labelled requests. The rest appear only in the history. */
 const LABELS_MAX = 60;
 /** The minimum duration that counts as waiting. Shorter steps overlap by chance. */
 const WAIT_MICROS_MIN = 3_000;
 
-export interface Experiment {
-  readonly letters: Letters;
-  /** The trials to search for a fault-free request, as a baseline. */
-  readonly trials: readonly History[];
-}
-
-/** Extra input for a journey trial, which supplies its own remarks. */
+/** What an engine knows about a failure, beyond its recorded steps. */
 export interface Diagnosis {
-  remarksOn(found: Case): readonly Remark[];
-  readonly end: Pick<TrialEnd, "ageings" | "agedMs" | "hasRedelivered">;
+  readonly remarks: readonly Remark[];
+  /** The steps of a fault-free request that never happened. */
+  readonly missing?: readonly Deed[];
+  /** Selects the rows to collapse in a long trace. */
+  readonly fold?: typeof foldedAroundHarm;
+  readonly end?: Pick<TrialEnd, "ageings" | "agedMs" | "hasRedelivered">;
 }
 
 /** Returns null if the violation names no request. */
-export function traceOf(
-  history: History,
-  violation: ReportedViolation,
-  given?: Experiment | Diagnosis,
-): ReportedTrace | null {
-  const [experiment, diagnosis] = given && "end" in given ? [undefined, given] : [given, undefined];
-  const found = caseOf(history, violation, experiment);
+export function traceOf(found: Case, diagnose: (found: Case) => Diagnosis): ReportedTrace | null {
   if (found.requests.length === 0) return null;
-  const { remarks, missing } = diagnosis ? { remarks: diagnosis.remarksOn(found), missing: [] } : remarksOn(found);
+  const { history } = found;
+  const { remarks, missing = [], fold = foldedAroundHarm, end } = diagnose(found);
   const subjects = subjectsOf(remarks);
   const shown = shownRequests(found, subjects);
-  const { ageings, agedMs, hasRedelivered } = diagnosis?.end ?? {};
+  const { ageings, agedMs, hasRedelivered } = end ?? {};
   const entries = entriesOf(found, shown, missing, ageings);
-  const folded = (violation.route ? foldedAroundHarm : foldedIn)(entries, subjects, found);
+  const folded = fold(entries, subjects, found);
   return {
     labels: labelsOf(found, shown),
     rows: rowsOf(found, shown, entries, remarks, folded),
@@ -79,32 +53,6 @@ export function traceOf(
     }),
     logs: (history.trace?.logs ?? []).map((log) => ({ ...log, lines: [...log.lines] })),
   };
-}
-
-function caseOf(history: History, violation: ReportedViolation, experiment: Experiment | undefined): Case {
-  const cast = castOf(history, violation, experiment?.letters);
-  const trials = experiment?.trials ?? [];
-  const isUnasked = processStepsIn(history, trials);
-  const clean = cleanDeedsOf(trials, cast.victims[0]?.attempt.endpoint ?? "", { isUnasked });
-  const others = { isUnasked, isLate: latenessIn(clean) };
-  const deeds =
-    history.trace === undefined
-      ? recordedDeedsOf(history, cast.requests)
-      : deedsOf(history, withTies(history, history.trace.steps, cast.requests), history.attempts, others);
-  const from = cast.requests[0]?.invokedAt ?? 0;
-  // Skip steps before the first request, because they belong to its setup.
-  const since = deeds.filter(({ step }) => step.at >= from);
-  const own = since.filter((deed) => belongsTo(deed, cast.victims));
-  const ofRequests = [...since.filter((deed) => belongsTo(deed, cast.requests)), ...(clean ?? [])];
-  const isOfKey = violation.action ? () => false : keyLayerIn(ofRequests);
-  const found = { ...cast, history, violation, deeds, own, clean, isOfKey, isTrial: experiment !== undefined };
-  // A journey trial runs alone on a restored checkpoint, so all steps belong to it.
-  if (violation.route) return { ...found, own: since, isTrial: true };
-  // A job's writes may contain only a serial id, and so be unattributed. If the trial has a single operation, attribute
-  // the counted writes to it.
-  const isAlone = history.trace?.isAlone === true && history.attempts.every((one) => cast.victims.includes(one));
-  const isOfJob = (deed: Deed): boolean => isAlone && isUnnamed(deed) && isStatement(deed) && isEffect(found, deed);
-  return { ...found, own: since.filter((deed) => own.includes(deed) || isOfJob(deed)) };
 }
 
 function subjectsOf(remarks: readonly Remark[]): ReadonlySet<Subject> {

@@ -2,10 +2,10 @@
  * Reconstructs steps for a scenario that has no trace, from its recorded calls and the statements of an interleaving.
  */
 
+import { callsOf } from "../../model/run/calls-of.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import { PROCESSOR } from "../../model/run/outbound.ts";
 import type { TracedCall, TracedStatement, TracedStep } from "../../model/run/trace.ts";
-import { callsOf } from "../../operations/judge/evidence/calls/calls-of.ts";
 import { orderOf } from "../reported-interleaving.ts";
 import { deedsOf } from "./deeds.ts";
 import type { Deed } from "./timeline.ts";

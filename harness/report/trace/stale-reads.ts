@@ -1,6 +1,6 @@
 /** Finds stale reads: a request or job acted on rows that a concurrent one changed after the read. */
 import type { TracedStatement } from "../../model/run/trace.ts";
-import { canSee } from "./keyless-remarks.ts";
+import { canSee } from "./step-remarks.ts";
 import { type Deed, isAt, isChange, isLasting, isLock, isSameActor, isStatement, isWrite, rowsOf } from "./timeline.ts";
 
 export interface StaleRead {

@@ -1,6 +1,6 @@
 /** Suggests fixes for an outgoing call that takes effect twice. */
 
-import { hasSameValues } from "../../../report/trace/keyless-remarks.ts";
+import { hasSameValues } from "../../../report/trace/step-remarks.ts";
 import { isAt, isCall, isLasting } from "../../../report/trace/timeline.ts";
 import { cleanOf } from "../../judge/right-ends.ts";
 import type { Repair, Seen } from "./seen.ts";

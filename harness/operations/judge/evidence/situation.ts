@@ -5,8 +5,8 @@
 
 import type { FaultWindow, History, Recorded } from "../../../model/run/history.ts";
 import type { Violation } from "../../../model/run/invariant.ts";
+import { isServerError } from "../../../model/run/responses.ts";
 import type { Situation } from "../../../model/target/harm.ts";
-import { isServerError } from "./responses/responses.ts";
 
 const SITUATION_OF_FAULT: Readonly<Record<string, Situation>> = {
   "kill-replica": "after-crash",

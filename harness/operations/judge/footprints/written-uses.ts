@@ -4,21 +4,21 @@
  */
 
 import { grouped } from "../../../core/grouped.ts";
+import { callsOf } from "../../../model/run/calls-of.ts";
 import { STORE_LOSSES } from "../../../model/run/fault-nature.ts";
 import { requestShape } from "../../../model/run/footprint.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { movesMoney } from "../../../model/run/outbound.ts";
+import { hasResponse, isRejected, isServerError, isSuccess } from "../../../model/run/responses.ts";
 import { LOAD_SCENARIO } from "../../../model/run/scenario.ts";
 import { AFTER_SCENARIO_MICROS } from "../../../model/run/tolerances.ts";
 import type { Sample, Span, Write } from "../../../model/run/writes.ts";
 import type { Attempt } from "../../../model/target/operation.ts";
-import { callsOf } from "../evidence/calls/calls-of.ts";
 import { hasOvercomeDecline, wasDeclined } from "../evidence/calls/declines.ts";
 import { acceptanceByReference } from "../evidence/effects/acceptance.ts";
 import { acknowledgementsByReference } from "../evidence/effects/acknowledgement.ts";
 import { type ReferenceUse, referenceUses, rememberedReferences } from "../evidence/effects/reference-use.ts";
 import { plainOperations } from "../evidence/responses/final-refusal.ts";
-import { hasResponse, isRejected, isServerError, isSuccess } from "../evidence/responses/responses.ts";
 import { endOfTry } from "../evidence/tries.ts";
 
 export interface WrittenUse extends ReferenceUse {

@@ -13,9 +13,9 @@ import {
   withoutGroundTruth,
 } from "../../../model/run/invariant.ts";
 import { plainPlaces } from "../../../model/run/plain-places.ts";
+import { hasResponse, name } from "../../../model/run/responses.ts";
 import { isUnderLoad } from "../../../model/run/shed-load.ts";
 import type { Tally } from "../../../model/run/tally.ts";
-import { hasResponse, name } from "../evidence/responses/responses.ts";
 import { isLost, weighed } from "../ledger/harm.ts";
 import { type Entry, ledgerOf } from "../ledger/ledger.ts";
 import { nounOf, otherWritesOf, placeOf, windowText } from "../ledger/words.ts";

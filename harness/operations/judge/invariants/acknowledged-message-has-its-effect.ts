@@ -1,8 +1,8 @@
 /** Finds lost messages. A sender never redelivers an acknowledged message, so the receiver must not lose its effect. */
 import type { History } from "../../../model/run/history.ts";
 import { type Invariant, unnamed, type Violation } from "../../../model/run/invariant.ts";
+import { isSuccess, name } from "../../../model/run/responses.ts";
 import { groupsByKey } from "../evidence/keys/key-group.ts";
-import { isSuccess, name } from "../evidence/responses/responses.ts";
 import { acknowledgedEffectExists } from "./acknowledged-effect-exists.ts";
 
 export const acknowledgedMessageHasItsEffect = {

@@ -10,17 +10,10 @@ import {
   violation,
   withoutGroundTruth,
 } from "../../../model/run/invariant.ts";
+import { hasResponse, isServerError, isSuccess, name, names, withinRetention } from "../../../model/run/responses.ts";
 import type { Tally } from "../../../model/run/tally.ts";
 import { sameBody } from "../../../model/target/operation.ts";
 import { nothingRemembered } from "../evidence/effects/reference-use.ts";
-import {
-  hasResponse,
-  isServerError,
-  isSuccess,
-  name,
-  names,
-  withinRetention,
-} from "../evidence/responses/responses.ts";
 import { isInLastTry } from "../evidence/tries.ts";
 import { isTwice, weighed } from "../ledger/harm.ts";
 import { type Entry, effectOf, ledgerOf } from "../ledger/ledger.ts";

@@ -4,9 +4,10 @@
  */
 
 import { counted } from "../../../core/counted.ts";
+import { chargeCountOf } from "../../../model/run/calls-of.ts";
 import type { History, KeyGroup } from "../../../model/run/history.ts";
 import { type Invariant, type Verdict, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
-import { chargeCountOf } from "../evidence/calls/calls-of.ts";
+import { name } from "../../../model/run/responses.ts";
 import {
   endedBefore,
   lastReading,
@@ -17,7 +18,6 @@ import {
   sightOf,
   subjectsOf,
 } from "../evidence/effects/record-and-effect.ts";
-import { name } from "../evidence/responses/responses.ts";
 
 export const atomicRecordAndEffect = {
   id: "atomic-record-and-effect",

@@ -2,10 +2,10 @@
 
 import type { History } from "../../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
+import { name, type RecordedResponse } from "../../../model/run/responses.ts";
 import { ROUNDING_SECONDS } from "../../../model/run/tolerances.ts";
 import { type Contract, matchesAny } from "../../../model/target/contract.ts";
 import { type KeyUse, keyUses, withoutConflicts } from "../evidence/keys/conflict.ts";
-import { name, type RecordedResponse } from "../evidence/responses/responses.ts";
 
 export const conflictInvitesRetry = {
   id: "conflict-invites-retry",

@@ -3,6 +3,14 @@
 import { counted } from "../../../core/counted.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
+import {
+  endpointOf,
+  isMismatch,
+  isServerError,
+  isSuccess,
+  name,
+  type RecordedResponse,
+} from "../../../model/run/responses.ts";
 import { hasOutlivedLease } from "../../../model/run/retry-policy.ts";
 import { LEASE_MARGIN_MS } from "../../../model/run/tolerances.ts";
 import { type Contract, patternsText } from "../../../model/target/contract.ts";
@@ -11,14 +19,6 @@ import { faultReach, killedAt } from "../evidence/excuses/fault-reach.ts";
 import { delayMicros, mayHaveMissedProcessor } from "../evidence/excuses/slow-machine.ts";
 import { isRefusedAsInvalid, type KeyUse, keyUses, withoutConflicts } from "../evidence/keys/conflict.ts";
 import { requestOf } from "../evidence/keys/key-scope.ts";
-import {
-  endpointOf,
-  isMismatch,
-  isServerError,
-  isSuccess,
-  name,
-  type RecordedResponse,
-} from "../evidence/responses/responses.ts";
 import { lastTouching, type Span, spansOf } from "../evidence/spans.ts";
 
 /** A gateway sends these statuses while the target may still be running (RFC 9110 sections 15.6.3, 15.6.5). */

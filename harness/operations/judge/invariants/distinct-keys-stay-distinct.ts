@@ -2,11 +2,6 @@
 
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
-import { describe, excerpt, excerptAround } from "../../../model/target/operation.ts";
-import { wasDeclined } from "../evidence/calls/declines.ts";
-import { showsResponseOf } from "../evidence/effects/own-effect.ts";
-import { carries, groupsWithOwnKey, isAfter, loneFirst } from "../evidence/keys/key-group.ts";
-import { saySame } from "../evidence/responses/response-difference.ts";
 import {
   hasResponse,
   isConflict,
@@ -17,7 +12,12 @@ import {
   name,
   type RecordedResponse,
   withinRetention,
-} from "../evidence/responses/responses.ts";
+} from "../../../model/run/responses.ts";
+import { describe, excerpt, excerptAround } from "../../../model/target/operation.ts";
+import { wasDeclined } from "../evidence/calls/declines.ts";
+import { showsResponseOf } from "../evidence/effects/own-effect.ts";
+import { carries, groupsWithOwnKey, isAfter, loneFirst } from "../evidence/keys/key-group.ts";
+import { saySame } from "../evidence/responses/response-difference.ts";
 import { weighed } from "../ledger/harm.ts";
 
 export const distinctKeysStayDistinct = {

@@ -2,13 +2,13 @@
 import { counted } from "../../../core/counted.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
+import { endpointOf, hasResponse, name } from "../../../model/run/responses.ts";
 import { SLOW_ERRORS_MAX, SLOW_ERRORS_SHARE_MAX } from "../../../model/run/tolerances.ts";
 import { excerpt } from "../../../model/target/operation.ts";
 import { isTimeout } from "../evidence/excuses/errors.ts";
 import { excusesOf, isSlowness } from "../evidence/excuses/excuses.ts";
 import { explanationOf } from "../evidence/excuses/explanation.ts";
 import { operationIdentity } from "../evidence/keys/key-scope.ts";
-import { endpointOf, hasResponse, name } from "../evidence/responses/responses.ts";
 import { attemptsOfLastTry, isInLastTry } from "../evidence/tries.ts";
 
 const WITNESSES_MAX = 5;

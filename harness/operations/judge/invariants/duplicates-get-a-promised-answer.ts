@@ -2,10 +2,6 @@
 
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
-import { type Contract, patternsText } from "../../../model/target/contract.ts";
-import { learnedStatus } from "../../../model/target/inner-error.ts";
-import { ABOUT_THE_CALLER, type Explanation, explanationOf } from "../evidence/excuses/explanation.ts";
-import { ownGroups, requestOf } from "../evidence/keys/key-scope.ts";
 import {
   endpointOf,
   hasResponse,
@@ -15,7 +11,11 @@ import {
   name,
   type RecordedResponse,
   withinRetention,
-} from "../evidence/responses/responses.ts";
+} from "../../../model/run/responses.ts";
+import { type Contract, patternsText } from "../../../model/target/contract.ts";
+import { learnedStatus } from "../../../model/target/inner-error.ts";
+import { ABOUT_THE_CALLER, type Explanation, explanationOf } from "../evidence/excuses/explanation.ts";
+import { ownGroups, requestOf } from "../evidence/keys/key-scope.ts";
 
 const ACCEPTED: readonly Explanation[] = [...ABOUT_THE_CALLER, "decline"];
 

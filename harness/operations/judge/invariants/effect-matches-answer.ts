@@ -15,8 +15,8 @@ import {
   violation,
   withoutGroundTruth,
 } from "../../../model/run/invariant.ts";
+import { endpointOf, isSuccess, name } from "../../../model/run/responses.ts";
 import { mayShowOthers, nothingRemembered, rememberedReferences } from "../evidence/effects/reference-use.ts";
-import { endpointOf, isSuccess, name } from "../evidence/responses/responses.ts";
 
 export const effectMatchesAnswer = {
   id: "effect-matches-answer",

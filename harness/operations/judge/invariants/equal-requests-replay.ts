@@ -2,9 +2,6 @@
 
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
-import { describe, type Payload } from "../../../model/target/operation.ts";
-import { hasOrdinaryKey, isAfter, ownerOf } from "../evidence/keys/key-group.ts";
-import { otherResponse } from "../evidence/responses/response-difference.ts";
 import {
   hasResponse,
   isConflict,
@@ -14,7 +11,10 @@ import {
   name,
   type RecordedResponse,
   withinRetention,
-} from "../evidence/responses/responses.ts";
+} from "../../../model/run/responses.ts";
+import { describe, type Payload } from "../../../model/target/operation.ts";
+import { hasOrdinaryKey, isAfter, ownerOf } from "../evidence/keys/key-group.ts";
+import { otherResponse } from "../evidence/responses/response-difference.ts";
 
 export const equalRequestsReplay = {
   id: "equal-requests-replay",

@@ -1,5 +1,6 @@
 /** After an error, the target stores it or releases the key, as the contract says for that class of errors. */
 
+import { dependencyCallsOf, mainCallsOf } from "../../../model/run/calls-of.ts";
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import {
   type Invariant,
@@ -9,15 +10,6 @@ import {
   verdictOf,
   violation,
 } from "../../../model/run/invariant.ts";
-import type { Contract, Storage } from "../../../model/target/contract.ts";
-import { learnedStatus } from "../../../model/target/inner-error.ts";
-import { describe } from "../../../model/target/operation.ts";
-import { dependencyCallsOf, mainCallsOf } from "../evidence/calls/calls-of.ts";
-import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/excuses/explanation.ts";
-import { isRefusedAsInvalid } from "../evidence/keys/conflict.ts";
-import { ownGroups, requestOf } from "../evidence/keys/key-scope.ts";
-import { isAboutItsKey } from "../evidence/keys/owner.ts";
-import { difference } from "../evidence/responses/response-difference.ts";
 import {
   firstSuccess,
   isConflict,
@@ -27,7 +19,15 @@ import {
   name,
   type RecordedResponse,
   withinRetention,
-} from "../evidence/responses/responses.ts";
+} from "../../../model/run/responses.ts";
+import type { Contract, Storage } from "../../../model/target/contract.ts";
+import { learnedStatus } from "../../../model/target/inner-error.ts";
+import { describe } from "../../../model/target/operation.ts";
+import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/excuses/explanation.ts";
+import { isRefusedAsInvalid } from "../evidence/keys/conflict.ts";
+import { ownGroups, requestOf } from "../evidence/keys/key-scope.ts";
+import { isAboutItsKey } from "../evidence/keys/owner.ts";
+import { difference } from "../evidence/responses/response-difference.ts";
 import { lastTouching, type Span, spansOf } from "../evidence/spans.ts";
 
 export const errorPolicyIsKept = {

@@ -12,6 +12,7 @@ import {
   verdictOf,
   violation,
 } from "../../../model/run/invariant.ts";
+import { endpointOf, isConflict, isServerError, isSuccess, name } from "../../../model/run/responses.ts";
 import {
   isFinal,
   isThrottled,
@@ -29,7 +30,6 @@ import { type FaultReach, faultReach } from "../evidence/excuses/fault-reach.ts"
 import { type Outlook, outlooksIn } from "../evidence/keys/blocked-keys.ts";
 import { claimText } from "../evidence/keys/claim-words.ts";
 import { throttledPermanently } from "../evidence/keys/throttled.ts";
-import { endpointOf, isConflict, isServerError, isSuccess, name } from "../evidence/responses/responses.ts";
 import { isInLastTry } from "../evidence/tries.ts";
 import { weighed } from "../ledger/harm.ts";
 import { outlastedLeases } from "../ledger/outlasted-lease.ts";

@@ -12,11 +12,6 @@ import {
   verdictOf,
   violation,
 } from "../../../model/run/invariant.ts";
-import { patternsText, type ResponsePattern } from "../../../model/target/contract.ts";
-import { excerpt, type Payload } from "../../../model/target/operation.ts";
-import { hasOrdinaryKey, isAfter, ownerOf } from "../evidence/keys/key-group.ts";
-import { contractFlagFor } from "../evidence/keys/mismatch-advice.ts";
-import { isToldApart, isVariation } from "../evidence/keys/told-apart.ts";
 import {
   hasResponse,
   isMismatch,
@@ -25,7 +20,12 @@ import {
   name,
   type RecordedResponse,
   withinRetention,
-} from "../evidence/responses/responses.ts";
+} from "../../../model/run/responses.ts";
+import { patternsText, type ResponsePattern } from "../../../model/target/contract.ts";
+import { excerpt, type Payload } from "../../../model/target/operation.ts";
+import { hasOrdinaryKey, isAfter, ownerOf } from "../evidence/keys/key-group.ts";
+import { contractFlagFor } from "../evidence/keys/mismatch-advice.ts";
+import { isToldApart, isVariation } from "../evidence/keys/told-apart.ts";
 
 export const everyOutcomeFieldIsFingerprinted = {
   id: "every-outcome-field-is-fingerprinted",

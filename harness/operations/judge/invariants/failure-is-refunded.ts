@@ -12,9 +12,9 @@ import {
   withoutGroundTruth,
 } from "../../../model/run/invariant.ts";
 import { dependencyLine, keyLines, siteOf } from "../../../model/run/outbound.ts";
+import { names } from "../../../model/run/responses.ts";
 import { jobOf } from "../evidence/effects/jobs.ts";
 import { isCompensated } from "../evidence/effects/reference-use.ts";
-import { names } from "../evidence/responses/responses.ts";
 import { HOW_TO_TIE } from "../ledger/call-questions.ts";
 import {
   type OddRefund,

@@ -2,10 +2,10 @@
 
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, unnamed, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
+import { isMarkedReplay, isServerError, isSuccess, isTurnedAway, name } from "../../../model/run/responses.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import { describe } from "../../../model/target/operation.ts";
 import { groupsWithOwnKey, loneFirst } from "../evidence/keys/key-group.ts";
-import { isMarkedReplay, isServerError, isSuccess, isTurnedAway, name } from "../evidence/responses/responses.ts";
 
 export const internalMarkersAreInert = {
   id: "internal-markers-are-inert",

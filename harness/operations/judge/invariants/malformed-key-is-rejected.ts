@@ -2,11 +2,11 @@
 
 import type { History } from "../../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
+import { hasResponse, isTurnedAway, name, type RecordedResponse } from "../../../model/run/responses.ts";
 import { type Contract, matchesAny, patternsText, type ResponsePattern } from "../../../model/target/contract.ts";
 import type { Attempt } from "../../../model/target/operation.ts";
 import { ABOUT_THE_CALLER, explanationOf } from "../evidence/excuses/explanation.ts";
 import { attemptsOfKind } from "../evidence/kind.ts";
-import { hasResponse, isTurnedAway, name, type RecordedResponse } from "../evidence/responses/responses.ts";
 
 type Malformed = NonNullable<Attempt["malformed"]>;
 

@@ -2,10 +2,10 @@
 
 import type { History } from "../../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
+import { endpointOf, hasResponse, isTurnedAway, name } from "../../../model/run/responses.ts";
 import { matchesAny, patternsText } from "../../../model/target/contract.ts";
 import { ABOUT_THE_CALLER, explanationOf } from "../evidence/excuses/explanation.ts";
 import { attemptsOfKind } from "../evidence/kind.ts";
-import { endpointOf, hasResponse, isTurnedAway, name } from "../evidence/responses/responses.ts";
 
 export const missingKeyIsRejected = {
   id: "missing-key-is-rejected",

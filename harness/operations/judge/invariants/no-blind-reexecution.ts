@@ -9,6 +9,7 @@
  * it, either at the user's request or because the processor ignores keys.
  */
 
+import { mainCallsOf } from "../../../model/run/calls-of.ts";
 import type { History } from "../../../model/run/history.ts";
 import {
   type Invariant,
@@ -18,11 +19,10 @@ import {
   withoutGroundTruth,
 } from "../../../model/run/invariant.ts";
 import { type OutboundCall, resultWordOf } from "../../../model/run/outbound.ts";
+import { names } from "../../../model/run/responses.ts";
 import type { Contract } from "../../../model/target/contract.ts";
-import { mainCallsOf } from "../evidence/calls/calls-of.ts";
 import { keepsDeclines } from "../evidence/calls/declines.ts";
 import { nothingRemembered, rememberedReferences } from "../evidence/effects/reference-use.ts";
-import { names } from "../evidence/responses/responses.ts";
 
 export const noBlindReexecution = {
   id: "no-blind-reexecution",

@@ -9,9 +9,9 @@ import {
   violation,
   withoutGroundTruth,
 } from "../../../model/run/invariant.ts";
+import { names } from "../../../model/run/responses.ts";
 import { jobOf } from "../evidence/effects/jobs.ts";
 import { withoutPromisedRejection } from "../evidence/keys/other-payload.ts";
-import { names } from "../evidence/responses/responses.ts";
 import { refusalHarmOf } from "../ledger/false-refusals.ts";
 import { ledgerOf } from "../ledger/ledger.ts";
 import { nounOf, placeOf, windowText } from "../ledger/words.ts";

@@ -13,13 +13,6 @@ import {
   verdictOf,
   violation,
 } from "../../../model/run/invariant.ts";
-import { type Contract, matchesAny, patternsText } from "../../../model/target/contract.ts";
-import { excerpt, excerptAround } from "../../../model/target/operation.ts";
-import { carries, hasOrdinaryKey, isAfter, ownerOf } from "../evidence/keys/key-group.ts";
-import { contractFlagFor } from "../evidence/keys/mismatch-advice.ts";
-import { isToldApart } from "../evidence/keys/told-apart.ts";
-import { DistinguishableBodies } from "../evidence/responses/distinguishable-bodies.ts";
-import { saySame } from "../evidence/responses/response-difference.ts";
 import {
   hasResponse,
   isAccepted,
@@ -32,7 +25,14 @@ import {
   name,
   type RecordedResponse,
   withinRetention,
-} from "../evidence/responses/responses.ts";
+} from "../../../model/run/responses.ts";
+import { type Contract, matchesAny, patternsText } from "../../../model/target/contract.ts";
+import { excerpt, excerptAround } from "../../../model/target/operation.ts";
+import { carries, hasOrdinaryKey, isAfter, ownerOf } from "../evidence/keys/key-group.ts";
+import { contractFlagFor } from "../evidence/keys/mismatch-advice.ts";
+import { isToldApart } from "../evidence/keys/told-apart.ts";
+import { DistinguishableBodies } from "../evidence/responses/distinguishable-bodies.ts";
+import { saySame } from "../evidence/responses/response-difference.ts";
 import { showsSameResult } from "../evidence/responses/same-result.ts";
 import { weighed } from "../ledger/harm.ts";
 

@@ -2,9 +2,9 @@
 
 import type { History } from "../../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
+import { name } from "../../../model/run/responses.ts";
 import { ownGroups } from "../evidence/keys/key-scope.ts";
 import { deviation, ownedKey } from "../evidence/keys/owner.ts";
-import { name } from "../evidence/responses/responses.ts";
 
 export const onceCompletedAlwaysCompleted = {
   id: "once-completed-always-completed",

@@ -4,6 +4,7 @@
  */
 
 import { counted } from "../../../core/counted.ts";
+import { mainWritesOf } from "../../../model/run/calls-of.ts";
 import type { History } from "../../../model/run/history.ts";
 import {
   type Invariant,
@@ -13,14 +14,13 @@ import {
   withoutGroundTruth,
 } from "../../../model/run/invariant.ts";
 import { movesMoney, type OutboundCall, overwrites } from "../../../model/run/outbound.ts";
+import { endpointOf, names } from "../../../model/run/responses.ts";
 import type { Tally } from "../../../model/run/tally.ts";
-import { mainWritesOf } from "../evidence/calls/calls-of.ts";
 import { keepsDeclines } from "../evidence/calls/declines.ts";
 import { keyQuestion } from "../evidence/calls/key-question.ts";
 import { asksAboutKeys, dependsOnKey, isRepeatAvoidable, routeCallsOf } from "../evidence/calls/route-calls.ts";
 import { effectCounter } from "../evidence/effects/effect-counts.ts";
 import { nothingRemembered, type ReferenceUse } from "../evidence/effects/reference-use.ts";
-import { endpointOf, names } from "../evidence/responses/responses.ts";
 import { callFindings } from "../ledger/call-findings.ts";
 import { callViolations } from "../ledger/call-violations.ts";
 import { isTwice, weighed } from "../ledger/harm.ts";

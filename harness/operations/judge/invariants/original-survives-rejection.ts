@@ -5,10 +5,10 @@
 
 import type { History } from "../../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
+import { isRejected, name, type RecordedResponse, withinRetention } from "../../../model/run/responses.ts";
 import { ownGroups } from "../evidence/keys/key-scope.ts";
 import { withoutPromisedRejection } from "../evidence/keys/other-payload.ts";
 import { deviation, type OwnedKey, ownedKey } from "../evidence/keys/owner.ts";
-import { isRejected, name, type RecordedResponse, withinRetention } from "../evidence/responses/responses.ts";
 
 export const originalSurvivesRejection = {
   id: "original-survives-rejection",

@@ -5,9 +5,9 @@
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, type Verdict, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
 import { rowsText } from "../../../model/run/owner-rules.ts";
+import { name } from "../../../model/run/responses.ts";
 import { isFinal } from "../../../model/run/retry-policy.ts";
 import { type Blame, blamesIn } from "../evidence/effects/rule-blame.ts";
-import { name } from "../evidence/responses/responses.ts";
 
 const NAMED_MAX = 4;
 

@@ -2,11 +2,11 @@
 
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, unnamed, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
+import { isSuccess, name } from "../../../model/run/responses.ts";
 import { isPoison } from "../../../model/target/delivery.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
 import { describe } from "../../../model/target/operation.ts";
 import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/excuses/explanation.ts";
-import { isSuccess, name } from "../evidence/responses/responses.ts";
 import { weighed } from "../ledger/harm.ts";
 
 const ACCEPTED: readonly Explanation[] = [...CAUSED_BY_THE_RUN, "slow-machine", "throttled", "credentials"];

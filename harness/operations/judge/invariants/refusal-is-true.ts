@@ -11,11 +11,11 @@ import {
   violation,
   withoutGroundTruth,
 } from "../../../model/run/invariant.ts";
+import { isConflict, name } from "../../../model/run/responses.ts";
 import type { ViolationKind } from "../../../model/run/violation-kind.ts";
 import { errorCodeOf } from "../../../model/target/error-code.ts";
 import { excerpt } from "../../../model/target/operation.ts";
 import { validOperations } from "../evidence/responses/final-refusal.ts";
-import { isConflict, name } from "../evidence/responses/responses.ts";
 import { finalThrottles, throttleViolation } from "../ledger/call-throttles.ts";
 import { type FalseRefusal, falseRefusals } from "../ledger/false-refusals.ts";
 import { foundText } from "../ledger/words.ts";

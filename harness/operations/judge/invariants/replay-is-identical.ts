@@ -2,13 +2,6 @@
 
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
-import { learnedStatus } from "../../../model/target/inner-error.ts";
-import { linkPlace } from "../../../model/target/job.ts";
-import { areTwoJobs, jobOf } from "../evidence/effects/jobs.ts";
-import { ownerOf } from "../evidence/keys/key-group.ts";
-import { requestOf } from "../evidence/keys/key-scope.ts";
-import { withoutLongResponses } from "../evidence/keys/told-apart.ts";
-import { type Difference, difference } from "../evidence/responses/response-difference.ts";
 import {
   contractFor,
   endpointOf,
@@ -18,7 +11,14 @@ import {
   name,
   type RecordedResponse,
   withinRetention,
-} from "../evidence/responses/responses.ts";
+} from "../../../model/run/responses.ts";
+import { learnedStatus } from "../../../model/target/inner-error.ts";
+import { linkPlace } from "../../../model/target/job.ts";
+import { areTwoJobs, jobOf } from "../evidence/effects/jobs.ts";
+import { ownerOf } from "../evidence/keys/key-group.ts";
+import { requestOf } from "../evidence/keys/key-scope.ts";
+import { withoutLongResponses } from "../evidence/keys/told-apart.ts";
+import { type Difference, difference } from "../evidence/responses/response-difference.ts";
 
 export const replayIsIdentical = {
   id: "replay-is-identical",

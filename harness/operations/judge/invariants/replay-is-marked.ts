@@ -2,10 +2,10 @@
 
 import type { History } from "../../../model/run/history.ts";
 import { type Invariant, unnamed, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
+import { isMarkedReplay, isSuccess, name, type RecordedResponse } from "../../../model/run/responses.ts";
 import { loneFirst } from "../evidence/keys/key-group.ts";
 import { ownGroups } from "../evidence/keys/key-scope.ts";
 import { deviation, ownedKey } from "../evidence/keys/owner.ts";
-import { isMarkedReplay, isSuccess, name, type RecordedResponse } from "../evidence/responses/responses.ts";
 
 export const replayIsMarked = {
   id: "replay-is-marked",

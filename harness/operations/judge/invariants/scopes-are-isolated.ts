@@ -12,15 +12,6 @@ import {
   verdictOf,
   violation,
 } from "../../../model/run/invariant.ts";
-import { type Contract, patternsText, type Treatment } from "../../../model/target/contract.ts";
-import { learnedStatus } from "../../../model/target/inner-error.ts";
-import { excerpt, excerptAround, hasSharedText, OTHER_RESOURCE } from "../../../model/target/operation.ts";
-import { effectCounter } from "../evidence/effects/effect-counts.ts";
-import { promisesEffect } from "../evidence/effects/jobs.ts";
-import { hasOwnEffect, showsResponseOf } from "../evidence/effects/own-effect.ts";
-import { groupsByKey, hasOrdinaryKey, isAfter, loneFirst, ownerOf } from "../evidence/keys/key-group.ts";
-import { DistinguishableBodies } from "../evidence/responses/distinguishable-bodies.ts";
-import { saySame } from "../evidence/responses/response-difference.ts";
 import {
   hasResponse,
   isAccepted,
@@ -32,7 +23,16 @@ import {
   name,
   type RecordedResponse,
   withinRetention,
-} from "../evidence/responses/responses.ts";
+} from "../../../model/run/responses.ts";
+import { type Contract, patternsText, type Treatment } from "../../../model/target/contract.ts";
+import { learnedStatus } from "../../../model/target/inner-error.ts";
+import { excerpt, excerptAround, hasSharedText, OTHER_RESOURCE } from "../../../model/target/operation.ts";
+import { effectCounter } from "../evidence/effects/effect-counts.ts";
+import { promisesEffect } from "../evidence/effects/jobs.ts";
+import { hasOwnEffect, showsResponseOf } from "../evidence/effects/own-effect.ts";
+import { groupsByKey, hasOrdinaryKey, isAfter, loneFirst, ownerOf } from "../evidence/keys/key-group.ts";
+import { DistinguishableBodies } from "../evidence/responses/distinguishable-bodies.ts";
+import { saySame } from "../evidence/responses/response-difference.ts";
 import { weighed } from "../ledger/harm.ts";
 
 const DIMENSIONS = ["caller", "endpoint", "query"] as const;

@@ -2,11 +2,11 @@
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
 import { isAboutTheCaller, lateFailures, type RecoveryCheck, recoversWithinMs } from "../../../model/run/recovery.ts";
+import { isSuccess, name } from "../../../model/run/responses.ts";
 import { isFinal } from "../../../model/run/retry-policy.ts";
 import { LATE_FAILURES_MIN } from "../../../model/run/tolerances.ts";
 import { describe } from "../../../model/target/operation.ts";
 import { type Explanation, explanationOf } from "../evidence/excuses/explanation.ts";
-import { isSuccess, name } from "../evidence/responses/responses.ts";
 
 const ACCEPTED: readonly Explanation[] = ["fault", "slow-machine"];
 

@@ -12,9 +12,9 @@ import {
   violation,
   withoutGroundTruth,
 } from "../../../model/run/invariant.ts";
+import { name } from "../../../model/run/responses.ts";
 import type { Tally } from "../../../model/run/tally.ts";
 import { isFile } from "../../../model/run/writes.ts";
-import { name } from "../evidence/responses/responses.ts";
 import { isLost, isTwice } from "../ledger/harm.ts";
 import { type Entry, effectOf, ledgerOf } from "../ledger/ledger.ts";
 import { windowText } from "../ledger/words.ts";

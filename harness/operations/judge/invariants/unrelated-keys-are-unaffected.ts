@@ -2,11 +2,11 @@
 
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, type Verdict, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
+import { isSuccess, name } from "../../../model/run/responses.ts";
 import { describe } from "../../../model/target/operation.ts";
 import { blockedDuring } from "../evidence/excuses/blocked.ts";
 import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/excuses/explanation.ts";
 import { ownGroups } from "../evidence/keys/key-scope.ts";
-import { isSuccess, name } from "../evidence/responses/responses.ts";
 import { lastTouching, spansOf } from "../evidence/spans.ts";
 
 const ACCEPTED: readonly Explanation[] = [

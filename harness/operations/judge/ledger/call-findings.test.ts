@@ -4,8 +4,8 @@ import { answer, effect, HistorySketch, lost } from "../../../dev/testing/histor
 import { historyOf } from "../../../history/history-builder.ts";
 import type { Event } from "../../../model/run/event.ts";
 import type { CallSite, Outbound, OutboundCall } from "../../../model/run/outbound.ts";
-import { watchedCalls } from "../../../report/remarks/call-warnings.ts";
-import { storiesOf } from "../../failures/make-story.ts";
+import { storiesOf } from "../../report/failures/make-story.ts";
+import { watchedCalls } from "../../report/remarks/call-warnings.ts";
 import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exists.ts";
 import { invariants } from "../invariants/list.ts";
 import { noEffectWithoutAcceptance } from "../invariants/no-effect-without-acceptance.ts";

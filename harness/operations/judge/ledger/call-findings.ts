@@ -1,12 +1,12 @@
 /** Classifies what is wrong with an operation's calls to one route. The ledger decides whether there are too many. */
 
+import { dependencyCallsOf } from "../../../model/run/calls-of.ts";
 import type { History } from "../../../model/run/history.ts";
 import type { Violation } from "../../../model/run/invariant.ts";
 import { type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
-import { dependencyCallsOf } from "../evidence/calls/calls-of.ts";
+import { isSuccess } from "../../../model/run/responses.ts";
 import { type RouteCalls, routeCallsOf, sharedCallOf } from "../evidence/calls/route-calls.ts";
 import { oncePerHistory } from "../evidence/once.ts";
-import { isSuccess } from "../evidence/responses/responses.ts";
 import { isTwice } from "./harm.ts";
 import { type Entry, ledgerOf } from "./ledger.ts";
 

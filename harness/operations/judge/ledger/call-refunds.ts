@@ -1,5 +1,6 @@
 /** Compares the charges and refunds of each request that fails by design, such as a sold-out booking. */
 import { grouped } from "../../../core/grouped.ts";
+import { dependencyCallsOf } from "../../../model/run/calls-of.ts";
 import { type Balance, balanceOf } from "../../../model/run/compensation.ts";
 import { STORE_LOSSES } from "../../../model/run/fault-nature.ts";
 import type { History, OperationRecord, Recorded } from "../../../model/run/history.ts";
@@ -11,14 +12,13 @@ import {
   totalText,
   type Undoing,
 } from "../../../model/run/outbound.ts";
+import { isServerError } from "../../../model/run/responses.ts";
 import { isFinal, isThrottled } from "../../../model/run/retry-policy.ts";
 import { THROTTLED_TRIES_MIN } from "../../../model/run/tolerances.ts";
-import { dependencyCallsOf } from "../evidence/calls/calls-of.ts";
 import { jobOf } from "../evidence/effects/jobs.ts";
 import { isCompensated } from "../evidence/effects/reference-use.ts";
 import { faultsNear, mayHaveLostJob } from "../evidence/effects/work-doubt.ts";
 import { oncePerHistory } from "../evidence/once.ts";
-import { isServerError } from "../evidence/responses/responses.ts";
 
 /**
  * - `unavoidable`: a fault hid the outcome of a call without a key, so the service had to guess.

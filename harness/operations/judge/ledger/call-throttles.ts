@@ -1,17 +1,18 @@
 /** Finds operations that failed permanently, although the provider had only told the service to retry later. */
+
+import { dependencyCallsOf } from "../../../model/run/calls-of.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type Violation, violation } from "../../../model/run/invariant.ts";
 import { type OutboundCall, PROVIDER_RETRY_AFTER_S, siteOf } from "../../../model/run/outbound.ts";
+import { hasResponse, isConflict, isSuccess, name, type RecordedResponse } from "../../../model/run/responses.ts";
 import { isFinal } from "../../../model/run/retry-policy.ts";
 import { excerpt, type Micros } from "../../../model/target/operation.ts";
 import { USUAL_CONFLICTS } from "../../../model/target/retry-signal.ts";
-import { dependencyCallsOf } from "../evidence/calls/calls-of.ts";
 import { jobOf } from "../evidence/effects/jobs.ts";
 import type { ReferenceUse } from "../evidence/effects/reference-use.ts";
 import { storesErrors } from "../evidence/excuses/errors.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import { isFinalRefusal, validOperations } from "../evidence/responses/final-refusal.ts";
-import { hasResponse, isConflict, isSuccess, name, type RecordedResponse } from "../evidence/responses/responses.ts";
 import { weighed } from "./harm.ts";
 
 export interface FinalThrottle {

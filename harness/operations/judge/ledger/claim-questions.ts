@@ -2,9 +2,9 @@
 import { counted } from "../../../core/counted.ts";
 import type { Question } from "../../../model/run/footprint.ts";
 import type { RunHistory } from "../../../model/run/history.ts";
+import { isServerError, name } from "../../../model/run/responses.ts";
 import { outlooksIn } from "../evidence/keys/blocked-keys.ts";
 import { claimText } from "../evidence/keys/claim-words.ts";
-import { isServerError, name } from "../evidence/responses/responses.ts";
 
 export function claimQuestions({ scenarios, run }: RunHistory): readonly Question[] {
   const all = scenarios.flatMap((history) => [...outlooksIn(history).values()]);

@@ -3,6 +3,13 @@
  * operation. Other routes are counted only if they differ from one fault-free execution, or contradict a refusal.
  */
 import { grouped } from "../../../core/grouped.ts";
+import {
+  chargeCountOf,
+  dependencyCallsOf,
+  hasOptionalMainCall,
+  mainWritesOf,
+  usualSiteOf,
+} from "../../../model/run/calls-of.ts";
 import type { History } from "../../../model/run/history.ts";
 import {
   movesMoney,
@@ -13,14 +20,8 @@ import {
   totalOfCalls,
   totalText,
 } from "../../../model/run/outbound.ts";
+import { endpointOf, firstSuccess, isSuccess, withinRetention } from "../../../model/run/responses.ts";
 import type { Tally } from "../../../model/run/tally.ts";
-import {
-  chargeCountOf,
-  dependencyCallsOf,
-  hasOptionalMainCall,
-  mainWritesOf,
-  usualSiteOf,
-} from "../evidence/calls/calls-of.ts";
 import { type MissingCall, missingCalls } from "../evidence/calls/missing-calls.ts";
 import { type MissingLateCall, missingLateCalls } from "../evidence/calls/missing-late-calls.ts";
 import { refusedCallsOf } from "../evidence/calls/refused-calls.ts";
@@ -37,7 +38,6 @@ import { effectCounter } from "../evidence/effects/effect-counts.ts";
 import { equalOperations } from "../evidence/effects/equal-operations.ts";
 import type { ReferenceUse } from "../evidence/effects/reference-use.ts";
 import { oncePerHistory } from "../evidence/once.ts";
-import { endpointOf, firstSuccess, isSuccess, withinRetention } from "../evidence/responses/responses.ts";
 import { CHARGES } from "./words.ts";
 
 const PART = { source: "call", least: 0, most: Infinity, isProof: true, isMain: false } as const;

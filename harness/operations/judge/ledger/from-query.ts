@@ -2,10 +2,10 @@
 import { parseJson, valueAt } from "../../../core/json.ts";
 import type { Effect } from "../../../model/run/event.ts";
 import type { History } from "../../../model/run/history.ts";
+import { endpointOf, isSuccess } from "../../../model/run/responses.ts";
 import type { Tally } from "../../../model/run/tally.ts";
 import type { ReferenceUse } from "../evidence/effects/reference-use.ts";
 import { oncePerHistory } from "../evidence/once.ts";
-import { endpointOf, isSuccess } from "../evidence/responses/responses.ts";
 
 export function fromQuery(history: History, use: ReferenceUse): readonly Tally[] {
   if (!history.effects.known) {

@@ -2,11 +2,11 @@
 
 import type { PlainTotals } from "../../../model/run/event.ts";
 import type { History } from "../../../model/run/history.ts";
+import { isRejected } from "../../../model/run/responses.ts";
 import type { Tally } from "../../../model/run/tally.ts";
 import { requestWithoutNames } from "../../../model/target/operation.ts";
 import type { ReferenceUse } from "../evidence/effects/reference-use.ts";
 import { faultReach } from "../evidence/excuses/fault-reach.ts";
-import { isRejected } from "../evidence/responses/responses.ts";
 import { isQueryLate } from "./from-query.ts";
 import { isSameTotal, variedTotal } from "./varied-totals.ts";
 

@@ -1,10 +1,10 @@
 /** Prevents a missing write from being reported as lost while a background job may still make it. */
 import type { History } from "../../../model/run/history.ts";
+import { endpointOf } from "../../../model/run/responses.ts";
 import type { Tally } from "../../../model/run/tally.ts";
 import { hasVanished } from "../evidence/effects/jobs.ts";
 import type { ReferenceUse } from "../evidence/effects/reference-use.ts";
 import { doubtAbout, type WorkDoubt } from "../evidence/effects/work-doubt.ts";
-import { endpointOf } from "../evidence/responses/responses.ts";
 
 export interface Counted {
   readonly use: ReferenceUse;

@@ -5,13 +5,13 @@
 import { isFreeze } from "../../../model/run/fault-nature.ts";
 import type { FaultWindow, History, Recorded } from "../../../model/run/history.ts";
 import { type Violation, violation } from "../../../model/run/invariant.ts";
+import { name } from "../../../model/run/responses.ts";
 import { isFinal } from "../../../model/run/retry-policy.ts";
 import { RESOLVE_MARGIN_MS } from "../../../model/run/tolerances.ts";
 import type { Micros } from "../../../model/target/operation.ts";
 import { retriesDuring } from "../evidence/excuses/blocked.ts";
 import { isTimeout } from "../evidence/excuses/errors.ts";
 import { mayBeSlowness } from "../evidence/excuses/slow-machine.ts";
-import { name } from "../evidence/responses/responses.ts";
 import { weighed } from "./harm.ts";
 
 interface LongLock {

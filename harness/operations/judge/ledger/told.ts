@@ -1,18 +1,18 @@
 /** Finds the final refusals of valid operations. The ledger decides whether they are correct. */
 import type { History, Recorded } from "../../../model/run/history.ts";
-import { isFinal } from "../../../model/run/retry-policy.ts";
-import { jobOf } from "../evidence/effects/jobs.ts";
-import type { ReferenceUse } from "../evidence/effects/reference-use.ts";
-import { faultReach } from "../evidence/excuses/fault-reach.ts";
-import { isAfter } from "../evidence/keys/key-group.ts";
-import { isFinalRefusal, refusalOf } from "../evidence/responses/final-refusal.ts";
 import {
   firstSuccess,
   hasResponse,
   isServerError,
   ownContractOf,
   type RecordedResponse,
-} from "../evidence/responses/responses.ts";
+} from "../../../model/run/responses.ts";
+import { isFinal } from "../../../model/run/retry-policy.ts";
+import { jobOf } from "../evidence/effects/jobs.ts";
+import type { ReferenceUse } from "../evidence/effects/reference-use.ts";
+import { faultReach } from "../evidence/excuses/fault-reach.ts";
+import { isAfter } from "../evidence/keys/key-group.ts";
+import { isFinalRefusal, refusalOf } from "../evidence/responses/final-refusal.ts";
 import type { Told } from "./harm.ts";
 
 export interface Refusal {

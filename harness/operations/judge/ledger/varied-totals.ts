@@ -6,10 +6,10 @@
 
 import { grouped } from "../../../core/grouped.ts";
 import type { History, OperationRecord } from "../../../model/run/history.ts";
+import { isSuccess } from "../../../model/run/responses.ts";
 import { TOTAL_DIGITS, TOTAL_TOLERANCE } from "../../../model/run/tolerances.ts";
 import type { RowAmounts } from "../../../model/target/operation.ts";
 import { oncePerHistory } from "../evidence/once.ts";
-import { isSuccess } from "../evidence/responses/responses.ts";
 
 export interface VariedTotal {
   readonly expected: string;

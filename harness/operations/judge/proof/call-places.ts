@@ -3,15 +3,15 @@
  */
 import { counted } from "../../../core/counted.ts";
 import { grouped } from "../../../core/grouped.ts";
+import { callsOf } from "../../../model/run/calls-of.ts";
 import type { History, RunHistory } from "../../../model/run/history.ts";
 import { type CallSite, type OutboundCall, overwrites, PROCESSOR, siteOf } from "../../../model/run/outbound.ts";
-import { callsOf } from "../evidence/calls/calls-of.ts";
+import { isSuccess } from "../../../model/run/responses.ts";
 import { wasDeclined } from "../evidence/calls/declines.ts";
 import { untiedSitesOf } from "../evidence/calls/route-calls.ts";
 import { equalOperations } from "../evidence/effects/equal-operations.ts";
 import { rememberedReferences } from "../evidence/effects/reference-use.ts";
 import { faultsNear } from "../evidence/effects/work-doubt.ts";
-import { isSuccess } from "../evidence/responses/responses.ts";
 import { neededChoices, safeChoices } from "../ledger/call-questions.ts";
 import { markerChoices } from "../ledger/marker-choices.ts";
 import { allExcused, type Place, type Victim } from "./place.ts";

@@ -4,9 +4,9 @@ import { grouped } from "../../../core/grouped.ts";
 import type { Effect } from "../../../model/run/event.ts";
 import { extended } from "../../../model/run/extended.ts";
 import type { History, RunHistory } from "../../../model/run/history.ts";
+import { isSuccess } from "../../../model/run/responses.ts";
 import { acknowledgementsByReference } from "../evidence/effects/acknowledgement.ts";
 import { rememberedReferences } from "../evidence/effects/reference-use.ts";
-import { isSuccess } from "../evidence/responses/responses.ts";
 import type { Defect, Place, Victim } from "./place.ts";
 import { FACTORS } from "./place.ts";
 

@@ -3,14 +3,14 @@
 import { grouped } from "../../../core/grouped.ts";
 import { shellWord } from "../../../core/shell-word.ts";
 import { sourceText } from "../../../core/source-line.ts";
-import { recipeLines } from "../../../operations/failures/recipe-lines.ts";
-import { triggerText } from "../../../operations/failures/trigger.ts";
-import { sequenceLines } from "../../../operations/fuzz/sequence-report.ts";
+import { triggerText } from "../../failures/trigger.ts";
 import type { ReportedViolation } from "../../report.ts";
 import type { FailedRoute } from "../../reported-route.ts";
 import { scriptNameOf } from "../../reported-script.ts";
+import { sequenceLines } from "../../reported-sequence.ts";
 import { sourceOf } from "./failure-source.ts";
 import { interleavingTitle } from "./interleaving-text.ts";
+import { recipeLines } from "./recipe-lines.ts";
 import type { Line } from "./shown-failure.ts";
 import type { ToldCause } from "./told-causes.ts";
 

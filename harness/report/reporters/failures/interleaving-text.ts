@@ -1,6 +1,7 @@
 /** Names an interleaving, and says how many were run. */
-import { isKeylessScenario } from "../../../operations/failures/keyless.ts";
+
 import type { Report, ReportedViolation } from "../../report.ts";
+import { isKeylessScenario } from "../../reported-action.ts";
 import { counted } from "../counted.ts";
 
 type Interleaving = NonNullable<ReportedViolation["order"]>;

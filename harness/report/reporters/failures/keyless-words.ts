@@ -1,6 +1,7 @@
 /** The headline and the title of a failure of an action without a key. */
-import type { ReportedAction, Symptom } from "../../../operations/failures/keyless.ts";
+
 import type { ReportedViolation } from "../../report.ts";
+import type { ReportedAction, Symptom } from "../../reported-action.ts";
 
 interface Words {
   readonly headline: string;

@@ -1,7 +1,7 @@
 /** Shows the promised number of effects beside the number that was found. */
 
 import type { VNode } from "preact";
-import type { Story, StoryEffect } from "../../../operations/failures/story.ts";
+import type { Story, StoryEffect } from "../../failures/story.ts";
 import type { ReportedViolation } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { promisedFound } from "./failures/promised-found.ts";

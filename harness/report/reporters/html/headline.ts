@@ -1,8 +1,8 @@
 /** The first thing that a reader sees. A headline says what was observed, and never why it happened. */
 
 import { blockedText } from "../../../core/span-text.ts";
-import { changedFields } from "../../../operations/failures/request-difference.ts";
-import type { InvariantId, Story } from "../../../operations/failures/story.ts";
+import { changedFields } from "../../failures/request-difference.ts";
+import type { InvariantId, Story } from "../../failures/story.ts";
 import { measureOf } from "../../older-report.ts";
 import type { ReportedViolation } from "../../report.ts";
 import { routeHeadline } from "../../reported-route.ts";

@@ -10,9 +10,9 @@ import { chromiumPath } from "../../../dev/testing/browser.ts";
 import { answer, effect, HistorySketch } from "../../../dev/testing/history-builder.ts";
 import { orderStates, reportOfObjects } from "../../../dev/testing/object-sketch.ts";
 import { historyOf } from "../../../history/history-builder.ts";
-import { storiesOf } from "../../../operations/failures/make-story.ts";
 import { invariants } from "../../../operations/judge/invariants/list.ts";
 import { judge } from "../../../operations/judge/judge.ts";
+import { storiesOf } from "../../../operations/report/failures/make-story.ts";
 import { htmlReport } from "./report-page.tsx";
 
 const executablePath = chromiumPath();

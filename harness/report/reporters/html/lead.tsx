@@ -1,6 +1,6 @@
 /** The sentences below the headline: what the clients did, what they got, and which faults were injected. */
 import type { VNode } from "preact";
-import type { Story } from "../../../operations/failures/story.ts";
+import type { Story } from "../../failures/story.ts";
 import type { ReportedViolation } from "../../report.ts";
 import { narrativeOf } from "./failures/narrative.tsx";
 import { capitalized } from "./words.ts";

@@ -1,5 +1,5 @@
 /** Grammar for the resource that a request creates, such as `order`. */
-import type { Story } from "../../../operations/failures/story.ts";
+import type { Story } from "../../failures/story.ts";
 
 const PAID = /charge|payment|refund|transfer|payout|deposit/;
 

@@ -4,9 +4,9 @@ import { expect, test } from "vitest";
 import { reportOf } from "../../../api/reports/run-report.ts";
 import { answer, effect, HistorySketch } from "../../../dev/testing/history-builder.ts";
 import { historyOf } from "../../../history/history-builder.ts";
-import { storiesOf } from "../../../operations/failures/make-story.ts";
 import { invariants } from "../../../operations/judge/invariants/list.ts";
 import { judge } from "../../../operations/judge/judge.ts";
+import { storiesOf } from "../../../operations/report/failures/make-story.ts";
 import { documentOf } from "./document.tsx";
 import { htmlReport } from "./report-page.tsx";
 

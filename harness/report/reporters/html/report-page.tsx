@@ -1,6 +1,6 @@
 /** The whole report as one HTML file. It works without a network and without scripts. */
 
-import type { Story } from "../../../operations/failures/story.ts";
+import type { Story } from "../../failures/story.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { failureCounts, knownNoun } from "../failures/known-text.ts";

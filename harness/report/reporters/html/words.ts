@@ -1,6 +1,6 @@
 /** Short words for times, statuses, and responses. */
 
-import type { StoryRequest } from "../../../operations/failures/story.ts";
+import type { StoryRequest } from "../../failures/story.ts";
 
 export function durationText(micros: number): string {
   const ms = micros / 1_000;

@@ -4,8 +4,8 @@
  */
 import { escaped } from "../../../core/escaped.ts";
 import { lineText } from "../../../core/source-line.ts";
-import { variableOf } from "../../../operations/failures/curl.ts";
-import type { Story } from "../../../operations/failures/story.ts";
+import { variableOf } from "../../failures/curl.ts";
+import type { Story } from "../../failures/story.ts";
 import type { Report, ReportedViolation } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { adviceLines, routeFailureLines, scriptLines, triggerLines } from "../failures/advice-lines.ts";

@@ -5,17 +5,17 @@
  */
 
 import { grouped } from "../../../../core/grouped.ts";
+import { dependencyCallsOf, usualSiteOf } from "../../../../model/run/calls-of.ts";
 import { cutsConnections, natureOf } from "../../../../model/run/fault-nature.ts";
 import type { FaultWindow, History, Recorded } from "../../../../model/run/history.ts";
 import type { CallSite, OutboundCall } from "../../../../model/run/outbound.ts";
+import { isServerError } from "../../../../model/run/responses.ts";
 import { hasOutlivedLease } from "../../../../model/run/retry-policy.ts";
 import { LOAD_SCENARIO } from "../../../../model/run/scenario.ts";
 import { isShed } from "../../../../model/run/shed-load.ts";
 import { SAME_TRY_MICROS } from "../../../../model/run/tolerances.ts";
 import type { Micros } from "../../../../model/target/operation.ts";
 import type { ReferenceUse } from "../effects/reference-use.ts";
-import { isServerError } from "../responses/responses.ts";
-import { dependencyCallsOf, usualSiteOf } from "./calls-of.ts";
 import { wasDeclined } from "./declines.ts";
 
 /** The faults that cannot interrupt a job between making a call and recording it. */

@@ -1,7 +1,7 @@
+import { callsOf } from "../../../../model/run/calls-of.ts";
 import type { History } from "../../../../model/run/history.ts";
 import { siteOf } from "../../../../model/run/outbound.ts";
 import type { Contract } from "../../../../model/target/contract.ts";
-import { callsOf } from "./calls-of.ts";
 import { refusedByProvider } from "./provider-refusals.ts";
 
 /** Whether the contract makes a declined payment final. If not, a retry may call the processor again. */

@@ -4,7 +4,7 @@ import { historyOf } from "../../../../history/history-builder.ts";
 import type { Event } from "../../../../model/run/event.ts";
 import type { CallSite, OutboundCall } from "../../../../model/run/outbound.ts";
 import { LOAD_SCENARIO } from "../../../../model/run/scenario.ts";
-import { watchedCalls } from "../../../../report/remarks/call-warnings.ts";
+import { watchedCalls } from "../../../report/remarks/call-warnings.ts";
 import { acknowledgedEffectExists } from "../../invariants/acknowledged-effect-exists.ts";
 import { oneDownstreamOperation } from "../../invariants/one-downstream-operation.ts";
 import { judge } from "../../judge.ts";

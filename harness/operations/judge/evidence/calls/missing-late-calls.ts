@@ -1,5 +1,6 @@
 /** Finds acknowledged operations that lack a call which a fault-free operation makes after its response. */
 import { grouped } from "../../../../core/grouped.ts";
+import { dependencyCallsOf } from "../../../../model/run/calls-of.ts";
 import type { History, Recorded } from "../../../../model/run/history.ts";
 import { type CallSite, dueOf, type Outbound, siteOf, unitOf } from "../../../../model/run/outbound.ts";
 import { LOAD_SCENARIO } from "../../../../model/run/scenario.ts";
@@ -9,7 +10,6 @@ import { equalOperations, isLikeSamples } from "../effects/equal-operations.ts";
 import { referenceUses } from "../effects/reference-use.ts";
 import { faultsNear } from "../effects/work-doubt.ts";
 import { oncePerHistory } from "../once.ts";
-import { dependencyCallsOf } from "./calls-of.ts";
 import { absenceOf, type Debt } from "./late-call-absence.ts";
 import { isThere, type MissingCall } from "./missing-calls.ts";
 import { mayHaveUntiedCall } from "./route-calls.ts";

@@ -1,9 +1,10 @@
 /** Finds the operations whose provider call got a 4xx that no fault injected, such as a payout to a closed account. */
+
+import { callsOf, usualSiteOf } from "../../../../model/run/calls-of.ts";
 import type { History, OperationRecord } from "../../../../model/run/history.ts";
 import { type OutboundCall, siteOf } from "../../../../model/run/outbound.ts";
+import { isServerError, isSuccess } from "../../../../model/run/responses.ts";
 import { oncePerHistory } from "../once.ts";
-import { isServerError, isSuccess } from "../responses/responses.ts";
-import { callsOf, usualSiteOf } from "./calls-of.ts";
 
 /**
  * The markers of the refused operations. After a failure, an invalid call may be the service's own bug. So a refusal

@@ -1,4 +1,6 @@
 /** Finds calls that took effect at a dependency, although the service refused the client's request. */
+
+import { dependencyCallsOf, usualSiteOf } from "../../../../model/run/calls-of.ts";
 import type { History } from "../../../../model/run/history.ts";
 import { movesMoney, type OutboundCall, siteOf } from "../../../../model/run/outbound.ts";
 import { acceptanceByReference } from "../effects/acceptance.ts";
@@ -6,7 +8,6 @@ import type { ReferenceUse } from "../effects/reference-use.ts";
 import { faultReach } from "../excuses/fault-reach.ts";
 import { oncePerHistory } from "../once.ts";
 import { plainOperations } from "../responses/final-refusal.ts";
-import { dependencyCallsOf, usualSiteOf } from "./calls-of.ts";
 import { wasDeclined } from "./declines.ts";
 import { type RouteCalls, routeCallsOf } from "./route-calls.ts";
 

@@ -1,5 +1,6 @@
 /** Groups each operation's writing calls by route, together with the fault-free baseline of that route. */
 import { grouped } from "../../../../core/grouped.ts";
+import { dependencyCallsOf, usualSiteOf } from "../../../../model/run/calls-of.ts";
 import type { History, Recorded } from "../../../../model/run/history.ts";
 import {
   type CallSite,
@@ -10,12 +11,11 @@ import {
   standingCalls,
   unitOf,
 } from "../../../../model/run/outbound.ts";
+import { isServerError, isSuccess } from "../../../../model/run/responses.ts";
 import { LOAD_SCENARIO } from "../../../../model/run/scenario.ts";
 import { type ReferenceUse, referenceUses } from "../effects/reference-use.ts";
 import { oncePerHistory } from "../once.ts";
-import { isServerError, isSuccess } from "../responses/responses.ts";
 import { areRepeatsExplained } from "./call-repeats.ts";
-import { dependencyCallsOf, usualSiteOf } from "./calls-of.ts";
 
 export interface RouteCalls {
   readonly use: ReferenceUse;

@@ -1,4 +1,6 @@
 /** Finds equal operations that made different calls, where the sample requests do not show which is correct. */
+
+import { callsOf } from "../../../../model/run/calls-of.ts";
 import type { History } from "../../../../model/run/history.ts";
 import {
   type CallSite,
@@ -12,7 +14,6 @@ import {
 import { equalOperations } from "../effects/equal-operations.ts";
 import { referenceUses } from "../effects/reference-use.ts";
 import { faultsNear } from "../effects/work-doubt.ts";
-import { callsOf } from "./calls-of.ts";
 import { wasDeclined } from "./declines.ts";
 import { missingCalls } from "./missing-calls.ts";
 import { missingLateCalls } from "./missing-late-calls.ts";

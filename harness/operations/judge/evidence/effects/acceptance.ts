@@ -1,13 +1,6 @@
 /** Computes how many effects each operation is allowed to have. A rejected operation must have none. */
 
 import type { History, OperationRecord, Recorded } from "../../../../model/run/history.ts";
-import { isFinal } from "../../../../model/run/retry-policy.ts";
-import { keepsDeclines, wasDeclined } from "../calls/declines.ts";
-import { ABOUT_THE_CALLER, explanationOf } from "../excuses/explanation.ts";
-import { faultReach } from "../excuses/fault-reach.ts";
-import { hasLeftItsKey } from "../excuses/slow-machine.ts";
-import { requestOf } from "../keys/key-scope.ts";
-import { oncePerHistory } from "../once.ts";
 import {
   contractFor,
   endpointOf,
@@ -16,7 +9,14 @@ import {
   isKeyRefused,
   isRejected,
   isSuccess,
-} from "../responses/responses.ts";
+} from "../../../../model/run/responses.ts";
+import { isFinal } from "../../../../model/run/retry-policy.ts";
+import { keepsDeclines, wasDeclined } from "../calls/declines.ts";
+import { ABOUT_THE_CALLER, explanationOf } from "../excuses/explanation.ts";
+import { faultReach } from "../excuses/fault-reach.ts";
+import { hasLeftItsKey } from "../excuses/slow-machine.ts";
+import { requestOf } from "../keys/key-scope.ts";
+import { oncePerHistory } from "../once.ts";
 import { jobOf } from "./jobs.ts";
 import { isRemembered } from "./reference-use.ts";
 

@@ -1,13 +1,13 @@
 /** Finds acknowledged operations, and how many effects they must have. */
 
 import type { Recorded } from "../../../../model/run/history.ts";
+import { isAlwaysNewAgain, isSuccess } from "../../../../model/run/responses.ts";
 import { AFTER_RETENTION_MS } from "../../../../model/run/tolerances.ts";
 import type { Contract } from "../../../../model/target/contract.ts";
 import { hasSpoiledItem } from "../../../../model/target/invalid-item.ts";
 import type { Attempt, Micros } from "../../../../model/target/operation.ts";
 import { operationIdentity } from "../keys/key-scope.ts";
 import { oncePerHistory } from "../once.ts";
-import { isAlwaysNewAgain, isSuccess } from "../responses/responses.ts";
 import { promisesEffect } from "./jobs.ts";
 
 export interface Acknowledged {

@@ -1,8 +1,8 @@
 /** Decides whether an acknowledged message or webhook must have an effect. */
 import type { History, Recorded } from "../../../../model/run/history.ts";
+import { isSuccess } from "../../../../model/run/responses.ts";
 import { isForOtherEndpoint } from "../../../../model/target/delivery.ts";
 import { oncePerHistory } from "../once.ts";
-import { isSuccess } from "../responses/responses.ts";
 
 /**
  * Whether the message may be acknowledged without an effect. That is correct for a message that the receiver can never

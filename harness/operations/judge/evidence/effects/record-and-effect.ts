@@ -4,6 +4,7 @@
  */
 
 import type { History, KeyGroup, Observation, Recorded } from "../../../../model/run/history.ts";
+import { endpointOf, isServerError, isSuccess } from "../../../../model/run/responses.ts";
 import { LAST_STATEMENTS_MS } from "../../../../model/run/tolerances.ts";
 import type { Contract } from "../../../../model/target/contract.ts";
 import type { Attempt, Micros, Outcome } from "../../../../model/target/operation.ts";
@@ -11,7 +12,6 @@ import { faultReach, killedAt } from "../excuses/fault-reach.ts";
 import { hasLeftItsKey } from "../excuses/slow-machine.ts";
 import { groupsWithOwnKey, keyAsTaken } from "../keys/key-group.ts";
 import { oncePerHistory } from "../once.ts";
-import { endpointOf, isServerError, isSuccess } from "../responses/responses.ts";
 import { countUntil } from "../spans.ts";
 
 /** The attempts of one key whose markers no other key uses. */

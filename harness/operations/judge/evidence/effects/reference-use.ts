@@ -5,12 +5,12 @@
 
 import { grouped } from "../../../../core/grouped.ts";
 import type { History, OperationRecord, Recorded } from "../../../../model/run/history.ts";
+import { withinRetention } from "../../../../model/run/responses.ts";
 import type { Contract } from "../../../../model/target/contract.ts";
 import { meantStatus } from "../../../../model/target/inner-error.ts";
 import { keyIdentity, requestOf, separatesEverything, surelyOneKey } from "../keys/key-scope.ts";
 import { refusesOtherPayloads, takesOnePayload } from "../keys/other-payload.ts";
 import { oncePerHistory } from "../once.ts";
-import { withinRetention } from "../responses/responses.ts";
 
 export interface ReferenceUse {
   readonly reference: string;

@@ -4,9 +4,9 @@
  */
 import { natureOf, STORE_LOSSES } from "../../../../model/run/fault-nature.ts";
 import type { FaultWindow, History, Recorded } from "../../../../model/run/history.ts";
+import { hasResponse, isServerError } from "../../../../model/run/responses.ts";
 import { isUnderLoad } from "../../../../model/run/shed-load.ts";
 import { isWorkFault } from "../../../../model/run/work.ts";
-import { hasResponse, isServerError } from "../responses/responses.ts";
 
 /**
  * Why missing work is not reported as lost:

@@ -4,9 +4,9 @@
  */
 import { isFreeze } from "../../../../model/run/fault-nature.ts";
 import type { FaultWindow, History, Recorded } from "../../../../model/run/history.ts";
+import { isSuccess } from "../../../../model/run/responses.ts";
 import { AFTERMATH_MS, SLOW_MS } from "../../../../model/run/tolerances.ts";
 import { oncePerHistory } from "../once.ts";
-import { isSuccess } from "../responses/responses.ts";
 import { lastTouching, type Span } from "../spans.ts";
 import { isErrorOrTimeout } from "./errors.ts";
 

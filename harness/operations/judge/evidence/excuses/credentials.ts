@@ -1,8 +1,8 @@
 /** Callers whose credentials stopped working during the run, such as a token that expired. */
 import type { History } from "../../../../model/run/history.ts";
+import { isConflictOrMismatch, isServerError } from "../../../../model/run/responses.ts";
 import { meantStatus } from "../../../../model/target/inner-error.ts";
 import type { Micros } from "../../../../model/target/operation.ts";
-import { isConflictOrMismatch, isServerError } from "../responses/responses.ts";
 
 /**
  * Finds the first user whose credentials stopped working, and the time from which all their requests got 401. Null if

@@ -5,9 +5,9 @@
  */
 import { connectionsOf, cutsConnections } from "../../../../model/run/fault-nature.ts";
 import type { History, Recorded } from "../../../../model/run/history.ts";
+import { hasResponse, isServerError } from "../../../../model/run/responses.ts";
 import { DEAD_CONNECTION_MS } from "../../../../model/run/tolerances.ts";
 import type { Micros } from "../../../../model/target/operation.ts";
-import { hasResponse, isServerError } from "../responses/responses.ts";
 import { isUnpromisedError, refusedByStore, repeatedErrors } from "./errors.ts";
 import { faultReach } from "./fault-reach.ts";
 import { isReconnecting } from "./reconnecting.ts";

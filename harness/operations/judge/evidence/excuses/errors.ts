@@ -1,9 +1,9 @@
 /** The outcomes that need an explanation: server errors that the contract does not promise, and timeouts. */
 import type { History, Recorded } from "../../../../model/run/history.ts";
+import { hasResponse, isConflictOrMismatch, isKeyRefused, isServerError } from "../../../../model/run/responses.ts";
 import type { Contract } from "../../../../model/target/contract.ts";
 import { operationIdentity } from "../keys/key-scope.ts";
 import { oncePerHistory } from "../once.ts";
-import { hasResponse, isConflictOrMismatch, isKeyRefused, isServerError } from "../responses/responses.ts";
 
 export function isErrorOrTimeout(history: History, recorded: Recorded): boolean {
   return isTimeout(recorded) || isUnpromisedError(history, recorded);

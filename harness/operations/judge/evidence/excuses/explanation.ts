@@ -3,10 +3,10 @@
  * so a new cause has no effect until an invariant lists it.
  */
 import type { History, Recorded } from "../../../../model/run/history.ts";
+import { isConflictOrMismatch, isServerError } from "../../../../model/run/responses.ts";
 import { hasOutlivedLease } from "../../../../model/run/retry-policy.ts";
 import { wasDeclined } from "../calls/declines.ts";
 import { isThrottledForAWhile } from "../keys/throttled.ts";
-import { isConflictOrMismatch, isServerError } from "../responses/responses.ts";
 import { mayBeOfDeadConnection } from "./dead-connections.ts";
 import { faultReach } from "./fault-reach.ts";
 import { isReconnecting } from "./reconnecting.ts";

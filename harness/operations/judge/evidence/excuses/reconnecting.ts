@@ -2,8 +2,8 @@
 import { connectionsOf, cutsConnections, natureOf } from "../../../../model/run/fault-nature.ts";
 import type { History, Recorded } from "../../../../model/run/history.ts";
 import { recoversWithinMs } from "../../../../model/run/recovery.ts";
+import { isSuccess } from "../../../../model/run/responses.ts";
 import { AFTERMATH_MS } from "../../../../model/run/tolerances.ts";
-import { isSuccess } from "../responses/responses.ts";
 import { isErrorOrTimeout, refusedByStore } from "./errors.ts";
 
 /** Cached per environment, because an outage also affects clients of earlier scenarios that are still retrying. */

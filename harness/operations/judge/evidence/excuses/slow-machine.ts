@@ -4,6 +4,7 @@
  */
 
 import type { History, Recorded } from "../../../../model/run/history.ts";
+import { endpointOf, isConflict, isServerError, isTurnedAway } from "../../../../model/run/responses.ts";
 import { hasOutlivedLease } from "../../../../model/run/retry-policy.ts";
 import {
   BUSY_SHARE,
@@ -17,7 +18,6 @@ import type { Contract } from "../../../../model/target/contract.ts";
 import type { Micros } from "../../../../model/target/operation.ts";
 import { operationIdentity } from "../keys/key-scope.ts";
 import { oncePerHistory } from "../once.ts";
-import { endpointOf, isConflict, isServerError, isTurnedAway } from "../responses/responses.ts";
 import { faultReach } from "./fault-reach.ts";
 import { timeoutQueues } from "./timeout-queues.ts";
 

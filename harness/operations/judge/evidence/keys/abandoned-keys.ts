@@ -4,9 +4,9 @@
 
 import { counted } from "../../../../core/counted.ts";
 import type { History, Recorded } from "../../../../model/run/history.ts";
+import { isSuccess, name } from "../../../../model/run/responses.ts";
 import { assumedLeaseMs, hasLongLease, isFinal, isToldToWait } from "../../../../model/run/retry-policy.ts";
 import { PATIENCE_MS } from "../../../../model/run/tolerances.ts";
-import { isSuccess, name } from "../responses/responses.ts";
 import { outlooksIn } from "./blocked-keys.ts";
 
 export function abandonedNotes(history: History): readonly string[] {

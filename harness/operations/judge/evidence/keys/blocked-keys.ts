@@ -4,12 +4,12 @@
  */
 import type { BlockedKey } from "../../../../model/run/blocked-key.ts";
 import type { History, OperationRecord, Recorded } from "../../../../model/run/history.ts";
+import { isConflict, isSuccess } from "../../../../model/run/responses.ts";
 import { endsInTime, isFinal, isThrottled, isToldToWait } from "../../../../model/run/retry-policy.ts";
 import { FAILED_TRIES_MIN } from "../../../../model/run/tolerances.ts";
 import { isUnpromisedError, storesErrors } from "../excuses/errors.ts";
 import { CAUSED_BY_THE_RUN, explanationOf } from "../excuses/explanation.ts";
 import { oncePerHistory } from "../once.ts";
-import { isConflict, isSuccess } from "../responses/responses.ts";
 
 export interface Outlook extends BlockedKey {
   /**

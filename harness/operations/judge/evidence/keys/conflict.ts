@@ -3,8 +3,6 @@
 import { grouped } from "../../../../core/grouped.ts";
 import type { History, KeyGroup, Recorded } from "../../../../model/run/history.ts";
 import { undocumented, type Verdict } from "../../../../model/run/invariant.ts";
-import type { Contract } from "../../../../model/target/contract.ts";
-import { oncePerHistory } from "../once.ts";
 import {
   isAlwaysNewAgain,
   isConflict,
@@ -13,7 +11,9 @@ import {
   isValidationError,
   type RecordedResponse,
   withinRetention,
-} from "../responses/responses.ts";
+} from "../../../../model/run/responses.ts";
+import type { Contract } from "../../../../model/target/contract.ts";
+import { oncePerHistory } from "../once.ts";
 import { keyText, requestOf } from "./key-scope.ts";
 
 /**

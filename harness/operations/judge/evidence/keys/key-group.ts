@@ -5,12 +5,12 @@
 
 import { grouped } from "../../../../core/grouped.ts";
 import type { History, KeyGroup, Recorded } from "../../../../model/run/history.ts";
+import { firstSuccess, hasResponse, type RecordedResponse, withinRetention } from "../../../../model/run/responses.ts";
 import { hasOutlivedLease } from "../../../../model/run/retry-policy.ts";
 import type { Contract } from "../../../../model/target/contract.ts";
 import type { Attempt } from "../../../../model/target/operation.ts";
 import { faultReach } from "../excuses/fault-reach.ts";
 import { oncePerHistory } from "../once.ts";
-import { firstSuccess, hasResponse, type RecordedResponse, withinRetention } from "../responses/responses.ts";
 import { keyText } from "./key-scope.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** Advice about payload mismatches for a run with `--url`. It names a flag, because such a run has no target file. */
 import { contracts } from "../../../../model/contracts/list.ts";
 import type { History, Recorded } from "../../../../model/run/history.ts";
-import { isMismatch } from "../responses/responses.ts";
+import { isMismatch } from "../../../../model/run/responses.ts";
 
 const BEST_KNOWN = ["ietf-07", "stripe-v1"];
 

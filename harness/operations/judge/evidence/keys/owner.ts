@@ -1,12 +1,12 @@
 /** Finds the owner of a key (its first success), and the attempts that were sent after the owner's response. */
 
 import type { History, KeyGroup, Recorded } from "../../../../model/run/history.ts";
+import { isSuccess, type RecordedResponse, withinRetention } from "../../../../model/run/responses.ts";
 import { meantStatus } from "../../../../model/target/inner-error.ts";
 import { refusesExpiredSignature } from "../excuses/expired-signature.ts";
 import { ABOUT_THE_CALLER, explanationOf } from "../excuses/explanation.ts";
 import { oncePerHistory } from "../once.ts";
 import { otherResponse } from "../responses/response-difference.ts";
-import { isSuccess, type RecordedResponse, withinRetention } from "../responses/responses.ts";
 import { ownerOf } from "./key-group.ts";
 import { requestOf } from "./key-scope.ts";
 

@@ -6,10 +6,16 @@
 import { grouped } from "../../../../core/grouped.ts";
 import type { Effect } from "../../../../model/run/event.ts";
 import type { FaultWindow, History, KeyGroup, Recorded } from "../../../../model/run/history.ts";
+import {
+  isConflict,
+  isMismatch,
+  isSuccess,
+  type RecordedResponse,
+  withinRetention,
+} from "../../../../model/run/responses.ts";
 import type { Micros } from "../../../../model/target/operation.ts";
 import { isRemembered } from "../effects/reference-use.ts";
 import { oncePerHistory } from "../once.ts";
-import { isConflict, isMismatch, isSuccess, type RecordedResponse, withinRetention } from "../responses/responses.ts";
 import { countUntil } from "../spans.ts";
 import { ownGroups, requestOf } from "./key-scope.ts";
 

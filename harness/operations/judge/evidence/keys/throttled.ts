@@ -4,10 +4,10 @@
  * although its client waits.
  */
 import type { History, OperationRecord, Recorded } from "../../../../model/run/history.ts";
+import { isSuccess, withinRetention } from "../../../../model/run/responses.ts";
 import { isFinal, isThrottled } from "../../../../model/run/retry-policy.ts";
 import { THROTTLED_TRIES_MIN } from "../../../../model/run/tolerances.ts";
 import { oncePerHistory } from "../once.ts";
-import { isSuccess, withinRetention } from "../responses/responses.ts";
 
 /** Whether a temporary limit throttled the attempt. The response then says nothing about its key. */
 export function isThrottledForAWhile(history: History, { attempt, outcome }: Recorded): boolean {

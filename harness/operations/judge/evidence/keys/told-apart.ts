@@ -8,13 +8,13 @@ import { fieldIn, isPattern } from "../../../../core/field.ts";
 import { parseJson } from "../../../../core/json.ts";
 import type { History, OperationRecord, Recorded } from "../../../../model/run/history.ts";
 import type { Verdict } from "../../../../model/run/invariant.ts";
+import { hasResponse, isSuccess } from "../../../../model/run/responses.ts";
 import { isForOtherEndpoint } from "../../../../model/target/delivery.ts";
 import { hasSpoiledItem } from "../../../../model/target/invalid-item.ts";
 import { type Attempt, hasSharedText, type Payload } from "../../../../model/target/operation.ts";
 import { formValue } from "../../../../model/target/payload-form.ts";
 import type { VariationName } from "../../../../model/target/payload-variation.ts";
 import { oncePerHistory } from "../once.ts";
-import { hasResponse, isSuccess } from "../responses/responses.ts";
 
 /**
  * The variations that always make a different request. No correct service treats them as equal to the default value.

@@ -2,13 +2,13 @@
  * Recognises final refusals. After one, a correct client stops retrying and assumes that its operation had no effect.
  */
 import type { History, KeyGroup, Recorded } from "../../../../model/run/history.ts";
+import { isRejected, isTurnedAway, type RecordedResponse } from "../../../../model/run/responses.ts";
 import { type RetrySignal, retrySignalOf } from "../../../../model/target/retry-signal.ts";
 import { wasDeclined } from "../calls/declines.ts";
 import { type ReferenceUse, rememberedReferences } from "../effects/reference-use.ts";
 import { refusesExpiredSignature } from "../excuses/expired-signature.ts";
 import { groupsWithOwnKey } from "../keys/key-group.ts";
 import { oncePerHistory } from "../once.ts";
-import { isRejected, isTurnedAway, type RecordedResponse } from "./responses.ts";
 
 /** Operations that give the target no reason for a refusal. */
 export const validOperations = oncePerHistory((history): readonly ReferenceUse[] =>

@@ -5,10 +5,16 @@
 
 import type { History } from "../../../../model/run/history.ts";
 import { steadyBody, valuesIn } from "../../../../model/run/response-values.ts";
+import {
+  endpointOf,
+  isMarkedReplay,
+  isSuccess,
+  type RecordedResponse,
+  withinRetention,
+} from "../../../../model/run/responses.ts";
 import { isUnderLoad } from "../../../../model/run/shed-load.ts";
 import type { ResponseFields } from "../../../../model/run/trace-ids.ts";
 import { groupsWithOwnKey } from "../keys/key-group.ts";
-import { endpointOf, isMarkedReplay, isSuccess, type RecordedResponse, withinRetention } from "./responses.ts";
 import { idsIn } from "./result-ids.ts";
 
 /**

@@ -8,12 +8,12 @@ import { bodyFields, fieldText } from "../../../../model/client/request-fields.t
 import { isFreeze } from "../../../../model/run/fault-nature.ts";
 import type { History, KeyGroup, Recorded } from "../../../../model/run/history.ts";
 import { steadyBody, wholeText } from "../../../../model/run/response-values.ts";
+import { isSuccess, ownContractOf, type RecordedResponse, withinRetention } from "../../../../model/run/responses.ts";
 import { RESULT_SAMPLES_MAX, UNNAMED_ID_VALUES_MIN } from "../../../../model/run/tolerances.ts";
 import { OF_A_RESULT, OF_A_STATE, OF_AN_ATTEMPT } from "../../../../model/target/english-words.ts";
 import { sameBody } from "../../../../model/target/operation.ts";
 import { jobOf } from "../effects/jobs.ts";
 import { groupsWithOwnKey } from "../keys/key-group.ts";
-import { isSuccess, ownContractOf, type RecordedResponse, withinRetention } from "./responses.ts";
 
 export interface SeveralResults {
   /** For each distinct result: the first successful attempt that received it. */

@@ -3,9 +3,9 @@
 import { bodyFields } from "../../../../model/client/request-fields.ts";
 import type { History } from "../../../../model/run/history.ts";
 import { steadyBody, wholeText } from "../../../../model/run/response-values.ts";
+import type { RecordedResponse } from "../../../../model/run/responses.ts";
 import { hasOrdinaryKey, ownerOf } from "../keys/key-group.ts";
 import { oncePerHistory } from "../once.ts";
-import type { RecordedResponse } from "./responses.ts";
 import { idsIn } from "./result-ids.ts";
 
 const NUMBER = /^"?-?[\d.]+"?$/;

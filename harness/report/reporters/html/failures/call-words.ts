@@ -1,5 +1,5 @@
 /** Describes the calls of one operation to one route of a dependency. */
-import type { StoryRoute } from "../../../../operations/failures/story.ts";
+import type { StoryRoute } from "../../../failures/story.ts";
 import { counted } from "../../counted.ts";
 import { timesOf } from "../nouns.ts";
 

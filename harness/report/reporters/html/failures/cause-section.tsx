@@ -3,7 +3,7 @@
  * rerun it.
  */
 import type { VNode } from "preact";
-import type { Story } from "../../../../operations/failures/story.ts";
+import type { Story } from "../../../failures/story.ts";
 import type { Report } from "../../../report.ts";
 import { counted } from "../../counted.ts";
 import { scriptLines, triggerLines } from "../../failures/advice-lines.ts";

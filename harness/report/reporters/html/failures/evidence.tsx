@@ -1,6 +1,6 @@
 /** The evidence for a cause: whole requests and responses, and database rows. */
 import type { VNode } from "preact";
-import type { Story } from "../../../../operations/failures/story.ts";
+import type { Story } from "../../../failures/story.ts";
 import type { ReportedViolation } from "../../../report.ts";
 import { counted } from "../../counted.ts";
 import { Exchanges } from "./exchanges.tsx";

@@ -1,6 +1,6 @@
 /** Each request beside the others, with its response. What differs between two responses is marked. */
 import type { VNode } from "preact";
-import type { Story, StoryRequest } from "../../../../operations/failures/story.ts";
+import type { Story, StoryRequest } from "../../../failures/story.ts";
 import { anchorOf } from "../anchor.ts";
 import { responseDetail, responseText } from "../words.ts";
 

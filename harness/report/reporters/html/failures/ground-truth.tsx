@@ -1,6 +1,6 @@
 /** Shows the stored effects of the operation, and the final state of its key. */
 import type { VNode } from "preact";
-import type { Story, StoryEffect } from "../../../../operations/failures/story.ts";
+import type { Story, StoryEffect } from "../../../failures/story.ts";
 import type { ReportedViolation } from "../../../report.ts";
 import { Scrollable } from "../scrollable.tsx";
 

@@ -1,8 +1,8 @@
 /** Describes what the clients sent, what they got, and what the service stored. It never guesses the cause. */
 
 import type { ComponentChildren } from "preact";
-import { changedFields } from "../../../../operations/failures/request-difference.ts";
-import type { InvariantId, Story, StoryRequest } from "../../../../operations/failures/story.ts";
+import { changedFields } from "../../../failures/request-difference.ts";
+import type { InvariantId, Story, StoryRequest } from "../../../failures/story.ts";
 import { totalOf } from "../../../older-report.ts";
 import type { ReportedViolation } from "../../../report.ts";
 import { counted } from "../../counted.ts";

@@ -1,6 +1,6 @@
 /** What was promised and what was found, each in a few words. The evidence below has the whole responses. */
 import { blockedText } from "../../../../core/span-text.ts";
-import type { Story } from "../../../../operations/failures/story.ts";
+import type { Story } from "../../../failures/story.ts";
 import type { ReportedViolation } from "../../../report.ts";
 import { isCut } from "../headline.ts";
 import { pluralOf, storedOf } from "../nouns.ts";

@@ -1,6 +1,6 @@
 /** Who sent a request, and what it asked for. */
 import type { VNode } from "preact";
-import type { Story, StoryRequest } from "../../../../operations/failures/story.ts";
+import type { Story, StoryRequest } from "../../../failures/story.ts";
 import { capitalized } from "../words.ts";
 
 export function nameOf({ method, path }: StoryRequest): VNode {

@@ -1,0 +1,118 @@
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { reportOf } from "../../../api/reports/run-report.ts";
+import { loadScenarios } from "../../../api/scenarios.ts";
+import { storedRun } from "../../../api/stored-run.ts";
+import { answer, effect, HistorySketch, SCENARIO } from "../../../dev/testing/history-builder.ts";
+import { FIXTURES, unpacked } from "../../../dev/testing/released-files.ts";
+import { historyOf } from "../../../history/history-builder.ts";
+import type { Event } from "../../../model/run/event.ts";
+import { SITUATION_IDS } from "../../../model/run/scorecard.ts";
+import { joinedReport } from "../../../report/parts/join-reports.ts";
+import type { Report } from "../../../report/report.ts";
+import { columnsOfScenario, scenariosThatEarn } from "../../../report/scenario-columns.ts";
+import { atMostOneEffect } from "../../judge/invariants/at-most-one-effect.ts";
+import { judge } from "../../judge/judge.ts";
+import { lackIn } from "./operation-gaps.ts";
+
+const REFUND = { endpoint: "refund", operation: "back", key: "other" };
+
+/** An order and a refund, each with a retry. */
+function sketchWith(orders = 1): HistorySketch {
+  return new HistorySketch()
+    .attempt({}, 0, 10, answer(201, { id: "0" }))
+    .attempt({}, 20, 30, answer(201, { id: "0" }))
+    .attempt(REFUND, 40, 50, answer(201, { id: "9" }))
+    .attempt(REFUND, 60, 70, answer(201, { id: "9" }))
+    .books([...Array.from({ length: orders }, (_, id) => effect("op", { id: String(id) })), effect("back")]);
+}
+
+function reportAs(scenario: string, events = sketchWith().events()): Report {
+  const text = JSON.stringify(events)
+    .replaceAll(`"${SCENARIO}"`, `"${scenario}"`)
+    .replace(/("endpoint":"refund".*?)\/orders/g, "$1/refunds");
+  return reportOf(judge(historyOf(JSON.parse(text) as Event[]), [atMostOneEffect]));
+}
+
+/** Returns the scorecard cells of each route that are tested or undecided. */
+function testedIn({ routes = [] }: Report): readonly string[] {
+  return routes.map(({ cells = [] }) =>
+    cells
+      .flatMap(({ situation, state }) => (state === "limit" || state === "impossible" ? [] : `${situation} ${state}`))
+      .join(", "),
+  );
+}
+
+test("each scenario has a column, and each column has scenarios that exist", async () => {
+  const ids = (await loadScenarios()).map(({ id }) => id);
+  expect(ids.filter((id) => columnsOfScenario(id).length === 0)).toEqual(["journey"]);
+  for (const column of SITUATION_IDS) expect(scenariosThatEarn(column)).not.toEqual([]);
+  expect(SITUATION_IDS.flatMap(scenariosThatEarn).filter((id) => !ids.includes(id))).toEqual([]);
+});
+
+test.each(["duplicates-at-once", "duplicates-at-once@shard"])(
+  "%s fails one route, and earns the other only its own column",
+  (id) => {
+    expect(testedIn(reportAs(id, sketchWith(2).events()))).toEqual(["at-once fail", "at-once pass"]);
+  },
+);
+
+test("a scenario that only borders on a situation can fail its cell, and earns no tick", () => {
+  expect(testedIn(reportAs("look-alike-keys", sketchWith(2).events()))).toEqual(["payload fail", ""]);
+});
+
+test.each([
+  ["kill-replica", "crash pass"],
+  ["throw", "errors pass"],
+])("the fault %s earns a tick only on the route at which it fired", (fault, cell) => {
+  const events = sketchWith().fault(fault, { operation: "op", replica: 0 }, 5, 6).events();
+  expect(testedIn(reportAs("fault-after-commit", events))).toEqual([cell, ""]);
+});
+
+test("a run that is cut has no tick", () => {
+  const report = reportAs("retry-after-answer", sketchWith().events().slice(0, -1));
+  expect([report.verdict, ...testedIn(report)]).toEqual(["inconclusive", "retry undecided", "retry undecided"]);
+});
+
+test("an inconclusive scenario leaves the other routes and columns decided", () => {
+  const [, ...open] = JSON.parse(
+    JSON.stringify(new HistorySketch().attempt({ operation: "late", key: "late" }, 100, null).events().slice(0, -2))
+      .replaceAll(`"${SCENARIO}"`, '"holder-killed"')
+      .replaceAll('"a1"', '"b1"'),
+  ) as Event[];
+  const report = reportAs("retry-after-answer", open.reduce((sketch, one) => sketch.event(one), sketchWith()).events());
+  expect([report.verdict, ...testedIn(report)]).toEqual(["inconclusive", "retry pass, crash undecided", "retry pass"]);
+  expect(report.routes?.map(({ result }) => result)).toEqual(["inconclusive", "pass"]);
+});
+
+test("a route keeps the ticks of each part", () => {
+  const report = joinedReport(
+    [
+      { name: "operations", folder: "", report: reportAs("retry-after-answer") },
+      { name: "related", folder: "related", report: reportAs("distinct-keys-at-once") },
+    ],
+    "",
+  );
+  expect(testedIn(report)[0]).toBe("retry pass, races pass");
+});
+
+test.each([
+  ["file", "→ operations.<name>.outcome"],
+  ["direct", "→ --outcome"],
+])("a skip names the fix for a %s target", (kind, fix) => {
+  const given = reportAs("other-payload-after-completion");
+  const scenarios = given.scenarios.map((one) => ({ ...one, verdict: "skip", skipKind: "no-outcome" }));
+  expect(lackIn("payload", { ...given, scenarios, recipe: { source: { kind } } } as Report, null).reason).toContain(
+    fix,
+  );
+});
+
+test.each([
+  ["87ffe7fe/once", "retry pass, at-once pass, errors pass, crash pass"],
+  ["87ffe7fe/broken-race", "races fail"],
+  ["2ce031bd/fuzz", "retry fail"],
+  ["2ce031bd/tables-warning", ""],
+])("the trials of %s find their columns", async (folder, cells) => {
+  const { report } = await storedRun(await unpacked(join(FIXTURES, folder), "history.ndjson"));
+  expect(testedIn(report)).toEqual([cells]);
+});
