@@ -1,7 +1,8 @@
 /** Keys that the target has to refuse: empty, too long, or with characters that the contract does not allow. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { malformedKeys, UNIQUE } from "../harness/operations/plan/keys.ts";
+import { malformedKeys } from "../harness/model/target/malformed-key.ts";
+import { UNIQUE } from "../harness/operations/plan/keys.ts";
 import { need } from "../harness/operations/plan/need.ts";
 
 const scenario: Scenario = {

@@ -14,8 +14,8 @@ import { escaped } from "../core/escaped.ts";
 import { messageOf } from "../core/fail.ts";
 import { shellWord } from "../core/shell-word.ts";
 import { removedAtEnd } from "../history/removed-at-end.ts";
+import type { JourneyContext } from "../journeys/journey-context.ts";
 import { TestFailure } from "../journeys/record/record-test.ts";
-import type { KeptStage } from "../journeys/trials/replay/chosen-trials.ts";
 import { keylessKindOf } from "../model/run/related.ts";
 import { redacted } from "../model/target/secrets.ts";
 import { invariants } from "../operations/judge/invariants/list.ts";
@@ -48,7 +48,7 @@ export async function debugFailure(replay: RecordedViolation, options: Repeating
           );
         await handOver(stage, { ...session, before: [...session.before, ...played] }, directory, playAgain);
       };
-      const stage: KeptStage = { ...first, skipsRecovery: true, keep };
+      const stage: Stage & Pick<JourneyContext, "keep"> = { ...first, skipsRecovery: true, keep };
       if (session.recipe !== undefined) showNews(stage, (line) => played.push(`    ${line}`), session);
       if (session.isPlayed) await runAll([stage, ...others], ...rest);
       await keep();

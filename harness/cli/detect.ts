@@ -8,13 +8,14 @@ import { firstLook } from "../api/terminal/first-look.ts";
 import { several } from "../api/terminal/repeatable-options.ts";
 import { exitCodes } from "../core/exit.ts";
 import { Failure } from "../core/fail.ts";
+import { oneLine } from "../http/shown-response.ts";
+import { type Traffic, trafficTo } from "../http/traffic.ts";
 import { contracts } from "../model/contracts/list.ts";
 import type { Target } from "../model/target/target.ts";
-import { Client, oneLine } from "../operations/detect/client.ts";
+import { Client } from "../operations/detect/client.ts";
 import { type ComparedPromise, compared, type Nearness, nearest } from "../operations/detect/promises/compare.ts";
 import type { Observation } from "../operations/detect/promises/observation.ts";
 import { observe } from "../operations/detect/promises/observe.ts";
-import { type Traffic, trafficTo } from "../operations/detect/traffic.ts";
 import { addDatabaseOption } from "./options/environment-options.ts";
 
 interface Options extends EnvironmentChoices {

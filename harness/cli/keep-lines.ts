@@ -1,9 +1,10 @@
 /** Writes the requests of a recipe as a shell script. Values with secrets go into variables, and are not printed. */
 import { escapedCommand } from "../core/escaped.ts";
 import type { ManualStep } from "../operations/run/debug-recipe.ts";
-import { AttemptBuilder, type BuiltAttempt } from "../operations/run/sending/attempt-builder.ts";
+import { AttemptBuilder } from "../operations/run/sending/attempt-builder.ts";
 import type { Stage } from "../operations/run/stage.ts";
 import { quoted, variableOf } from "../report/failures/curl.ts";
+import type { BuiltAttempt } from "../service/sending/built-attempt.ts";
 
 export interface Script {
   readonly lines: readonly string[];

@@ -5,7 +5,7 @@ import { headerOf } from "../api/target/direct-target.ts";
 import { interruption } from "../api/terminal/interruption.ts";
 import { Failure } from "../core/fail.ts";
 import type { Candidate, Written } from "../http/samples/sample.ts";
-import { oneLine } from "../operations/detect/client.ts";
+import { oneLine } from "../http/shown-response.ts";
 import { withBody, withoutKey } from "../operations/detect/given-request.ts";
 import type { KeylessOperation, ProposedOperation, ProposedTables, Question } from "./proposal/proposal.ts";
 import { questionText } from "./proposal/table-lines.ts";

@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
+import { trafficTo } from "../http/traffic.ts";
 import { recorded } from "../journeys/recordings/recorded.ts";
-import { trafficTo } from "../operations/detect/traffic.ts";
 import { servedRequests } from "./recorded-host.ts";
 
 const ALL = ["8090/tenants", "8090/plans", "8080/payments"].map((end) =>

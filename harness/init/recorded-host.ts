@@ -3,9 +3,9 @@
  * hosts it is.
  */
 import { randomUUID } from "node:crypto";
+import { probeRoute, type Traffic } from "../http/traffic.ts";
 import { type OwnRequests, ownRequests } from "../journeys/recordings/own-requests.ts";
 import type { Recorded } from "../journeys/recordings/recorded.ts";
-import { probeRoute, type Traffic } from "../operations/detect/traffic.ts";
 
 const HOSTS_MAX = 4;
 const ROUTES_MAX = 6;

@@ -4,7 +4,7 @@ import { ownCommand } from "../api/own-command.ts";
 import { environmentArguments } from "../api/run/backends.ts";
 import { counted } from "../core/counted.ts";
 import { shellWord } from "../core/shell-word.ts";
-import { oneLine } from "../operations/detect/client.ts";
+import { oneLine } from "../http/shown-response.ts";
 import { YamlSource } from "../target-file/text/yaml-source.ts";
 import { databaseOf, type InitOptions } from "./options.ts";
 import type { Question } from "./proposal/proposal.ts";

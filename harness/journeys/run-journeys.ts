@@ -6,10 +6,10 @@ import { warn } from "../core/warning.ts";
 import { isGenerated } from "../model/run/generated-plan.ts";
 import type { JourneyFuzz } from "../model/run/route-choice.ts";
 import type { RouteGroup } from "../model/run/route-group.ts";
+import type { RelatedStep } from "../model/run/scenario.ts";
 import { routeEvent } from "../model/run/stored-route.ts";
-import type { RelatedStep } from "../operations/groups/related/group-run.ts";
-import type { TrialTools } from "../operations/groups/trial.ts";
 import { TrialTraces } from "../service/trace/trial-traces.ts";
+import type { JourneyContext } from "./journey-context.ts";
 import { RestorableTarget } from "./play/service/restorable-target.ts";
 import { type FirstRecording, observeIdleService } from "./record/idle-service.ts";
 import type { JourneyRequest } from "./record/journey-requests.ts";
@@ -43,41 +43,41 @@ import { UnrunWrites } from "./trials/schedule/unrun-writes.ts";
 /** `init` searches states for at most this long. A later run says which objects the snapshot lacks. */
 const SEARCH_MS_MAX = 20_000;
 
-export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: FirstRecording): Promise<void> {
+export async function runJourneys(step: RelatedStep, service: JourneyContext, first?: FirstRecording): Promise<void> {
   const { only, chosen } = step;
   const sequence = only?.trials.find(isGenerated);
   const again = chosen?.again;
   // For `again`, the scenarios select only the checks of the contract.
   const phases = again ? undefined : chosen?.scenarios;
   const isQuick = step.isQuick ?? false;
-  const { stage, scenario } = tools;
-  const { since } = stage.target;
+  const { scenario } = service;
+  const { since } = service.target;
   const capacity = new SpareCapacity();
-  using keyChecks = new KeyChecks(stage, chosen?.scenarios);
-  using resumed = new ResumedRun(tools, keyChecks);
-  await using target = first?.target.movedTo(stage) ?? (await RestorableTarget.open(stage));
-  using traces = new TrialTraces(stage, only?.trials ?? again?.failures.flat().map(({ plan }) => plan));
+  using keyChecks = new KeyChecks(service, chosen?.scenarios);
+  using resumed = new ResumedRun(service, keyChecks);
+  await using target = first?.target.movedTo(service) ?? (await RestorableTarget.open(service));
+  using traces = new TrialTraces(service, only?.trials ?? again?.failures.flat().map(({ plan }) => plan));
   if (first) traces.endIdleTime(first.statements);
-  const coverage = stage.running.lineHook?.coverage;
+  const coverage = service.running.lineHook?.coverage;
   await coverage?.enter("idle");
   const { start, restless } = first ?? (await observeIdleService(target, traces));
-  scriptMemoryOf(stage.journal).seed = start;
+  scriptMemoryOf(service.journal).seed = start;
   const choice = new ChosenRoutes(chosen);
   const groups: RouteGroup[] = [];
-  const journeys = Object.entries(stage.target.file.journeys ?? {}).filter(
+  const journeys = Object.entries(service.target.file.journeys ?? {}).filter(
     ([name]) => again?.journeys.includes(name) ?? true,
   );
   const failed = again?.failures.flat().flatMap(({ route, partners }) => [route, ...partners]) ?? [];
-  const failing = [...failed, ...(again?.checkedRoutes ?? []), ...(stage.target.knownRoutes ?? [])];
+  const failing = [...failed, ...(again?.checkedRoutes ?? []), ...(service.target.knownRoutes ?? [])];
   const selections: ChangedRoutes[] = [];
-  const census = new RouteCensus(stage, target);
-  using unrun = new UnrunWrites(stage, journeys.length, census);
+  const census = new RouteCensus(service, target);
+  using unrun = new UnrunWrites(service, journeys.length, census);
   let isUsed = false;
   const runOne = async ([name, file]: (typeof journeys)[number], spare?: string) => {
     if (isUsed) await coverage?.enter("start");
     if (isUsed) await target.restore(start, { restarts: true });
     const journey = new JourneyRun(
-      tools,
+      service,
       target,
       name,
       withFailingRoutes(file, failing),
@@ -92,12 +92,12 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
     journey.onRequests = async (all) => {
       changed.selectAmong(all);
       const deal = spare === undefined && choice.deal(name, all, ({ route }) => changed.isSelected(route));
-      if (deal) stage.journal.record({ type: "dealt", at: stage.now(), deal });
+      if (deal) service.journal.record({ type: "dealt", at: service.now(), deal });
       await census.add(name, all, journey.gaps?.reached);
     };
     for (const text of unchosenInWords(phases)) journey.omitted.add(text);
     if (chosen?.routes) journey.omitted.add(`--route left out all routes but ${chosen.routes.join(", ")}`);
-    if (journey.file.unreached && !stage.target.routesInCode && !only && !again)
+    if (journey.file.unreached && !service.target.routesInCode && !only && !again)
       journey.omitted.add("only `run` without --route asks about new routes that no test sends");
     if (restless.length > 0)
       journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);
@@ -126,15 +126,15 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
       changed.update(isDone);
       for (const group of all.filter(({ facts }) => changed.isSelected(facts.route))) {
         groups.push(group);
-        stage.journal.record(routeEvent(group, scenario, stage.now()));
+        service.journal.record(routeEvent(group, scenario, service.now()));
       }
     };
     // On an interrupt, save the results at once, without waiting for a slow trial or shutdown.
-    using _ = addAbortListener(stage.signal, () => save(records()));
+    using _ = addAbortListener(service.signal, () => save(records()));
     try {
       if (chosen?.isSurvey) await survey(journey, census);
-      else if (only && sequence) await replaySequence(journey, only.group, sequence, stage);
-      else if (only) await playRecipe(journey, only, stage);
+      else if (only && sequence) await replaySequence(journey, only.group, sequence);
+      else if (only) await playRecipe(journey, only);
       else if (again) await new Recheck(journey, again, isQuick).playAll();
       else if (chosen?.fuzz) await fuzz(journey, chosen.fuzz, isWanted);
       else {
@@ -143,7 +143,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
         if (!chosen?.routes && !chosen?.shard && !since) further.growFor(Object.keys(journey.file.saved ?? {}).length);
         journey.hasNamedRoutes = chosen?.routes !== undefined;
         const rounds = new Rounds(journey, isQuick);
-        stage.trialWatch?.countWith?.(() => cellCountOf(journey));
+        service.trialWatch?.countWith?.(() => cellCountOf(journey));
         await journey.begin(
           isWanted,
           (routes) => further.keepGrowing(routes),
@@ -172,7 +172,7 @@ export async function runJourneys(step: RelatedStep, tools: TrialTools, first?: 
     if (groups.every(({ facts }) => facts.answer === "untested")) await runOne(one, choice.spares.get(one[0]));
   // Reset the stores, because an inconclusive scenario may run again in this environment.
   await target.restore(start);
-  scriptMemoryOf(stage.journal).seed = undefined;
+  scriptMemoryOf(service.journal).seed = undefined;
 }
 
 /** Learns what each route does when its request is sent twice, and in each state of its objects, without races or faults. */
@@ -185,7 +185,7 @@ async function survey(journey: JourneyRun, census: RouteCensus): Promise<void> {
   const tested = routes.filter(({ run, request }) => !request.job && !run.facts.notTested && !run.plays.losesMemory);
   for (const route of tested) {
     const slice = { title: "the states of objects", isOver: () => performance.now() > endsAt };
-    journey.tools.stage.trialWatch?.tell(`${slice.title}: ${route.run.name}`, slice.title);
+    journey.service.trialWatch?.tell(`${slice.title}: ${route.run.name}`, slice.title);
     if (!slice.isOver()) await route.run.turn.take(slice, async () => noteStates(route, await explore(route, routes)));
   }
   const { length } = tested.filter(({ run }) => run.facts.objects === undefined);
@@ -199,7 +199,7 @@ async function survey(journey: JourneyRun, census: RouteCensus): Promise<void> {
 async function fuzz(journey: JourneyRun, whole: JourneyFuzz, isWanted: (request: JourneyRequest) => boolean) {
   // Import lazily, so that other commands do not load fast-check.
   const { JourneySearch } = await import("./trials/fuzz/journey-search.ts");
-  const names = Object.keys(journey.tools.stage.target.file.journeys ?? {});
+  const names = Object.keys(journey.service.target.file.journeys ?? {});
   const [now, left] = [performance.now(), names.length - names.indexOf(journey.name)];
   const share = { ...whole, endsAt: now + (whole.endsAt - now) / left, leastMs: whole.leastMs / names.length };
   await journey.begin(isWanted, () => undefined);

@@ -13,7 +13,7 @@ import { WatchedDatabase } from "../operations/detect/ground-truth/watched-datab
 import { AttemptBuilder } from "../operations/run/sending/attempt-builder.ts";
 import { sendAttempt } from "../operations/run/sending/send-attempt.ts";
 import type { Stage } from "../operations/run/stage.ts";
-import { rulesOf } from "../operations/run/tables/table-rules.ts";
+import { rulesOf } from "../service/stores/changes/table-rules.ts";
 import { mainDatabases } from "../service/stores/list.ts";
 import type { WrittenRow } from "../service/stores/written-row.ts";
 import type { Warning } from "./report/load-watched.ts";

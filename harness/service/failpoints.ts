@@ -117,3 +117,6 @@ async function textOf(request: IncomingMessage): Promise<string> {
   }
   return text;
 }
+
+/** Arms a fault: calls `strike` when the fault is due. The returned function disarms it. */
+export type Arm = (strike: Injection) => () => void;

@@ -7,7 +7,7 @@ import { Journal } from "../../history/journal.ts";
 import { ingredientsOf, type Recipe } from "../../model/run/recipe.ts";
 import { runRecipe } from "../../operations/run/run-recipe.ts";
 import { manyListeners, type Stages } from "../../operations/run/running-order.ts";
-import { withLineHook } from "../../service/trace/hooked-replays.ts";
+import { withLineHook } from "../../operations/run/trace/hooked-replays.ts";
 import type { Sent } from "../../service/trace/noted-texts.ts";
 import { isCovered, withLines } from "../../service/trace/with-lines.ts";
 import { until } from "../../service/until.ts";

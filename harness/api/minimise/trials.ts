@@ -22,8 +22,8 @@ import { watchMachine } from "../../operations/run/machine-watch.ts";
 import { runRecipe } from "../../operations/run/run-recipe.ts";
 import { manyListeners } from "../../operations/run/running-order.ts";
 import type { Stage } from "../../operations/run/stage.ts";
-import { overhear, overheardTrace } from "../../service/trace/overheard.ts";
-import { recordTraces, traced } from "../../service/trace/recorder.ts";
+import { overhear, overheardTrace } from "../../operations/run/trace/overheard.ts";
+import { recordTraces, traced } from "../../operations/run/trace/recorder.ts";
 
 /** The name prefix of the extra operations that follow a recipe. Their own violations do not count. */
 export const CONTEXT = "context-";

@@ -15,12 +15,12 @@ import { TestFailure } from "../../journeys/record/record-test.ts";
 import { runJourneys } from "../../journeys/run-journeys.ts";
 import type { Event, StageName } from "../../model/run/event.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
+import { newRunId } from "../../model/run/run-id.ts";
 import type { Resumption } from "../../model/run/saved-progress.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import { redacted, secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
-import type { TrialTools } from "../../operations/groups/trial.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
 import { calibrate } from "../../operations/run/calibration/calibrate.ts";
 import { furtherRepeaters } from "../../operations/run/calibration/readiness.ts";
@@ -33,7 +33,7 @@ import { runFactsOf } from "../../operations/run/run-facts.ts";
 import { sizeFor } from "../../operations/run/run-plan.ts";
 import { manyListeners, runAll, type Stages } from "../../operations/run/running-order.ts";
 import { type CheckUndisturbed, withSecondTry } from "../../operations/run/second-try/second-try.ts";
-import { newRunId, openStage, type Stage } from "../../operations/run/stage.ts";
+import { openStage, type Stage } from "../../operations/run/stage.ts";
 import { stoppedBesideReports, unlessOverdue } from "../../operations/run/wind-down.ts";
 import { comesBackInMs } from "../../operations/run/work/settle.ts";
 import type { Report } from "../../report/report.ts";
@@ -283,7 +283,7 @@ function stageMaker(
   const now = (): number => Math.round((performance.now() - began) * 1000);
   return ([name, { target: running }]: Environments["first"]): Stage => ({
     ...openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs }),
-    runJourneys: (step, tools: TrialTools) => runJourneys(step, tools, started?.takeRecording()),
+    runJourneys: (step, service) => runJourneys(step, service, started?.takeRecording()),
     routeJudge,
     progressLog,
     ...(count > 0 && { idPrefix: `run-${count + 1}-` }),

@@ -6,8 +6,8 @@ import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
 import { type Judgement, judge } from "../../operations/judge/judge.ts";
 import type { Stages } from "../../operations/run/running-order.ts";
+import { overheardTrace } from "../../operations/run/trace/overheard.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
-import { overheardTrace } from "../../service/trace/overheard.ts";
 import { reportOf } from "../reports/run-report.ts";
 
 export async function withOverheardTraces(

@@ -13,12 +13,13 @@ import { RestorableTarget } from "../../journeys/play/service/restorable-target.
 import { type FirstRecording, observeIdleService } from "../../journeys/record/idle-service.ts";
 import { recordWithSpreadIds } from "../../journeys/record/ids/spread-recording.ts";
 import { type Exchanged, type RecordedTest, recordTest } from "../../journeys/record/record-test.ts";
+import { newRunId } from "../../model/run/run-id.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
 import { BACKGROUND_MS } from "../../operations/run/calibration/calibrate.ts";
 import { type Environments, type EnvironmentsOptions, openEnvironments } from "../../operations/run/environments.ts";
-import { newRunId, openStage, type Stage } from "../../operations/run/stage.ts";
+import { openStage, type Stage } from "../../operations/run/stage.ts";
 import { serversIn, urlOf } from "../../service/backend.ts";
 import type { RunningTarget } from "../../service/running-target.ts";
 import { TrialTraces } from "../../service/trace/trial-traces.ts";

@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { TargetFile } from "../../model/target/target.ts";
-import { rulesOf } from "../../operations/run/tables/table-rules.ts";
+import { rulesOf } from "../../service/stores/changes/table-rules.ts";
 
 export function startsAlike(one: TargetFile, other: TargetFile): boolean {
   return isDeepStrictEqual(decisivePartOf(one), decisivePartOf(other));

@@ -5,7 +5,7 @@
 
 import type { Random } from "../../core/random.ts";
 import type { Micros, Outcome, Responded } from "../../model/target/operation.ts";
-import type { BuiltAttempt } from "../../operations/run/sending/attempt-builder.ts";
+import type { BuiltAttempt } from "../../service/sending/built-attempt.ts";
 import type { Pace } from "./simulated-pace.ts";
 import type { SimulatedServer } from "./simulated-server.ts";
 import { type Process, Task, type VirtualTime } from "./virtual-time.ts";

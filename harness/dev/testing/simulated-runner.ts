@@ -9,9 +9,10 @@ import { isFinal, isRetryInTime, resolvesWithinMs, retryAfterMs } from "../../mo
 import type { AttemptPlan, Step } from "../../model/run/scenario.ts";
 import { RETRY_MS } from "../../model/run/tolerances.ts";
 import { redactedOutcome } from "../../model/target/secrets.ts";
-import { AttemptBuilder, type BuilderStage, type BuiltAttempt } from "../../operations/run/sending/attempt-builder.ts";
+import { AttemptBuilder, type BuilderStage } from "../../operations/run/sending/attempt-builder.ts";
 import { isSuccess } from "../../operations/run/sending/sender.ts";
 import type { RunningTarget } from "../../service/running-target.ts";
+import type { BuiltAttempt } from "../../service/sending/built-attempt.ts";
 import type { SimulatedClient, TimedOutcome } from "./simulated-client.ts";
 import type { SimulatedGroundTruth } from "./simulated-ground-truth.ts";
 import type { Pace } from "./simulated-pace.ts";

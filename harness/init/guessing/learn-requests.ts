@@ -15,10 +15,10 @@ import {
 } from "../../http/samples/key-place.ts";
 import { looksScheduled } from "../../http/samples/route-words.ts";
 import { leavesIn, nameAt, ranked, type Sample, type Written } from "../../http/samples/sample.ts";
+import type { Traffic } from "../../http/traffic.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { Client, type Exchange } from "../../operations/detect/client.ts";
 import { withoutKey } from "../../operations/detect/given-request.ts";
-import type { Traffic } from "../../operations/detect/traffic.ts";
 import { listOf, literal } from "../../service/openapi/document.ts";
 import { exampleOf } from "../../service/openapi/schema.ts";
 import { isAboutAccounts } from "../openapi/accounts.ts";

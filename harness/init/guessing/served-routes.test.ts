@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
-import { trafficTo } from "../../operations/detect/traffic.ts";
+import { trafficTo } from "../../http/traffic.ts";
 import type { Route } from "../../service/source/routes.ts";
 import { servedRoutes } from "./served-routes.ts";
 

@@ -1,7 +1,7 @@
 /** Probes a service that `init` started, to find out which of its possible paths each route in the code really has. */
 
 import { ranked } from "../../http/samples/sample.ts";
-import { probeRoute, type Traffic } from "../../operations/detect/traffic.ts";
+import { probeRoute, type Traffic } from "../../http/traffic.ts";
 import type { Route } from "../../service/source/routes.ts";
 import { isDestructive } from "../openapi/meaning.ts";
 

@@ -5,10 +5,10 @@
 import { shellWord } from "../../core/shell-word.ts";
 import { leavesIn, nameAt, ranked, type Written } from "../../http/samples/sample.ts";
 import { TEST_PASSWORD } from "../../http/samples/test-values.ts";
+import { sendCounted, type Traffic } from "../../http/traffic.ts";
 import { type Recorded, recorded } from "../../journeys/recordings/recorded.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
 import { formText } from "../../model/target/payload-form.ts";
-import { sendCounted, type Traffic } from "../../operations/detect/traffic.ts";
 import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { routesIn } from "../../service/source/routes.ts";
 import { type AccountRequest, loginRequest, signUpRequest } from "../openapi/accounts.ts";

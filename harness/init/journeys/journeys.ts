@@ -3,7 +3,7 @@
 import { saveSnapshots } from "../../api/reports/save-snapshots.ts";
 import { firstLook } from "../../api/terminal/first-look.ts";
 import { Failure } from "../../core/fail.ts";
-import { trafficTo } from "../../operations/detect/traffic.ts";
+import { trafficTo } from "../../http/traffic.ts";
 import type { SeenCall } from "../../service/mocks/seen-call.ts";
 import type { RunningTarget } from "../../service/running-target.ts";
 import { readyPathsIn } from "../../service/source/routes.ts";

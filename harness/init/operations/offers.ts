@@ -5,7 +5,7 @@ import { suggestion } from "../../core/nearest-name.ts";
 import { type KeyPlace, PATH_PLACE, placeInWords, USUAL_PLACE } from "../../http/samples/key-place.ts";
 import { endsWithRoute, looksScheduled, segmentsOf } from "../../http/samples/route-words.ts";
 import { ranked } from "../../http/samples/sample.ts";
-import { oneLine } from "../../operations/detect/client.ts";
+import { oneLine } from "../../http/shown-response.ts";
 import type { Dialog } from "../dialog.ts";
 import { isAboutAccounts } from "../openapi/accounts.ts";
 import { isDestructive } from "../openapi/meaning.ts";

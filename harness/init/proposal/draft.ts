@@ -10,10 +10,10 @@ import {
   type Written,
   writtenRequest,
 } from "../../http/samples/sample.ts";
+import type { Traffic } from "../../http/traffic.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { Client, type Exchange, refusalOf } from "../../operations/detect/client.ts";
 import { withoutKey } from "../../operations/detect/given-request.ts";
-import type { Traffic } from "../../operations/detect/traffic.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { keyPlacesFor } from "./key-places.ts";

@@ -1,7 +1,7 @@
 /** Explains why an operation that `init` found is left out of the target file. */
 import { Failure, type Wording } from "../../core/fail.ts";
 import type { Candidate } from "../../http/samples/sample.ts";
-import { oneLine } from "../../operations/detect/client.ts";
+import { oneLine } from "../../http/shown-response.ts";
 import type { LeftOut } from "./proposal.ts";
 
 export class NoKeySeen extends Failure {

@@ -3,7 +3,7 @@ import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
 import { placeInWords, USUAL_PLACE } from "../../http/samples/key-place.ts";
 import { type Candidate, ranked } from "../../http/samples/sample.ts";
-import { oneLine } from "../../operations/detect/client.ts";
+import { oneLine } from "../../http/shown-response.ts";
 import { withoutKey } from "../../operations/detect/given-request.ts";
 import { withEffectsSeen } from "../../operations/detect/promises/duplicates.ts";
 import type { Observation } from "../../operations/detect/promises/observation.ts";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
-import { trafficTo } from "../../operations/detect/traffic.ts";
+import { trafficTo } from "../../http/traffic.ts";
 import { readyRequest } from "./ready.ts";
 
 test("a service that responds with 500 to a whole round of probes gets another round", async () => {

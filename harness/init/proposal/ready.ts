@@ -1,8 +1,8 @@
 /** Finds a request that can serve as the readiness check of a replica. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
+import { sendCounted, type Traffic } from "../../http/traffic.ts";
 import type { Outcome } from "../../model/target/operation.ts";
-import { sendCounted, type Traffic } from "../../operations/detect/traffic.ts";
 
 const PATHS = [
   "/health",

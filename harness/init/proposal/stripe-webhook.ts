@@ -1,7 +1,7 @@
 /** Configures the Stripe mock to send webhooks, if the service has a signing secret and a route for them. */
 
 import { ranked } from "../../http/samples/sample.ts";
-import { probeRoute, type Traffic } from "../../operations/detect/traffic.ts";
+import { probeRoute, type Traffic } from "../../http/traffic.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Given } from "./proposal.ts";
 

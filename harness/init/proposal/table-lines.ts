@@ -1,6 +1,6 @@
 /** Writes the `tables` section of the target file, and comments about the observed writes to each table. */
 
-import { oneLine } from "../../operations/detect/client.ts";
+import { oneLine } from "../../http/shown-response.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import type { Given, ProposedTables, Question } from "./proposal.ts";
 import { below, commented, entries } from "./yaml-lines.ts";

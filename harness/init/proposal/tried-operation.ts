@@ -1,10 +1,10 @@
 /** The result of trying an operation against a service. */
 
 import type { Candidate } from "../../http/samples/sample.ts";
+import type { Traffic } from "../../http/traffic.ts";
 import type { Client } from "../../operations/detect/client.ts";
 import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
 import type { Observation } from "../../operations/detect/promises/observation.ts";
-import type { Traffic } from "../../operations/detect/traffic.ts";
 import type { CallTap } from "../../service/mocks/call-tap.ts";
 import type { Processor } from "../../service/mocks/running-processor.ts";
 import type { KeyForm } from "./draft.ts";

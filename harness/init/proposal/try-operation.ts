@@ -2,6 +2,7 @@
 import { Failure } from "../../core/fail.ts";
 import { withValue } from "../../core/payload-text.ts";
 import type { Candidate, Sample } from "../../http/samples/sample.ts";
+import type { Traffic } from "../../http/traffic.ts";
 import { type Exchange, refusalOf } from "../../operations/detect/client.ts";
 import { RESOURCE_REQUESTS } from "../../operations/detect/ground-truth/resource-ledger.ts";
 import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
@@ -14,7 +15,6 @@ import {
   PlainRequestFailed,
 } from "../../operations/detect/promises/observe.ts";
 import { ofReplay } from "../../operations/detect/promises/retries.ts";
-import type { Traffic } from "../../operations/detect/traffic.ts";
 import { keylessRequestsAtMost } from "../keyless/try-keyless.ts";
 import { acceptedDraft, type Draft, KEY_FORMS_MAX, keyFormsAt } from "./draft.ts";
 import { invalidOf, outcomeOf, plainFields, REQUESTS_PER_FIELD } from "./fields.ts";

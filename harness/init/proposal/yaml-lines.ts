@@ -2,7 +2,7 @@
 import { stringify } from "yaml";
 import { isMap } from "../../core/json.ts";
 import type { Written } from "../../http/samples/sample.ts";
-import { oneLine } from "../../operations/detect/client.ts";
+import { oneLine } from "../../http/shown-response.ts";
 import type { Line } from "./proposal.ts";
 
 /** A map whose one-line form is longer than this is written with one line per key. */

@@ -2,7 +2,7 @@
 
 import { escaped } from "../../core/escaped.ts";
 import { Failure } from "../../core/fail.ts";
-import { RateLimit } from "../../operations/detect/rate-limit.ts";
+import { RateLimit } from "../../http/rate-limit.ts";
 import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { upperName } from "../project/settings/env-values.ts";

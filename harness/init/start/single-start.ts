@@ -1,7 +1,7 @@
 /** Starts a single replica for a few probing requests, before `init` has chosen any operation. */
 
 import { firstLook } from "../../api/terminal/first-look.ts";
-import { trafficTo } from "../../operations/detect/traffic.ts";
+import { trafficTo } from "../../http/traffic.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { withStart } from "../operations/trial.ts";
 import { databaseOf, type InitOptions } from "../options.ts";

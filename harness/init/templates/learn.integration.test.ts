@@ -3,10 +3,10 @@ import { once } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
 import { WALLETS_IN_MEMORY } from "../../dev/testing/wallet-service.ts";
 import { TEST_PASSWORD } from "../../http/samples/test-values.ts";
+import { trafficTo } from "../../http/traffic.ts";
 import { httpRecording } from "../../journeys/recordings/files/http-file.ts";
 import { Secrets } from "../../journeys/recordings/linking/secrets.ts";
 import { type Recorded, type Recording, recorded } from "../../journeys/recordings/recorded.ts";
-import { trafficTo } from "../../operations/detect/traffic.ts";
 import { type Learned, learnTraffic, type Wishes } from "./learn.ts";
 
 const USER = { email: "mia@shop.example", password: "hunter2-Secret" };

@@ -8,6 +8,7 @@ import type { Reply } from "../../http/actions/offers.ts";
 import { offersIn } from "../../http/actions/offers.ts";
 import { isAboutAccount, isLogin, isWrite, lineOf } from "../../http/actions/request/routes.ts";
 import { ranked } from "../../http/samples/sample.ts";
+import { shownResponse } from "../../http/shown-response.ts";
 import { withScriptAdvice } from "../../journeys/recordings/files/script-variables.ts";
 import type { Variables } from "../../journeys/recordings/files/variables.ts";
 import { basesFor, SAME_BASE } from "../../journeys/recordings/linking/base-path.ts";
@@ -19,7 +20,6 @@ import { type Link, type Linked, Names, type Step } from "../../journeys/recordi
 import { uniqueValuesOf, variantsOf, withTexts } from "../../journeys/recordings/linking/unique-values.ts";
 import type { Recorded } from "../../journeys/recordings/recorded.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import { shownResponse } from "../../operations/detect/client.ts";
 import { switchesIn } from "./switches.ts";
 
 export interface Refused extends Linked {

@@ -7,8 +7,9 @@ import type { RouteTrial } from "../../model/run/route-group.ts";
 import type { TimedJob } from "../../model/run/timed-job.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { Attempt, HttpRequest, Outcome, Responded } from "../../model/target/operation.ts";
-import type { Member } from "../../operations/groups/group.ts";
-import { Trial, type TrialTools } from "../../operations/groups/trial.ts";
+import type { Member } from "../../service/sending/member.ts";
+import { Trial } from "../../service/sending/trial.ts";
+import type { JourneyContext } from "../journey-context.ts";
 import type { JobClaims } from "./background/job-claims.ts";
 import type { Caller } from "./responses/doubts.ts";
 import type { Guess } from "./responses/guessed-replies.ts";
@@ -77,7 +78,7 @@ export interface Advance {
 }
 
 export interface PlaySetting {
-  readonly tools: TrialTools;
+  readonly service: JourneyContext;
   readonly target: RestorableTarget;
   readonly main: FixedRequest;
   /** The number of replicas over which the requests are spread. */
@@ -156,14 +157,14 @@ export class Play {
   readonly #unlisted = new Set<number>();
 
   constructor(setting: PlaySetting, plan: TrialPlan, base: Checkpoint, rules?: PlayRules) {
-    const { tools } = setting;
-    const { trialPlans } = tools.stage.state;
+    const { service } = setting;
+    const { trialPlans } = service.state;
     this.setting = setting;
     this.base = base;
     this.rules = rules;
     this.trial = new Trial(
-      tools,
-      tools.builder.namesOf(`${tools.stage.idPrefix ?? ""}trial-${trialPlans.size + 1}`),
+      service,
+      service.builder.namesOf(`${service.idPrefix ?? ""}trial-${trialPlans.size + 1}`),
       plan,
     );
     this.end = { responses: [], changes: [], ...(plan.expects && { expects: plan.expects }) };
@@ -189,7 +190,7 @@ export class Play {
 
   /** For how long the contract promises to keep a key. */
   get retentionMs(): number {
-    const { retentionMs } = this.setting.tools.stage.target.contract;
+    const { retentionMs } = this.setting.service.target.contract;
     return retentionMs === "undocumented" ? Infinity : retentionMs;
   }
 
@@ -223,9 +224,9 @@ export class Play {
 
   /** Sends the named requests simultaneously, spread over the replicas from `replica` onwards. */
   async send(names: readonly string[], replica: number, options: SendOptions = {}): Promise<readonly ReadResponse[]> {
-    const { target, tools } = this.setting;
+    const { target, service } = this.setting;
     await target.signIns.renewFor(names.map((name) => this.setting.requestOf(name).request));
-    const replicas = this.trial.plan.crossesReplicas ? tools.stage.running.urls.length : this.setting.replicas;
+    const replicas = this.trial.plan.crossesReplicas ? service.running.urls.length : this.setting.replicas;
     const { isOneReplica, isThroughLink = false, isFaulted = false, delayMs = 0, hangsUp } = options;
     await target.untilUp();
     const members = names.map((name) => this.memberOf(name));
@@ -240,7 +241,7 @@ export class Play {
     const [from, follows] = [performance.now(), this.end.responses.length];
     const received = await target.gate.asking(() => this.trial.sendBuilt(members, built));
     const outcomes = received.map((one) => target.signIns.fromService(target.aliases.fromService(one)));
-    this.setting.tools.stage.signal.throwIfAborted();
+    this.setting.service.signal.throwIfAborted();
     const read = names.flatMap((name, at) => (outcomes[at] ? this.#read(name, outcomes[at], isFaulted, follows) : []));
     for (const { member, reading } of read) {
       const step = target.origin.lastLateSteps.get(member);
@@ -270,7 +271,7 @@ export class Play {
    * `wakesQueues` restarts the workers so that they notice.
    */
   async ageTo(ms: number, wakesQueues = true): Promise<void> {
-    const at = this.setting.tools.stage.now();
+    const at = this.setting.service.now();
     const mayMove = (epochMs: number, site: string): boolean => {
       if (this.setting.keptTimes.has(site)) return false;
       if (!this.agedTimes.has(site)) this.agedTimes.set(site, epochMs <= Date.now());
@@ -289,9 +290,9 @@ export class Play {
   }
 
   async #advanceTimes({ sites, ms, waitMs }: Advance): Promise<void> {
-    const { target, tools } = this.setting;
+    const { target, service } = this.setting;
     await target.age(this.base, -ms, false, (_, site) => sites.includes(site));
-    await sleep(waitMs, undefined, { signal: tools.stage.signal });
+    await sleep(waitMs, undefined, { signal: service.signal });
   }
 
   /** Reads the stores, and returns what has changed since the checkpoint. */
@@ -338,7 +339,7 @@ export class Play {
   }
 
   #read(member: string, outcome: Outcome, isFaulted: boolean, follows: number): ReadResponse {
-    const { varyingFields, results, main, tools } = this.setting;
+    const { varyingFields, results, main, service } = this.setting;
     const recorded = this.setting.requestOf(member);
     if (outcome.kind !== "responded") return { ...readResponse(recorded, outcome, isFaulted), follows };
     if (!isFaulted) for (const field of varyingFieldsOf(outcome, recorded.response)) varyingFields.add(field);
@@ -347,7 +348,7 @@ export class Play {
     const volatile = [...(main.volatile ?? []), ...(isOwn ? results.traces : [])];
     const response = {
       ...readResponse({ ...recorded, varyingFields, idFields, volatile }, outcome, isFaulted),
-      ...signalsOf(outcome, recorded.response, tools.stage.target.contract, volatile),
+      ...signalsOf(outcome, recorded.response, service.target.contract, volatile),
       follows,
     };
     if (response.reading === "success") this.#successes.set(member, outcome);

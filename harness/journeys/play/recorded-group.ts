@@ -5,7 +5,7 @@ import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type CellGap, SITUATION_IDS } from "../../model/run/scorecard.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import { rulesOf } from "../../operations/run/tables/table-rules.ts";
+import { rulesOf } from "../../service/stores/changes/table-rules.ts";
 import type { CleanPlays } from "./clean/clean-plays.ts";
 
 type FixedFacts = Omit<RouteFacts, "onceBy" | "varying" | "varyingWith">;
@@ -23,8 +23,8 @@ export interface RouteSoFar {
 }
 
 export function groupOf({ name, plays, facts, trials, omitted, gaps }: RouteSoFar): RouteGroup {
-  const { requests, target, tools } = plays;
-  const { file } = tools.stage.target;
+  const { requests, target, service } = plays;
+  const { file } = service.target;
   const onceBy = [...requests.values()].flatMap((one) => (one.onceBy ? [[one.name, one.onceBy] as const] : []));
   const members = [...requests.values()].map(
     ({ name: member, route, otherField, isPage, hasOtherValues }) =>
@@ -53,7 +53,7 @@ export function groupOf({ name, plays, facts, trials, omitted, gaps }: RouteSoFa
     dependencies: Object.keys(file.dependencies ?? {}),
     queries: [],
     ignoredFields: null,
-    omitted: [...omitted, ...uncheckedRulesOf(plays)].map((one) => redacted(one, tools.stage.secrets)),
+    omitted: [...omitted, ...uncheckedRulesOf(plays)].map((one) => redacted(one, service.secrets)),
     obstacles: [],
     isQuiet: true,
     hasBackgroundWork: target.polls.size > 0,

@@ -57,7 +57,7 @@ export class RouteRun {
   trials: RouteTrial[] = [];
   readonly omitted = new Set<string>();
   readonly gaps: CellGap[] = [];
-  readonly candidates = new CandidateLog(this.gaps, (text) => redacted(text, this.plays.tools.stage.secrets));
+  readonly candidates = new CandidateLog(this.gaps, (text) => redacted(text, this.plays.service.secrets));
   /** The later requests of the recorded test that may repair the state after a fault. */
   later: readonly Healer[] = [];
   readonly findings: Findings;
@@ -99,7 +99,7 @@ export class RouteRun {
   }
 
   get judge(): RouteJudge {
-    const { routeJudge } = this.plays.tools.stage;
+    const { routeJudge } = this.plays.service;
     if (routeJudge === undefined) throw new Error("a trial on a checkpoint needs the judge");
     return routeJudge;
   }
@@ -122,7 +122,7 @@ export class RouteRun {
 
   noteMissed(plan: TrialPlan): void {
     const { player } = this;
-    const { secrets } = this.plays.tools.stage;
+    const { secrets } = this.plays.service;
     const facts = {
       candidate: redacted(candidateIdOf(plan), secrets),
       identity: player.named(plan).identity,
@@ -144,8 +144,8 @@ export class RouteRun {
 
   /** Whether the latest play has shown that the recorded request still works. */
   get hasJustWorked(): boolean {
-    const { latest, target, tools } = this.plays;
-    if (this.#provenIn === tools.stage.state.trialPlans.size) return true;
+    const { latest, target, service } = this.plays;
+    if (this.#provenIn === service.state.trialPlans.size) return true;
     return !target.hasMemory && latest !== undefined && latest.hasTakenEffect(this.name);
   }
 
@@ -164,8 +164,8 @@ export class RouteRun {
    */
   async controlled(work: () => Promise<void>, { hasTrials = true, isLast, mayWait }: Controlling = {}): Promise<void> {
     const { plays, name } = this;
-    const { tools, target, restoring } = plays;
-    const { trialPlans } = tools.stage.state;
+    const { service, target, restoring } = plays;
+    const { trialPlans } = service.state;
     if (hasTrials && target.hasMemory && target.lastPlayed !== name && !restoring.restarts) await this.control();
     const before = trialPlans.size;
     if (hasTrials) await this.tryCleanBreaches();
@@ -250,9 +250,9 @@ export class RouteRun {
 
   async #conclude(plan: TrialPlan, first: Played): Promise<Played | null> {
     const { findings } = this;
-    const { stage } = this.plays.tools;
+    const { service } = this.plays;
     const hasWorked = first.review.level === "right" && first.play.open.length === 0 && plan.story === undefined;
-    if (hasWorked && first.review.nearest.includes(this.name)) this.#provenIn = stage.state.trialPlans.size;
+    if (hasWorked && first.review.nearest.includes(this.name)) this.#provenIn = service.state.trialPlans.size;
     if (first.play.stoppedAfter !== undefined) findings.stops.add(first.play.stoppedAfter);
     const endedAtMs = Date.now();
     const last = await this.#decide(plan, first);
@@ -300,7 +300,7 @@ export class RouteRun {
     const stillFails = (): boolean => this.player.review(play).level === "failure";
     const situation = this.player.situationOf(trial.plan);
     this.findings.addFailure({ ...trial, situation, wrong: review.wrong, isSlow: play.isHanging, stillFails });
-    this.plays.tools.stage.trialWatch?.fail(this.record());
+    this.plays.service.trialWatch?.fail(this.record());
   }
 
   async #judgeDoubledCalls(): Promise<void> {
@@ -352,7 +352,7 @@ export class RouteRun {
    * base may.
    */
   #failsGate(trial: NamedPlan, review: TrialReview): boolean {
-    const { trialWatch } = this.plays.tools.stage;
+    const { trialWatch } = this.plays.service;
     if (!this.#isBesideFailure(trial, review) || this.findings.hasFailedAs(trial, review.wrong)) return false;
     return trialWatch?.isUnknown?.(this.facts.route, trial.identity, review.wrong) ?? false;
   }

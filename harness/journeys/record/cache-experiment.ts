@@ -2,11 +2,12 @@
  * Finds caches by experiment.
  * A table or Redis key is a cache if emptying it does not change a request's result, and a request refills it.
  */
+
 import { grouped } from "../../core/grouped.ts";
 import { differencesBetween, isNumeric, type StateChange } from "../../model/run/state-changes.ts";
 import type { TableState } from "../../model/run/store-state.ts";
 import { withoutIds } from "../../model/target/operation.ts";
-import type { TrialTools } from "../../operations/groups/trial.ts";
+import type { JourneyContext } from "../journey-context.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";
 import { POLL_MS_MAX, type RestorableTarget } from "../play/service/restorable-target.ts";
@@ -27,7 +28,7 @@ type Result = "filled" | "unchanged" | "changed";
  * `others` are known not to be caches.
  */
 export async function cachesIn(
-  tools: TrialTools,
+  service: JourneyContext,
   target: RestorableTarget,
   all: readonly JourneyRequest[],
   others: readonly string[],
@@ -44,7 +45,7 @@ export async function cachesIn(
     const later = usable.slice(usable.indexOf(filler) + 1).slice(0, LATER_MAX);
     const results: Result[] = [];
     for (const one of [filler, ...later]) {
-      const plays = new CleanPlays(tools, target, one, one === filler ? one.settled : one.before);
+      const plays = new CleanPlays(service, target, one, one === filler ? one.settled : one.before);
       if (results.includes("changed")) break;
       const result = await playWithout(plays, one, place, 0);
       // A background job may have run in only one of the two replays, so try again and wait for polling.

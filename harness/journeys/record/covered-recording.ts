@@ -5,8 +5,8 @@ import { isListed } from "../../model/run/writes.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { CoveredRecording, CoveredRequest, SentStep } from "../../model/target/selection.ts";
-import type { Stage } from "../../operations/run/stage.ts";
 import type { CoverageLog } from "../../service/hooks/coverage-log.ts";
+import type { RunContext } from "../../service/run-context.ts";
 import { type NotedSent, notedTexts } from "../../service/trace/noted-texts.ts";
 import { changedRows, tablesIn } from "../play/state/checkpoint.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
@@ -14,14 +14,14 @@ import type { JourneyRequest } from "./journey-requests.ts";
 export function coveredRecording(
   all: readonly JourneyRequest[],
   { logs }: JourneyFile,
-  stage: Stage,
+  service: RunContext,
 ): CoveredRecording {
-  const log: CoverageLog | undefined = stage.running.lineHook?.coverage;
+  const log: CoverageLog | undefined = service.running.lineHook?.coverage;
   const tables = new Set(all.flatMap(({ after }) => [...tablesIn(after).keys()]));
-  const ignored = [...(logs ?? []), ...(stage.target.file.tables?.ignore ?? [])];
+  const ignored = [...(logs ?? []), ...(service.target.file.tables?.ignore ?? [])];
   const isLog = (table: string): boolean =>
     isListed(ignored, { table }) || (logs === undefined && isRecordTable(table));
-  const sent = notedTexts(log?.sent ?? [], (text) => redacted(text, stage.secrets));
+  const sent = notedTexts(log?.sent ?? [], (text) => redacted(text, service.secrets));
   return {
     requests: all.map(coveredRequest),
     tables: [...tables],

@@ -3,7 +3,7 @@
  * The search runs backwards: a change that a request does not reproduce is the background work of an earlier request.
  */
 
-import type { TrialTools } from "../../operations/groups/trial.ts";
+import type { JourneyContext } from "../journey-context.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";
 import { type FirstPlays, playFirst, type Recording } from "../play/clean/first-plays.ts";
 import type { RestorableTarget, RestoreOptions } from "../play/service/restorable-target.ts";
@@ -53,7 +53,7 @@ export function stretchesOf(target: RestorableTarget, all: readonly JourneyReque
  * Requests before `stretch` are searched only while a change is unexplained.
  */
 export async function findWriters(
-  tools: TrialTools,
+  service: JourneyContext,
   target: RestorableTarget,
   requests: readonly JourneyRequest[],
   isWanted: (request: JourneyRequest) => boolean,
@@ -73,13 +73,13 @@ export async function findWriters(
     if (answer === "untested") {
       writers.push({
         request,
-        plays: new CleanPlays(tools, target, request, before),
+        plays: new CleanPlays(service, target, request, before),
         problem: "the target file leaves it out",
       });
       if (changes.length > 0) open = undefined;
       continue;
     }
-    const { writer, first } = await playWriter(tools, target, request, {}, open?.end);
+    const { writer, first } = await playWriter(service, target, request, {}, open?.end);
     if (request.job) {
       // Drop a suspected startup job if it writes nothing now.
       // On a busy machine, the writes that were recorded for the job may have come from a delayed polling loop.
@@ -99,7 +99,7 @@ export async function findWriters(
 }
 
 export async function playWriter(
-  tools: TrialTools,
+  service: JourneyContext,
   target: RestorableTarget,
   request: JourneyRequest,
   restoring: RestoreOptions,
@@ -112,7 +112,7 @@ export async function playWriter(
     lateMs: Math.min(end.atMs - responded.atMs + LATE_MS.more, LATE_MS.most),
   };
   const playWith = async (options: RestoreOptions) => {
-    const plays = new CleanPlays(tools, target, request, before);
+    const plays = new CleanPlays(service, target, request, before);
     plays.restoring = { ...restoring, ...options };
     return { plays, first: await playFirst(plays, recording) };
   };

@@ -17,7 +17,7 @@ import { QUIET_MS } from "../play/service/restorable-target.ts";
 import type { Checkpoint } from "../play/state/checkpoint.ts";
 import { isSpreadId } from "../play/state/spread-ids.ts";
 import { freshId } from "./identity/client-ids.ts";
-import type { Service } from "./identity/probe.ts";
+import type { ProbeSetting } from "./identity/probe.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { PAUSES_MS } from "./record-test.ts";
 
@@ -35,12 +35,12 @@ interface Played {
 }
 
 export class IdleRequests {
-  readonly #service: Service;
+  readonly #setting: ProbeSetting;
   readonly #recorded: JourneyRequest;
   readonly #steps: readonly HandlerPoint[];
 
-  constructor(service: Service, recorded: JourneyRequest) {
-    this.#service = service;
+  constructor(setting: ProbeSetting, recorded: JourneyRequest) {
+    this.#setting = setting;
     this.#recorded = recorded;
     this.#steps = recorded.steps.flatMap(({ at }) => (at.isLate || at.statement === undefined ? [] : at));
   }
@@ -99,11 +99,11 @@ export class IdleRequests {
 
   /** Sends a duplicate while the request is held. If no statement can be held, it sends both at once. */
   async inFlight(): Promise<readonly Idle[]> {
-    const { target, tools } = this.#service;
+    const { target, service } = this.#setting;
     const { name, request, before, tookMs } = this.#recorded;
     const writes = this.#steps.filter(({ kind }) => kind === "write");
     const at = this.#steps.find(({ kind }) => kind === "call") ?? writes[1] ?? writes[0];
-    if (at === undefined && !tools.stage.refusals.hasEnvelope) return [];
+    if (at === undefined && !service.refusals.hasEnvelope) return [];
     let early: readonly Outcome[] = [];
     await this.#play(request, before, async (play) => {
       if (at === undefined) {
@@ -147,7 +147,7 @@ export class IdleRequests {
       return action;
     };
     const played = await this.#play(this.#recorded.request, this.#recorded.before, (play) => {
-      const disarm = this.#service.target.gate.arm({ at, isAfter: false, onHit });
+      const disarm = this.#setting.target.gate.arm({ at, isAfter: false, onHit });
       return this.#send(play).finally(disarm);
     });
     return isHit ? idleOf(cause, played) : [];
@@ -160,10 +160,10 @@ export class IdleRequests {
   }
 
   async #play(copy: HttpRequest, from: Checkpoint, work = (play: Play) => this.#send(play)): Promise<Played> {
-    const [{ tools, target }, recorded] = [this.#service, this.#recorded];
+    const [{ service, target }, recorded] = [this.#setting, this.#recorded];
     const request = copy === recorded.request ? copy : (recorded.sign?.(copy) ?? copy);
     keepSecretsOf({ url: request.path, headers: request.headers, body: bodyTextOf(request) });
-    const plays = new CleanPlays(tools, target, { ...recorded, request }, from);
+    const plays = new CleanPlays(service, target, { ...recorded, request }, from);
     const play = await plays.begin(sequenceTrial("clean", [recorded.name]));
     await work(play);
     const changes = target.changes(play.base, await target.checkpoint());

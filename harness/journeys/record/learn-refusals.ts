@@ -14,7 +14,7 @@ import { namesTheKey, saysInProgress } from "../../model/target/retry-signal.ts"
 import { isSpreadId } from "../play/state/spread-ids.ts";
 import { userHeadersIn } from "./credential-headers.ts";
 import { withMeasuredKeys } from "./identity/measured-keys.ts";
-import type { Service } from "./identity/probe.ts";
+import type { ProbeSetting } from "./identity/probe.ts";
 import { IdleRequests } from "./idle-requests.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { mayBeTask, withScheduledTasks } from "./scheduled-tasks.ts";
@@ -32,18 +32,18 @@ const framesOf = onceFor((_: Refusals) => new Map<JourneyFile, Frames>());
 
 /** Returns the requests with their keys. Keys are measured by refusals, and the refusals of duplicates need the keys. */
 export async function withRefusalsAndKeys(
-  service: Service,
+  setting: ProbeSetting,
   file: JourneyFile,
   recorded: readonly JourneyRequest[],
 ): Promise<readonly JourneyRequest[]> {
-  const { refusals } = service.tools.stage;
+  const { refusals } = setting.service;
   const marked = (all: readonly JourneyRequest[]) =>
     all.map((one) => ({ ...one, response: refusals.marked(one.response) }));
   const known = framesOf(refusals).get(file);
   const samples: Samples = new Map();
-  if (!known) await learnEnvelope(service, recorded, samples);
-  const all = await withScheduledTasks(service, file, await withMeasuredKeys(service, file, marked(recorded)));
-  const frames = known ?? (await learnDuplicates(service, writersAmong(all), samples));
+  if (!known) await learnEnvelope(setting, recorded, samples);
+  const all = await withScheduledTasks(setting, file, await withMeasuredKeys(setting, file, marked(recorded)));
+  const frames = known ?? (await learnDuplicates(setting, writersAmong(all), samples));
   framesOf(refusals).set(file, frames);
   return marked(all).map((one) => ({
     ...one,
@@ -72,8 +72,8 @@ function writersAmong(all: readonly JourneyRequest[]): readonly JourneyRequest[]
   return [...grouped(sorted, ({ route }) => route).values()].map(([first]) => first);
 }
 
-async function learnEnvelope(service: Service, all: readonly JourneyRequest[], samples: Samples): Promise<void> {
-  const { refusals, target } = service.tools.stage;
+async function learnEnvelope(setting: ProbeSetting, all: readonly JourneyRequest[], samples: Samples): Promise<void> {
+  const { refusals, target } = setting.service;
   if (target.file.envelope === "none") return;
   const writers = writersAmong(all);
   // The sender of an event reads only the status, so a 200 after an error is a defect there. A task may leave work for its next run.
@@ -83,7 +83,7 @@ async function learnEnvelope(service: Service, all: readonly JourneyRequest[], s
   for (const { route, response } of writers) samples.set(route, { successes: [response], idle: [] });
   for (const [at, request] of asked.entries()) {
     if (at >= routesMaxOf(refusals)) break;
-    const requests = new IdleRequests(service, request);
+    const requests = new IdleRequests(setting, request);
     const idle = [...(await requests.repeat()), ...(await requests.failed()), ...(await requests.invalid())];
     const isUnusual = ({ response }: Idle): boolean =>
       isOk(response) && response.body.text !== request.response.body.text;
@@ -94,11 +94,11 @@ async function learnEnvelope(service: Service, all: readonly JourneyRequest[], s
 }
 
 async function learnDuplicates(
-  service: Service,
+  setting: ProbeSetting,
   writers: readonly JourneyRequest[],
   samples: Samples,
 ): Promise<Frames> {
-  const { refusals, target } = service.tools.stage;
+  const { refusals, target } = setting.service;
   const isRefused = ({ response }: Idle): boolean => meantStatus(refusals.marked(response)) >= 400;
   const frames = new Map<string, readonly string[]>();
   const keyed = writers.filter(({ onceBy }) => onceBy === "header" || onceBy === "field");
@@ -107,7 +107,7 @@ async function learnDuplicates(
     !refusals.hasEnvelope && dependencies.some((name) => target.file.dependencies?.[name]?.forward !== undefined);
   for (const request of keyed.filter((one) => !isCostly(one)).slice(0, routesMaxOf(refusals))) {
     const { route, response, idFields = [] } = request;
-    const requests = new IdleRequests(service, request);
+    const requests = new IdleRequests(setting, request);
     const { successes, idle } = samples.get(route) ?? { successes: [response], idle: [] };
     const [inFlight, mismatch] = [await requests.inFlight(), await requests.mismatch()];
     const withoutWork = [...mismatch, ...idle.filter(({ cause }) => cause === "invalid")].filter(isRefused);

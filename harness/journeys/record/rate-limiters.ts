@@ -5,7 +5,7 @@
 
 import { grouped } from "../../core/grouped.ts";
 import { exactRequest, headersOf } from "../../http/actions/request/exact-request.ts";
-import type { TrialTools } from "../../operations/groups/trial.ts";
+import type { JourneyContext } from "../journey-context.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
@@ -16,7 +16,7 @@ const PROBES_MAX = 3;
 
 /** Resolves to the patterns of the keys, such as `redis:limit:*`. */
 export async function rateLimitersIn(
-  tools: TrialTools,
+  service: JourneyContext,
   target: RestorableTarget,
   all: readonly JourneyRequest[],
 ): Promise<readonly string[]> {
@@ -30,12 +30,12 @@ export async function rateLimitersIn(
   const limiters: string[] = [];
   for (const [place, same] of grouped(writes, (write) => write.place))
     for (const [{ one }] of [...grouped(same, (write) => write.one.route).values()].slice(0, PROBES_MAX))
-      if (!limiters.includes(place) && (await countsRefusals(tools, target, one, place))) limiters.push(place);
+      if (!limiters.includes(place) && (await countsRefusals(service, target, one, place))) limiters.push(place);
   return limiters;
 }
 
 async function countsRefusals(
-  tools: TrialTools,
+  service: JourneyContext,
   target: RestorableTarget,
   recorded: JourneyRequest,
   place: string,
@@ -43,7 +43,7 @@ async function countsRefusals(
   const { name, request, before } = recorded;
   const host = headersOf(request).filter(([header]) => /^host$/i.test(header));
   const empty = exactRequest(request.method, request.path.replace(/\?.*/s, ""), host, new Uint8Array());
-  const play = await new CleanPlays(tools, target, { ...recorded, request: empty }, before).begin(
+  const play = await new CleanPlays(service, target, { ...recorded, request: empty }, before).begin(
     sequenceTrial("clean", [name]),
   );
   // The first request creates the counter, and the second one shows whether it counts.

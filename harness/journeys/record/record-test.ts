@@ -23,13 +23,14 @@ import { type HttpRequest, type Outcome, withoutIds } from "../../model/target/o
 import { redacted } from "../../model/target/secrets.ts";
 import type { CoverageWindow } from "../../model/target/selection.ts";
 import { asLogin } from "../../model/target/tokens.ts";
-import type { Stage } from "../../operations/run/stage.ts";
 import { adviceOnResponses, type TestRequest } from "../../service/mocks/poor-responses.ts";
 import { exitInWords } from "../../service/process/exit-in-words.ts";
 import { keepSecretsOf, keepSecretsOfOutcome } from "../../service/recorded-secrets.ts";
+import type { RunContext } from "../../service/run-context.ts";
 import { endOfLog } from "../../service/start/likely-fix.ts";
 import { until } from "../../service/until.ts";
 import { failedProcessText } from "../../service/work/failed-process.ts";
+import type { JourneyContext } from "../journey-context.ts";
 import type { ObservedStep } from "../plans/route-plans.ts";
 import { POLL_MS_MAX, QUIET_MS, type RestorableTarget } from "../play/service/restorable-target.ts";
 import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
@@ -107,23 +108,22 @@ export class TestFailure extends Failure {
 }
 
 export async function recordTest(
-  stage: Stage,
+  service: RunContext & Pick<JourneyContext, "trialWatch">,
   target: RestorableTarget,
   name: string,
   journey: JourneyFile,
   pauses: Pauses,
-  tell = (text: string) => stage.trialWatch?.tell(text),
+  tell = (text: string) => service.trialWatch?.tell(text),
 ): Promise<RecordedTest> {
-  const { running, signal, secrets } = stage;
-  const [service] = running.urls;
-  if (service === undefined || running.commands === undefined)
-    throw new TestFailure("usage", "a journey needs `start`");
+  const { running, signal, secrets } = service;
+  const [url] = running.urls;
+  if (url === undefined || running.commands === undefined) throw new TestFailure("usage", "a journey needs `start`");
   const exchanges: (Exchanged & Work)[] = [];
   const calls = running.dependencies?.log.calls ?? [];
   const earlierCalls = calls.length;
   const endFileWatch = await running.containerFiles?.watch();
   await using recorder = await Recorder.open(
-    service,
+    url,
     journey.port ?? 0,
     withCheckpoints(target, exchanges, PAUSES_MS[pauses], new PathTokens(secrets), running),
   ).catch((error: Error) => Promise.reject(new TestFailure("usage", `journeys.${name}: ${error.message}`)));
@@ -161,10 +161,10 @@ export async function recordTest(
     const output = lines.join("") === "" ? "It wrote nothing" : `Its output (${log}):\n  ${lines.join("\n  ")}`;
     const cause = await failedProcessText(running, began);
     const advice = adviceOnResponses({
-      dependencies: stage.target.file.dependencies ?? {},
+      dependencies: service.target.file.dependencies ?? {},
       calls: calls.slice(earlierCalls),
       requests: exchanges.map(testRequestOf),
-      sources: stage.target.sources ?? (() => []),
+      sources: service.target.sources ?? (() => []),
     });
     const headline = [`${cause}${test} ${problem}`, advice?.sentence ?? [], output].flat();
     const message = [headline.join(". "), ...(advice?.lines ?? [])].join("\n");
@@ -197,7 +197,7 @@ export function withCheckpoints(
   exchanges: (Exchanged & Work)[],
   pauseMs: number,
   tokens: PathTokens,
-  { dependencies: mocks, lineHook }: Stage["running"],
+  { dependencies: mocks, lineHook }: RunContext["running"],
 ): Around {
   const calls = mocks?.log.calls ?? [];
   const { gate } = target;

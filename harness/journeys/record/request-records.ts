@@ -7,7 +7,7 @@ import { grouped } from "../../core/grouped.ts";
 import { changed } from "../../http/actions/request/exact-request.ts";
 import { differencesBetween, type StateChange, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isSecretHeader } from "../../model/target/secret-names.ts";
-import type { TrialTools } from "../../operations/groups/trial.ts";
+import type { JourneyContext } from "../journey-context.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
@@ -24,7 +24,7 @@ const LATE_MS = 40;
  * or by most routes even when they reject a duplicate.
  */
 export async function requestRecordsIn(
-  tools: TrialTools,
+  service: JourneyContext,
   target: RestorableTarget,
   all: readonly JourneyRequest[],
 ): Promise<readonly string[]> {
@@ -33,7 +33,7 @@ export async function requestRecordsIn(
   const ofRefusals = async (requests: readonly JourneyRequest[], state: "before" | "settled") => {
     const sites: string[] = [];
     for (const request of requests.slice(-PROBES_MAX)) {
-      const play = await new CleanPlays(tools, target, request, request[state]).begin(
+      const play = await new CleanPlays(service, target, request, request[state]).begin(
         sequenceTrial("clean", [request.name]),
       );
       const [response] = await play.send([request.name], 0);

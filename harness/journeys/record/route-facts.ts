@@ -6,8 +6,8 @@ import type { RouteFacts } from "../../model/run/route-facts.ts";
 import { baseNameOf, isPattern } from "../../model/run/writes.ts";
 import { type JourneyFile, snapshotNameOf, valueFor } from "../../model/target/journeys.ts";
 import { declaredKeyOf } from "../../model/target/target-dependencies.ts";
-import type { TrialTools } from "../../operations/groups/trial.ts";
 import { covers } from "../../service/mocks/declared-routes.ts";
+import type { JourneyContext } from "../journey-context.ts";
 import { queuesWithVisibleWork } from "../play/background/job-tables.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import { holds, tablesIn } from "../play/state/checkpoint.ts";
@@ -25,14 +25,14 @@ import { storedEvidence } from "./stored-evidence.ts";
 export type JourneyRoles = Required<Pick<RouteFacts, "evidence" | "ofEachRequest">>;
 
 export async function rolesIn(
-  tools: TrialTools,
+  service: JourneyContext,
   target: RestorableTarget,
   all: readonly JourneyRequest[],
 ): Promise<JourneyRoles> {
   const stored = storedEvidence(all);
-  const ofEachRequest = await requestRecordsIn(tools, target, all);
-  const caches = await cachesIn(tools, target, all, stored.holdsKey);
-  const rateLimiters = await rateLimitersIn(tools, target, all);
+  const ofEachRequest = await requestRecordsIn(service, target, all);
+  const caches = await cachesIn(service, target, all, stored.holdsKey);
+  const rateLimiters = await rateLimitersIn(service, target, all);
   const repeatLogs = Object.fromEntries(all.flatMap((one) => Object.entries(one.repeatLogs ?? {})));
   return { ofEachRequest, evidence: { ...stored, repeatLogs, caches, rateLimiters, polled: [], transient: [] } };
 }
@@ -40,7 +40,7 @@ export async function rolesIn(
 export async function factsOf(writer: Writer, all: readonly JourneyRequest[], journey: string, roles?: JourneyRoles) {
   const { request, plays, problem } = writer;
   const { route: name, answer, isScheduled, changes } = request;
-  const { dependencies = {}, journeys = {}, tables } = plays.tools.stage.target.file;
+  const { dependencies = {}, journeys = {}, tables } = plays.service.target.file;
   const file: JourneyFile | undefined = journeys[journey];
   const { readTables } = plays.target.gate;
   const faultMay = [...tablesIn(all.at(-1)?.after ?? request.after)].flatMap(([place, { dependency = "" }]) => {

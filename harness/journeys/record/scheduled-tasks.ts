@@ -15,7 +15,7 @@ import { changedRows, tablesIn } from "../play/state/checkpoint.ts";
 import { RANDOM_ID } from "../play/state/row-cells.ts";
 import { isCredentialOf } from "./credential-headers.ts";
 import { idFieldsOf } from "./id-fields.ts";
-import { probeOf, type Service } from "./identity/probe.ts";
+import { type ProbeSetting, probeOf } from "./identity/probe.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import type { TaskEvidence } from "./task-evidence.ts";
 
@@ -29,7 +29,7 @@ const evidenceOf = onceFor((_: JourneyFile) => new Map<string, TaskEvidence>());
 
 /** The stores are then in an undefined state. */
 export async function withScheduledTasks(
-  service: Service,
+  setting: ProbeSetting,
   file: JourneyFile,
   all: readonly JourneyRequest[],
 ): Promise<readonly JourneyRequest[]> {
@@ -37,7 +37,7 @@ export async function withScheduledTasks(
   const isOpen = ({ sender, onceBy }: JourneyRequest): boolean => !sender && (!onceBy || onceBy === "owner");
   for (const [route, same] of grouped(all.filter(isOpen), (one) => one.route)) {
     if (known.has(route)) continue;
-    const shown = same.every((one) => mayBeTask(one, all)) ? await measure(service, same, all) : {};
+    const shown = same.every((one) => mayBeTask(one, all)) ? await measure(setting, same, all) : {};
     const isNamed = !shown.isScheduled && same.every(isNamedAsTask);
     if (!known.has(route)) known.set(route, isNamed ? { isScheduled: true, isOnlyNamedAsTask: true } : shown);
   }
@@ -62,7 +62,7 @@ const hasInput = onceFor(({ request, route, key, before, settled }: JourneyReque
 });
 
 async function measure(
-  service: Service,
+  setting: ProbeSetting,
   same: readonly [JourneyRequest, ...JourneyRequest[]],
   all: readonly JourneyRequest[],
 ): Promise<TaskEvidence> {
@@ -72,7 +72,7 @@ async function measure(
   // A task that had nothing to do matters only if it repairs a trial, which then is the experiment.
   if (request.changes.length === 0) return { isScheduled: !isRead };
   if (!writesAboutStoredRows(request, isRead)) return {};
-  const probe = await probeOf(service, request);
+  const probe = await probeOf(setting, request);
   if (probe?.repeat.isSuccess) {
     const first = all.find(({ inSuite }) => inSuite?.sequence === request.inSuite?.sequence) ?? request;
     const early = await probe.send(request.request, first.before);

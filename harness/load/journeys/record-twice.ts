@@ -19,7 +19,7 @@ import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
 import type { Stage } from "../../operations/run/stage.ts";
 import { isRead, type Journey, type JourneyStep } from "./journey.ts";
 import { scriptOf } from "./script-writer.ts";
-import { evidenceOf, toolsOf } from "./step-evidence.ts";
+import { contextOf, evidenceOf } from "./step-evidence.ts";
 
 /** Each id counter skips a different multiple of this, so that an id shows which table it is from. */
 const SKIPPED_IDS = 1_000n;
@@ -44,12 +44,12 @@ export async function recordTwice(
   [name, file]: readonly [string, JourneyFile],
 ): Promise<RecordedJourney> {
   const notes = new Set<string>();
-  const tools = toolsOf(stage);
+  const service = contextOf(stage);
   const record = async (): Promise<readonly Polled[]> => {
     stage.running.dependencies?.forgetBefore(performance.now());
     const recorded = await recordTest(stage, target, name, file, "none");
     // The first recording measures the keys. The second reuses them, and so leaves the stores as the test did.
-    const all = await withRefusalsAndKeys({ tools, target }, file, requestsOf(recorded, file, target, ""));
+    const all = await withRefusalsAndKeys({ service, target }, file, requestsOf(recorded, file, target, ""));
     if (recorded.hasUpgrades) notes.add(`the messages of ${name} over WebSockets were not sent`);
     for (const sentence of unreadBodies(all)) notes.add(sentence);
     for (const { outcome, route } of all) if (outcome === null) notes.add(`${route} was not sent: it is a stream`);
@@ -80,7 +80,7 @@ export async function recordTwice(
   );
   const [steps, writers] = [played.map(({ step }) => step), played.filter(({ step }) => !isRead(step))];
   const changes = requests.flatMap(({ before, after }) => target.changes(before, after));
-  const evidence = await evidenceOf(tools, target, [name, file], { all: requests, writers });
+  const evidence = await evidenceOf(service, target, [name, file], { all: requests, writers });
   for (const [at, { step }] of writers.entries()) step.evidence = evidence[at];
   const keyRecords = evidence[0]?.facts.evidence?.keyRecords ?? [];
   return { journey: { name, steps, unit: new Map() }, changes, keyRecords, notes: [...notes] };

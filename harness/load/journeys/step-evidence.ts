@@ -1,5 +1,6 @@
 /** Runs the same experiments on a recording as `run` does, so that a load gives each table the same role. */
 
+import type { JourneyContext } from "../../journeys/journey-context.ts";
 import { sequenceTrial } from "../../journeys/plans/route-plans.ts";
 import { CleanPlays } from "../../journeys/play/clean/clean-plays.ts";
 import type { RestorableTarget } from "../../journeys/play/service/restorable-target.ts";
@@ -9,7 +10,6 @@ import { rolesIn } from "../../journeys/record/route-facts.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import { type StateChange, stateColumnsOf, type Varying } from "../../model/run/state-changes.ts";
 import { type JourneyFile, snapshotNameOf } from "../../model/target/journeys.ts";
-import type { TrialTools } from "../../operations/groups/trial.ts";
 import { PlacedFaults } from "../../operations/run/faults/placed-faults.ts";
 import { AttemptBuilder } from "../../operations/run/sending/attempt-builder.ts";
 import { Sender } from "../../operations/run/sending/sender.ts";
@@ -36,13 +36,13 @@ type Writer = JourneyRequest & { readonly other: JourneyRequest };
 
 /** Returns the evidence for each of `writers`, and restores the stores afterwards. */
 export async function evidenceOf(
-  tools: TrialTools,
+  service: JourneyContext,
   target: RestorableTarget,
   [journey, file]: readonly [string, JourneyFile],
   { all, writers }: { readonly all: readonly JourneyRequest[]; readonly writers: readonly Writer[] },
 ): Promise<readonly StepEvidence[]> {
-  const [{ stage }, end] = [tools, await target.checkpoint()];
-  const roles = await rolesIn(tools, target, all);
+  const end = await target.checkpoint();
+  const roles = await rolesIn(service, target, all);
   const found: StepEvidence[] = [];
   for (const [at, one] of writers.entries()) {
     const until = writers[at + 1]?.before ?? end;
@@ -59,14 +59,14 @@ export async function evidenceOf(
       unread: [],
       faultMay: {},
     };
-    const ofRepeat = one.answer === "untested" ? [] : await repeat(new CleanPlays(tools, target, one, until));
+    const ofRepeat = one.answer === "untested" ? [] : await repeat(new CleanPlays(service, target, one, until));
     const inBoth = (sitesIn: typeof movedIn) => sitesIn(one).filter((site) => sitesIn(one.other).includes(site));
     found.push({ facts, changes, ofRepeat, moved: inBoth(movedIn), states: inBoth(statesIn) });
   }
   await target.restore(end);
   // Clears the mocks' keys. The first users get the same generated ids as these plays, and the service may derive
   // provider keys from them.
-  stage.running.dependencies?.forgetBefore(performance.now());
+  service.running.dependencies?.forgetBefore(performance.now());
   return found;
 }
 
@@ -96,11 +96,11 @@ function statesIn({ changes }: JourneyRequest): readonly string[] {
   return changes.flatMap((change) => stateColumnsOf(change).map((column) => `${change.place}.${column}`));
 }
 
-export function toolsOf(stage: Stage): TrialTools {
+export function contextOf(stage: Stage): JourneyContext {
   const builder = new AttemptBuilder(stage, SCENARIO);
   const sender = new Sender(stage, new PlacedFaults(stage.now), () => builder.nextId());
   const around = (): never => {
     throw new Error("a clean play has no fault");
   };
-  return { stage, scenario: SCENARIO, builder, sender, faults: { around } };
+  return { ...stage, scenario: SCENARIO, builder, sender, faults: { around } };
 }

@@ -4,8 +4,8 @@
  */
 import { neutral } from "../../model/contracts/neutral.ts";
 import type { Contract } from "../../model/target/contract.ts";
+import { isRedirect } from "../../model/target/known-responses.ts";
 import type { Target, TargetOperation } from "../../model/target/target.ts";
-import { isRedirect } from "../../operations/groups/known-responses.ts";
 
 const REDIRECTS = [301, 302, 303, 307, 308];
 

@@ -4,7 +4,7 @@
  */
 
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
-import type { OperationNames } from "../../operations/run/sending/operation-names.ts";
+import type { OperationNames } from "../../service/sending/built-attempt.ts";
 import { SPREAD_DIGITS, spreadDigits } from "./spread-digits.ts";
 
 const WINDOW_DIGITS = 8;

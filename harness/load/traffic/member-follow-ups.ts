@@ -1,8 +1,9 @@
 /** Builds the follow-ups for one object of a group: all members except the leader. */
+
+import { lowerCased } from "../../http/headers.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
 import { membersOf } from "../../operations/groups/related/file-members.ts";
-import { lowerCased } from "../../operations/run/sending/attempt-headers.ts";
 import type { Stage } from "../../operations/run/stage.ts";
 import type { FollowUp } from "./follow-up.ts";
 import type { LoadGroup } from "./load-groups.ts";

@@ -4,7 +4,7 @@
  */
 import type { Journal } from "../../history/journal.ts";
 import type { Headers, Micros, Outcome, Responded } from "../../model/target/operation.ts";
-import type { OperationNames } from "../../operations/run/sending/operation-names.ts";
+import type { OperationNames } from "../../service/sending/built-attempt.ts";
 import { bodyJson, completedLine, headersJson, invokedLine } from "./attempt-lines.ts";
 import type { LoadAttempt } from "./request-template.ts";
 

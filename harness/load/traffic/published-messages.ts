@@ -4,10 +4,10 @@
  */
 import type { Event } from "../../model/run/event.ts";
 import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
-import type { BuiltAttempt } from "../../operations/run/sending/attempt-builder.ts";
 import { MessageRecord } from "../../operations/run/sending/message-record.ts";
 import { brokerOf } from "../../operations/run/sending/send-attempt.ts";
 import type { Stage } from "../../operations/run/stage.ts";
+import type { BuiltAttempt } from "../../service/sending/built-attempt.ts";
 import type { Window } from "./windows.ts";
 
 export class PublishedMessages {

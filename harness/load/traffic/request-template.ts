@@ -5,8 +5,7 @@
  */
 import { GAPS } from "../../model/run/plain-attempt.ts";
 import { filledPath } from "../../model/target/payload-format.ts";
-import type { BuiltAttempt } from "../../operations/run/sending/attempt-builder.ts";
-import type { OperationNames } from "../../operations/run/sending/operation-names.ts";
+import type { BuiltAttempt, OperationNames } from "../../service/sending/built-attempt.ts";
 import type { LoadRequest } from "../sender/load-request.ts";
 
 /** An attempt of a load. */

@@ -6,8 +6,8 @@
 import { type AttemptPlan, LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Shard } from "../../model/run/shard.ts";
 import { AttemptBuilder } from "../../operations/run/sending/attempt-builder.ts";
-import type { OperationNames } from "../../operations/run/sending/operation-names.ts";
 import type { Stage } from "../../operations/run/stage.ts";
+import type { OperationNames } from "../../service/sending/built-attempt.ts";
 import { hasFollowUps, type MixedOperation, type OperationMix } from "./operation-mix.ts";
 import { OwnRequests } from "./own-requests.ts";
 import { type LoadAttempt, RequestTemplate } from "./request-template.ts";

@@ -4,13 +4,13 @@
  */
 
 import type { Cookies } from "../../http/cookies.ts";
+import { lowerCased } from "../../http/headers.ts";
 import { textWithIds } from "../../model/run/name-index.ts";
 import { formsOfKey } from "../../model/target/key-forms.ts";
 import type { Headers, Responded } from "../../model/target/operation.ts";
 import { signatureOf } from "../../model/target/signature.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import { webhooksOf } from "../../model/target/target-dependencies.ts";
-import { lowerCased } from "../../operations/run/sending/attempt-headers.ts";
 import { paidAfter, returnRequest } from "../../operations/run/sending/customer.ts";
 import type { Stage } from "../../operations/run/stage.ts";
 import type { PlainEvent } from "../../service/mocks/held-news.ts";

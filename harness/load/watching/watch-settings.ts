@@ -6,10 +6,10 @@ import type { TargetFile } from "../../model/target/target.ts";
 import type { TableCalibration } from "../../operations/probes/tables/table-probe.ts";
 import type { Stage } from "../../operations/run/stage.ts";
 import type { Watched } from "../../operations/run/tables/open-logs.ts";
-import { rulesOf } from "../../operations/run/tables/table-rules.ts";
 import type { Backends } from "../../service/backend.ts";
 import type { Dependencies } from "../../service/mocks/dependencies.ts";
 import { settledCalls } from "../../service/mocks/settled-calls.ts";
+import { rulesOf } from "../../service/stores/changes/table-rules.ts";
 
 export interface TableSettings extends Omit<Watched, "signal"> {
   readonly isOwnServer: boolean;

@@ -381,3 +381,5 @@ export interface AttemptPlan {
   /** Sends the request through the proxy that injects network faults between the client and the service. */
   readonly throughLink?: boolean;
 }
+
+export type RelatedStep = Extract<Step, { do: "related" }>;

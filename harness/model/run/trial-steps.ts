@@ -1,7 +1,8 @@
 /** Builds the steps of trials and their descriptions. */
+
 import { faultInWords, ORDINALS, pointInWords } from "./handler-words.ts";
 import type { TrialKind } from "./related.ts";
-import type { ObjectStep, TrialPlan } from "./trial-plan.ts";
+import type { HandlerFault, ObjectStep, TrialPlan } from "./trial-plan.ts";
 
 const LIST = new Intl.ListFormat("en");
 
@@ -98,4 +99,8 @@ function wordsOf(step: ObjectStep): string {
   const others = names.length === 1 ? "its duplicate" : LIST.format(step.meanwhile);
   const point = step.at === "call" ? "Stripe's response" : `the ${ORDINALS[step.at.commit - 1]} commit`;
   return `${step.member} with ${others} before ${point}`;
+}
+
+export function faultOf({ steps }: TrialPlan): { readonly member: string; readonly fault: HandlerFault } | undefined {
+  return steps.find((step) => step.do === "fail");
 }

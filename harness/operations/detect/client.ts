@@ -2,12 +2,14 @@
  * Sends the requests that probe a service. They are built like the requests of a run, so that both get the same
  * responses.
  */
+
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure, type Refusal } from "../../core/fail.ts";
-import { parseJson, valueAt } from "../../core/json.ts";
 import { burst } from "../../http/burst/burst.ts";
 import { lossInWords } from "../../http/burst/send-once.ts";
+import { shownResponse } from "../../http/shown-response.ts";
+import { sendCounted, TIMEOUT_MS, type Traffic, timeoutOf } from "../../http/traffic.ts";
 import { retryAfterMs } from "../../model/run/retry-policy.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
@@ -16,16 +18,15 @@ import type { Outcome, Responded } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
 import { redactedOutcome, secretsOf } from "../../model/target/secrets.ts";
 import type { Target, TargetOperation } from "../../model/target/target.ts";
-import { AttemptBuilder, type BuiltAttempt } from "../run/sending/attempt-builder.ts";
+import type { BuiltAttempt } from "../../service/sending/built-attempt.ts";
+import { AttemptBuilder } from "../run/sending/attempt-builder.ts";
 import { setupFailure } from "../run/sending/caller-request.ts";
 import type { CallerSessions } from "../run/sending/caller-sessions.ts";
 import { SentNames } from "../run/sending/sent-names.ts";
 import { SharedSessions } from "./shared-sessions.ts";
-import { sendCounted, TIMEOUT_MS, type Traffic, timeoutOf } from "./traffic.ts";
 
 /** The maximum number of tries for a new operation that keeps getting server errors. */
 const ERROR_TRIES = 3;
-const SHOWN_CHARACTERS = 100;
 /** The most retries after a 429 or an expired token, counted over all clients. */
 const REPEATS_MAX = 20;
 /** The most retries after a server error, counted over all clients. */
@@ -249,33 +250,4 @@ export class Client {
 
 export function refusalOf({ answer, shown }: Exchange, of: "first" | "repeat"): Refusal {
   return { status: answer.status, shown, of };
-}
-
-/** The status and the error message in one short line. Status 0 means that there was no response. */
-export function shownResponse(status: number, body: string): string {
-  const text = oneLine(reasonIn(body)).replace(new RegExp(`^${status} `), "");
-  return `${status || ""} ${text.length > SHOWN_CHARACTERS ? `${text.slice(0, SHOWN_CHARACTERS)}…` : text}`.trim();
-}
-
-/** Extracts the message from a JSON or HTML error body. */
-function reasonIn(body: string): string {
-  const error = parseJson(body);
-  // FastAPI gives the field name separately from the message.
-  const place = valueAt(error, "/detail/0/loc");
-  return (
-    (Array.isArray(place) ? `${place.at(-1)}: ` : "") +
-    (["/detail", "/detail/0/msg", "/message", "/message/0", "/error/message", "/error", "/errors/0/message", "/title"]
-      .map((pointer) => valueAt(error, pointer))
-      .find((one) => typeof one === "string") ??
-      /<title>\s*([^<]+?)\s*<\//.exec(body)?.[1] ??
-      body)
-  );
-}
-
-/**
- * Removes line breaks and control characters, so that text from a service or document cannot end a comment or control a
- * terminal.
- */
-export function oneLine(text: string): string {
-  return text.replaceAll(/[\s\p{C}]+/gu, " ");
 }

@@ -2,15 +2,22 @@
  * Records the writes, commits, and calls of a message handler, and injects a fault at one of them. No other message is
  * in flight meanwhile.
  */
+
 import type { FaultStep } from "../../model/run/fault.ts";
 import { siteOf } from "../../model/run/outbound.ts";
 import type { HandlerFault, HandlerPoint } from "../../model/run/trial-plan.ts";
-import { rowsIn, type StepResult } from "../../service/store-proxy/held-session.ts";
-import { type Passing, StatementWatch, shortName, type WatchHooks } from "../../service/store-proxy/statement-watch.ts";
-import type { Arm } from "../run/faults/placed-fault.ts";
+import type { Arm } from "../../service/failpoints.ts";
+import type { Member } from "../../service/sending/member.ts";
+import type { Trial } from "../../service/sending/trial.ts";
+import {
+  type Passing,
+  placeWrittenBy,
+  StatementWatch,
+  shortName,
+  type WatchHooks,
+} from "../../service/store-proxy/statement-watch.ts";
 import type { Stage } from "../run/stage.ts";
-import type { Member } from "./group.ts";
-import type { Trial, TrialTools } from "./trial.ts";
+import type { TrialTools } from "./group.ts";
 
 type Statement = NonNullable<HandlerPoint["statement"]>;
 type Decide = (statement: Statement, ...heard: Parameters<WatchHooks["decide"]>) => ReturnType<WatchHooks["decide"]>;
@@ -165,16 +172,4 @@ function watchStatements({ running }: Stage, decide: Decide): () => void {
       return decide(statement, passing, position, result);
     },
   }).begin();
-}
-
-/** The table or store that a statement wrote to. Undefined if it changed nothing, like a poll or a lock. */
-export function placeWrittenBy({ step, name }: Passing, result: StepResult): string | undefined {
-  const { kind, writes, calls = [], namesKeys, text } = step.statement;
-  const isIdle = result.hasChangedNothing || result.hasOnlyLocked || rowsIn(result.result) === 0;
-  if (kind !== "write" || step.isSplitCommit || isIdle) return undefined;
-  if (namesKeys) return `${step.session.database} (${text.replace(/ .*/s, "")})`;
-  // A locking `select` is classed as a write only because of its lock. Its function calls are assumed not to write.
-  const callsWriter = calls.length > 0 && !/\bfor (no key |key )?(update|share)\b|\block in share mode\b/.test(text);
-  if (/^select\b/.test(text)) return callsWriter ? `${calls.join(", ")}()` : undefined;
-  return writes[0] ?? shortName(name);
 }

@@ -1,6 +1,5 @@
 /** Keys that a plan chooses itself, instead of the UUID that each operation gets. */
 import type { AttemptPlan, PlanContext } from "../../model/run/scenario.ts";
-import type { Contract } from "../../model/target/contract.ts";
 
 /**
  * A placeholder in a key. `operations/run/sending/operation-names.ts` replaces it with 12 characters that are unique to the run
@@ -21,22 +20,4 @@ export function bodyOf(
   operation: string,
 ): Pick<AttemptPlan, "reference"> {
   return repeatsReference ? { reference: operation } : {};
-}
-
-/**
- * Omits the empty key if the contract allows requests without a key, because many servers treat an empty header as a
- * missing one.
- */
-export function malformedKeys(
-  contract: Contract,
-  unique: string,
-): { malformed: NonNullable<AttemptPlan["malformed"]>; key: string }[] {
-  const { maxLength, format, missing } = contract.key;
-  return [
-    ...(missing === "executes" ? [] : [{ malformed: "empty" as const, key: "" }]),
-    { malformed: "charset", key: format === "uuid" ? unique : `${unique} \u00fcber` },
-    ...(maxLength === "undocumented"
-      ? []
-      : [{ malformed: "too-long" as const, key: unique.padEnd(maxLength + unique.length, "x") }]),
-  ];
 }

@@ -10,7 +10,6 @@ import { STORE_LOSSES } from "../../model/run/fault-nature.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import type { Plan, Scenario } from "../../model/run/scenario.ts";
 import type { SkipKind } from "../../model/run/skip-kind.ts";
-import { overhear } from "../../service/trace/overheard.ts";
 import { Budget, harmRankOf } from "./budget.ts";
 import { failedRestart } from "./failed-restart.ts";
 import { byYield, FaultyQueue, rankOf, rankOfWork, roleWithJobs, type Turn, urgencyOf } from "./faulty-queue.ts";
@@ -22,6 +21,7 @@ import { exercisesOf, hasNetworkFault, planOf, sizeFor } from "./run-plan.ts";
 import { progressOf } from "./scenario-progress.ts";
 import { play } from "./scenario-runner.ts";
 import type { Stage, TrialWatch } from "./stage.ts";
+import { overhear } from "./trace/overheard.ts";
 import { WorkLesson } from "./work/work-lesson.ts";
 
 /**

@@ -5,9 +5,9 @@ import { settleAll } from "../../core/settle-all.ts";
 import type { Scenario, Step } from "../../model/run/scenario.ts";
 import { isWorkFault } from "../../model/run/work.ts";
 import type { Watch } from "../../service/process/supervision.ts";
+import type { TrialTools } from "../groups/group.ts";
 import { runGroups } from "../groups/related/run-groups.ts";
 import { runFlows } from "../groups/stripe/run-flows.ts";
-import type { TrialTools } from "../groups/trial.ts";
 import { FaultRunner } from "./faults/fault-runner.ts";
 import { PlacedFaults } from "./faults/placed-faults.ts";
 import { replicaWatch } from "./faults/replica-watch.ts";
@@ -111,14 +111,15 @@ class Runner {
 
   #trialTools(): TrialTools {
     const [stage, scenario, builder] = [this.#stage, this.#scenario, this.#builder];
-    const inAnotherEnvironment: TrialTools["inAnotherEnvironment"] = async (signal, work) =>
+    const inAnotherEnvironment = async (signal: AbortSignal, work: (tools: TrialTools) => Promise<void>) =>
       stage.withAnother?.(signal, (other) => {
         const watch = stage.trialWatch && { trialWatch: { ...stage.trialWatch, tell() {} } };
         const runner = new Runner({ ...other, ...watch }, scenario, undefined, builder);
         const endWatch = other.running.supervision?.follow(runner.#watch);
         return work(runner.#trialTools()).finally(endWatch);
       });
-    return { stage, scenario, builder, sender: this.#sender, faults: this.#faults, inAnotherEnvironment };
+    const tools = { stage, scenario, builder, sender: this.#sender, faults: this.#faults, inAnotherEnvironment };
+    return { ...stage, ...tools };
   }
 
   async #step(step: Step): Promise<void> {

@@ -3,7 +3,6 @@
  * history writer.
  */
 
-import { randomBytes } from "node:crypto";
 import type { CellCount } from "../../model/run/progress.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
 import type { Repeat } from "../../model/run/repeat.ts";
@@ -15,6 +14,7 @@ import type { TrialIdentity } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { Refusals } from "../../model/target/refusals/refusals.ts";
+import type { RunContext, ScenarioContext } from "../../service/run-context.ts";
 import { probeDirectory } from "../../service/running-target.ts";
 import { sqlAt } from "../../service/stores/list.ts";
 import { type GroundTruthOptions, GroundTruthProbe } from "../probes/ground-truth.ts";
@@ -29,7 +29,7 @@ import { SetupRows } from "./sending/setup-rows.ts";
 import type { StageParts } from "./stage-parts.ts";
 import type { TableWatch } from "./tables/table-watch.ts";
 
-export interface Stage extends StageParts {
+export interface Stage extends RunContext, StageParts {
   /** Clients that keep retrying after their scenario has ended. */
   readonly background: BackgroundClients;
   /** The jobs that the target has accepted. */
@@ -46,11 +46,8 @@ export interface Stage extends StageParts {
   readonly skipsRecovery?: true;
   /** Judges groups of related requests while their trials run. Absent if groups are judged only at the end. */
   readonly trialWatch?: TrialWatch;
-  /**
-   * Runs the journeys. Absent in commands that test none. `tools` is a `TrialTools`, whose type cannot be imported
-   * here.
-   */
-  runJourneys?(step: Extract<Step, { do: "related" }>, tools: { readonly stage: Stage }): Promise<void>;
+  /** Runs the journeys. Absent in commands that test none. */
+  runJourneys?(step: Extract<Step, { do: "related" }>, service: ScenarioContext): Promise<void>;
   /** The questions that the trials of a journey may ask the judge. */
   readonly routeJudge?: RouteJudge;
   /** Loads the code in `journeys/recordings/` that links ids between requests when a test suite is replayed. */
@@ -59,8 +56,6 @@ export interface Stage extends StageParts {
    * Starts an extra environment, runs `work` in it, and stops it. Absent if two environments would share a resource.
    */
   readonly withAnother?: (signal: AbortSignal, work: (stage: Stage) => Promise<void>) => Promise<void>;
-  /** A prefix that keeps ids distinct between parallel environments, and between a resumed run and earlier ones. */
-  readonly idPrefix?: string;
   /** The file to which journeys save their progress, and from which `--resume` reads it. Only `run` has such a file. */
   readonly progressLog?: ProgressLog | undefined;
 }
@@ -131,13 +126,6 @@ interface StageState {
   tables?: TableWatch;
   /** Left out if the target file has no `rules`. */
   readonly rules?: RuleWatch;
-}
-
-/**
- * Creates the random prefix of a run's `${operation}` values. It separates this run's rows from those of other runs.
- */
-export function newRunId(): string {
-  return `ip${randomBytes(4).toString("hex")}`;
 }
 
 const refusalsByFile = new WeakMap<Stage["target"]["file"], Refusals>();

@@ -5,6 +5,7 @@
 
 import type { Refusal } from "../../model/run/statement-fault.ts";
 import type { HeldSession, Step, StepResult } from "./held-session.ts";
+import { rowsIn } from "./held-session.ts";
 import type { StoreProxy } from "./store-proxy.ts";
 
 /** A statement on its way to the database. */
@@ -137,3 +138,15 @@ export function shortName(name: string): string {
 }
 
 const NAME_CHARACTERS = 60;
+
+/** The table or store that a statement wrote to. Undefined if it changed nothing, like a poll or a lock. */
+export function placeWrittenBy({ step, name }: Passing, result: StepResult): string | undefined {
+  const { kind, writes, calls = [], namesKeys, text } = step.statement;
+  const isIdle = result.hasChangedNothing || result.hasOnlyLocked || rowsIn(result.result) === 0;
+  if (kind !== "write" || step.isSplitCommit || isIdle) return undefined;
+  if (namesKeys) return `${step.session.database} (${text.replace(/ .*/s, "")})`;
+  // A locking `select` is classed as a write only because of its lock. Its function calls are assumed not to write.
+  const callsWriter = calls.length > 0 && !/\bfor (no key |key )?(update|share)\b|\block in share mode\b/.test(text);
+  if (/^select\b/.test(text)) return callsWriter ? `${calls.join(", ")}()` : undefined;
+  return writes[0] ?? shortName(name);
+}

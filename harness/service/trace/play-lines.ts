@@ -3,9 +3,9 @@
  * and reports the source line of each statement.
  */
 
-import type { Stage } from "../../operations/run/stage.ts";
 import type { LineHook } from "../hooks/line-hook.ts";
 import type { LineNote } from "../hooks/line-notes.ts";
+import type { RunContext } from "../run-context.ts";
 import type { NotedSent } from "./noted-texts.ts";
 import { textsOf } from "./searched-lines.ts";
 import { SentLines } from "./sent-lines.ts";
@@ -14,7 +14,7 @@ import { SentLines } from "./sent-lines.ts";
 const CLOCK_READINGS = 5;
 
 /** The `PlayLines` instance of each environment. */
-const all = new WeakMap<Stage["state"], PlayLines>();
+const all = new WeakMap<RunContext["state"], PlayLines>();
 
 export class PlayLines {
   readonly #hook: LineHook;
@@ -26,13 +26,13 @@ export class PlayLines {
   #current: LineNote[] | undefined;
 
   /** Returns undefined if no process of the service has loaded the hook. */
-  static of(stage: Stage): PlayLines | undefined {
-    const { lineHook } = stage.running;
-    if (!all.has(stage.state) && lineHook?.isLoaded) all.set(stage.state, new PlayLines(stage, lineHook));
-    return all.get(stage.state);
+  static of(service: RunContext): PlayLines | undefined {
+    const { lineHook } = service.running;
+    if (!all.has(service.state) && lineHook?.isLoaded) all.set(service.state, new PlayLines(service, lineHook));
+    return all.get(service.state);
   }
 
-  private constructor({ now, secrets, target }: Stage, hook: LineHook) {
+  private constructor({ now, secrets, target }: RunContext, hook: LineHook) {
     this.#hook = hook;
     this.#lines = new SentLines(hook.root, secrets, () => textsOf(target));
     const offsets = Array.from({ length: CLOCK_READINGS }, () => now() - Number(process.hrtime.bigint() / 1000n));

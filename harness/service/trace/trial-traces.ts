@@ -12,12 +12,12 @@ import type { Trace, TracedStep } from "../../model/run/trace.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import type { Stage } from "../../operations/run/stage.ts";
 import { usedDatabases } from "../databases/used-databases.ts";
+import type { RunContext } from "../run-context.ts";
 import { type Heard, HeardSteps } from "./heard.ts";
 import { hasFound, namedSteps, STEPS_MAX, type TracedScenario } from "./kept-steps.ts";
+import { listen, storesOf } from "./listen.ts";
 import { PlayLines } from "./play-lines.ts";
-import { listen, storesOf } from "./recorder.ts";
 import { withHandler, withSearchedLines } from "./searched-lines.ts";
 import { sqliteSteps } from "./sqlite-steps.ts";
 import { withTimedLines } from "./timed-lines.ts";
@@ -41,7 +41,7 @@ interface HeardPlay {
 }
 
 export class TrialTraces implements Disposable {
-  readonly #stage: Stage;
+  readonly #service: RunContext;
   readonly #stops: readonly (() => void)[];
   /** The descriptions of the trials that have been played. */
   readonly #played: Set<string>;
@@ -53,8 +53,8 @@ export class TrialTraces implements Disposable {
   #marker = "";
 
   /** `confirmed` lists the trials that already ran in an earlier run, so their first execution here is traced. */
-  constructor(stage: Stage, confirmed: readonly TrialPlan[] = []) {
-    this.#stage = stage;
+  constructor(service: RunContext, confirmed: readonly TrialPlan[] = []) {
+    this.#service = service;
     this.#played = new Set(confirmed.map(({ words }) => words));
     const sink = new HeardSteps();
     sink.isWanted = () => this.#isIdle || this.#plays.has(this.#marker);
@@ -62,9 +62,9 @@ export class TrialTraces implements Disposable {
       sink.bodies.clear();
       this.#add(heard);
     };
-    this.#stops = [listen(stage, sink, []), stage.journal.listen((event) => this.#note(event))];
+    this.#stops = [listen(service, sink), service.journal.listen((event) => this.#note(event))];
     // Only the line hook can see SQLite's polls.
-    this.#idleNotes = this.#hasSqlite ? PlayLines.of(stage)?.during(IDLE_TIME) : undefined;
+    this.#idleNotes = this.#hasSqlite ? PlayLines.of(service)?.during(IDLE_TIME) : undefined;
   }
 
   /**
@@ -74,27 +74,27 @@ export class TrialTraces implements Disposable {
   endIdleTime(known: readonly string[] = []): readonly string[] {
     for (const text of known) this.#polls.add(text);
     this.#idleNotes?.[Symbol.dispose]();
-    for (const heard of sqliteSteps(PlayLines.of(this.#stage)?.sentIn(IDLE_TIME) ?? [], [])) this.#add(heard);
+    for (const heard of sqliteSteps(PlayLines.of(this.#service)?.sentIn(IDLE_TIME) ?? [], [])) this.#add(heard);
     this.#isIdle = false;
-    for (const proxy of this.#stage.running.storeProxies) proxy.stopLearning();
+    for (const proxy of this.#service.running.storeProxies) proxy.stopLearning();
     return [...this.#polls];
   }
 
   /** Returns the group with a plan and a trace added to each confirmation run ("second play") of a trial. */
   addedTo(group: RouteGroup): RouteGroup {
-    const { state, secrets, running } = this.#stage;
+    const { state, secrets, running } = this.#service;
     const trials = group.trials.map((trial): ConfirmedTrial => {
       const [given, play] = [state.trialPlans.get(trial.reference), this.#plays.get(trial.reference)];
       if (!trial.end.isSecondPlay || given === undefined) return trial;
       const text = JSON.stringify(given, (field, value) => (field === "name" ? redacted(value, secrets) : value));
       const trace = play && this.#traceOf(play, trial.end.heldUntil);
-      const { unseen } = trace ?? storesOf(this.#stage);
+      const { unseen } = trace ?? storesOf(this.#service);
       const hasOneDatabase = usedDatabases(running).length + Number(this.#hasSqlite) === 1 && !unseen;
       return {
         ...trial,
         plan: JSON.parse(text) as TrialPlan,
         hasOneDatabase,
-        ...(trace && { trace: withHandler(trace, group.facts.route, this.#stage.target) }),
+        ...(trace && { trace: withHandler(trace, group.facts.route, this.#service.target) }),
       };
     });
     return { ...group, trials };
@@ -105,14 +105,14 @@ export class TrialTraces implements Disposable {
   }
 
   get #hasSqlite(): boolean {
-    return storesOf(this.#stage).unseen?.includes("SQLite") ?? false;
+    return storesOf(this.#service).unseen?.includes("SQLite") ?? false;
   }
 
   #add(heard: Heard): void {
     const { step } = heard;
     if (this.#isIdle && step.type === "statement" && usesData(step)) this.#polls.add(step.text);
     const play = this.#plays.get(this.#marker);
-    if (play?.number === this.#stage.state.trialPlans.size) play.heard.add(heard);
+    if (play?.number === this.#service.state.trialPlans.size) play.heard.add(heard);
   }
 
   #note(event: Event): void {
@@ -121,7 +121,7 @@ export class TrialTraces implements Disposable {
       if (flight) flight.until = event.at;
     }
     // Ignore the requests of other environments, which write to the same journal.
-    if (event.type !== "invoked" || !this.#stage.state.trialPlans.has(event.attempt.reference)) return;
+    if (event.type !== "invoked" || !this.#service.state.trialPlans.has(event.attempt.reference)) return;
     const { attempt, at } = event;
     if (attempt.reference !== this.#marker) this.#begin(attempt.reference, at);
     const play = this.#plays.get(this.#marker);
@@ -130,7 +130,7 @@ export class TrialTraces implements Disposable {
   }
 
   #begin(marker: string, from: Micros): void {
-    const { trialPlans } = this.#stage.state;
+    const { trialPlans } = this.#service.state;
     const plan = trialPlans.get(marker);
     this.#marker = marker;
     if (plan === undefined || plan.kind === "clean") return;
@@ -147,7 +147,7 @@ export class TrialTraces implements Disposable {
         (one) => one.replica === (replica ?? one.replica) && one.from <= at && at <= one.until,
       );
     const isPoll = (step: TracedStep): boolean => step.type === "statement" && this.#polls.has(step.text);
-    const sent = PlayLines.of(this.#stage)?.sentIn(scenario.id) ?? [];
+    const sent = PlayLines.of(this.#service)?.sentIn(scenario.id) ?? [];
     const ofSqlite = this.#hasSqlite ? sqliteSteps(sent, heard.all) : [];
     const whole = new HeardSteps();
     for (const one of [...withTimedLines(heard.all, sent), ...ofSqlite]) whole.add(one);
@@ -178,10 +178,10 @@ export class TrialTraces implements Disposable {
       .map((step) => (ofRival.has(step) ? { ...step, names: [rival] } : step))
       .map((step) => (isPoll(step) ? { ...step, isBackground: true as const } : step));
     const isCut = heard.isCut || whole.isCut || steps.length > STEPS_MAX;
-    const stores = storesOf(this.#stage, ofSqlite.length > 0);
-    const isOfSqlite = ofSqlite.length > 0 && Object.keys(this.#stage.running.databases).length === 0;
+    const stores = storesOf(this.#service, ofSqlite.length > 0);
+    const isOfSqlite = ofSqlite.length > 0 && Object.keys(this.#service.running.databases).length === 0;
     return {
-      steps: withSearchedLines(steps.slice(0, STEPS_MAX), this.#stage.target),
+      steps: withSearchedLines(steps.slice(0, STEPS_MAX), this.#service.target),
       isCut,
       isAlone: true,
       ...stores,

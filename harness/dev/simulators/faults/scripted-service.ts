@@ -98,5 +98,5 @@ export function scriptedService(serve: Serve) {
     return work().finally(disarm);
   };
   const builder = { namesOf: (reference: string) => ({ reference }), nextId: () => 1 };
-  return { target, tools: { builder, faults: { around }, sender: { send, checkTarget: nothing } } };
+  return { target, service: { builder, faults: { around }, sender: { send, checkTarget: nothing } } };
 }

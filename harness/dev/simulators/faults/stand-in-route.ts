@@ -79,12 +79,12 @@ export function standInRoute(sketch: Sketch, situation = "") {
     { path: "/b", token: "bob" },
   ]);
   const request = { ...own, name: "A", response: responseOf(202), ...sketch.request };
-  const { target, tools } = scriptedService(serve);
+  const { target, service } = scriptedService(serve);
   const polls = new Set(sketch.polls);
   Object.assign(target, { polls: Object.assign(polls, { isQuick: polls.has }) }, sketch.target);
   Object.assign(target.gate, { sweeps: { on: () => [] } }, sketch.gate);
   const dependencies = { standIns: [{ name: "", file: {}, facts: {}, ...sketch.mock }], log: { calls: [] } };
-  const stage = {
+  const context = {
     state: { trialPlans: new Map() },
     signal: new AbortController().signal,
     secrets: [],
@@ -105,7 +105,7 @@ export function standInRoute(sketch: Sketch, situation = "") {
   const plays = {
     target,
     begin,
-    tools: { ...tools, stage },
+    service: { ...service, ...context },
     main: request,
     replicas: 1,
     quietMs: 0,

@@ -44,6 +44,6 @@ test.for([
 ] as const)("of %i refused requests of another route, only the untried ones stay open", async ([length, gaps]) => {
   const { route } = standInRoute({ plays: { send() {} } });
   const all = sketchedRequests(Array.from({ length }, () => ({ path: "/b", key: "k", token: "ann" })));
-  await otherRoute.play({ ...route, all } as unknown as KeyedRoute, route.run.plays.tools.stage.target.contract);
+  await otherRoute.play({ ...route, all } as unknown as KeyedRoute, route.run.plays.service.target.contract);
   expect(gapsOf(route)).toEqual(gaps);
 });

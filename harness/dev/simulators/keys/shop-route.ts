@@ -95,7 +95,7 @@ function playsOn(setting: Setting, main: JourneyRequest) {
     replicas: 2,
     trials: [{ end: main }],
     target: { ...idle, gate, isEqual, changes, checkpoint: () => now },
-    tools: { stage: { target: { file }, secrets: [], running: { urls: ["one", "other"] } } },
+    service: { target: { file }, secrets: [], running: { urls: ["one", "other"] } },
     differences: (one: Changes, other: Changes) => differencesBetween(one, other, {}),
     keepAs: (story: string) => checkpoints.set(story, now),
     results: { learnFromRepeat() {} },

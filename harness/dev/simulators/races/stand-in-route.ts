@@ -119,7 +119,7 @@ function playsOf(service: ScriptedService, own: JourneyRequest) {
     target,
     begin,
     restoring: {},
-    tools: { stage: { secrets: [] } },
+    service: { secrets: [] },
     forget() {},
     async send(start: Start, work: (play: unknown) => Promise<unknown>) {
       const play = begin(start);

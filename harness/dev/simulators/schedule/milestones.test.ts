@@ -8,8 +8,8 @@ import { standIn } from "./stand-ins.ts";
 function begun({ hasJustWorked = true, awaitsLateWrites = false, earlier = new Map<string, unknown>() } = {}) {
   const [trials, observations, postponed] = [[] as object[], [] as object[], [] as object[]];
   const stop = new AbortController();
-  const stage = { signal: stop.signal, state: { trialPlans: new Map() } };
-  const plays = { tools: { stage }, restoring: {}, target: { strays: { observations } } };
+  const service = { signal: stop.signal, state: { trialPlans: new Map() } };
+  const plays = { service, restoring: {}, target: { strays: { observations } } };
   const run = standIn<RouteRun>({
     plays,
     trials,

@@ -107,7 +107,7 @@ export function journeyOf(simulation: Simulation, tokenMs: number): JourneyRun {
       return [...routes.values()];
     },
     target,
-    tools: { stage: {} },
+    service: {},
     compareRepeats: () => undefined,
     slowDown: () => false,
     async record(isWanted: (request: JourneyRoute["request"]) => boolean) {

@@ -69,7 +69,7 @@ export function routeIn(stage: Stage, target: Environment, recorded: Recorded): 
   };
   const plays = standIn<CleanPlays>({
     target,
-    tools: { stage: { state: target, secrets: [], routeJudge: { bookingsIn: () => [] } } },
+    service: { state: target, secrets: [], routeJudge: { bookingsIn: () => [] } },
     main: request,
     trials: [
       {

@@ -22,11 +22,11 @@ export interface UnseenWrite {
 
 /** Lists the tables that changed during a play, although the proxies saw no statement that could have changed them. */
 export async function unseenWritesIn(
-  { target, tools }: PlaySetting,
+  { target, service }: PlaySetting,
   readings: readonly Reading[],
 ): Promise<readonly UnseenWrite[]> {
   const { seenWrites } = target.gate;
-  const [proxy] = tools.stage.running.storeProxies;
+  const [proxy] = service.running.storeProxies;
   const suspects = readings.flatMap(({ at: since, checkpoint: from }, index) => {
     const to = readings[index + 1]?.checkpoint ?? from;
     // Skip Redis keys that have an expiry, and PostgreSQL's large objects. Both change without a statement naming them.

@@ -15,8 +15,8 @@ import {
 } from "../../../model/run/state-changes.ts";
 import type { HandlerPoint, TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../model/run/trial-steps.ts";
-import type { TrialTools } from "../../../operations/groups/trial.ts";
 import { until } from "../../../service/until.ts";
+import type { JourneyContext } from "../../journey-context.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { AGES_MS } from "../ending/ending.ts";
 import { type FixedRequest, Play, type PlaySetting } from "../play.ts";
@@ -80,7 +80,7 @@ export class CleanPlays implements PlaySetting {
   readonly varyingFields: Set<string>;
   readonly results: ResultFields;
   readonly breaches = new CleanBreaches();
-  tools: TrialTools;
+  service: JourneyContext;
   keptTimes: ReadonlySet<string> = new Set();
   advance: PlaySetting["advance"];
   replicas = 1;
@@ -111,13 +111,13 @@ export class CleanPlays implements PlaySetting {
 
   /** `theirs` are the baselines of the same request in the environment that this one is a clone of. */
   constructor(
-    tools: TrialTools,
+    service: JourneyContext,
     target: RestorableTarget,
     main: FixedRequest,
     checkpoint: Checkpoint,
     theirs?: CleanPlays,
   ) {
-    this.tools = tools;
+    this.service = service;
     this.target = target;
     this.main = main;
     this.#jobPeriodMs = Math.max(target.jobPeriodMs, theirs ? theirs.#jobPeriodMs : 0);
@@ -129,8 +129,8 @@ export class CleanPlays implements PlaySetting {
   }
 
   /** Makes these baselines those of a cloned environment too. A control must agree there before any trial. */
-  clonedTo(tools: TrialTools, target: RestorableTarget): CleanPlays {
-    const clone = new CleanPlays(tools, target, this.main, this.#checkpointOf(undefined), this);
+  clonedTo(service: JourneyContext, target: RestorableTarget): CleanPlays {
+    const clone = new CleanPlays(service, target, this.main, this.#checkpointOf(undefined), this);
     const { keptTimes, replicas, quietMs, restoring, isInstallerOrSignIn } = this;
     const { name } = this.main;
     Object.assign(clone, { keptTimes, replicas, quietMs, restoring, isInstallerOrSignIn });
@@ -254,7 +254,7 @@ export class CleanPlays implements PlaySetting {
 
   async #rulesFor(plan: TrialPlan, base: Checkpoint): Promise<PlayRules | undefined> {
     // Without its webhook, the work of a request has not ended.
-    const rules = plan.bound?.kind === "lostWebhook" ? undefined : await PlayRules.from(this.tools.stage, base);
+    const rules = plan.bound?.kind === "lostWebhook" ? undefined : await PlayRules.from(this.service, base);
     if (rules === undefined) return undefined;
     this.breaches.noteOrigin(plan);
     for (const rule of rules.brokenAtStart) this.breaches.unchecked.add(rule);
@@ -311,7 +311,7 @@ export class CleanPlays implements PlaySetting {
       isDelayed ? sendBeforeJob(one, sequence, { at: delaysJobAt }) : takeSteps(one, isPatient ? POLL_MS_MAX : 0);
     const play = await this.send(plan, work, options);
     await this.lookBeforeJobs(play);
-    if (options.waitsMs) await sleep(options.waitsMs, undefined, { signal: this.tools.stage.signal });
+    if (options.waitsMs) await sleep(options.waitsMs, undefined, { signal: this.service.signal });
     await this.target.settle(this.quietMs, options.isPatient ? POLL_MS_MAX : this.#jobPeriodMs);
     if (options.outlastsKeys) play.end.hasOutlastedKeys = true;
     const { agedMs } = options;
@@ -423,7 +423,7 @@ export class CleanPlays implements PlaySetting {
   async observeTimers(ms: number): Promise<void> {
     const { target } = this;
     const before = await target.checkpoint();
-    await sleep(ms, undefined, { signal: this.tools.stage.signal });
+    await sleep(ms, undefined, { signal: this.service.signal });
     const changes = target.changes(before, await target.checkpoint()).filter((one) => target.noise.mayBeOfTimer(one));
     target.noise.noteTimers(differencesBetween(changes, [], {}));
   }

@@ -20,7 +20,7 @@ const SERIES = { confirming: { plays: 30, ms: 20_000 }, probing: { plays: 6, ms:
 
 type Changes = readonly StateChange[];
 
-interface Plays extends Pick<PlaySetting, "target" | "main" | "tools" | "quietMs"> {
+interface Plays extends Pick<PlaySetting, "target" | "main" | "service" | "quietMs"> {
   readonly varying: Varying;
   send(plan: TrialPlan, work: (play: Play) => Promise<unknown>): Promise<Play>;
 }
@@ -67,7 +67,7 @@ export async function probeCalls(plays: Plays, baseline: Changes): Promise<void>
 }
 
 async function comesAgain(plays: Plays, call: StateChange, usual: number): Promise<boolean> {
-  await sleep(LATE_WRITE_MS, undefined, { signal: plays.tools.stage.signal });
+  await sleep(LATE_WRITE_MS, undefined, { signal: plays.service.signal });
   const counts = new Set<number>();
   for await (const changes of seriesOf(plays, SERIES.confirming, POLL_MS_MAX)) {
     const count = countOf(call, changes, plays.varying);

@@ -99,10 +99,10 @@ export async function playFirst(plays: CleanPlays, { ends, lateMs, steps }: Reco
     first.play,
     second.points.filter((point) => isUsual(point) || hasEffect(point)),
   );
-  plays.replicas = plays.tools.stage.running.urls.length;
+  plays.replicas = plays.service.running.urls.length;
   // Use one replica if the request fails on the second, as when the login session is in the memory of the first.
   if (plays.replicas > 1 && !(await plays.control({}, 1))) plays.replicas = 1;
-  plays.hasUnknownWorker = first.isPolled && plays.replicas > 1 && sharesOneProxy(plays.tools.stage.running);
+  plays.hasUnknownWorker = first.isPolled && plays.replicas > 1 && sharesOneProxy(plays.service.running);
   const thirdPlay = async () => (await playUntil(plays, [main.name], changes, lateMs)).unseen;
   plays.unseenWrites = await confirmedWrites(first.unseen, second.unseen, thirdPlay);
   return { result: "equal", isWhole };

@@ -40,7 +40,7 @@ export function likelyCause(recorded: readonly ObservedStep[], played: readonly 
 
 /** The first difference of two responses, with a remark in brackets for each, and without secrets or personal data. */
 export function detailsOf({ setting }: Play, actual: Outcome, recorded: Responded): readonly string[] {
-  const { secrets, target } = setting.tools.stage;
+  const { secrets, target } = setting.service;
   const [ours, theirs] = [actual, recorded].map((one) => redactedOutcome(one, secrets, target.file.redact));
   if (ours?.kind !== "responded" || theirs?.kind !== "responded") return [];
   return firstDifference(ours, theirs).map((text) => text && ` (${excerpt(text.replace(/\s+/g, " "))})`);

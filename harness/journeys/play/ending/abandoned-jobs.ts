@@ -24,7 +24,7 @@ export async function endAbandonedJobs(ending: Ending, last: TrialReview): Promi
   const { play } = ending;
   const { claims, end, setting } = play;
   if (!claims || claims.isEmpty || !isWrong(last) || last.isFinal || end.deadJob || end.decline) return last;
-  const { redelivers, comesBackMs } = setting.tools.stage.target.file.work ?? {};
+  const { redelivers, comesBackMs } = setting.service.target.file.work ?? {};
   const differences = ending.differencesTo(last.nearest);
   // A claim that also finishes its job leaves the same row as in the baseline.
   const abandoned = claims

@@ -61,5 +61,5 @@ async function ageTo(ms: number, ending: Ending, retries: Retries): Promise<Tria
 /** The real time to wait for a poll of SQLite, whose statements pass no proxy and cannot be observed. */
 function unobservedPollMsOf({ end, trial, setting }: Play): number {
   const isPatient = end.isSecondPlay && trial.plan.kind === "fault";
-  return isPatient && setting.tools.stage.running.controls.sqlite ? POLL_MS_MAX : 0;
+  return isPatient && setting.service.running.controls.sqlite ? POLL_MS_MAX : 0;
 }

@@ -34,10 +34,10 @@ export function isDisturbed({ trial }: Play): boolean {
 
 /** For how long a client retries. */
 export function patienceMsOf({ setting, trial }: Play): number {
-  return trial.plan.patienceMs ?? setting.tools.stage.target.file.patienceMs ?? AGES_MS.claim;
+  return trial.plan.patienceMs ?? setting.service.target.file.patienceMs ?? AGES_MS.claim;
 }
 
 /** How long the service may take to resume interrupted work, according to the target file. */
 export function comesBackMsOf({ setting }: Play): number {
-  return setting.tools.stage.target.file.work?.comesBackMs ?? 0;
+  return setting.service.target.file.work?.comesBackMs ?? 0;
 }

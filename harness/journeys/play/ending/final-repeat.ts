@@ -85,14 +85,13 @@ function membersToRepeat({ end, hasAgedSuccess, trial }: Play, plays: CleanPlays
 
 /** Retries a request. While the response is not definite, the client keeps retrying for all of its patience. */
 async function definiteResponse(play: Play, plays: CleanPlays, member: string): Promise<ReadResponse | undefined> {
-  const { target, quietMs, tools } = plays;
+  const { target, quietMs, service } = plays;
   let response = await play.repeat(member);
   for (const ms of [0, AGES_MS.lease, patienceMsOf(play)]) {
     if (!(await isUnresolved(play, plays, response))) return response;
     if (ms >= play.retentionMs) break;
     if (ms > (play.end.agedMs ?? 0)) await play.ageTo(ms, false);
-    if (ms === 0 && play.end.isSecondPlay)
-      await sleep(REAL_WAIT_MS.afterFault, undefined, { signal: tools.stage.signal });
+    if (ms === 0 && play.end.isSecondPlay) await sleep(REAL_WAIT_MS.afterFault, undefined, { signal: service.signal });
     await target.settle(quietMs, POLL_MS_MAX);
     response = await play.repeat(member);
   }

@@ -20,6 +20,6 @@ export async function waitInRealTime(ending: Ending, retries: Retries, last: Tri
 export async function waitForLateWrite(ending: Ending, last: TrialReview): Promise<TrialReview> {
   const { trial, setting } = ending.play;
   if (trial.plan.waitsMs === undefined) return last;
-  await sleep(trial.plan.waitsMs, undefined, { signal: setting.tools.stage.signal });
+  await sleep(trial.plan.waitsMs, undefined, { signal: setting.service.signal });
   return settledReview(ending);
 }

@@ -25,7 +25,7 @@ export async function judgeDoubledCall(
   doubled: DoubledCall,
 ): Promise<Played | AskedGap | undefined> {
   const { name, plays, facts, judge } = player.route;
-  const { target, secrets } = plays.tools.stage;
+  const { target, secrets } = plays.service;
   const { call, recurs } = doubled;
   const answer = valueFor(facts.route, target.file.journeys?.[facts.journey]?.equalEffects);
   const group = groupOf(player.route);

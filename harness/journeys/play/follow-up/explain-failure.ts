@@ -26,12 +26,12 @@ const TIMER_TIMES = 4;
 /** Call this right after the confirmation run, while the stores still hold its final state. */
 export async function explainFailure(player: TrialPlayer, plan: TrialPlan, second: Played): Promise<void> {
   const { plays, later, findings, judge } = player.route;
-  const [{ play }, { target, tools }] = [second, plays];
+  const [{ play }, { target, service }] = [second, plays];
   const ended = await target.checkpoint();
   const hasMetJob = target.gate.job.worker !== undefined;
   const statements = target.gate.observed.map(({ at }) => at.statement?.name);
   const isOnlyRule = play.end.brokenRules !== undefined && second.review.places.length === 0;
-  const mayBeLate = (plan.kind === "fault" || isOnlyRule) && tools.stage.target.file.work?.comesBackMs === undefined;
+  const mayBeLate = (plan.kind === "fault" || isOnlyRule) && service.target.file.work?.comesBackMs === undefined;
   const slowPoll = mayBeLate && !play.abandonedIn && !second.review.hasSurplus && slowPollOf(play, ended);
   if (slowPoll) play.end.slowPoll = slowPoll;
   // Check that the request still works, because the trial may have destroyed an in-memory login session.
@@ -69,10 +69,10 @@ function isNewRace({ main, target }: CleanPlays, { steps: [step] }: TrialPlan, {
 }
 
 /** Names a poll that could still repair the state, but runs too rarely to wait for. */
-function slowPollOf({ end, setting: { target, tools } }: Play, ended: Checkpoint): string | undefined {
+function slowPollOf({ end, setting: { target, service } }: Play, ended: Checkpoint): string | undefined {
   const tables = end.changes.map(({ place }) => baseNameOf(place));
   const poll = target.polls.overdueAt(tables, PATIENT_POLL_MS_MAX);
-  if (poll) return redacted(shortName(poll), tools.stage.secrets);
+  if (poll) return redacted(shortName(poll), service.secrets);
   const jobs = jobsIn(ended);
   const hasQueuedJob = jobs ? jobs !== "none" : target.gate.hasQueue;
   return end.isInJob && hasQueuedJob ? "the retry of the queue" : undefined;

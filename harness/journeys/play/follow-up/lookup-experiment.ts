@@ -37,10 +37,9 @@ interface Occasion {
 
 /** Searches for a mock response to a lookup, and returns whether it found one that the service understands. */
 export async function learnLookup(experiment: Experiment, guess: Guess): Promise<boolean> {
-  const { target, tools, main } = experiment.plays;
+  const { target, service, main } = experiment.plays;
   const { guesses } = target.noise;
-  const learned = tools.stage.running.dependencies?.standIns.find(({ name }) => name === guess.dependency)?.lookups
-    .learned;
+  const learned = service.running.dependencies?.standIns.find(({ name }) => name === guess.dependency)?.lookups.learned;
   if (learned === undefined || guess.found === undefined) return false;
   if (!guesses.learned.has(siteOf(guess)) && guesses.isFirstTry(guess, main.name)) {
     const occasion = await occasionOf(experiment, guess);
@@ -81,7 +80,7 @@ async function search(
   use: (response: FixedResponse) => void,
 ) {
   const { finds, whenFound, whenMissing } = occasion;
-  const words = wordsNear(experiment.plays.tools.stage.target.texts?.() ?? [], guess.route);
+  const words = wordsNear(experiment.plays.service.target.texts?.() ?? [], guess.route);
   const bodies = [...(occasion.body === undefined ? [] : [occasion.body]), ...foundBodies(guess.route, words)];
   const responses = bodies
     .slice(0, SHAPES_MAX)

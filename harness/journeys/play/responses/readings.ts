@@ -12,11 +12,11 @@ import type { ResponseFields } from "../../../model/run/trace-ids.ts";
 import { isVolatileField } from "../../../model/run/trace-ids.ts";
 import { OF_AN_ATTEMPT, SAYS_NO } from "../../../model/target/english-words.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
+import { isRedirect, pageOf } from "../../../model/target/known-responses.ts";
 import type { Body } from "../../../model/target/operation.ts";
 import { type Outcome, type Responded, withoutIds } from "../../../model/target/operation.ts";
 import { hashed } from "../../../model/target/personal-data.ts";
 import { saysInProgress } from "../../../model/target/retry-signal.ts";
-import { isRedirect, pageOf } from "../../../operations/groups/known-responses.ts";
 import { endsEarly, hasErrorEvent } from "./streamed-events.ts";
 
 export const ID_FIELD = /([/_](uu)?id|[a-z]I[dD])$/;

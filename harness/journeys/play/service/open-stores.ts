@@ -1,6 +1,7 @@
 /** Opens each store that a run owns for checkpoints, and names the stores that it cannot restore. */
+
 import type { RestorableStore } from "../../../model/run/store-state.ts";
-import type { Stage } from "../../../operations/run/stage.ts";
+import type { RunContext } from "../../../service/run-context.ts";
 import { containerStores, type FolderStore, folderStores } from "../../../service/stores/folder-stores.ts";
 import { FurtherDatabases } from "../../../service/stores/further-databases.ts";
 import { storeAt } from "../../../service/stores/list.ts";
@@ -25,7 +26,7 @@ export interface OpenedStores {
  * the service. `logsWrites` adds triggers to large tables, which speed up checkpoints and slightly slow down writes.
  */
 export async function openStores(
-  { running, target, signal }: Pick<Stage, "running" | "target" | "signal">,
+  { running, target, signal }: Pick<RunContext, "running" | "target" | "signal">,
   rights?: UserRights,
   logsWrites = true,
 ): Promise<OpenedStores> {

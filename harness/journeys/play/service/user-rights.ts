@@ -1,6 +1,6 @@
 /** Enforces row-level security on the service's database user, who is a superuser only during startup. */
 
-import type { Stage } from "../../../operations/run/stage.ts";
+import type { RunContext } from "../../../service/run-context.ts";
 import { storeAt } from "../../../service/stores/list.ts";
 import type { RowSecurity } from "../../../service/stores/store.ts";
 
@@ -11,10 +11,10 @@ export class UserRights implements AsyncDisposable {
   #needsSuperuser = false;
 
   /** Restricts the service's database user. Returns a URL with enough rights to restore the database. */
-  async limit(name: string, url: string, stage: Pick<Stage, "running" | "target" | "signal">): Promise<string> {
+  async limit(name: string, url: string, service: Pick<RunContext, "running" | "target" | "signal">): Promise<string> {
     // A compose file defines its own database users, so leave those unchanged.
-    const mayChange = stage.running.ownServers?.includes(name) === true && !stage.target.file.start?.compose;
-    const limitedUser = (await storeAt(url)?.rowSecurity?.(url, mayChange, stage.signal)) ?? null;
+    const mayChange = service.running.ownServers?.includes(name) === true && !service.target.file.start?.compose;
+    const limitedUser = (await storeAt(url)?.rowSecurity?.(url, mayChange, service.signal)) ?? null;
     if (typeof limitedUser === "string") this.#bypassed.push(limitedUser);
     if (limitedUser === null || typeof limitedUser === "string") return url;
     this.#limited.set(name, limitedUser);

@@ -1,6 +1,7 @@
 /** Finds the `rules` of the target file that one play has broken. A rule that its checkpoint breaks does not count. */
+
 import type { BrokenRule } from "../../../model/run/owner-rules.ts";
-import type { Stage } from "../../../operations/run/stage.ts";
+import type { RunContext } from "../../../service/run-context.ts";
 import { type Checkpoint, changedRows } from "./checkpoint.ts";
 
 export class PlayRules {
@@ -9,18 +10,18 @@ export class PlayRules {
   /** The rules that held again after a later request of the journey. */
   readonly healed: string[] = [];
   readonly brokenAtStart: readonly string[];
-  readonly #stage: Stage;
+  readonly #service: RunContext;
   readonly #excused: Set<string>;
   #readIn: Checkpoint;
 
   /** Call this right after the restore. Undefined if there is nothing to check. */
-  static async from(stage: Stage, base: Checkpoint): Promise<PlayRules | undefined> {
-    const broken = base.isEdited ? undefined : await stage.state.rules?.brokenNow(stage.signal);
-    return broken && new PlayRules(stage, base, broken);
+  static async from(service: RunContext, base: Checkpoint): Promise<PlayRules | undefined> {
+    const broken = base.isEdited ? undefined : await service.state.rules?.brokenNow(service.signal);
+    return broken && new PlayRules(service, base, broken);
   }
 
-  private constructor(stage: Stage, base: Checkpoint, broken: readonly BrokenRule[]) {
-    this.#stage = stage;
+  private constructor(service: RunContext, base: Checkpoint, broken: readonly BrokenRule[]) {
+    this.#service = service;
     this.#readIn = base;
     this.brokenAtStart = broken.map(({ rule }) => rule);
     this.#excused = new Set(this.brokenAtStart);
@@ -39,7 +40,7 @@ export class PlayRules {
   }
 
   async read(): Promise<readonly BrokenRule[]> {
-    const all = (await this.#stage.state.rules?.brokenNow(this.#stage.signal)) ?? [];
+    const all = (await this.#service.state.rules?.brokenNow(this.#service.signal)) ?? [];
     return all.filter(({ rule }) => !this.#excused.has(rule));
   }
 
@@ -51,7 +52,7 @@ export class PlayRules {
     const before = await this.read();
     const sites = await backdate();
     if (sites.length === 0) return;
-    const ofTimes = Object.entries(this.#stage.target.file.rules ?? {}).flatMap(([name, rule]) =>
+    const ofTimes = Object.entries(this.#service.target.file.rules ?? {}).flatMap(([name, rule]) =>
       comparesAny(typeof rule === "string" ? rule : rule.sql, sites) ? name : [],
     );
     const after = (await this.read()).map(({ rule }) => rule);

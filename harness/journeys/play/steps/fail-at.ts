@@ -2,9 +2,8 @@
 
 import { isGenerated } from "../../../model/run/generated-plan.ts";
 import type { HandlerFault, HandlerPoint } from "../../../model/run/trial-plan.ts";
-import { underFault } from "../../../operations/groups/handler-fault.ts";
-import type { Arm } from "../../../operations/run/faults/placed-fault.ts";
 import { deferred } from "../../../service/deferred.ts";
+import type { Arm } from "../../../service/failpoints.ts";
 import { until } from "../../../service/until.ts";
 import type { Process } from "../background/job-pace.ts";
 import { ANY_TABLE } from "../background/polls.ts";
@@ -25,7 +24,7 @@ const AFTER_DISCONNECT_MS = 50;
 
 /** Sends a request, and injects the fault. Returns false if the request never reached the step to fail. */
 export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf<"fail">): Promise<boolean> {
-  const { tools, target } = play.setting;
+  const { service, target } = play.setting;
   const { trial } = play;
   const { id, form, at, isAfter = id === "reply-lost", holdsMs = 0 } = fault;
   if (fault.isStrict) play.end.isStrict = true;
@@ -33,11 +32,14 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
   const names = trial.namesOf(play.memberOf(member));
   const send = () =>
     play.send([member], 0, { isThroughLink: id === "response-lost", isFaulted: !at.isLate, delayMs: holdsMs });
-  if (at.verb !== undefined) return underFault(tools, { trial, member: play.memberOf(member), fault, send });
+  if (at.verb !== undefined) {
+    await service.running.controls.sqlite?.chooseWrite({ table: at.place, verb: at.verb });
+    return service.faults.around({ fault: "write-refused", moment: 1 }, names, send);
+  }
   const { kind } = play.setting.requestOf(member).job ?? {};
   const killsCommand = id === "kill" && !at.isLate && (kind === "command" || kind === "start");
   const step = killsCommand ? ({ fault: "kill-command" } as const) : faultStepOf(fault, names.operation);
-  if (id === "response-lost") return tools.faults.around(step, names, send);
+  if (id === "response-lost") return service.faults.around(step, names, send);
   const rival = new Rival(play, member);
   using _ = at.isLate || id === "kill" ? watchClaims(play) : undefined;
   let breakpoint: ArmedBreakpoint | undefined;
@@ -70,7 +72,7 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
     if (id === "kill" && !killsCommand) await target.beforeStart();
   };
   // Inside `gate.asking`, the startup statements of a restarted process are not mistaken for background polling.
-  await target.gate.asking(() => tools.faults.around(step, names, work, arm));
+  await target.gate.asking(() => service.faults.around(step, names, work, arm));
   if (id === "kill" && !killsCommand) await target.afterStart();
   if (isReached && fault.thenKills) {
     await target.settle(BEFORE_KILL_MS);
@@ -80,7 +82,7 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
       return () => undefined;
     };
     const untilStart = () => killed.then(() => target.beforeStart());
-    await target.gate.asking(() => tools.faults.around({ fault: "kill-worker" }, names, untilStart, kill));
+    await target.gate.asking(() => service.faults.around({ fault: "kill-worker" }, names, untilStart, kill));
     await target.afterStart();
   }
   // Any worker may take over an interrupted job, so the trial must wait until each polling loop has run again.

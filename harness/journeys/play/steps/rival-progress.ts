@@ -47,7 +47,7 @@ export class RivalProgress {
   }
 
   hasStopped(): boolean {
-    const { target, tools } = this.#play.setting;
+    const { target, service } = this.#play.setting;
     const [now, sent] = [performance.now(), target.gate.timeline.slice(this.#from)];
     const loops = endlessLoopsOf(this.#play.setting);
     const loop = this.#member === undefined ? undefined : loopOf(this.#member, sent);
@@ -57,7 +57,7 @@ export class RivalProgress {
     if (steps > this.#steps) [this.#steps, this.#movedAt, this.#cpu] = [steps, now, undefined];
     // Reading the CPU time is slow, so it begins only when the request has been still for a while.
     if (now - this.#movedAt < this.#stillMs / 2) return false;
-    const cpuMs = (): number => tools.stage.running.cpuMs?.(this.#replica) ?? 0;
+    const cpuMs = (): number => service.running.cpuMs?.(this.#replica) ?? 0;
     this.#cpu ??= { at: now, ms: cpuMs(), sent: sent.length };
     if (now - this.#cpu.at < this.#stillMs / 2) return false;
     const isPolling = sent.length > this.#cpu.sent + 1;

@@ -102,6 +102,6 @@ export class Rival {
     }
     play.rivalCommits = target.gate.observed.slice(length).flatMap(({ commits = [] }) => commits);
     play.hasRivalEnded = isDone;
-    if (!play.end.isInJob) play.end.heldUntil = play.setting.tools.stage.now();
+    if (!play.end.isInJob) play.end.heldUntil = play.setting.service.now();
   }
 }

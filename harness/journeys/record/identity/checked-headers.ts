@@ -11,7 +11,7 @@ import type { HttpRequest } from "../../../model/target/operation.ts";
 import { isCredentialHeader } from "../credential-headers.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import { freshId } from "./client-ids.ts";
-import { type Service, sendCopy } from "./probe.ts";
+import { type ProbeSetting, sendCopy } from "./probe.ts";
 import { headerParts, type RequestPart } from "./request-parts.ts";
 
 type Use = "credential" | "signature" | "other";
@@ -25,7 +25,7 @@ const DIGEST = /[\w+/]{27}/;
 const usesOf = onceFor((_: JourneyFile) => new Map<string, Use>());
 
 export async function withCheckedHeaders(
-  service: Service,
+  setting: ProbeSetting,
   file: JourneyFile,
   all: readonly JourneyRequest[],
 ): Promise<readonly JourneyRequest[]> {
@@ -33,7 +33,7 @@ export async function withCheckedHeaders(
   for (const one of all)
     for (const header of unknownHeadersOf(one)) {
       const name = header.name.toLowerCase();
-      if (!uses.has(name) && uses.size < HEADERS_MAX) uses.set(name, await useOf(service, one, header));
+      if (!uses.has(name) && uses.size < HEADERS_MAX) uses.set(name, await useOf(setting, one, header));
     }
   return all.map((one) => {
     const usedAs = (use: Use) => Object.keys(one.request.headers).filter((name) => uses.get(name) === use);
@@ -55,8 +55,8 @@ function unknownHeadersOf({
   return headerParts(request).filter(({ name, value }) => value !== key && !isCredentialHeader(name));
 }
 
-async function useOf(service: Service, one: JourneyRequest, header: RequestPart): Promise<Use> {
-  const send = (copy: HttpRequest) => sendCopy(service, one, copy, one.before, false);
+async function useOf(setting: ProbeSetting, one: JourneyRequest, header: RequestPart): Promise<Use> {
+  const send = (copy: HttpRequest) => sendCopy(setting, one, copy, one.before, false);
   const { isSuccess, status } = await send(header.setIn(one.request, freshId(header)));
   if (isSuccess || !(await send(one.request)).isSuccess) return "other";
   const body = wholeBodyOf(one.request);

@@ -17,7 +17,7 @@ import { EVENT_ROUTE } from "../once-evidence.ts";
 import { bisect } from "./bisect.ts";
 import { withCheckedHeaders } from "./checked-headers.ts";
 import { clientIdsOf, freshId, isNamedAsId, isOfCaller, isRandom, suggestsKey, uniqueValuesOf } from "./client-ids.ts";
-import { type Probe, probeOf, type Service } from "./probe.ts";
+import { type Probe, type ProbeSetting, probeOf } from "./probe.ts";
 import { repeatLogsOf } from "./repeat-logs.ts";
 import { partsOf, type RequestPart, withId } from "./request-parts.ts";
 import { isSealed, withSigners } from "./signers.ts";
@@ -36,15 +36,15 @@ const keysOf = onceFor((_: JourneyFile) => new Map<string, readonly MeasuredKey[
 
 /** Returns the requests, each with its signer and its measured key. The stores are then in an undefined state. */
 export async function withMeasuredKeys(
-  service: Service,
+  setting: ProbeSetting,
   file: JourneyFile,
   recorded: readonly JourneyRequest[],
 ): Promise<readonly JourneyRequest[]> {
-  const all = await withSigners(service.tools.stage, await withCheckedHeaders(service, file, recorded));
+  const all = await withSigners(setting.service, await withCheckedHeaders(setting, file, recorded));
   const keys = keysOf(file);
   for (const [route, same] of grouped(all.filter(mayHaveKey), (one) => one.route)) {
     if (keys.has(route)) continue;
-    const found = await keysAmong(service, same, all);
+    const found = await keysAmong(setting, same, all);
     if (!keys.has(route)) keys.set(route, found);
   }
   return all.map((one) => {
@@ -68,14 +68,14 @@ export async function withMeasuredKeys(
 }
 
 /** One request may hide its key by a defect, or lack an optional one. So each gets a try, first those that differ. */
-async function keysAmong(service: Service, same: readonly JourneyRequest[], all: readonly JourneyRequest[]) {
+async function keysAmong(setting: ProbeSetting, same: readonly JourneyRequest[], all: readonly JourneyRequest[]) {
   const idsOf = onceFor((one: JourneyRequest) => [...clientIdsOf(one), ...uniqueValuesOf(one, all)]);
   const withIds = same.filter((one) => idsOf(one).length > 0);
   const kinds = grouped(withIds, (one) => `${idsOf(one).map(({ name }) => name)} ${one.shape}`);
   const ordered = new Set([...[...kinds.values()].map(([first]) => first), ...withIds]);
   const found: MeasuredKey[] = [];
   for (const request of [...ordered].slice(0, LIMITS.requests)) {
-    const probe = keyIn(request, found) ? undefined : await probeOf(service, request);
+    const probe = keyIn(request, found) ? undefined : await probeOf(setting, request);
     const repeatLogs = probe && (await repeatLogsOf(probe, request));
     if (probe === undefined || repeatLogs === undefined) continue;
     // A name that is taken gets a refusal too, so only a quiet repeat makes a key of such a value.

@@ -14,7 +14,7 @@ import type { JourneyRequest } from "../journey-requests.ts";
 import { PAUSES_MS } from "../record-test.ts";
 import type { Reaction } from "./bisect.ts";
 
-export type Service = Pick<PlaySetting, "tools" | "target">;
+export type ProbeSetting = Pick<PlaySetting, "service" | "target">;
 
 export interface Probed {
   readonly isSuccess: boolean;
@@ -38,17 +38,17 @@ export interface Probe {
  * `isRecord` tells logs and tables of keys from effects. They count only if the request has no other write to skip.
  */
 export async function probeOf(
-  service: Service,
+  setting: ProbeSetting,
   request: JourneyRequest,
   isRecord = isRecordTable,
 ): Promise<Probe | undefined> {
-  const prompt = service.target.changes(request.before, request.responded);
+  const prompt = setting.target.changes(request.before, request.responded);
   const isPrompt = ({ place }: StateChange): boolean => prompt.some((one) => one.place === place);
   // Waiting for a job is slow, so first see whether the handler itself recognises the repeat.
   for (const awaitsJobs of request.changes.every(isPrompt) ? [false] : [false, true]) {
     const writes = request.changes.filter((one) => awaitsJobs || isPrompt(one));
     if (writes.length === 0) continue;
-    const send = (copy: HttpRequest, from = request.settled) => sendCopy(service, request, copy, from, awaitsJobs);
+    const send = (copy: HttpRequest, from = request.settled) => sendCopy(setting, request, copy, from, awaitsJobs);
     const repeat = await send(request.request);
     const skipped = writes.filter((one) => !repeat.changes.some((other) => isSameWrite(one, other)));
     const effects = skipped.filter(({ place, expires }) => !expires && !isRecord(place));
@@ -73,7 +73,7 @@ function isSameWrite(one: StateChange, other: StateChange): boolean {
 }
 
 export async function sendCopy(
-  { tools, target }: Service,
+  { service, target }: ProbeSetting,
   recorded: JourneyRequest,
   copy: HttpRequest,
   from: Checkpoint,
@@ -82,7 +82,7 @@ export async function sendCopy(
   const request = copy === recorded.request ? copy : (recorded.sign?.(copy) ?? copy);
   keepSecretsOf({ url: request.path, headers: request.headers, body: bodyTextOf(request) });
   const name = `${recorded.name}, changed`;
-  const plays = new CleanPlays(tools, target, { ...recorded, name, request }, from);
+  const plays = new CleanPlays(service, target, { ...recorded, name, request }, from);
   const play = await plays.send(sequenceTrial("clean", [name]), (one) => one.send([name], 0));
   // Work that follows the response without a poll would otherwise write into the next play.
   const isLate = !target.isEqual(target.changes(recorded.responded, recorded.settled), []);

@@ -3,7 +3,7 @@
 import { changed, headersOf, wholeBodyOf } from "../../../http/actions/request/exact-request.ts";
 import { signerOf } from "../../../http/actions/signing/signer.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
-import type { Stage } from "../../../operations/run/stage.ts";
+import type { RunContext } from "../../../service/run-context.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 
 export const NO_SIGNER =
@@ -15,10 +15,13 @@ export function isSealed({ isSigned, sign }: JourneyRequest): boolean {
 }
 
 /** Adds `sign` to each request whose signature can be computed from a setting, or from a literal in the project's code. */
-export async function withSigners(stage: Stage, all: readonly JourneyRequest[]): Promise<readonly JourneyRequest[]> {
+export async function withSigners(
+  service: RunContext,
+  all: readonly JourneyRequest[],
+): Promise<readonly JourneyRequest[]> {
   if (!all.some(({ isSigned }) => isSigned)) return all;
   const { secretTextsOf } = await import("../suite/replay/signing-keys.ts");
-  const secrets = [...stage.secrets, ...secretTextsOf(stage.target)];
+  const secrets = [...service.secrets, ...secretTextsOf(service.target)];
   return all.map((one) => {
     // A signer finds a signature by the name of its header.
     const knownName = (name: string): string => (name === one.signatureHeader ? "signature" : name);

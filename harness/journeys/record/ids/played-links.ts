@@ -12,7 +12,7 @@ import { isAmountSlot, isDistinct, likenessOf } from "../../../http/actions/valu
 import { meantStatus } from "../../../model/target/inner-error.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { type Checkpoint, changedRows, tablesIn, withCells } from "../../play/state/checkpoint.ts";
-import { type Service, sendCopy } from "../identity/probe.ts";
+import { type ProbeSetting, sendCopy } from "../identity/probe.ts";
 import { exchangeOf } from "../journey-actions.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import { sequenceOf } from "../record-test.ts";
@@ -25,10 +25,10 @@ const SPARE_IDS = ["97", "113", "127"];
  * The experiments that find those tables leave the stores in an undefined state.
  */
 export async function withPlayedLinks(
-  service: Service,
+  setting: ProbeSetting,
   all: readonly JourneyRequest[],
 ): Promise<readonly JourneyRequest[]> {
-  const { dependencies = {} } = service.tools.stage.target.file;
+  const { dependencies = {} } = setting.service.target.file;
   const byShape = new Map<string, Map<string, string | null | undefined>>();
   for (const one of all) {
     if (one.changes.length === 0 || one.answer === "untested" || meantStatus(one.response) >= 400) continue;
@@ -40,7 +40,7 @@ export async function withPlayedLinks(
     for (const slot of slots) {
       if (links.has(slot.name) || isAmountSlot(slot) || slot.value === one.key) continue;
       const tables = doubtfulTables(one, slot, sequenceOf(one, all));
-      if (tables.length > 0) links.set(slot.name, await tableNamedBy(service, one, slot, tables));
+      if (tables.length > 0) links.set(slot.name, await tableNamedBy(setting, one, slot, tables));
     }
   }
   return all.map((one) => ({ ...one, links: byShape.get(one.shape) }));
@@ -58,7 +58,7 @@ function doubtfulTables(one: JourneyRequest, slot: Slot, sequence: readonly Jour
 /**
  * Finds the table to which a number refers. Null if it refers to no row, and undefined if the experiment cannot tell.
  */
-async function tableNamedBy(service: Service, one: JourneyRequest, slot: Slot, places: readonly string[]) {
+async function tableNamedBy(setting: ProbeSetting, one: JourneyRequest, slot: Slot, places: readonly string[]) {
   const tables = tablesIn(one.before);
   const spare = SPARE_IDS.find((id) => places.every((place) => !tables.get(place)?.rows.has(id)));
   if (spare === undefined) return undefined;
@@ -67,7 +67,7 @@ async function tableNamedBy(service: Service, one: JourneyRequest, slot: Slot, p
   const early = changedRows(one.before, one.responded).map(({ place }) => place);
   const prompt = one.changes.filter(({ place }) => early.includes(place) && !one.ofJobs?.includes(place));
   const play = async (from: Checkpoint) => {
-    const { isSuccess, changes, end } = await sendCopy(service, one, copy, from, false);
+    const { isSuccess, changes, end } = await sendCopy(setting, one, copy, from, false);
     const done = prompt.filter(({ place, kind }) => changes.some((it) => it.place === place && it.kind === kind));
     return { work: isSuccess ? Math.min(done.length, changes.length) : 0, changes, end };
   };
@@ -79,13 +79,13 @@ async function tableNamedBy(service: Service, one: JourneyRequest, slot: Slot, p
     const isStored = changedRows(one.before, without.end).some(({ after }) =>
       Object.values(after ?? {}).includes(spare),
     );
-    return !isStored && service.target.isEqual(without.changes, one.changes) ? null : undefined;
+    return !isStored && setting.target.isEqual(without.changes, one.changes) ? null : undefined;
   }
   for (const place of places) {
     const moved = withCells(one.before, { place, id: slot.value }, { [String(tables.get(place)?.key)]: spare });
     // Test with `rewrite` whether the database accepts the row's new id, before `play` restores that state.
     // A constraint may reject the id, and a failed restore would restart the service.
-    if ((await service.target.rewrite(() => moved)) && (await play(moved)).work > without.work) return place;
+    if ((await setting.target.rewrite(() => moved)) && (await play(moved)).work > without.work) return place;
   }
   return undefined;
 }

@@ -2,18 +2,13 @@
 
 import { routeOfJob, type TimedJob } from "../../../model/run/timed-job.ts";
 import { outcomeOfExit, RUN } from "../../../model/target/command.ts";
-import type { TrialTools } from "../../../operations/groups/trial.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { CleanPlays } from "../../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../../play/play.ts";
-import { POLL_MS_MAX, QUIET_MS, type RestorableTarget } from "../../play/service/restorable-target.ts";
+import { POLL_MS_MAX, QUIET_MS } from "../../play/service/restorable-target.ts";
 import { type Checkpoint, changedRows } from "../../play/state/checkpoint.ts";
+import type { ProbeSetting } from "../identity/probe.ts";
 import { type Exchanged, PAUSES_MS, wayOf } from "../record-test.ts";
-
-export interface Service {
-  readonly tools: TrialTools;
-  readonly target: RestorableTarget;
-}
 
 export function requestOfJob(job: TimedJob): FixedRequest {
   const [route, request] = [routeOfJob(job), { method: RUN, path: job.name, headers: {}, body: "" }];
@@ -31,14 +26,14 @@ export function requestOfJob(job: TimedJob): FixedRequest {
 }
 
 export async function runJob(
-  { tools, target }: Service,
+  { service, target }: ProbeSetting,
   job: TimedJob,
   from: Checkpoint,
   replica = 0,
 ): Promise<Exchanged> {
   const own = requestOfJob(job);
-  const calls = tools.stage.running.dependencies?.log.calls ?? [];
-  const play = await new CleanPlays(tools, target, own, from).begin(
+  const calls = service.running.dependencies?.log.calls ?? [];
+  const play = await new CleanPlays(service, target, own, from).begin(
     sequenceTrial("clean", [own.name], { crossesReplicas: true }),
   );
   const earlierCalls = calls.length;

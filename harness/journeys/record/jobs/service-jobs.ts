@@ -6,9 +6,10 @@ import { routeOfJob, type TimedJob } from "../../../model/run/timed-job.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { type JourneyFile, valueFor } from "../../../model/target/journeys.ts";
 import { tablesIn } from "../../play/state/checkpoint.ts";
+import type { ProbeSetting } from "../identity/probe.ts";
 import { writtenRows } from "../journey-actions.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
-import { runJob, type Service } from "./job-run.ts";
+import { runJob } from "./job-run.ts";
 import { unwokenJobs } from "./unwoken-jobs.ts";
 
 export const POLLS: TimedJob = { kind: "polls", name: "polls" };
@@ -20,8 +21,13 @@ export const OF_QUEUE = /\b(pgboss|graphile_worker)\./;
  * Finds the service's timed jobs. In the result, `jobs` has those to test, and `gaps` those that stay untested.
  * `timers` has all timers, tested or not, because no timer may fire by itself during a trial.
  */
-export async function jobsOf(service: Service, file: JourneyFile, first: JourneyRequest, ofStart: readonly TimedJob[]) {
-  const { target } = service;
+export async function jobsOf(
+  setting: ProbeSetting,
+  file: JourneyFile,
+  first: JourneyRequest,
+  ofStart: readonly TimedJob[],
+) {
+  const { target } = setting;
   const [jobs, gaps]: [TimedJob[], RouteGap[]] = [[], []];
   const timers = [...ofStart];
   const commands = [...new Set(file.jobs)].map((name): TimedJob => ({ kind: "command", name }));
@@ -33,9 +39,9 @@ export async function jobsOf(service: Service, file: JourneyFile, first: Journey
     else {
       // Fire an unknown timer in the last replica, because the timer may shut its process down.
       // The first replica must keep running, because it may hold the users' sessions in memory.
-      const spare = service.tools.stage.running.urls.length - 1;
-      const { steps } = await runJob(service, job, { ...first.before, waitingJobs: [...timers] }, spare);
-      const started = (await timersOf(service, Infinity)).filter(
+      const spare = setting.service.running.urls.length - 1;
+      const { steps } = await runJob(setting, job, { ...first.before, waitingJobs: [...timers] }, spare);
+      const started = (await timersOf(setting, Infinity)).filter(
         ({ name, startedBy }) => startedBy === job.name && timers.every((one) => one.name !== name),
       );
       for (const list of [timers, queue])
@@ -54,7 +60,7 @@ export async function jobsOf(service: Service, file: JourneyFile, first: Journey
     }
   }
   const woken = [...timers, ...commands].map(({ name }) => name);
-  for (const gap of unwokenJobs(service.tools.stage.target.texts?.() ?? [], woken))
+  for (const gap of unwokenJobs(setting.service.target.texts?.() ?? [], woken))
     gaps.push(valueFor(gap.route, file.routes) === "untested" ? { ...gap, reason: LEFT_OUT } : gap);
   return { jobs, timers, gaps };
 }
@@ -63,7 +69,7 @@ export async function jobsOf(service: Service, file: JourneyFile, first: Journey
  * Reports a polling job as untested if the test never writes the tables that it polls.
  * Other idle polling jobs are not reported, because an injected fault may leave work for them.
  */
-export function idlePollsOf({ target }: Service, all: readonly JourneyRequest[]): readonly RouteGap[] {
+export function idlePollsOf({ target }: ProbeSetting, all: readonly JourneyRequest[]): readonly RouteGap[] {
   const own = [...tablesIn(target.first).keys()].map(baseNameOf);
   const isUnwritten = (table: string): boolean =>
     own.includes(table) && all.flatMap(writtenRows).every(({ place }) => baseNameOf(place) !== table);
@@ -77,8 +83,8 @@ export function idlePollsOf({ target }: Service, all: readonly JourneyRequest[])
 }
 
 /** Lists the timers that were first set before `untilMs`. Later ones belong to requests, such as their timeouts. */
-export async function timersOf({ tools }: Service, untilMs: number): Promise<readonly TimedJob[]> {
-  const { lineHook, urls } = tools.stage.running;
+export async function timersOf({ service }: ProbeSetting, untilMs: number): Promise<readonly TimedJob[]> {
+  const { lineHook, urls } = service.running;
   const all = [...grouped((await lineHook?.timers.list()) ?? [], ({ name }) => name)];
   return all
     .filter(([, same]) => same.some(({ sinceMs }) => sinceMs < untilMs))

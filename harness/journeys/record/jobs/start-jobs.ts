@@ -8,9 +8,9 @@ import { baseNameOf } from "../../../model/run/writes.ts";
 import type { Statement } from "../../../service/store-proxy/statement.ts";
 import { comparesValues } from "../../play/background/polls.ts";
 import { changedRows, tablesIn } from "../../play/state/checkpoint.ts";
+import type { ProbeSetting } from "../identity/probe.ts";
 import { writtenRows } from "../journey-actions.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
-import type { Service } from "./job-run.ts";
 import { AGES, afterTime } from "./passed-time.ts";
 import { OF_QUEUE } from "./service-jobs.ts";
 
@@ -30,10 +30,10 @@ export interface TableFacts {
 /**
  * Lists the startup jobs. It ignores the statements in `ofOthers`, which belong to timed jobs that also run at startup.
  */
-export function startJobsOf(service: Service, all: readonly JourneyRequest[], ofOthers: ReadonlySet<string>) {
-  const { target, tools } = service;
-  const { storeProxies, workers } = tools.stage.running;
-  const { start, work } = tools.stage.target.file;
+export function startJobsOf(setting: ProbeSetting, all: readonly JourneyRequest[], ofOthers: ReadonlySet<string>) {
+  const { target, service } = setting;
+  const { storeProxies, workers } = service.running;
+  const { start, work } = service.target.file;
   const isOnlyReplica = storeProxies.length === 1;
   // Look at the last replica, because the first one may also have run the migrations and the seed.
   const replica = { proxy: storeProxies.at(-1), command: start?.command, isAlone: isOnlyReplica, worker: undefined };
@@ -45,7 +45,7 @@ export function startJobsOf(service: Service, all: readonly JourneyRequest[], of
       isAlone: !work?.several?.includes(given),
       worker: given,
     }));
-  const facts = tableFactsOf(service, all);
+  const facts = tableFactsOf(setting, all);
   return [replica, ...beside].flatMap(({ proxy, command = "", isAlone, worker }): TimedJob | [] => {
     const sent = proxy?.ofStart.all.filter(({ text }) => !ofOthers.has(text) && !target.polls.isQuick(text)) ?? [];
     const found = sent.filter((one) => mayFindDueRows(one, facts));
@@ -75,9 +75,9 @@ export function mayFindDueRows({ text, reads, writes }: Statement, facts: TableF
   );
 }
 
-function tableFactsOf({ target, tools }: Service, all: readonly JourneyRequest[]): TableFacts {
+function tableFactsOf({ target, service }: ProbeSetting, all: readonly JourneyRequest[]): TableFacts {
   const namesOf = (rows: readonly { readonly place: string }[]) => new Set(rows.map(({ place }) => baseNameOf(place)));
-  const sent = tools.stage.running.storeProxies.flatMap(({ ofStart }) => ofStart.all);
+  const sent = service.running.storeProxies.flatMap(({ ofStart }) => ofStart.all);
   const agedIn = ({ after }: JourneyRequest) => changedRows(after, afterTime(after, target.first, AGES[0].ms));
   let timed: ReadonlySet<string> | undefined;
   return {

@@ -12,8 +12,8 @@
 import type { RouteGap } from "../../../model/run/route-facts.ts";
 import { routeOfJob, type TimedJob } from "../../../model/run/timed-job.ts";
 import { type JourneyFile, valueFor } from "../../../model/target/journeys.ts";
+import type { ProbeSetting } from "../identity/probe.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
-import type { Service } from "./job-run.ts";
 import { idlePollsOf, jobsOf, LEFT_OUT, POLLS } from "./service-jobs.ts";
 import { startJobsOf } from "./start-jobs.ts";
 import { type ObjectState, WorkSearch } from "./work-search.ts";
@@ -51,24 +51,24 @@ interface Setting {
 }
 
 export async function findTimedJobs(
-  service: Service,
+  setting: ProbeSetting,
   file: JourneyFile,
   all: readonly JourneyRequest[],
   { prefix, ofStart, otherStates }: Setting,
 ): Promise<FoundJobs> {
   if (all[0] === undefined) return { runs: [], known: [], untested: [], unwoken: [], omitted: [], obstacles: [] };
-  const { jobs, timers, gaps } = await jobsOf(service, file, all[0], ofStart);
+  const { jobs, timers, gaps } = await jobsOf(setting, file, all[0], ofStart);
   const searches: WorkSearch[] = [];
   const search = async (job: TimedJob): Promise<void> => {
-    const one = new WorkSearch(service, file, job, [...new Set([job, ...timers])]);
+    const one = new WorkSearch(setting, file, job, [...new Set([job, ...timers])]);
     searches.push(one);
     await one.among(all);
   };
   for (const job of jobs) await search(job);
-  for (const job of startJobsOf(service, all, new Set(searches.flatMap(({ statements }) => [...statements])))) {
+  for (const job of startJobsOf(setting, all, new Set(searches.flatMap(({ statements }) => [...statements])))) {
     const route = routeOfJob(job);
     if (valueFor(route, file.routes) === "untested") gaps.push({ route, reason: LEFT_OUT });
-    else if (service.tools.stage.running.folder) await search(job);
+    else if (setting.service.running.folder) await search(job);
     else if (!job.ofStart?.isGuess) gaps.push({ route, reason: "a start cannot be repeated beside a container" });
   }
   const open = searches.filter((one) => one.tablesWithStates(all).length > 0);
@@ -82,8 +82,8 @@ export async function findTimedJobs(
       runs.push({ ...(await one.beside(woken, run)), name: `${prefix}${run.route}${at > 0 ? ` #${at + 1}` : ""}` });
   // Restore the state at the end of the test. The search for jobs has moved timestamps into the past. From now on the
   // jobs run on their own schedule again, and would otherwise process those rows.
-  if (searches.length > 0 || service.target.jobClock.held)
-    await service.target.restore((all.at(-1) as JourneyRequest).after);
+  if (searches.length > 0 || setting.target.jobClock.held)
+    await setting.target.restore((all.at(-1) as JourneyRequest).after);
   return {
     runs,
     unwoken: [
@@ -102,7 +102,7 @@ export async function findTimedJobs(
     known: woken.map((one) => ({ job: one.job, deletesFrom: [...one.deletesFrom], statements: [...one.statements] })),
     untested: [
       ...gaps,
-      ...idlePollsOf(service, all),
+      ...idlePollsOf(setting, all),
       ...searches.flatMap(({ job, lack }) => (lack ? { route: routeOfJob(job), reason: lack } : [])),
     ],
   };

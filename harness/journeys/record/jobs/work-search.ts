@@ -9,9 +9,10 @@ import { describe, excerpt } from "../../../model/target/operation.ts";
 import { plainAnswerOf } from "../../../model/target/route-answer.ts";
 import { ANY_TABLE } from "../../play/background/polls.ts";
 import { type Checkpoint, changedRows } from "../../play/state/checkpoint.ts";
+import type { ProbeSetting } from "../identity/probe.ts";
 import { writtenRows } from "../journey-actions.ts";
 import { type JourneyRequest, withEvidence, writesIn } from "../journey-requests.ts";
-import { requestOfJob, runJob, type Service } from "./job-run.ts";
+import { requestOfJob, runJob } from "./job-run.ts";
 import { isOnlyCleared, losesKey } from "./lost-keys.ts";
 import { AGES, afterTime } from "./passed-time.ts";
 import { RoutineWrites } from "./routine-writes.ts";
@@ -36,18 +37,18 @@ export class WorkSearch {
   readonly statements = new Set<string>();
   readonly routine = new RoutineWrites();
   failure: string | undefined;
-  readonly #service: Service;
+  readonly #setting: ProbeSetting;
   readonly #file: JourneyFile;
   readonly job: TimedJob;
   readonly #waiting: readonly TimedJob[];
   #cleansUp = false;
 
-  constructor(service: Service, file: JourneyFile, job: TimedJob, waiting: readonly TimedJob[]) {
-    this.#service = service;
+  constructor(setting: ProbeSetting, file: JourneyFile, job: TimedJob, waiting: readonly TimedJob[]) {
+    this.#setting = setting;
     this.#file = file;
     this.job = job;
     this.#waiting = waiting;
-    if (job.kind === "polls") for (const table of service.target.polls.timedTables) this.tables.add(table);
+    if (job.kind === "polls") for (const table of setting.target.polls.timedTables) this.tables.add(table);
     for (const table of job.ofStart?.tables ?? []) this.tables.add(table);
   }
 
@@ -62,7 +63,7 @@ export class WorkSearch {
   }
 
   async among(all: readonly JourneyRequest[]): Promise<void> {
-    this.#service.tools.stage.trialWatch?.tell(`time passes: ${routeOfJob(this.job)}`, "clean plays");
+    this.#setting.service.trialWatch?.tell(`time passes: ${routeOfJob(this.job)}`, "clean plays");
     const stateOf = (one: JourneyRequest) =>
       `${one.shape} ${one.changes.flatMap((change) => stateColumnsOf(change).map((column) => change.cells[column]))}`;
     const writers = all.filter((one) => writtenRows(one).length > 0);
@@ -109,20 +110,20 @@ export class WorkSearch {
     for (const { job, tables, runs } of all.filter((one) => one !== this)) {
       const sharesTable = [...tables].some((table) => this.tables.has(table));
       if (runs.length > 0 && (sharesTable || job.kind === "timer" || job.kind === "start")) {
-        const { before, settled } = await runJob(this.#service, job, own.before);
+        const { before, settled } = await runJob(this.#setting, job, own.before);
         const next = changedRows(before, settled).length > 0 ? await this.#run(settled) : own;
         if (next.shape !== run.shape) continue;
         own = { ...own, ...next };
       }
       if (!sharesTable) continue;
-      const { before, settled } = await runJob(this.#service, job, own.settled);
+      const { before, settled } = await runJob(this.#setting, job, own.settled);
       if (this.#changes(before, settled).length === 0) rescuers.push(job);
     }
     return { ...own, rescuers };
   }
 
   #changes(before: Checkpoint, settled: Checkpoint): JourneyRequest["changes"] {
-    const { target } = this.#service;
+    const { target } = this.#setting;
     return target.changes(before, settled).filter((change) => !target.isEqual([change], []));
   }
 
@@ -135,13 +136,13 @@ export class WorkSearch {
     { ms, words }: (typeof AGES)[number],
     all: readonly JourneyRequest[],
   ) {
-    const from = { ...afterTime(state.after, this.#service.target.first, ms), waitingJobs: this.#waiting };
+    const from = { ...afterTime(state.after, this.#setting.target.first, ms), waitingJobs: this.#waiting };
     let ran = await this.#run(from);
     // Let the service's polls finish their work first, so that it is not taken for the work of this job.
-    const { polls } = this.#service.target;
+    const { polls } = this.#setting.target;
     const mayPoll = polls.size > 0 || polls.timedTables.length > 0 || this.job.ofStart?.isGuess;
     if (this.job !== POLLS && ran.changes.length > 0 && mayPoll)
-      ran = await this.#run((await runJob(this.#service, POLLS, from)).settled);
+      ran = await this.#run((await runJob(this.#setting, POLLS, from)).settled);
     const run = {
       ...ran,
       ...(state.inSuite && { inSuite: state.inSuite }),
@@ -160,7 +161,7 @@ export class WorkSearch {
     this.#cleansUp ||= isCleanup && rows.length > 0;
     const known = this.runs.flatMap((one) => writesIn(one.changes));
     if (isCleanup || writesIn(changes).every((one) => known.includes(one))) return undefined;
-    return this.routine.ignoreIn(this.#service.target, all) ? { ...run, ...(await this.#run(run.before)) } : run;
+    return this.routine.ignoreIn(this.#setting.target, all) ? { ...run, ...(await this.#run(run.before)) } : run;
   }
 
   /**
@@ -179,7 +180,7 @@ export class WorkSearch {
 
   async #run(from: Checkpoint): Promise<JourneyRequest> {
     const own = requestOfJob(this.job);
-    const ran = await runJob(this.#service, this.job, from);
+    const ran = await runJob(this.#setting, this.job, from);
     const { outcome, before, settled, steps } = ran;
     for (const { tables, unnamed = [] } of steps) for (const table of [...tables, ...unnamed]) this.tables.add(table);
     for (const { at, tables } of steps.filter((one) => !one.at.isLate)) {

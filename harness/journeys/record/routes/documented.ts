@@ -1,12 +1,13 @@
 /** Lists the writing routes in the OpenAPI document that the running service serves. */
+
 import { sendOnce } from "../../../http/burst/send-once.ts";
 import { routeFinder } from "../../../model/target/route-match.ts";
 import { routePath } from "../../../model/target/route-path.ts";
 import { type ServiceRoute, WRITING_METHODS } from "../../../model/target/service-routes.ts";
-import type { Stage } from "../../../operations/run/stage.ts";
 import { BYTES_MAX, listOf, mapOf, pathIn, readDocument } from "../../../service/openapi/document.ts";
 import { USUAL_PATHS } from "../../../service/openapi/usual-paths.ts";
 import type { Written } from "../../../service/openapi/written.ts";
+import type { RunContext } from "../../../service/run-context.ts";
 import { QUIET_MS, type RestorableTarget } from "../../play/service/restorable-target.ts";
 import { changedRows } from "../../play/state/checkpoint.ts";
 
@@ -20,23 +21,23 @@ const PREFIX_SEGMENTS_MAX = 3;
  * has the method and path of each recorded request. Those paths suggest where to look, such as under `/api`.
  */
 export async function documentedRoutes(
-  { running, signal, target: { routesInCode } }: Stage,
+  { running, signal, target: { routesInCode } }: RunContext,
   target: RestorableTarget,
   sent: readonly string[],
 ): Promise<readonly ServiceRoute[] | undefined> {
-  const [[service], hints] = [running.urls, routesInCode?.().documentPaths];
+  const [[url], hints] = [running.urls, routesInCode?.().documentPaths];
   // Do not probe a Node.js or Python server without a known framework, because it may crash at an unknown path.
-  if (service === undefined || (hints === undefined && running.lineHook?.isLoaded)) return undefined;
+  if (url === undefined || (hints === undefined && running.lineHook?.isLoaded)) return undefined;
   await target.untilUp();
   const before = await target.checkpoint();
-  const routes = await target.gate.asking(() => routesServedBy(service, hints ?? [], sent, signal));
+  const routes = await target.gate.asking(() => routesServedBy(url, hints ?? [], sent, signal));
   await target.settle(QUIET_MS);
   if (changedRows(before, await target.checkpoint()).length > 0) await target.restore(before);
   return routes;
 }
 
 export async function routesServedBy(
-  service: URL,
+  url: URL,
   hints: readonly string[],
   sent: readonly string[],
   signal: AbortSignal,
@@ -45,7 +46,7 @@ export async function routesServedBy(
   const paths = [hints, USUAL_PATHS].flatMap((all) => prefixes.flatMap((prefix) => all.map((one) => prefix + one)));
   for (const path of new Set(paths)) {
     const request = { method: "GET", path, headers: { accept: "application/json, */*" }, body: "" };
-    const outcome = await sendOnce(service, request, { timeoutMs: TIMEOUT_MS, bytesMax: BYTES_MAX, signal });
+    const outcome = await sendOnce(url, request, { timeoutMs: TIMEOUT_MS, bytesMax: BYTES_MAX, signal });
     if (outcome.kind !== "responded" || outcome.status === 429) return undefined;
     if (outcome.status !== 200) continue;
     // Some services return their home page for every path.

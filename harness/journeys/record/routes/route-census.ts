@@ -2,6 +2,7 @@
  * Lists the service's writing routes once all journeys are recorded. The history stores the routes that no test sends.
  * The list comes from the web framework's router, or else from the OpenAPI document, or else from the source code.
  */
+
 import { grouped } from "../../../core/grouped.ts";
 import type { RouteList } from "../../../model/run/route-list.ts";
 import { isJobName } from "../../../model/run/timed-job.ts";
@@ -15,7 +16,7 @@ import {
   type RouteOrigin,
   type ServiceRoute,
 } from "../../../model/target/service-routes.ts";
-import type { Stage } from "../../../operations/run/stage.ts";
+import type { RunContext } from "../../../service/run-context.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import { type JourneyRequest, withoutJobs } from "../journey-requests.ts";
 import { documentedRoutes } from "./documented.ts";
@@ -35,15 +36,15 @@ interface Recorded extends SentRequest {
 export class RouteCensus {
   /** The routes that no test sends. The list is empty until all journeys are recorded. */
   unreached: RouteList["unreached"] = [];
-  readonly #stage: Stage;
+  readonly #service: RunContext;
   readonly #target: RestorableTarget;
   readonly #journeys: readonly (readonly [string, JourneyFile])[];
   readonly #recordings = new Map<string, readonly Recorded[]>();
 
-  constructor(stage: Stage, target: RestorableTarget) {
-    this.#stage = stage;
+  constructor(service: RunContext, target: RestorableTarget) {
+    this.#service = service;
     this.#target = target;
-    this.#journeys = Object.entries(stage.target.file.journeys ?? {});
+    this.#journeys = Object.entries(service.target.file.journeys ?? {});
   }
 
   /**
@@ -51,7 +52,7 @@ export class RouteCensus {
    * has not sent to the running service.
    */
   async add(journey: string, all: readonly JourneyRequest[], unreplayed: readonly string[] = []): Promise<void> {
-    const { journal, target } = this.#stage;
+    const { journal, target } = this.#service;
     if (target.routesInCode === undefined || this.#recordings.has(journey)) return;
     this.#recordings.set(journey, [
       ...withoutJobs(all).map(({ route, request: { method, path }, response: { status } }) => {
@@ -62,11 +63,11 @@ export class RouteCensus {
     if (this.#recordings.size < this.#journeys.length) return;
     const list = await this.#list([...this.#recordings.values()].flat());
     this.unreached = list.unreached;
-    journal.record({ type: "routes", at: this.#stage.now(), list });
+    journal.record({ type: "routes", at: this.#service.now(), list });
   }
 
   async #list(sent: readonly Recorded[]): Promise<RouteList> {
-    const { target, secrets } = this.#stage;
+    const { target, secrets } = this.#service;
     const [journey = "", file] = this.#journeys.find(([, one]) => one.unreached) ?? this.#journeys[0] ?? [];
     const saved = file?.unreached;
     const listed = await this.#firstOf(ROUTE_ORIGINS, sent);
@@ -93,11 +94,11 @@ export class RouteCensus {
    * It tries the first two only if `origins` lists them.
    */
   async #firstOf(origins: readonly RouteOrigin[], sent: readonly Recorded[]): Promise<Listed> {
-    const { running, target } = this.#stage;
+    const { running, target } = this.#service;
     const ofRouter = origins.includes("router") ? running.lineHook?.routers.read() : undefined;
     if (ofRouter?.routes.length) return this.#shown({ from: "router", ...ofRouter });
     const lines = sent.map(({ line }) => line);
-    const routes = origins.includes("openapi") ? await documentedRoutes(this.#stage, this.#target, lines) : undefined;
+    const routes = origins.includes("openapi") ? await documentedRoutes(this.#service, this.#target, lines) : undefined;
     if (routes?.length) return this.#shown({ from: "openapi", routes });
     return this.#shown(listOfSource(target.routesInCode?.().routes ?? [], sent));
   }
@@ -107,7 +108,7 @@ export class RouteCensus {
    */
   #shown(listed: Listed): Listed {
     const hidden = (segment: string): string =>
-      withoutEnvironment(redacted(segment, this.#stage.secrets)) === segment ? segment : ":secret";
+      withoutEnvironment(redacted(segment, this.#service.secrets)) === segment ? segment : ":secret";
     const all = listed.routes.map((one) => ({ ...one, route: one.route.replaceAll(/(?<=\/)[^/]+/g, hidden) }));
     const keyOf = ({ route }: ServiceRoute): string => route.split(" ").reverse().join(" ");
     const routes = [...grouped(all, ({ route }) => shapeOf(route)).values()].map(([first]) => first);
@@ -117,14 +118,16 @@ export class RouteCensus {
   /** Adds the file and line to a route that lacks them, if exactly one declaration in the source code matches. */
   #withCode<One extends ServiceRoute>(one: One): One {
     if (one.code) return one;
-    const similar = this.#stage.target.routesInCode?.().routes.filter(({ route }) => differInPrefix(route, one.route));
+    const similar = this.#service.target
+      .routesInCode?.()
+      .routes.filter(({ route }) => differInPrefix(route, one.route));
     const same = similar?.filter(({ route }) => shapeOf(route) === shapeOf(one.route));
     const [found, second] = (same?.length ? same : similar?.filter(({ route }) => /\/\w/.test(route))) ?? [];
     return found?.code && !second ? { ...one, code: found.code } : one;
   }
 
   #knowledge(sent: readonly Recorded[]): Knowledge {
-    const { file, since, otherRequests = [] } = this.#stage.target;
+    const { file, since, otherRequests = [] } = this.#service.target;
     const files = this.#journeys.map(([, one]) => one);
     const answers = files.flatMap(({ routes = {} }) => Object.entries(routes));
     const answered = (word: string) => answers.flatMap(([route, one]) => (plainAnswerOf(one) === word ? route : []));

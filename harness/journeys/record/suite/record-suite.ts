@@ -5,11 +5,11 @@ import { Failure } from "../../../core/fail.ts";
 import { grouped } from "../../../core/grouped.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 import { redacted } from "../../../model/target/secrets.ts";
-import type { Stage } from "../../../operations/run/stage.ts";
 import { EMBEDDED } from "../../../service/backend.ts";
 import { Environment } from "../../../service/environment.ts";
 import { isErrorLine, mainErrorIn } from "../../../service/process/log-errors.ts";
 import { logText } from "../../../service/process/log-excerpt.ts";
+import type { JourneyContext } from "../../journey-context.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import { PAUSES_MS, type Pauses, type RecordedTest, TestFailure } from "../record-test.ts";
@@ -29,25 +29,27 @@ const ERROR_CHARACTERS_MAX = 300;
 const newHarvests = new WeakMap<JourneyFile, Promise<Harvest>>();
 
 export async function recordSuite(
-  stage: Stage,
+  service: JourneyContext,
   target: RestorableTarget,
   name: string,
   pauses: Pauses,
   start: Checkpoint,
 ): Promise<RecordedTest> {
-  const journey = stage.target.file.journeys?.[name] as JourneyFile;
-  const file = new SavedHarvest(stage.target, name);
-  const play = (one: Harvest) => replay(one, stage, target, start, PAUSES_MS[pauses]);
+  const journey = service.target.file.journeys?.[name] as JourneyFile;
+  const file = new SavedHarvest(service.target, name);
+  const play = (one: Harvest) => replay(one, service, target, start, PAUSES_MS[pauses]);
   const harvestAgain = (): Promise<Harvest> => {
-    const harvest = newHarvests.get(journey) ?? newHarvest(stage, name);
+    const harvest = newHarvests.get(journey) ?? newHarvest(service, name);
     newHarvests.set(journey, harvest);
     return harvest;
   };
-  const url = stage.running.databases["postgres"];
+  const url = service.running.databases["postgres"];
   const saved = newHarvests.has(journey) ? undefined : await file.read();
   let harvest = saved && saved.schema === (await schemaDigestOf(url)) ? saved : await harvestAgain();
   if (harvest === saved)
-    stage.trialWatch?.tell(`using the saved requests of the suite ${name}, because no file of the project has changed`);
+    service.trialWatch?.tell(
+      `using the saved requests of the suite ${name}, because no file of the project has changed`,
+    );
   let played = await play(harvest);
   // A session may have expired, or the service may now expect other requests.
   if (harvest.accepted?.some((route) => !routesIn(played).includes(route))) {
@@ -65,7 +67,7 @@ export async function recordSuite(
       "Give it the settings of the tests in start.env (with init: --env NAME=VALUE), or record a test that sends requests to $IDEMPROOF_URL";
     throw new TestFailure(
       "not-ready",
-      `journeys.${name}: ${found}. ${fix}${lines.join("")}${await serviceErrorOf(stage)}`,
+      `journeys.${name}: ${found}. ${fix}${lines.join("")}${await serviceErrorOf(service)}`,
     );
   }
   if (harvest.accepted === undefined) await file.write({ ...harvest, accepted: routesIn(played) });
@@ -74,7 +76,7 @@ export async function recordSuite(
 }
 
 /** A line for an error message, or "". A 500 seldom names its cause, but the log of the service does. */
-async function serviceErrorOf({ running, secrets }: Stage): Promise<string> {
+async function serviceErrorOf({ running, secrets }: JourneyContext): Promise<string> {
   const lines = (await logText(join(running.folder?.logs ?? "", "replica-0.log"))).split("\n");
   const error = mainErrorIn(lines.filter(isErrorLine).join("\n"));
   return error === undefined
@@ -87,7 +89,7 @@ function routesIn({ exchanges }: Replayed): readonly string[] {
 }
 
 async function newHarvest(
-  { target: whole, running, secrets, signal, trialWatch }: Stage,
+  { target: whole, running, secrets, signal, trialWatch }: JourneyContext,
   name: string,
 ): Promise<Harvest> {
   const { start } = whole.file;

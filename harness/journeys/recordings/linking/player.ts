@@ -13,12 +13,12 @@ import { lossInWords } from "../../../http/burst/send-once.ts";
 import { isKeyHeader } from "../../../http/samples/key-place.ts";
 import { isLoginPath } from "../../../http/samples/route-words.ts";
 import { REDIRECTS, type Sample, writtenRequest } from "../../../http/samples/sample.ts";
+import { requestOf } from "../../../http/setup-request.ts";
+import { sendCounted, type Traffic, timeoutOf } from "../../../http/traffic.ts";
 import { retryAfterMs } from "../../../model/run/retry-policy.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
 import type { Headers } from "../../../model/target/operation.ts";
 import type { SetupRequest } from "../../../model/target/setup.ts";
-import { sendCounted, type Traffic, timeoutOf } from "../../../operations/detect/traffic.ts";
-import { requestOf } from "../../../operations/run/sending/caller-request.ts";
 import { withEnvironment } from "../../../target-file/environment-values.ts";
 import type { Link, Linked, Step } from "./step.ts";
 

@@ -7,8 +7,8 @@ import { Failure } from "../../../core/fail.ts";
 import type { Reply, Source } from "../../../http/actions/offers.ts";
 import { takenFrom } from "../../../http/actions/offers.ts";
 import { lineOf } from "../../../http/actions/request/routes.ts";
+import { shownResponse } from "../../../http/shown-response.ts";
 import type { SavedStep } from "../../../model/target/journeys.ts";
-import { shownResponse } from "../../../operations/detect/client.ts";
 import { hasWorked } from "../linking/player.ts";
 import { StepSender } from "./step-sender.ts";
 

@@ -34,6 +34,6 @@ export function gapOf({ run }: JourneyRoute, situation: SituationId, question: Q
     kind: run.facts.acceptsQuestions ? "limit" : "undecided",
     candidate: question.name,
     reason: `answer the question about ${question.name}`,
-    question: { ...question, message: redacted(question.message, run.plays.tools.stage.secrets) },
+    question: { ...question, message: redacted(question.message, run.plays.service.secrets) },
   };
 }

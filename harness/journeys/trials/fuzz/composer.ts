@@ -8,8 +8,7 @@
 import type { GeneratedPlan, GeneratedStep } from "../../../model/run/generated-plan.ts";
 import { RUNS_MAX } from "../../../model/run/tolerances.ts";
 import { type HandlerFault, isOverlap } from "../../../model/run/trial-plan.ts";
-import { membersIn } from "../../../model/run/trial-steps.ts";
-import { faultOf } from "../../../operations/plan/trials/handler-faults.ts";
+import { faultOf, membersIn } from "../../../model/run/trial-steps.ts";
 import { generatedTrial } from "../../plans/generated-plans.ts";
 import { leasePoints } from "../../plans/lease-plans.ts";
 import { toPlay } from "../../plans/planned-trial.ts";

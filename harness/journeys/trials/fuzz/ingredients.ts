@@ -3,8 +3,7 @@
  * promises.
  */
 
-import { membersIn } from "../../../model/run/trial-steps.ts";
-import { faultOf } from "../../../operations/plan/trials/handler-faults.ts";
+import { faultOf, membersIn } from "../../../model/run/trial-steps.ts";
 import { AFTER_LEASE_MS } from "../../plans/lease-plans.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { AGES_MS } from "../../play/ending/ending.ts";
@@ -84,7 +83,7 @@ export async function tryLostReplies(run: RouteRun): Promise<void> {
 
 async function safeAgeOf({ run, contract }: JourneyRoute): Promise<number | undefined> {
   const { name, plays, facts } = run;
-  const { pauseMs = AGES_MS.claim } = plays.tools.stage.target.file.journeys?.[facts.journey] ?? {};
+  const { pauseMs = AGES_MS.claim } = plays.service.target.file.journeys?.[facts.journey] ?? {};
   const promised = typeof contract?.leaseMs === "number" ? [contract.leaseMs + AFTER_LEASE_MS] : [];
   const ages = [...promised, pauseMs / AGEINGS_MAX, AGES_MS.lease].filter((ms) => ms > 0 && ms <= pauseMs);
   if (facts.repeat?.effect === "runs-again") return undefined;

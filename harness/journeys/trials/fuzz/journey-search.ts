@@ -57,7 +57,7 @@ export class JourneySearch {
       const [next] = this.#open.toSorted((one, other) => this.#searchOf(one).spentMs - this.#searchOf(other).spentMs);
       if (next === undefined) break;
       const leftSeconds = Math.round((endsAt - performance.now()) / 1000);
-      journey.tools.stage.trialWatch?.tell(`${counted(this.#count, "sequence")} so far, ${leftSeconds} s left`);
+      journey.service.trialWatch?.tell(`${counted(this.#count, "sequence")} so far, ${leftSeconds} s left`);
       await this.#takeTurn(next);
     }
     this.#noteGaps();
@@ -103,7 +103,7 @@ export class JourneySearch {
       run.gaps.length = gapCount;
       search.count = count;
       run.facts.notTested = `during its sequences, ${error.message}`;
-      const hasKilled = [...run.plays.tools.stage.state.trialPlans.values()].some(hasKill);
+      const hasKilled = [...run.plays.service.state.trialPlans.values()].some(hasKill);
       if (hasKilled && !expiredTokenIn(request.request)) this.#mayKill = false;
       await this.#recordAgain([route, ...this.#open]);
     }

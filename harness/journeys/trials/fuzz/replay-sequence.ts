@@ -7,12 +7,11 @@ import { hasKill } from "../../play/findings.ts";
 import { tryAll } from "../columns/try-plans.ts";
 import { prepareRival } from "../experiments/rivals/join-rival.ts";
 import { join } from "../journey-route.ts";
-import type { KeptStage } from "../replay/chosen-trials.ts";
 import type { JourneyRun } from "../schedule/journey-run.ts";
 import { keepsSessions, recoverByRestarts } from "../schedule/restart-recovery.ts";
 import { ingredientsOf, tryLostReplies } from "./ingredients.ts";
 
-export async function replaySequence(journey: JourneyRun, group: string, plan: GeneratedPlan, { keep }: KeptStage) {
+export async function replaySequence(journey: JourneyRun, group: string, plan: GeneratedPlan) {
   await recoverByRestarts(journey, await journey.record(({ name }) => name === group));
   const route = journey.routes.get(group);
   if (route === undefined || route.run.facts.notTested) return;
@@ -24,6 +23,7 @@ export async function replaySequence(journey: JourneyRun, group: string, plan: G
   const missing = () => plan.steps.flatMap(membersIn).find((name) => !run.plays.requests.has(name));
   if (missing()) await ingredientsOf(route);
   if (missing()) throw new Failure("usage", `the journey no longer sends ${missing()}: run \`fuzz\` again`);
+  const { keep } = journey.service;
   if (keep === undefined) return void (await run.confirm(plan));
   // The first run of a failing trial is followed by baseline runs, which overwrite its final state.
   // So run a throwaway copy first.

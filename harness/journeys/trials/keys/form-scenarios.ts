@@ -1,7 +1,7 @@
 /** Scenarios in which the idempotency key is missing, malformed, or nearly equal to another key. */
 import type { Seen } from "../../../model/run/key-checks.ts";
 import type { Contract } from "../../../model/target/contract.ts";
-import { malformedKeys } from "../../../operations/plan/keys.ts";
+import { malformedKeys } from "../../../model/target/malformed-key.ts";
 import { acceptsSecond } from "./key-experiments.ts";
 import { withKey } from "./key-place.ts";
 import { type KeyedRoute, playWithKey, type Sent } from "./key-play.ts";

@@ -3,10 +3,11 @@
  * under the scenario's id, so the invariants for hand-written operations judge them too. Without a contract, the
  * results only describe what the service does.
  */
+
 import type { KeyCheck, KeySituation, RouteKey, Seen } from "../../../model/run/key-checks.ts";
 import { isChosen, type ScenarioChoice } from "../../../model/run/route-choice.ts";
 import type { SavedKeyChecks } from "../../../model/run/saved-progress.ts";
-import type { Stage } from "../../../operations/run/stage.ts";
+import type { RunContext } from "../../../service/run-context.ts";
 import { keyAt } from "../../record/once-evidence.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { earlierWorkOn } from "../resume/earlier-work.ts";
@@ -34,7 +35,7 @@ const SCENARIOS: readonly KeyScenario[] = [
 ];
 
 export class KeyChecks implements Disposable {
-  readonly #stage: Stage;
+  readonly #service: RunContext;
   readonly #choice: ScenarioChoice | undefined;
   /** The results by route. If the test calls a route several times, only the first usable request with a key is checked. */
   readonly #ofRoutes = new Map<string, { readonly name: string; readonly checks: KeyCheck[]; notChecked?: string }>();
@@ -45,8 +46,8 @@ export class KeyChecks implements Disposable {
   readonly #skipped = new Map<KeySituation, string>();
 
   /** `choice` selects the scenarios to run. If it is undefined, no scenario runs. */
-  constructor(stage: Stage, choice: ScenarioChoice | undefined) {
-    this.#stage = stage;
+  constructor(service: RunContext, choice: ScenarioChoice | undefined) {
+    this.#service = service;
     this.#choice = choice;
   }
 
@@ -88,12 +89,12 @@ export class KeyChecks implements Disposable {
       const hasFailed =
         (lacksReplays && !scenario.hasNoRepeat) || (scenario.families ?? []).some((one) => run.hasFailed(one));
       const judgedIn = () => (isPromised && !hasFailed ? this.#start(scenario) : undefined);
-      const from = this.#stage.now();
-      const seen = await scenario.play({ ...keyed, judgedIn }, this.#stage.target.contract);
+      const from = this.#service.now();
+      const seen = await scenario.play({ ...keyed, judgedIn }, this.#service.target.contract);
       // A 401 may come from an expired token, so check that the recorded request still works.
       if ("got" in seen && seen.got.includes("401")) await run.control();
       if (this.#started.has(id))
-        this.#judged.set(run.name, [...(this.#judged.get(run.name) ?? []), { id, from, until: this.#stage.now() }]);
+        this.#judged.set(run.name, [...(this.#judged.get(run.name) ?? []), { id, from, until: this.#service.now() }]);
       checks.push({ scenario: id, ...(("notChecked" in seen && seenInTrials(route, scenario)) || seen) });
       const reason = "notChecked" in seen ? seen.notChecked : hasFailed && "a trial of this kind has failed";
       if (isPromised && reason) this.#skipped.set(id, `${route.request.route}: ${reason}`);
@@ -116,7 +117,7 @@ export class KeyChecks implements Disposable {
 
   /** Records each scenario as finished or skipped in the history. */
   [Symbol.dispose](): void {
-    const { journal, now } = this.#stage;
+    const { journal, now } = this.#service;
     for (const id of this.#started) journal.record({ type: "scenario", at: now(), id, state: "finished" });
     for (const [id, reason] of this.#skipped) {
       const { title } = this.#headingOf(id);
@@ -130,7 +131,7 @@ export class KeyChecks implements Disposable {
    * isolated from the faults of other trials.
    */
   #start({ id, exercises }: KeyScenario): KeySituation {
-    const { journal, now } = this.#stage;
+    const { journal, now } = this.#service;
     const facts = { ...this.#headingOf(id), exercises: exercises ? [exercises] : [], stage: "calm" } as const;
     if (!this.#started.has(id)) journal.record({ type: "scenario", at: now(), state: "started", ...facts });
     this.#started.add(id);

@@ -123,7 +123,7 @@ export async function effectPoint(run: RouteRun): Promise<HandlerPoint | undefin
   const isEffect = ({ at, tables: own }: ObservedStep): boolean =>
     at.kind === "call" || (at.kind === "write" && own.some((table) => tables.includes(table)));
   const observed = points.find((one) => !one.at.isLate && isEffect(one));
-  if (observed !== undefined || run.plays.tools.stage.running.controls.sqlite === undefined) return observed?.at;
+  if (observed !== undefined || run.plays.service.running.controls.sqlite === undefined) return observed?.at;
   // SQLite has no proxy to observe statements, so identify the write by its table and verb (insert, update, or delete).
   return effects.flatMap(({ place, kind }) =>
     kind === "call" ? [] : ({ kind: "write", place, verb: kind } as const),

@@ -6,9 +6,9 @@
 import { parseJson } from "../../../core/json.ts";
 import { inLayout, withDecimalPoint } from "../../../core/payload-text.ts";
 import { bodyTextOf, changed, headersOf } from "../../../http/actions/request/exact-request.ts";
+import { internalHeader } from "../../../http/headers.ts";
 import type { Seen } from "../../../model/run/key-checks.ts";
 import { describe } from "../../../model/target/operation.ts";
-import { internalHeader } from "../../../operations/run/sending/attempt-headers.ts";
 import { effectPoint, holdPoints, longPayload, mayCallFirst } from "./key-experiments.ts";
 import { type KeyedRoute, playWithKey, type Sent, unjudged } from "./key-play.ts";
 import { gotAll, isDocumented, type KeyScenario } from "./key-scenario.ts";

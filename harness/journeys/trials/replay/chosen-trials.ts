@@ -4,10 +4,9 @@
  */
 
 import { Failure } from "../../../core/fail.ts";
+import type { RelatedStep } from "../../../model/run/scenario.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../model/run/trial-steps.ts";
-import type { RelatedStep } from "../../../operations/groups/related/group-run.ts";
-import type { Stage } from "../../../operations/run/stage.ts";
 import { hasKill, isInJob } from "../../play/findings.ts";
 import { afterCrash } from "../columns/crash/database-crash.ts";
 import { agedAnew } from "../columns/expiry/aged-key.ts";
@@ -30,21 +29,15 @@ import type { JourneyRun } from "../schedule/journey-run.ts";
 import { keepsSessions, recoverByRestarts } from "../schedule/restart-recovery.ts";
 import { prepareKeyTrials } from "./key-trials.ts";
 
-/** The run context of `idemproof again --keep`, which leaves the service running for inspection. */
-export interface KeptStage extends Stage {
-  /** Called while the stores hold the trial's final state. The checkpoints are kept until the promise resolves. */
-  readonly keep?: (playAgain: () => Promise<void>) => Promise<void>;
-}
-
 export async function playRecipe(
   journey: JourneyRun,
   { group, trials }: NonNullable<RelatedStep["only"]>,
-  { keep }: KeptStage,
 ): Promise<void> {
   await recoverByRestarts(journey, await journey.record(({ name }) => name === group));
   const route = journey.routes.get(group);
   if (route === undefined || route.run.facts.notTested) return;
   const { run } = route;
+  const { keep } = journey.service;
   await prepare(route, trials);
   if (keep === undefined) {
     for (const plan of trials) await run.confirm(plan);

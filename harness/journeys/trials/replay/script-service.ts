@@ -1,6 +1,7 @@
 /** The service of a journey after the verdict, on which the run tries its scripts. Each try can start from the seed data. */
+
 import { onceFor } from "../../../core/once-for.ts";
-import type { Stage } from "../../../operations/run/stage.ts";
+import type { RunContext } from "../../../service/run-context.ts";
 import { RestorableTarget } from "../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";
 
@@ -12,7 +13,7 @@ interface ScriptMemory {
 }
 
 /** What scripts need, and the history must not hold. All environments of a run share its journal. */
-export const scriptMemoryOf = onceFor((_: Stage["journal"]): ScriptMemory => ({ variables: new Map() }));
+export const scriptMemoryOf = onceFor((_: RunContext["journal"]): ScriptMemory => ({ variables: new Map() }));
 
 export interface ScriptService extends AsyncDisposable {
   readonly sqliteFiles: readonly string[];
@@ -20,9 +21,9 @@ export interface ScriptService extends AsyncDisposable {
   reset(restarts: boolean): Promise<void>;
 }
 
-export async function openScriptService(stage: Stage): Promise<ScriptService> {
-  const target = await RestorableTarget.open(stage);
-  const seed = scriptMemoryOf(stage.journal).seed ?? target.first;
+export async function openScriptService(service: RunContext): Promise<ScriptService> {
+  const target = await RestorableTarget.open(service);
+  const seed = scriptMemoryOf(service.journal).seed ?? target.first;
   return {
     sqliteFiles: await target.sqliteFiles().catch(() => []),
     reset: async (restarts) => void (await target.restore(seed, { restarts })),

@@ -29,7 +29,7 @@ const UPLOAD = /^\(\d+ bytes\)$|\ufffd/;
 const newTextsOf = onceFor((_: Checkpoint) => new Map<string, boolean>());
 
 export function withScripts(route: JourneyRoute, trials: readonly RouteTrial[]): readonly ConfirmedTrial[] {
-  const { trialPlans } = route.run.plays.tools.stage.state;
+  const { trialPlans } = route.run.plays.service.state;
   return trials.map((trial) => {
     const isWanted = trial.end.isSecondPlay && !trial.fault && trial.kind !== "clean";
     const plan = isWanted ? trialPlans.get(trial.reference) : undefined;
@@ -38,8 +38,8 @@ export function withScripts(route: JourneyRoute, trials: readonly RouteTrial[]):
 }
 
 export function scriptOf(route: JourneyRoute, plan: TrialPlan, reference: string): TrialScript | NoScript {
-  const { requests: known, tools } = route.run.plays;
-  const { secrets, target, refusals } = tools.stage;
+  const { requests: known, service } = route.run.plays;
+  const { secrets, target, refusals } = service;
   const all = sequenceOf(route.request, route.all);
   const steps = plan.steps.map((step) => ("members" in step ? step.members.slice(0, LIMITS.atOnce) : [step.member]));
   const members = [...new Set(steps.flat())];
@@ -96,7 +96,7 @@ export function scriptOf(route: JourneyRoute, plan: TrialPlan, reference: string
   const reused = from < 0 || series.length > 0 || isOfRivals ? [] : needed.slice(from);
   const order = [...new Set([...reused.map(({ name }) => name), ...members])];
   const first = reused[0] ?? sent[0];
-  scriptMemoryOf(tools.stage.journal).variables.set(reference, values.variables);
+  scriptMemoryOf(service.journal).variables.set(reference, values.variables);
   return {
     secrets: values.secrets,
     keys: values.keys,

@@ -4,7 +4,7 @@ import { joinedLives } from "../../../model/run/key-life.ts";
 import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { EarlierRecord, EarlierRoute } from "../../../model/run/saved-progress.ts";
-import type { Stage } from "../../../operations/run/stage.ts";
+import type { JourneyContext } from "../../journey-context.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { PHASES } from "../columns/list.ts";
 import type { JourneyRoute } from "../journey-route.ts";
@@ -16,15 +16,15 @@ import { joinedRuns } from "./joined-runs.ts";
 export class EarlierRoutes {
   readonly #routes: ReadonlyMap<string, EarlierRoute>;
   readonly #agenda: Agenda;
-  readonly #stage: Stage;
+  readonly #service: JourneyContext;
   /** For each route whose baseline this run has played: the saved results of earlier runs that are still valid. */
   readonly #adopted = new Map<string, ReadonlySet<EarlierRecord>>();
   readonly #reopened = new Set<string>();
 
-  constructor(routes: readonly EarlierRoute[], agenda: Agenda, stage: Stage) {
+  constructor(routes: readonly EarlierRoute[], agenda: Agenda, service: JourneyContext) {
     this.#routes = new Map(routes.map((one) => [one.name, one]));
     this.#agenda = agenda;
-    this.#stage = stage;
+    this.#service = service;
   }
 
   /**
@@ -47,7 +47,7 @@ export class EarlierRoutes {
     if (brokenRules) run.plays.target.noise.brokenRules.set(request.route, brokenRules);
     for (const { group, hasFailure } of alike.filter((one) => !known.has(one))) {
       this.#addFindings(group, run);
-      if (hasFailure) this.#stage.trialWatch?.fail(group);
+      if (hasFailure) this.#service.trialWatch?.fail(group);
     }
   }
 
@@ -114,7 +114,7 @@ export class EarlierRoutes {
    * saved one, as it would without an interruption.
    */
   #addFindings(group: RouteGroup, run?: RouteRun): void {
-    const [{ routeJudge }, { findings }] = [this.#stage, this.#agenda.listOf(group.name)];
+    const [{ routeJudge }, { findings }] = [this.#service, this.#agenda.listOf(group.name)];
     for (const trial of group.trials as readonly ConfirmedTrial[]) {
       const { plan, end } = trial;
       const { identity, situation } = end;

@@ -45,7 +45,7 @@ export class JourneyProgress implements ProgressNotes {
     this.#first = first;
     this.#log = log;
     this.#earlier = earlier;
-    this.#stopListening = first.tools.stage.journal.listen((event) => {
+    this.#stopListening = first.service.journal.listen((event) => {
       if (OF_TRIALS.includes(event.type)) this.#events.push(event);
     });
   }
@@ -102,7 +102,7 @@ export class JourneyProgress implements ProgressNotes {
   end(isDone: boolean): void {
     if (isDone) for (const { milestones } of this.#savers.values()) milestones.release({ hasWaited: true });
     this.#save(true);
-    const { endsAt, bails } = this.#first.tools.stage.trialWatch ?? {};
+    const { endsAt, bails } = this.#first.service.trialWatch ?? {};
     const isOutOfTime = !isDone && endsAt !== undefined && !bails;
     if (isOutOfTime && !this.#hasAdvanced && this.#log.earlier.count > 0)
       warn(`this run finished no further trial of ${this.#first.name}. ${RAISE_BUDGET}`);
@@ -124,7 +124,7 @@ export class JourneyProgress implements ProgressNotes {
       });
       if (entries.length === 0) return;
       this.#hasAdvanced ||= entries.some(({ milestones }) => milestones.some(({ finishes }) => finishes));
-      const at = this.#first.tools.stage.now();
+      const at = this.#first.service.now();
       this.#log.append([{ type: "events", at, events: this.#events.splice(0) }, ...entries]);
     } catch (error) {
       // After an error, stop saving progress but let the run continue, so that it still reaches a verdict.

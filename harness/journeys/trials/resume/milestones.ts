@@ -146,16 +146,16 @@ export class Milestones {
   }
 
   mark(end: End = {}): void {
-    const { tools, restoring } = this.#run.plays;
+    const { service, restoring } = this.#run.plays;
     const news = this.#takeNews();
     const isEmpty = end.finishes === undefined && Object.values(news).every(({ length }) => length === 0);
     // Save nothing after Ctrl-C, because the last trial may be incomplete.
-    if (isEmpty || tools.stage.signal.aborted) return;
+    if (isEmpty || service.signal.aborted) return;
     const mayWriteLate = this.#phase?.awaitsLateWrites && news.trials.length > 0 && !restoring.restarts;
     this.#waiting.push({
       milestone: { ...this.#place, ...end, ...news },
       atMs: performance.now(),
-      plays: tools.stage.state.trialPlans.size,
+      plays: service.state.trialPlans.size,
       waitsMs: mayWriteLate ? LATE_WRITE_MS : 0,
       isProven: false,
     });
@@ -180,8 +180,8 @@ export class Milestones {
    * Call this between two trials.
    */
   release({ hasWaited = false } = {}): void {
-    const { target, tools } = this.#run.plays;
-    if (target.strays.observations.length > 0 || tools.stage.signal.aborted) return;
+    const { target, service } = this.#run.plays;
+    if (target.strays.observations.length > 0 || service.signal.aborted) return;
     const now = hasWaited ? Infinity : performance.now();
     const count = this.#waiting.findIndex(({ isProven, atMs, waitsMs }) => !isProven || now < atMs + waitsMs);
     for (const { milestone } of this.#waiting.splice(0, count < 0 ? Infinity : count)) this.ready.push(milestone);
@@ -193,7 +193,7 @@ export class Milestones {
     const isDue =
       oldest !== undefined &&
       performance.now() - oldest.atMs >= CONTROL_AFTER.ms &&
-      run.plays.tools.stage.state.trialPlans.size - oldest.plays >= CONTROL_AFTER.plays;
+      run.plays.service.state.trialPlans.size - oldest.plays >= CONTROL_AFTER.plays;
     if (isDue && !run.hasJustWorked) await run.control();
     if (isDue || run.hasJustWorked) this.prove();
     this.release();

@@ -4,8 +4,8 @@ import { addAbortListener } from "node:events";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { ProgressLog } from "../../../model/run/saved-progress.ts";
 import { routeEvent } from "../../../model/run/stored-route.ts";
-import type { TrialTools } from "../../../operations/groups/trial.ts";
 import type { TrialTraces } from "../../../service/trace/trial-traces.ts";
+import type { JourneyContext } from "../../journey-context.ts";
 import { withQuestionedLines } from "../columns/retry/journey-lines.ts";
 import type { KeyChecks } from "../keys/key-checks.ts";
 import { Agenda } from "../schedule/agenda.ts";
@@ -25,15 +25,15 @@ type EndJourney = (own: readonly RouteGroup[], isDone: boolean) => readonly Rout
 const usedLogs = new WeakSet<ProgressLog>();
 
 export class ResumedRun implements Disposable {
-  readonly #tools: TrialTools;
+  readonly #service: JourneyContext;
   readonly #log: ProgressLog | undefined;
   /** The journeys that have results from earlier runs, and that this run has not yet begun. */
   readonly #waiting: Set<string>;
   readonly #listener: Disposable;
 
-  constructor(tools: TrialTools, keyChecks: KeyChecks) {
-    const { journal, signal, progressLog, now } = tools.stage;
-    this.#tools = tools;
+  constructor(service: JourneyContext, keyChecks: KeyChecks) {
+    const { journal, signal, progressLog, now } = service;
+    this.#service = service;
     this.#log = progressLog && !usedLogs.has(progressLog) ? progressLog : undefined;
     if (progressLog) usedLogs.add(progressLog);
     const { routes = [], events = [] } = this.#log?.earlier ?? {};
@@ -43,7 +43,7 @@ export class ResumedRun implements Disposable {
     this.#listener = addAbortListener(signal, () => {
       for (const name of this.#waiting)
         for (const group of this.#routesOf(name, new Agenda(keyChecks, undefined)).addedTo([], false))
-          journal.record(routeEvent(group, tools.scenario, now()));
+          journal.record(routeEvent(group, service.scenario, now()));
     });
   }
 
@@ -70,6 +70,6 @@ export class ResumedRun implements Disposable {
 
   #routesOf(journey: string, agenda: Agenda): EarlierRoutes {
     const routes = this.#log?.earlier.routes.filter((one) => one.journey === journey) ?? [];
-    return new EarlierRoutes(routes, agenda, this.#tools.stage);
+    return new EarlierRoutes(routes, agenda, this.#service);
   }
 }

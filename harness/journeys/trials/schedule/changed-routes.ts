@@ -48,10 +48,10 @@ export class ChangedRoutes {
   selectAmong(withJobs: readonly JourneyRequest[]): void {
     // Leave timed jobs out of the selection. `--since` always tests them, because they may race with a changed route.
     const all = withoutJobs(withJobs);
-    const { file, tools, agenda } = this.#journey;
-    const { selectRoutes } = tools.stage.target.since ?? {};
+    const { file, service, agenda } = this.#journey;
+    const { selectRoutes } = service.target.since ?? {};
     if (selectRoutes === undefined) return;
-    const recording = coveredRecording(all, file, tools.stage);
+    const recording = coveredRecording(all, file, service);
     const { selection, routes } = selectRoutes(recording);
     this.#unrun.add(recording);
     const hasFirstPass = Boolean(selection.firstPass?.length);
@@ -85,7 +85,7 @@ export class ChangedRoutes {
       const difference = this.#differenceOf(route);
       const reason = this.#failureOf(route, lists) ?? difference;
       if (reason === undefined || this.#selection === undefined) continue;
-      const keepsDepth = difference === undefined && this.#journey.tools.stage.target.since?.asksBase;
+      const keepsDepth = difference === undefined && this.#journey.service.target.since?.asksBase;
       for (const list of lists)
         if (keepsDepth) list.isListed = true;
         else list.depth = "all";
@@ -121,7 +121,7 @@ export class ChangedRoutes {
 
   #failureOf(route: string, lists: readonly RouteList[]): string | undefined {
     const failed = lists.map(({ findings }) => findings).filter(({ failureCount }) => failureCount > 0);
-    const { target, trialWatch } = this.#journey.tools.stage;
+    const { target, trialWatch } = this.#journey.service;
     const isKnown = target.knownRoutes?.includes(route) && trialWatch?.hasNewFailure?.(route) === false;
     if (failed.length === 0 || isKnown) return undefined;
     const isOfPass = lists[0]?.depth === "first-pass" && failed.some((one) => !one.hasFailed("repeat"));
@@ -148,7 +148,7 @@ export class ChangedRoutes {
   /** Writes the selection to the history, unless it is there already. */
   #record(withoutRoute?: readonly string[]): void {
     if (this.#selection === undefined) return;
-    const { name, tools } = this.#journey;
+    const { name, service } = this.#journey;
     const { repeated, unfinished } = this.#progress;
     const entry = {
       selection: { ...this.#selection, repeated, ...this.#unrun.left },
@@ -157,6 +157,6 @@ export class ChangedRoutes {
     };
     if (isDeepStrictEqual(entry, this.#recorded)) return;
     this.#recorded = entry;
-    tools.stage.journal.record({ type: "selected", at: tools.stage.now(), journey: name, ...entry });
+    service.journal.record({ type: "selected", at: service.now(), journey: name, ...entry });
   }
 }

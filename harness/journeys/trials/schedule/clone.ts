@@ -9,8 +9,8 @@ import { grouped } from "../../../core/grouped.ts";
 import { bodyTextOf } from "../../../http/actions/request/exact-request.ts";
 import { hasText } from "../../../model/run/row-search.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
-import type { TrialTools } from "../../../operations/groups/trial.ts";
 import { until } from "../../../service/until.ts";
+import type { JourneyContext } from "../../journey-context.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { CleanPlays } from "../../play/clean/clean-plays.ts";
 import { mayFillCache } from "../../play/clean/noise.ts";
@@ -37,7 +37,7 @@ interface Control {
 }
 
 export interface Copy {
-  readonly tools: TrialTools;
+  readonly service: JourneyContext;
   readonly target: RestorableTarget;
 }
 
@@ -55,7 +55,7 @@ export class Clone {
 
   /** Takes over the recording, or resolves to the reason why it cannot. The stores are then in an undefined state. */
   async open(all: readonly JourneyRequest[]): Promise<string | undefined> {
-    const { tools, target } = this.#own;
+    const { service, target } = this.#own;
     const obstacle = obstacleOf(this.#first, all);
     if (obstacle !== undefined) return obstacle;
     const { origin } = target;
@@ -63,7 +63,7 @@ export class Clone {
     for (const one of all) target.aliases.learn(one);
     // A store may refuse the rows, as when a request has created their database.
     const problem = await this.#problemWith(all).catch(messageOf);
-    tools.stage.signal.throwIfAborted();
+    service.signal.throwIfAborted();
     if (problem === undefined) await target.settle(latestWorkMs(target, all));
     else target.origin = origin;
     return problem;
@@ -71,10 +71,10 @@ export class Clone {
 
   /** Takes over the baselines of a route, if a control run here ends exactly as its first baseline did. */
   async adopt(request: JourneyRequest, theirs: CleanPlays): Promise<CleanPlays | undefined> {
-    const { tools, target } = this.#own;
+    const { service, target } = this.#own;
     target.polls.heartbeats.noteWork(theirs.target.polls.heartbeats.work);
     target.aliases.noteHelp(theirs.target.aliases.needed);
-    const plays = theirs.clonedTo(tools, target);
+    const plays = theirs.clonedTo(service, target);
     const { trial, points } = await plays.of([request.name]);
     const isEqual = (actual: Changes): boolean => plays.isEqual(actual, trial.end.changes);
     // Trials take their breakpoints from the baseline, so its statements must have the same names here.
@@ -95,8 +95,8 @@ export class Clone {
 
   /** Whether the request gets its recorded status, and makes its calls and its own writes. Values are compared later. */
   async #repeats(request: JourneyRequest, keepsTimes: boolean): Promise<boolean> {
-    const { tools, target } = this.#own;
-    const plays = new CleanPlays(tools, target, request, request.before);
+    const { service, target } = this.#own;
+    const plays = new CleanPlays(service, target, request, request.before);
     plays.restoring = { keepsTimes };
     const lasting = request.changes.filter((one) => !one.expires && !mayFillCache(request, one));
     const control = await controlRun(plays, request, (actual) => hasPlaces(actual, lasting));
@@ -111,13 +111,13 @@ export class Clone {
 }
 
 /** With an address of the first environment, a clone could call its mocks, or write to its stores. */
-function obstacleOf({ tools: { stage } }: Copy, all: readonly JourneyRequest[]): string | undefined {
-  const { addresses = [] } = stage.running.folder ?? {};
+function obstacleOf({ service }: Copy, all: readonly JourneyRequest[]): string | undefined {
+  const { addresses = [] } = service.running.folder ?? {};
   const checkpoints = new Set(all.flatMap(({ before, responded, settled }) => [before, responded, settled]));
   const states = [...checkpoints].map((one) => [...tablesIn(one).values()].map(({ rows }) => rows));
   if (states.some((tables) => tables.reduce((sum, { size }) => sum + size, 0) > ROWS_MAX))
     return `the stores have over ${ROWS_MAX} rows`;
-  if (Object.values(stage.target.file.dependencies ?? {}).some(({ forward }) => forward !== undefined))
+  if (Object.values(service.target.file.dependencies ?? {}).some(({ forward }) => forward !== undefined))
     return "a mock of yours cannot be cloned";
   const texts = all.map(({ request }) => `${request.path} ${bodyTextOf(request)}`);
   const tables = [...new Set(states.flat())];

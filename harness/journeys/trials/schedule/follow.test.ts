@@ -11,8 +11,8 @@ test("a further environment takes the facts of a route without its pairs, whose 
   const pairs = [{ id: "A with B", result: "raced" }];
   const theirs = routeWith({ repeat, answer: "once", pairs });
   // A mock of the user cannot be cloned, so the environment plays its own baselines.
-  const stage = { running: {}, target: { file: { dependencies: { bank: { forward: "${port}" } } } } };
-  const first = { tools: { stage }, target: {} } as unknown as Arguments[1];
+  const service = { running: {}, target: { file: { dependencies: { bank: { forward: "${port}" } } } } };
+  const first = { service, target: {} } as unknown as Arguments[1];
   const own = {
     target: { checkpoint: async () => ({}), restore: async () => {} },
     record: async () => [],

@@ -35,7 +35,7 @@ export async function follow(own: Follower, first: Copy, recorded: Requests): Pr
   const [start, clone] = [await target.checkpoint(), new Clone(own, first)];
   const problem = await clone.open(recorded);
   if (problem !== undefined) {
-    const { trialWatch, secrets } = first.tools.stage;
+    const { trialWatch, secrets } = first.service;
     trialWatch?.tell(`a further environment records the test itself, because ${redacted(problem, secrets)}`);
     await target.restore(start, { restarts: clone.isUsed });
   }

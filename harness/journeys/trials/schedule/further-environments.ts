@@ -8,8 +8,8 @@ import { availableParallelism } from "node:os";
 import { messageOf } from "../../../core/fail.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { redacted } from "../../../model/target/secrets.ts";
-import type { TrialTools } from "../../../operations/groups/trial.ts";
 import { TrialTraces } from "../../../service/trace/trial-traces.ts";
+import type { JourneyContext } from "../../journey-context.ts";
 import { RestorableTarget } from "../../play/service/restorable-target.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { orBareRecord } from "./bare-record.ts";
@@ -54,7 +54,7 @@ export class FurtherEnvironments {
     this.#capacity = capacity;
     this.#first = first;
     this.#isQuick = isQuick;
-    const { cpuMs, urls } = first.tools.stage.running;
+    const { cpuMs, urls } = first.service.running;
     const ofReplicaMs = cpuMs?.() ?? 0;
     first.agenda.costs.restartMs = ofReplicaMs;
     first.agenda.first = first.target;
@@ -88,7 +88,7 @@ export class FurtherEnvironments {
   }
 
   #paysOff(workMs: number): boolean {
-    const { trialWatch, running } = this.#first.tools.stage;
+    const { trialWatch, running } = this.#first.service;
     const cores = availableParallelism();
     // The running trials need a core, even if they have only waited lately.
     const idleCores = Math.min(this.#capacity.idleCores(), cores - 1);
@@ -103,27 +103,25 @@ export class FurtherEnvironments {
   }
 
   #growTo(count: number): void {
-    const { file, tools, target } = this.#first;
+    const { file, service, target } = this.#first;
     // Stay with one environment if the copies would share a port, a folder, or a store.
-    if (file.port !== undefined || !tools.stage.running.folder?.copy || target.unrestored.length > 0) return;
+    if (file.port !== undefined || !service.running.folder?.copy || target.unrestored.length > 0) return;
     while (this.#runs.length + 1 < count) {
       const start = new AbortController();
       this.#starting.add(start);
-      const signal = AbortSignal.any([tools.stage.signal, start.signal, this.#all.signal]);
+      const signal = AbortSignal.any([service.signal, start.signal, this.#all.signal]);
       const from = performance.now();
       const onReady = (): void => {
         this.#starting.delete(start);
         // An environment that began before the recording had ended has also waited for that.
         if (from > this.#beganAt + this.#recordingMs) this.#measuredMs = performance.now() - from;
       };
-      const run = tools.inAnotherEnvironment?.(signal, (own) => this.#help(own, onReady));
+      const run = service.inAnotherEnvironment?.(signal, (own) => this.#help(own, onReady));
       // If an additional environment fails, only mention it.
       // The first one takes over its work, and reports any real problem of the service.
       const tell = (error: unknown) =>
         signal.aborted ||
-        tools.stage.trialWatch?.tell(
-          `going on with one environment less: ${redacted(messageOf(error), tools.stage.secrets)}`,
-        );
+        service.trialWatch?.tell(`going on with one environment less: ${redacted(messageOf(error), service.secrets)}`);
       this.#runs.push(run?.catch(tell).finally(() => this.#starting.delete(start)));
     }
   }
@@ -144,13 +142,13 @@ export class FurtherEnvironments {
     await Promise.all(this.#runs);
   }
 
-  async #help(tools: TrialTools, onReady: () => void): Promise<void> {
+  async #help(service: JourneyContext, onReady: () => void): Promise<void> {
     const first = this.#first;
-    await using target = await RestorableTarget.open(tools.stage);
-    using traces = new TrialTraces(tools.stage);
+    await using target = await RestorableTarget.open(service);
+    using traces = new TrialTraces(service);
     await target.observeIdle();
     traces.endIdleTime();
-    const journey = new JourneyRun(tools, target, first.name, first.file, first.agenda);
+    const journey = new JourneyRun(service, target, first.name, first.file, first.agenda);
     first.agenda.progress?.addEnvironment(target, (one, only) => traces.addedTo(recordOf(journey, one, true, only)));
     const take = await journey.follow(first);
     const routes: JourneyRoute[] = [];
@@ -162,8 +160,8 @@ export class FurtherEnvironments {
           : [],
       );
     this.#records.set(journey, records);
-    first.tools.stage.trialWatch?.tell(`${this.#records.size + 1} environments share the trials`);
+    first.service.trialWatch?.tell(`${this.#records.size + 1} environments share the trials`);
     const work = { first, environment: target, routes, take, isQuick: this.#isQuick };
-    await takeWork(work, () => this.#isOver, tools.stage.signal);
+    await takeWork(work, () => this.#isOver, service.signal);
   }
 }

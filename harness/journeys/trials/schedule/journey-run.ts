@@ -9,8 +9,8 @@ import { isJobName } from "../../../model/run/timed-job.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import { contractOfJourney, type JourneyFile, plainRoute } from "../../../model/target/journeys.ts";
 import { plainAnswerOf } from "../../../model/target/route-answer.ts";
-import type { TrialTools } from "../../../operations/groups/trial.ts";
 import { until } from "../../../service/until.ts";
+import type { JourneyContext } from "../../journey-context.ts";
 import { CleanPlays } from "../../play/clean/clean-plays.ts";
 import { RouteRun } from "../../play/route-run.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";
@@ -48,7 +48,7 @@ export class JourneyRun {
   readonly omitted = new Set<string>();
   readonly name: string;
   readonly file: JourneyFile;
-  readonly tools: TrialTools;
+  readonly service: JourneyContext;
   readonly target: RestorableTarget;
   readonly obstacles = new Set<string>();
   readonly agenda: Agenda;
@@ -81,11 +81,11 @@ export class JourneyRun {
   #fixedIds: boolean | undefined;
   #adopted: RecordedTest | undefined;
 
-  constructor(tools: TrialTools, target: RestorableTarget, name: string, file: JourneyFile, agenda: Agenda) {
+  constructor(service: JourneyContext, target: RestorableTarget, name: string, file: JourneyFile, agenda: Agenda) {
     this.agenda = agenda;
     this.name = name;
     this.file = file;
-    this.tools = tools;
+    this.service = service;
     this.target = target;
   }
 
@@ -116,11 +116,11 @@ export class JourneyRun {
     onRecorded(distinct.filter(({ name }) => this.agenda.listOf(name).depth !== "repeat").length);
     this.#waiting = await Promise.all(
       distinct.map((request) => {
-        const plays = new CleanPlays(this.tools, this.target, request, request.before);
+        const plays = new CleanPlays(this.service, this.target, request, request.before);
         return this.#madeOf({ request, plays, problem: NOT_BEGUN }, all);
       }),
     );
-    this.#roles = await rolesIn(this.tools, this.target, withoutJobs(all));
+    this.#roles = await rolesIn(this.service, this.target, withoutJobs(all));
     // Wait for background work from the experiments on table roles, so that it does not end up in the first baseline.
     await this.target.settle(latestWorkMs(this.target, all));
     const survey = new Survey(stretchesOf(this.target, all), (one) => this.#isSelected(one));
@@ -151,11 +151,11 @@ export class JourneyRun {
     for (const { route } of keyed)
       if (playing.every((one) => one.route !== route))
         this.omitted.add(`${route} has a key, but wrote nothing that the run watches, so it got no trial`);
-    this.lostRoutes = lostRoutesOf(this.file, all, playing, this.tools.stage.target, unreplayed);
+    this.lostRoutes = lostRoutesOf(this.file, all, playing, this.service.target, unreplayed);
   }
 
   get #contract(): Contract | undefined {
-    return contractOfJourney(this.tools.stage.target, this.file);
+    return contractOfJourney(this.service.target, this.file);
   }
 
   /** The routes that have had their baselines, also those that `--since` has not selected. */
@@ -186,7 +186,7 @@ export class JourneyRun {
   /** Compares each route's retry behaviour with the snapshot file. Call this before running trials on new routes. */
   compareRepeats(): void {
     const whole = this.played.filter(({ request }) => !this.#survey?.hasOpenLine(request));
-    compareWithSnapshot(whole, this.file, this.tools.stage.target.updatesSnapshots);
+    compareWithSnapshot(whole, this.file, this.service.target.updatesSnapshots);
   }
 
   #sortRoutes(all: readonly JourneyRequest[]): void {
@@ -204,9 +204,9 @@ export class JourneyRun {
 
   /** Makes this a further environment of `first`, as soon as that one has recorded the test. */
   async follow(first: JourneyRun): Promise<Take> {
-    const { tools, target } = this;
-    await until(() => first.#recorded !== undefined || tools.stage.signal.aborted, Infinity, LOOK_EVERY_MS);
-    tools.stage.signal.throwIfAborted();
+    const { service, target } = this;
+    await until(() => first.#recorded !== undefined || service.signal.aborted, Infinity, LOOK_EVERY_MS);
+    service.signal.throwIfAborted();
     this.#pauses = first.#pauses;
     this.#fixedIds = first.#fixedIds;
     this.#roles = first.#roles;
@@ -219,17 +219,17 @@ export class JourneyRun {
       return route;
     };
     const [record, playRoutes] = [this.#recordRequests.bind(this), this.#routesAmong.bind(this)];
-    return follow({ tools, target, record, playRoutes, addRoute }, first, first.#recorded ?? []);
+    return follow({ service, target, record, playRoutes, addRoute }, first, first.#recorded ?? []);
   }
 
   async #recordRequests(): Promise<readonly JourneyRequest[]> {
-    const { stage } = this.tools;
-    if (!this.#adopted) stage.trialWatch?.tell(`recording ${this.name}`, "recording");
+    const { service } = this;
+    if (!this.#adopted) service.trialWatch?.tell(`recording ${this.name}`, "recording");
     const recorded = this.#adopted ?? (await this.#recordTest());
     this.#adopted = undefined;
     this.#fixedIds = recorded.end.spread === undefined;
-    await stage.running.lineHook?.coverage?.end();
-    const prefix = Object.keys(stage.target.file.journeys ?? {})[0] === this.name ? "" : `${this.name}: `;
+    await service.running.lineHook?.coverage?.end();
+    const prefix = Object.keys(service.target.file.journeys ?? {})[0] === this.name ? "" : `${this.name}: `;
     const named = requestsOf(recorded, this.file, this.target, prefix, this.#contract);
     // List the service's timers now, because the experiments below may restart it. Only timers that were set before the
     // first request count as jobs, and a restart sets them all again.
@@ -245,7 +245,7 @@ export class JourneyRun {
     for (const one of jobs.omitted) this.omitted.add(one);
     this.#noteGaps(recorded, all);
     for (const { after } of all) this.target.noise.guesses.noteRecorded(after);
-    stage.trialWatch?.tell(
+    service.trialWatch?.tell(
       `${counted(all.length, "request")} recorded. Clean plays show which of them write`,
       "clean plays",
     );
@@ -259,11 +259,11 @@ export class JourneyRun {
   ): Promise<readonly JourneyRoute[]> {
     const routes: JourneyRoute[] = [];
     const shown = this.#waiting.find(({ request }) => stretch.includes(request));
-    if (shown) this.tools.stage.trialWatch?.tell(`clean plays: ${shown.run.name}`, "clean plays");
+    if (shown) this.service.trialWatch?.tell(`clean plays: ${shown.run.name}`, "clean plays");
     const writers = await (this.gaps
-      ? this.gaps.cleanWriters(this.tools, this.target, all, isWanted, stretch)
-      : findWriters(this.tools, this.target, all, isWanted, stretch));
-    this.#roles ??= await rolesIn(this.tools, this.target, withoutJobs(all));
+      ? this.gaps.cleanWriters(this.service, this.target, all, isWanted, stretch)
+      : findWriters(this.service, this.target, all, isWanted, stretch));
+    this.#roles ??= await rolesIn(this.service, this.target, withoutJobs(all));
     for (const writer of writers) {
       const { request } = writer;
       // Keep the existing route if this request was already analysed while tracing a delayed write,
@@ -282,32 +282,27 @@ export class JourneyRun {
     try {
       if (this.file.suite === undefined) return await this.#recordCommand();
       const { recordSuite } = await import("../../record/suite/record-suite.ts");
-      return await recordSuite(this.tools.stage, this.target, this.name, this.#pauses, this.#start);
+      return await recordSuite(this.service, this.target, this.name, this.#pauses, this.#start);
     } catch (error) {
       if (!(error instanceof TestFailure)) throw error;
       if (error.mayNeedHaste) this.#pauses = "none";
       else if (await this.target.rights.giveBack()) this.#pauses = "short";
       else throw error;
-      if (this.#recorded === undefined) await this.tools.stage.running.lineHook?.coverage?.enter("start");
+      if (this.#recorded === undefined) await this.service.running.lineHook?.coverage?.enter("start");
       return this.#recordTest();
     }
   }
 
   #recordCommand(): Promise<RecordedTest> {
-    const {
-      name,
-      file,
-      target,
-      tools: { stage },
-    } = this;
+    const { name, file, target, service } = this;
     return recordWithSpreadIds(target, {
       name,
       fixedIds: this.#fixedIds ?? file.fixedIds,
-      record: () => recordTest(stage, target, name, file, this.#pauses),
+      record: () => recordTest(service, target, name, file, this.#pauses),
       onFallback: async (text) => {
         this.#fixedIds = true;
-        stage.trialWatch?.tell(text);
-        if (this.#recorded === undefined) await stage.running.lineHook?.coverage?.enter("start");
+        service.trialWatch?.tell(text);
+        if (this.#recorded === undefined) await service.running.lineHook?.coverage?.enter("start");
       },
     });
   }
@@ -321,7 +316,7 @@ export class JourneyRun {
       this.omitted.add(
         `\`contract\` was not checked, because no request of ${this.name} has a key in ${placeInWords(contract.key)}. Let the test send one, or set \`contract.key.placement\``,
       );
-    this.missingSnapshot = missingSnapshotOf(this.file, this.tools.stage.target);
+    this.missingSnapshot = missingSnapshotOf(this.file, this.service.target);
     if (this.missingSnapshot) this.obstacles.add(this.missingSnapshot);
     const known = [...new Set(all.map(({ route }) => route))];
     const sent = [...known, ...all.map((one) => one.formerRoute)].map(plainRoute);
@@ -374,7 +369,7 @@ export class JourneyRun {
     if (problem === undefined) await learnRepeat(run).then(() => noteUniqueRow(route));
     if (problem === undefined) askAboutTask(route);
     if (problem === undefined) this.agenda.progress?.addRoute(route);
-    if (problem === undefined && plays.replicas < this.tools.stage.running.urls.length)
+    if (problem === undefined && plays.replicas < this.service.running.urls.length)
       run.omitted.add(
         "some routes work only on the replica that was recorded, so their duplicates went to one process",
       );

@@ -43,9 +43,9 @@ export async function traceLateWrites(run: RouteRun, runs: readonly RouteRun[]):
 /** Bisects the suspected trials to find the cause of one delayed write. Returns false if no cause was found. */
 async function trace(observation: Observation, observer: RouteRun, runs: readonly RouteRun[]): Promise<boolean> {
   const { wrong, atMs, victim } = observation;
-  const { tools, target } = observer.plays;
+  const { service, target } = observer.plays;
   const places = wrong.map(placeOfWrong).join(", ");
-  tools.stage.trialWatch?.tell(`tracing a late write to ${places}`);
+  service.trialWatch?.tell(`tracing a late write to ${places}`);
   const waitMsOf = ([oldest]: readonly EndedTrial[]) =>
     Math.min(atMs - (oldest?.beganAtMs ?? atMs) + MARGIN_MS, WAIT_MS_MAX);
   const reproduces = async (some: readonly Suspect[], waitMs = waitMsOf(some)): Promise<boolean> =>

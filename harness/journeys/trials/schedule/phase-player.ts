@@ -73,7 +73,7 @@ export class PhasePlayer {
     const { phase, route } = task;
     const { run } = route;
     const [begun, stopClock] = [this.#agenda.listOf(run.name).workOn(phase), this.#startClock(task)];
-    run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
+    run.plays.service.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
     const slice = { title: `a part of ${phase.title}`, isOver: () => false, onTrial: () => (begun.trials += 1) };
     this.#shareFacts(route);
     this.#agenda.progress?.of(route).beginTurn(phase);
@@ -102,7 +102,7 @@ export class PhasePlayer {
     const { run } = route;
     const [{ costs }, list] = [this.#agenda, this.#agenda.listOf(run.name)];
     const [begun, stopClock, hasTrials] = [list.workOn(phase), this.#startClock(task), list.sizes.get(phase) !== 0];
-    if (hasTrials) run.plays.tools.stage.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
+    if (hasTrials) run.plays.service.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
     Object.assign(begun, { by: run.plays.target, since: performance.now() });
     const wasOpening = list.openings.has(phase);
     this.#shareFacts(route);
@@ -135,7 +135,7 @@ export class PhasePlayer {
   /** Returns the function that adds the time since now to the phase, and to the costs. */
   #startClock({ phase, route: { run } }: Task): () => void {
     const [agenda, list] = [this.#agenda, this.#agenda.listOf(run.name)];
-    const { trialPlans } = run.plays.tools.stage.state;
+    const { trialPlans } = run.plays.service.state;
     const [begun, from, { size }] = [list.workOn(phase), performance.now(), trialPlans];
     return () => {
       const ms = performance.now() - from;

@@ -44,7 +44,7 @@ export class PhaseRunner {
       this.#agenda.selectMore?.();
       const isHelped = this.#routes.some(({ run }) => this.#agenda.listOf(run.name).helpers > 0);
       if (!isHelped && !this.#routes.some(isOpen) && !this.#agenda.reopen()) return;
-      await sleep(LOOK_EVERY_MS, undefined, { signal: this.#routes[0]?.run.plays.tools.stage.signal });
+      await sleep(LOOK_EVERY_MS, undefined, { signal: this.#routes[0]?.run.plays.service.signal });
     }
   }
 
@@ -162,7 +162,7 @@ export class PhaseRunner {
     this.#unawaited = undefined;
     // No delayed write can be pending if the service restarts before each trial, because a restart cancels its timers.
     if (route === undefined || route.run.facts.notTested || route.run.plays.restoring.restarts) return;
-    route.run.plays.tools.stage.trialWatch?.tell("waiting for late writes", "late writes");
+    route.run.plays.service.trialWatch?.tell("waiting for late writes", "late writes");
     await awaitLateWrites(route.run);
     await this.#player.traceLateWrites(route);
   }

@@ -61,7 +61,7 @@ export class Recheck {
     let hasFailed = false;
     for (const trial of trials) {
       if (hasFailed) break;
-      this.#journey.tools.stage.trialWatch?.tell(`${trial.route} with ${trial.name}`, "saved trials");
+      this.#journey.service.trialWatch?.tell(`${trial.route} with ${trial.name}`, "saved trials");
       this.#unprepared.set(trial, `the test no longer sends ${trial.request}`);
       await this.#on(trial.request, async (route) => {
         await route.run.control();

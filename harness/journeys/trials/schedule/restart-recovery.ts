@@ -45,7 +45,7 @@ export async function* recoveredByRestarts(journey: JourneyRun, routes: readonly
     if (!isOpen || isIncurable) continue;
     // Try without a restart first, because the restart for the previous route may have fixed this one too.
     const again =
-      hasHelped.get(isRefused) && (await playWriter(journey.tools, journey.target, route.request, {})).writer;
+      hasHelped.get(isRefused) && (await playWriter(journey.service, journey.target, route.request, {})).writer;
     const writer = again && again.problem === undefined ? again : await afterRestart(journey, route);
     if (!hasHelped.has(isRefused)) hasHelped.set(isRefused, writer.problem === undefined);
     if (writer.problem !== undefined) continue;
@@ -73,11 +73,11 @@ async function afterRestart(journey: JourneyRun, route: JourneyRoute): Promise<W
   return writer;
 }
 
-async function onFreshProcess({ tools, target }: JourneyRun, { request }: JourneyRoute): Promise<Writer> {
-  tools.stage.trialWatch?.tell(`${request.name} differs from its recording, so the service restarts`);
+async function onFreshProcess({ service, target }: JourneyRun, { request }: JourneyRoute): Promise<Writer> {
+  service.trialWatch?.tell(`${request.name} differs from its recording, so the service restarts`);
   await target.restore(request.before, { restarts: true });
-  const { writer } = await playWriter(tools, target, request, {});
+  const { writer } = await playWriter(service, target, request, {});
   // If even a fresh process refuses the request, more restarts do not help.
   if (writer.problem === undefined || writer.isRefused) return writer;
-  return (await playWriter(tools, target, request, { restarts: true })).writer;
+  return (await playWriter(service, target, request, { restarts: true })).writer;
 }

@@ -97,13 +97,13 @@ export class Rounds {
    */
   async #renew(): Promise<void> {
     const journey = this.#journey;
-    const { agenda, target, tools } = journey;
+    const { agenda, target, service } = journey;
     for (let left = RECORDINGS_MAX; left > 0 && this.#open.length > 0; left -= 1) {
       const [doneBefore, open] = [agenda.doneCount, this.#open];
       const neverClean = () => open.filter((name) => !agenda.doneOn(name).has(REPEATS));
       const isRefused = (name: string) => journey.played.some((one) => one.run.name === name && one.isRefused);
       if (!neverClean().every(isRefused)) journey.slowDown();
-      tools.stage.trialWatch?.tell(`recording ${journey.name} again, for ${open.join(", ")}`);
+      service.trialWatch?.tell(`recording ${journey.name} again, for ${open.join(", ")}`);
       target.isLastResort = true;
       const renewed = await journey
         .record(({ name }) => open.includes(name))

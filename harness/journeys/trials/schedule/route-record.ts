@@ -5,7 +5,7 @@ import { routeLine, siteOf } from "../../../model/run/outbound.ts";
 import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
 import type { CellGap } from "../../../model/run/scorecard.ts";
 import { redacted } from "../../../model/target/secrets.ts";
-import { refusalNotes } from "../../../operations/run/calibration/learn-refusals.ts";
+import { refusalNotes } from "../../../service/run-context.ts";
 import { trialsApart } from "../../play/recorded-group.ts";
 import { guessesBetween } from "../../play/responses/guessed-replies.ts";
 import { tablesIn } from "../../play/state/checkpoint.ts";
@@ -33,7 +33,7 @@ export function recordOf(
 ): RouteGroup {
   const { run, all } = route;
   const key = journey.agenda.keyChecks.of(route);
-  const { secrets, target } = journey.tools.stage;
+  const { secrets, target } = journey.service;
   const group = run.record();
   const { notTested: problem, answer } = group.facts;
   const isIncurable = problem !== undefined && journey.agenda.unrecoverable.has(run.name);
@@ -73,7 +73,7 @@ export function recordOf(
     if (isOpen) obstacles.add(fact);
     else if (recurs) timed.push(redacted(`${fact}, so its trials did not compare that call`, secrets));
   }
-  const envelope = refusalNotes(journey.tools.stage);
+  const envelope = refusalNotes(journey.service);
   const [first] = journey.routes.keys();
   return {
     ...group,
@@ -170,8 +170,8 @@ export function joinedRecords(own: RouteGroup, other: RouteGroup): RouteGroup {
  * Describes the outgoing calls that a mock refused during the recording, each with the line to add to the target file.
  * Calls refused during a trial are reported with that trial.
  */
-function refusedCallsOf({ tools, target, played }: JourneyRun, { request, all }: JourneyRoute): readonly string[] {
-  const { running, secrets } = tools.stage;
+function refusedCallsOf({ service, target, played }: JourneyRun, { request, all }: JourneyRoute): readonly string[] {
+  const { running, secrets } = service;
   const { guesses } = target.noise;
   const calls = (running.dependencies?.log.calls ?? []).filter(
     (one) => one.result === "undeclared" && !listedCalls.has(one),

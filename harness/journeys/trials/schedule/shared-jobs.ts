@@ -44,10 +44,10 @@ export async function learnJob(run: RouteRun): Promise<void> {
  * the job may delete them. Returns undefined if the route has no job, or if the pause changes what the job does.
  */
 async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> {
-  const { target, tools } = plays;
+  const { target, service } = plays;
   const steps = (await plays.of([name])).points.filter(({ at }) => at.isLate);
   if (steps.length === 0) return undefined;
-  const calls = tools.stage.running.dependencies?.log.calls ?? [];
+  const calls = service.running.dependencies?.log.calls ?? [];
   const play = await plays.begin(sequenceTrial("clean", [name]));
   let [queued, callCount] = [play.base, calls.length];
   const beforeJob = async (): Promise<void> => {

@@ -4,8 +4,8 @@
  */
 
 import type { CoveredRecording, NewWrites, Selection } from "../../../model/target/selection.ts";
-import type { Stage } from "../../../operations/run/stage.ts";
 import { CallWatch } from "../../../service/hooks/call-watch.ts";
+import type { JourneyContext } from "../../journey-context.ts";
 import type { RouteCensus } from "../../record/routes/route-census.ts";
 
 /**
@@ -15,7 +15,7 @@ import type { RouteCensus } from "../../record/routes/route-census.ts";
 const SAVE_EVERY_MS = 500;
 
 export class UnrunWrites implements Disposable {
-  readonly #stage: Stage;
+  readonly #service: JourneyContext;
   readonly #census: RouteCensus;
   readonly #watch: CallWatch | undefined;
   readonly #timer: NodeJS.Timeout | undefined;
@@ -24,13 +24,13 @@ export class UnrunWrites implements Disposable {
   #writes: NewWrites | undefined;
   #saved = 0;
 
-  constructor(stage: Stage, journeys: number, census: RouteCensus) {
+  constructor(service: JourneyContext, journeys: number, census: RouteCensus) {
     this.#census = census;
-    const { newCalls } = stage.target.since ?? {};
-    this.#stage = stage;
+    const { newCalls } = service.target.since ?? {};
+    this.#service = service;
     this.#journeysLeft = journeys;
     this.#watch = newCalls && CallWatch.of(newCalls);
-    this.#watch?.addRan(stage.progressLog?.earlier.ranCalls ?? []);
+    this.#watch?.addRan(service.progressLog?.earlier.ranCalls ?? []);
     this.#timer = this.#watch && setInterval(() => this.#save(), SAVE_EVERY_MS).unref();
   }
 
@@ -44,7 +44,7 @@ export class UnrunWrites implements Disposable {
     // Wait for the last journey before listing the new code that may write and never ran. Any journey may still run
     // that code, or show that it writes data.
     if (this.#journeysLeft > 0) return;
-    this.#writes = this.#stage.target.since?.newCalls?.writesAfter(this.#recording, watch.runs);
+    this.#writes = this.#service.target.since?.newCalls?.writesAfter(this.#recording, watch.runs);
     watch.keepOnly(this.#writes?.ids ?? []);
   }
 
@@ -63,7 +63,7 @@ export class UnrunWrites implements Disposable {
 
   #save(): void {
     const ran = [...(this.#watch?.runs.ran ?? [])];
-    if (ran.length > this.#saved) this.#stage.progressLog?.append([{ type: "calls", ran }]);
+    if (ran.length > this.#saved) this.#service.progressLog?.append([{ type: "calls", ran }]);
     this.#saved = ran.length;
   }
 }

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { Failure } from "../../../core/fail.ts";
 import { type Page, publishedServer } from "../../../dev/testing/published-server.ts";
+import { trafficTo } from "../../../http/traffic.ts";
 import { contracts } from "../../../model/contracts/list.ts";
 import { strict } from "../../../model/contracts/strict.ts";
 import { parseTarget } from "../../../target-file/target-file.ts";
 import { Client } from "../client.ts";
-import { trafficTo } from "../traffic.ts";
 import { compared, nearest } from "./compare.ts";
 import { contractFrom, observe } from "./observe.ts";
 

@@ -7,12 +7,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { grouped } from "../../../core/grouped.ts";
 import { namesInText } from "../../../service/mocks/names.ts";
 import type { SeenCall } from "../../../service/mocks/seen-call.ts";
+import type { Trial } from "../../../service/sending/trial.ts";
 import type { Commit, RowChange } from "../../../service/stores/changes/change-log.ts";
 import { OperationNames } from "../../../service/stores/changes/operation-names.ts";
 import { differencesOf } from "../../probes/tables/differences.ts";
 import { changesByOperation } from "../../probes/tables/row-owners.ts";
 import type { Stage } from "../../run/stage.ts";
-import type { Trial } from "../trial.ts";
 import { withoutLogs } from "./file-changes.ts";
 
 /** How long to wait after a response, because a handler may write its log right after it. */

@@ -1,10 +1,10 @@
 /** Normalises a table cell, so that it is equal for two objects in the same state and safe to store in a history. */
 import { hash } from "node:crypto";
 import { isSecretName, redacted } from "../../../model/target/secrets.ts";
+import type { Trial } from "../../../service/sending/trial.ts";
 import { numberOf, timeOf } from "../../../service/stores/changes/cell-values.ts";
 import { idsIn } from "../../../service/stores/changes/operation-names.ts";
 import type { Stage } from "../../run/stage.ts";
-import type { Trial } from "../trial.ts";
 import { valuesIn } from "./envelope.ts";
 
 const HOUR_MS = 3_600_000;

@@ -2,9 +2,9 @@
 import { Failure } from "../../../core/fail.ts";
 import { describe, type Outcome } from "../../../model/target/operation.ts";
 import { redacted } from "../../../model/target/secrets.ts";
+import type { Member } from "../../../service/sending/member.ts";
 import { until } from "../../../service/until.ts";
 import type { Stage } from "../../run/stage.ts";
-import type { Member } from "../group.ts";
 
 /**
  * How long to hold one run's first outgoing call for the other run. The wait is limited, because the other run may be

@@ -2,8 +2,8 @@
 import { isScheduledPair } from "../../../model/run/related.ts";
 import { isOverlap, type TrialPlan } from "../../../model/run/trial-plan.ts";
 import { trialOf } from "../../../model/run/trial-steps.ts";
+import type { Trial } from "../../../service/sending/trial.ts";
 import type { Group } from "../group.ts";
-import type { Trial } from "../trial.ts";
 import type { Bookings } from "./bookings.ts";
 
 interface Runner {

@@ -7,7 +7,7 @@ import { addAbortListener } from "node:events";
 import { counted } from "../../../core/counted.ts";
 import type { RelatedGroup } from "../../../model/run/related.ts";
 import type { TrialWatch } from "../../run/stage.ts";
-import type { TrialTools } from "../trial.ts";
+import type { TrialTools } from "../group.ts";
 import type { Course } from "./course.ts";
 import { dropIfLocked } from "./due-items.ts";
 import type { Lateness } from "./late-work.ts";

@@ -3,9 +3,9 @@
 import { counted } from "../../../core/counted.ts";
 import { faultInWords } from "../../../model/run/handler-words.ts";
 import type { HandlerPoint, TrialPlan } from "../../../model/run/trial-plan.ts";
-import { type Faulted, membersIn } from "../../../model/run/trial-steps.ts";
+import { type Faulted, faultOf, membersIn } from "../../../model/run/trial-steps.ts";
 import { isKeyless } from "../../../model/target/related.ts";
-import { faultOf, faultTrials, killsAtCalls } from "../../plan/trials/handler-faults.ts";
+import { faultTrials, killsAtCalls } from "../../plan/trials/handler-faults.ts";
 import { pointsDuring } from "../handler-fault.ts";
 import { touchesOldItems } from "./due-items.ts";
 import type { ObjectRunner } from "./object-runner.ts";

@@ -1,11 +1,12 @@
 /** Filters the file changes that a group compares, because starts, crashes, and deliveries may all write to files. */
+
+import { faultOf } from "../../../model/run/trial-steps.ts";
 import { isFile, isListed } from "../../../model/run/writes.ts";
+import type { Trial } from "../../../service/sending/trial.ts";
 import { cellsOf } from "../../../service/stores/changes/cell-values.ts";
 import type { RowChange } from "../../../service/stores/changes/change-log.ts";
 import { type Lives, wasPassing } from "../../../service/stores/changes/row-lives.ts";
-import { faultOf } from "../../plan/trials/handler-faults.ts";
 import { describesRequest } from "../../probes/tables/traits.ts";
-import type { Trial } from "../trial.ts";
 
 interface Booked {
   readonly change: RowChange;

@@ -2,8 +2,10 @@
 import { randomUUID } from "node:crypto";
 import { parseJson, valueAt } from "../../../core/json.ts";
 import { withValue } from "../../../core/payload-text.ts";
+import { lowerCased } from "../../../http/headers.ts";
 import type { Variant } from "../../../model/run/trial-plan.ts";
 import { fittedKey } from "../../../model/target/contract.ts";
+import { KnownResponses } from "../../../model/target/known-responses.ts";
 import type { Headers } from "../../../model/target/operation.ts";
 import { plainText, withKeyInBody } from "../../../model/target/payload.ts";
 import { formText } from "../../../model/target/payload-form.ts";
@@ -11,12 +13,11 @@ import { contentTypeOf, filledBody, filledPath } from "../../../model/target/pay
 import { type GroupKind, isKeyless } from "../../../model/target/related.ts";
 import { signatureOf } from "../../../model/target/signature.ts";
 import type { TargetOperation } from "../../../model/target/target.ts";
+import type { Member, Message, RelatedObject } from "../../../service/sending/member.ts";
 import { signAsRead } from "../../run/calibration/signing-secret.ts";
-import { lowerCased, quoted } from "../../run/sending/attempt-headers.ts";
+import { quoted } from "../../run/sending/attempt-headers.ts";
 import { namesFor } from "../../run/sending/operation-names.ts";
 import type { Stage } from "../../run/stage.ts";
-import type { Member, Message, RelatedObject } from "../group.ts";
-import { KnownResponses } from "../known-responses.ts";
 import { isTypeHeader, timeFieldsIn, typeFieldIn, UNKNOWN_TYPE } from "./envelope.ts";
 
 interface Described {

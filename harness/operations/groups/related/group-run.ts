@@ -4,15 +4,16 @@
  * The trials first run without pauses, which suits a service that finishes its work before it responds. If late work
  * appears and may have affected the results, they run again with suitable waits. Faults come last.
  */
+
 import { randomOf } from "../../../core/random.ts";
 import type { RelatedGroup } from "../../../model/run/related.ts";
-import type { Step } from "../../../model/run/scenario.ts";
+import type { RelatedStep } from "../../../model/run/scenario.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import type { Disturbable } from "../../../model/run/trial-steps.ts";
+import { faultOf } from "../../../model/run/trial-steps.ts";
 import { isKeyless } from "../../../model/target/related.ts";
-import { faultOf } from "../../plan/trials/handler-faults.ts";
 import { randomTrial } from "../../plan/trials/random-trials.ts";
-import type { TrialTools } from "../trial.ts";
+import type { TrialTools } from "../group.ts";
 import { Bookings } from "./bookings.ts";
 import type { Course } from "./course.ts";
 import { dropIfLocked } from "./due-items.ts";
@@ -27,8 +28,6 @@ import { recordOf } from "./record-group.ts";
 const RANDOM_TRIALS = { wave: 10, most: 300 };
 /** The minimum kill allowance for a request without a key, because no other scenario tests it with kills. */
 const KEYLESS_KILLS = 8;
-
-export type RelatedStep = Extract<Step, { do: "related" }>;
 
 /** `complete` adds the caller's own facts to the recorded group. */
 export async function runGroup(

@@ -1,8 +1,8 @@
 /** Builds the groups of related messages to test: those in the target file, plus pairs of scheduled operations. */
 import { randomUUID } from "node:crypto";
+import { requestOf } from "../../../http/setup-request.ts";
 import { type GroupFile, type GroupOutline, kindOfGroup, memberNamesOf } from "../../../model/target/related.ts";
 import type { Setup } from "../../../model/target/setup.ts";
-import { requestOf } from "../../run/sending/caller-request.ts";
 import type { Stage } from "../../run/stage.ts";
 import type { Group, Read } from "../group.ts";
 import { membersOf } from "./file-members.ts";

@@ -2,11 +2,12 @@
 
 import type { ObjectStep } from "../../../model/run/trial-plan.ts";
 import { isCommand } from "../../../model/target/command.ts";
+import type { Member } from "../../../service/sending/member.ts";
+import type { Trial } from "../../../service/sending/trial.ts";
 import { schedulerPartsOf } from "../../run/interleavings/interleavings.ts";
 import { recordInterleaving } from "../../run/interleavings/record-interleaving.ts";
 import { runInterleaving, type SchedulerOptions } from "../../run/interleavings/scheduler.ts";
-import type { Member } from "../group.ts";
-import type { Trial, TrialTools } from "../trial.ts";
+import type { TrialTools } from "../group.ts";
 
 /** Limit for holding requests. Some database clients abort a transaction after as little as 5 s. */
 const HELD_MS = 4_000;

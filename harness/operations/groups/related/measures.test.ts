@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Trial } from "../trial.ts";
+import type { Trial } from "../../../service/sending/trial.ts";
 import { Measures } from "./measures.ts";
 
 /** Returns what the history stores for a column that is named like a secret. `numbers` has its value in each trial. */

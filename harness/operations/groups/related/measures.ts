@@ -1,7 +1,7 @@
 /** Collects a group's measures, such as row counts and column values, for each of its objects. */
 import { measureName, type RelatedMeasure, type RelatedTrait, type RelatedTrial } from "../../../model/run/related.ts";
 import { USUAL_TRIALS_MIN } from "../../../model/run/tolerances.ts";
-import type { Trial } from "../trial.ts";
+import type { Trial } from "../../../service/sending/trial.ts";
 import type { Cell } from "./cell-reader.ts";
 
 /**

@@ -8,10 +8,10 @@ import { movesMoney, NEW_TERMS, type Route, siteOf } from "../../../model/run/ou
 import { readPlaceOf } from "../../../model/run/related.ts";
 import { describe, type Outcome } from "../../../model/target/operation.ts";
 import { covers } from "../../../service/mocks/declared-routes.ts";
+import type { Trial } from "../../../service/sending/trial.ts";
 import { ROW_SOURCES } from "../../run/sending/setup-rows.ts";
 import { allRowsOf, type Stage } from "../../run/stage.ts";
 import type { Read } from "../group.ts";
-import type { Trial } from "../trial.ts";
 import type { Bookings } from "./bookings.ts";
 import type { Cell, CellReader } from "./cell-reader.ts";
 import type { Measures } from "./measures.ts";

@@ -1,19 +1,21 @@
 /** Runs the target file's groups of related messages that have the kind `step.kind`, such as `inOrder`. */
 
 import { isScheduledPair } from "../../../model/run/related.ts";
+import type { RelatedStep } from "../../../model/run/scenario.ts";
 import { membersIn, trialOf } from "../../../model/run/trial-steps.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
 import { describe, type Outcome } from "../../../model/target/operation.ts";
 import { isKeyless } from "../../../model/target/related.ts";
+import type { Member } from "../../../service/sending/member.ts";
+import type { Trial } from "../../../service/sending/trial.ts";
 import { groupPlan } from "../../plan/trials/group-trials.ts";
 import { learnSecret } from "../../run/calibration/signing-secret.ts";
-import type { Group, Member } from "../group.ts";
-import type { Trial, TrialTools } from "../trial.ts";
+import type { Group, TrialTools } from "../group.ts";
 import type { Bookings } from "./bookings.ts";
 import { checkCommand } from "./command-runs.ts";
 import type { Course } from "./course.ts";
 import { takesOtherObjects } from "./due-items.ts";
-import { type RelatedStep, runGroup } from "./group-run.ts";
+import { runGroup } from "./group-run.ts";
 import { groupsOf } from "./groups.ts";
 import { AT_ONCE, ObjectRunner } from "./object-runner.ts";
 

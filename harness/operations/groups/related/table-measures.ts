@@ -2,11 +2,11 @@
 
 import { grouped } from "../../../core/grouped.ts";
 import { isFile } from "../../../model/run/writes.ts";
+import type { Trial } from "../../../service/sending/trial.ts";
 import { cellsOf } from "../../../service/stores/changes/cell-values.ts";
 import { type Commit, isAddedColumn, type RowChange, type Values } from "../../../service/stores/changes/change-log.ts";
 import { livesIn } from "../../../service/stores/changes/row-lives.ts";
 import { differencesOf } from "../../probes/tables/differences.ts";
-import type { Trial } from "../trial.ts";
 import type { BookedChange, Bookings } from "./bookings.ts";
 import type { Cell, CellReader } from "./cell-reader.ts";
 import { withoutTemporaryFiles } from "./file-changes.ts";

@@ -6,7 +6,7 @@ import { grouped } from "../../../core/grouped.ts";
 import { siteOf } from "../../../model/run/outbound.ts";
 import { namesInText } from "../../../service/mocks/names.ts";
 import type { SeenCall } from "../../../service/mocks/seen-call.ts";
-import type { Trial } from "../trial.ts";
+import type { Trial } from "../../../service/sending/trial.ts";
 import type { BookedCall } from "./bookings.ts";
 
 /**

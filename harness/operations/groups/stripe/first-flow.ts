@@ -8,11 +8,12 @@ import { Failure } from "../../../core/fail.ts";
 import { EFFECT_WITHIN_MS } from "../../../model/run/tolerances.ts";
 import { trialOf } from "../../../model/run/trial-steps.ts";
 import type { Outcome } from "../../../model/target/operation.ts";
+import type { Member } from "../../../service/sending/member.ts";
+import { Trial } from "../../../service/sending/trial.ts";
 import { RETURN } from "../../plan/trials/stripe-facts.ts";
 import { EVENTS_MAX } from "../../run/sending/setup-events.ts";
-import type { Member } from "../group.ts";
+import type { TrialTools } from "../group.ts";
 import { mayHaveWorkers } from "../related/late-work.ts";
-import { Trial, type TrialTools } from "../trial.ts";
 import type { Flow } from "./flow.ts";
 import { SETUP } from "./mailbox.ts";
 

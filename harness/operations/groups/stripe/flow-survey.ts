@@ -4,10 +4,10 @@
  */
 import type { ObjectStep, TrialPlan } from "../../../model/run/trial-plan.ts";
 import { inTurn, membersIn, trialOf } from "../../../model/run/trial-steps.ts";
+import type { Trial } from "../../../service/sending/trial.ts";
 import { cleanTrial, type FlowShape, type Story, storyTrial } from "../../plan/trials/flow-trials.ts";
 import type { ObjectRunner } from "../related/object-runner.ts";
 import { untilEndedOrBlocked } from "../related/object-steps.ts";
-import type { Trial } from "../trial.ts";
 import type { FirstFlow } from "./first-flow.ts";
 import { type Flow, STRANGER } from "./flow.ts";
 import { STORIES } from "./mailbox.ts";

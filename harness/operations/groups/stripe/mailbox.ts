@@ -3,9 +3,9 @@
  * take.
  */
 import type { OpenPayment, Paid, Sequel, StripeEvent } from "../../../service/mocks/news-feed.ts";
+import type { Message } from "../../../service/sending/member.ts";
 import { RETURN } from "../../plan/trials/stripe-facts.ts";
 import { paidAfter, returnRequest, type Visit } from "../../run/sending/customer.ts";
-import type { Message } from "../group.ts";
 
 /** The alternative courses ("stories") of a payment. In the main story, the customer pays. */
 export const STORIES = {

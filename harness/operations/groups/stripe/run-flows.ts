@@ -2,14 +2,15 @@
 
 import { Failure } from "../../../core/fail.ts";
 import type { RelatedGroup } from "../../../model/run/related.ts";
+import type { RelatedStep } from "../../../model/run/scenario.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { flowPlan } from "../../plan/trials/flow-trials.ts";
 import { isSameFact, RETURN } from "../../plan/trials/stripe-facts.ts";
+import type { TrialTools } from "../group.ts";
 import type { Bookings } from "../related/bookings.ts";
 import type { Course } from "../related/course.ts";
-import { type RelatedStep, runGroup } from "../related/group-run.ts";
+import { runGroup } from "../related/group-run.ts";
 import { AT_ONCE, ObjectRunner } from "../related/object-runner.ts";
-import type { TrialTools } from "../trial.ts";
 import { checkAccepted, type FirstFlow, firstFlow, remarksOn } from "./first-flow.ts";
 import { Flow } from "./flow.ts";
 import { paceOf } from "./flow-pace.ts";

@@ -39,10 +39,6 @@ export function killsAtCalls(
     .map((step) => trialInStoryOf(sequence, "fault", [step]));
 }
 
-export function faultOf({ steps }: TrialPlan): { readonly member: string; readonly fault: HandlerFault } | undefined {
-  return steps.find((step) => step.do === "fail");
-}
-
 function faultsAt(points: readonly HandlerPoint[]): readonly HandlerFault[] {
   // If a loop sends one statement many times, only its first and last iterations get a fault.
   const nameOf = ({ statement, place, verb }: HandlerPoint): string => statement?.name ?? `${verb} ${place}`;

@@ -1,8 +1,7 @@
 /** Generates the trials of `fuzz`: a baseline sequence with a random mix of duplicates, races, and reordering. */
 import type { Random } from "../../../core/random.ts";
 import type { ObjectStep, TrialPlan } from "../../../model/run/trial-plan.ts";
-import { type Disturbable, inTurn, membersIn, trialInStoryOf } from "../../../model/run/trial-steps.ts";
-import { faultOf } from "./handler-faults.ts";
+import { type Disturbable, faultOf, inTurn, membersIn, trialInStoryOf } from "../../../model/run/trial-steps.ts";
 
 /** The maximum number of deliveries that a trial adds to its baseline sequence. */
 const EXTRAS_MAX = 3;

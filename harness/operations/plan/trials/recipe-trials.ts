@@ -4,8 +4,7 @@
  */
 import type { Ingredient } from "../../../model/run/recipe.ts";
 import { isOverlap, type ObjectStep, type TrialPlan } from "../../../model/run/trial-plan.ts";
-import { inTurn, membersIn, trialOf } from "../../../model/run/trial-steps.ts";
-import { faultOf } from "./handler-faults.ts";
+import { faultOf, inTurn, membersIn, trialOf } from "../../../model/run/trial-steps.ts";
 
 /** The maximum number of smaller versions. A random trial has a few dozen. */
 const VERSIONS_MAX = 500;

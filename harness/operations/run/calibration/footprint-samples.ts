@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { isThrottled, isToldToWait, retryAfterMs } from "../../../model/run/retry-policy.ts";
 import type { AttemptPlan } from "../../../model/run/scenario.ts";
 import { isRepeatedByRetries, type Sample, type SampleWrite } from "../../../model/run/writes.ts";
+import { isRefusal } from "../../../model/target/known-responses.ts";
 import { otherAmountOf } from "../../../model/target/payload.ts";
 import { redactedOutcome } from "../../../model/target/secrets.ts";
 import type { TargetOperation } from "../../../model/target/target.ts";
@@ -16,7 +17,6 @@ import type { Stage } from "../stage.ts";
 import type { TableWatch } from "../tables/table-watch.ts";
 import { isError } from "./clean-requests.ts";
 import { failureOfJob } from "./plain-job.ts";
-import { isRefusal } from "./refused-repeats.ts";
 
 /**
  * Three plain samples and two retried ones are enough to rule out a coincidence. A retried sample comes first, so that

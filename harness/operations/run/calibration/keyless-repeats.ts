@@ -2,10 +2,11 @@
  * For a load, learns the response to a repeat of an operation with `once`. That response means "already done", so it
  * counts as a success. A missing effect is still harm.
  */
+
+import { KnownResponses } from "../../../model/target/known-responses.ts";
 import { excerpt, type Outcome } from "../../../model/target/operation.ts";
 import { redactedOutcome } from "../../../model/target/secrets.ts";
 import { contractOf, type Target } from "../../../model/target/target.ts";
-import { KnownResponses } from "../../groups/known-responses.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
 import { firstCallerOf, isSuccess, sendPlain } from "./plain-request.ts";

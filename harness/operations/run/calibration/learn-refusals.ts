@@ -13,7 +13,6 @@ import {
   isUsualYes,
   mayHaveEnvelope,
 } from "../../../model/target/refusals/samples.ts";
-import { redacted } from "../../../model/target/secrets.ts";
 import type { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
 import { firstCallerOf, type Sent, sendPlain } from "./plain-request.ts";
@@ -52,11 +51,6 @@ export async function learnRefusalsOfFile(stage: Stage, builder: AttemptBuilder,
   const caller = firstCallerOf(stage);
   const plan: AttemptPlan = { operation: `${endpoint}-invalid`, endpoint, caller, payload: { kind: "invalid" } };
   await learnRefusals(stage, sent, { invalid: () => sendPlain(stage, builder, plan) });
-}
-
-export function refusalNotes({ refusals, target, secrets }: Stage): readonly string[] {
-  const fix = target.remote?.isDirect ? "use a flag such as --success /code=0" : "set `envelope`";
-  return refusals.notes.map((note) => redacted(`${note}. To correct that, ${fix}`, secrets));
 }
 
 /** A service may accept a wrong value, and echo it. A refusal lacks much of the result, or changes a code at the top. */

@@ -2,22 +2,17 @@
  * Learns how a service without keys refuses a repeat, such as a second refund. A fault-free repeat gets the same
  * refusal, so it means "already done" and counts as a replay. A missing effect is still harm.
  */
+
 import type { AttemptPlan } from "../../../model/run/scenario.ts";
-import { type Contract, matches, matchesAny, type ResponsePattern } from "../../../model/target/contract.ts";
-import { errorCodeOf } from "../../../model/target/error-code.ts";
-import { meantStatus } from "../../../model/target/inner-error.ts";
-import { excerpt, type Outcome, type Responded } from "../../../model/target/operation.ts";
+import { type Contract, matches, matchesAny } from "../../../model/target/contract.ts";
+import { isRefusal, patternsOf } from "../../../model/target/known-responses.ts";
+import { excerpt, type Outcome } from "../../../model/target/operation.ts";
 import { redactedOutcome } from "../../../model/target/secrets.ts";
 import type { TargetFile } from "../../../model/target/target.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
 import type { StatementLesson } from "./learn-statements.ts";
 import { firstCallerOf, isSuccess, sendPlain } from "./plain-request.ts";
-
-/** A longer body is an error page, which begins the same way for every error. */
-const BODY_CHARACTERS_MAX = 1_000;
-/** These statuses describe a problem of the caller, not a repeated request. */
-const NOT_ABOUT_THE_REQUEST = [401, 408, 429];
 
 interface Known {
   readonly statements?: StatementLesson;
@@ -101,29 +96,4 @@ async function refusalOfRepeats(stage: Stage, builder: AttemptBuilder, endpoint:
   );
   if (pattern === undefined) return null;
   return { pattern, shown: `${refusal.status} ${excerpt(refusal.body.text)}`.trim() };
-}
-
-export function isRefusal(outcome: Outcome): outcome is Responded {
-  if (outcome.kind !== "responded") return false;
-  return (
-    meantStatus(outcome) >= 400 && meantStatus(outcome) < 500 && !NOT_ABOUT_THE_REQUEST.includes(meantStatus(outcome))
-  );
-}
-
-/**
- * Candidate patterns for a refusal, narrowest first: the whole body with wildcards for ids, then the error code. The
- * status alone is not enough, because other errors may share it.
- */
-export function patternsOf(refusal: Responded, isInvalidToo: boolean): readonly ResponsePattern[] {
-  const { status, body } = refusal;
-  const code = errorCodeOf(refusal);
-  if (body.text.trim() === "" && isInvalidToo) return [];
-  const escaped = body.text.replace(/[\w-]+|[^\w\s]/g, (part) => {
-    if (/\d/.test(part)) return "[\\w-]+";
-    return /^[\w-]/.test(part) ? part : `\\${part}`;
-  });
-  return [
-    ...(body.text.length > BODY_CHARACTERS_MAX ? [] : [{ status, pointer: `^(${escaped})$` }]),
-    ...(code ? [code] : []),
-  ];
 }

@@ -8,8 +8,8 @@ import type { FaultStep } from "../../../model/run/fault.ts";
 import { meaningOf } from "../../../model/target/meaning.ts";
 import { type Attempt, describe, type Outcome } from "../../../model/target/operation.ts";
 import { contractOf } from "../../../model/target/target.ts";
+import type { OperationNames } from "../../../service/sending/built-attempt.ts";
 import { type Moment, momentsOfFirstUse, type SeenStatement } from "../../../service/store-proxy/moments.ts";
-import type { OperationNames } from "../sending/operation-names.ts";
 import type { Stage } from "../stage.ts";
 import { momentOfEffectCommit } from "./effect-commit.ts";
 

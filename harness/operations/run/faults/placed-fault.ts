@@ -13,17 +13,14 @@ import { stretchedMs } from "../../../model/run/load.ts";
 import { isPhaseOfWork, isWorkFault } from "../../../model/run/work.ts";
 import type { Outcome } from "../../../model/target/operation.ts";
 import { deferred } from "../../../service/deferred.ts";
-import type { Injection } from "../../../service/failpoints.ts";
+import type { Arm, Injection } from "../../../service/failpoints.ts";
+import type { OperationNames } from "../../../service/sending/built-attempt.ts";
 import { inject, prepare } from "../../faults/list.ts";
-import type { OperationNames } from "../sending/operation-names.ts";
 import type { Stage } from "../stage.ts";
 import { untilPassedBy } from "../work/settle.ts";
 import { FaultChance } from "./fault-chance.ts";
 import { watchFault } from "./fault-watch.ts";
 import type { LockWatch } from "./lock-watch.ts";
-
-/** Arms a fault: calls `strike` when the fault is due. The returned function disarms it. */
-export type Arm = (strike: Injection) => () => void;
 
 export interface PlacedFaultOptions extends Pick<Surroundings, "ownWrites"> {
   readonly stage: Stage;

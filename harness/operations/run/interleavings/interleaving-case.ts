@@ -6,8 +6,8 @@ import { assumedLeaseMs, isToldToWait } from "../../../model/run/retry-policy.ts
 import type { AttemptPlan, InterleavingPair } from "../../../model/run/scenario.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
 import { namesOfKey } from "../../../model/target/key-forms.ts";
+import type { BuiltAttempt } from "../../../service/sending/built-attempt.ts";
 import { type Interleaving, InterleavingSearch, levelOf } from "../../../service/store-proxy/interleaving-search.ts";
-import type { BuiltAttempt } from "../sending/attempt-builder.ts";
 import { isSuccess } from "../sending/sender.ts";
 import { InterleavingCoverage } from "./interleaving-coverage.ts";
 import type { InterleavingTools } from "./interleaving-tools.ts";

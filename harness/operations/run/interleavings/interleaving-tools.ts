@@ -2,7 +2,7 @@
 import type { Completion } from "../../../http/burst/burst.ts";
 import type { InterleavingFault } from "../../../model/run/fault.ts";
 import type { AttemptPlan } from "../../../model/run/scenario.ts";
-import type { BuiltAttempt } from "../sending/attempt-builder.ts";
+import type { BuiltAttempt } from "../../../service/sending/built-attempt.ts";
 import type { Stage } from "../stage.ts";
 
 export interface InterleavingTools {

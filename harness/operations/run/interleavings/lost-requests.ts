@@ -3,7 +3,7 @@
  * so that the leases expire while other work runs.
  */
 import { assumedLeaseMs } from "../../../model/run/retry-policy.ts";
-import type { BuiltAttempt } from "../sending/attempt-builder.ts";
+import type { BuiltAttempt } from "../../../service/sending/built-attempt.ts";
 import type { InterleavingTools } from "./interleaving-tools.ts";
 import { loseHolder } from "./lost-holder.ts";
 import type { Request } from "./scheduled-request.ts";

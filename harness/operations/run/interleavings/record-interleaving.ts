@@ -1,8 +1,8 @@
 /** Writes one interleaving and its statements into the history. */
 
 import type { InterleavingPair } from "../../../model/run/scenario.ts";
+import type { BuiltAttempt } from "../../../service/sending/built-attempt.ts";
 import { idsOf, sidesOf, switchesIn } from "../../../service/store-proxy/branches.ts";
-import type { BuiltAttempt } from "../sending/attempt-builder.ts";
 import type { InterleavingTools } from "./interleaving-tools.ts";
 import type { Scheduled } from "./scheduler.ts";
 

@@ -3,7 +3,8 @@
  * limit behaves.
  */
 import { burst } from "../../../http/burst/burst.ts";
-import { AttemptBuilder, type BuiltAttempt } from "../sending/attempt-builder.ts";
+import type { BuiltAttempt } from "../../../service/sending/built-attempt.ts";
+import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { StageParts } from "../stage-parts.ts";
 import type { Meter, Write } from "./meter.ts";
 

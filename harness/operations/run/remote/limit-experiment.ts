@@ -5,7 +5,7 @@
  */
 import { retryAfterMs } from "../../../model/run/retry-policy.ts";
 import type { Outcome } from "../../../model/target/operation.ts";
-import type { BuiltAttempt } from "../sending/attempt-builder.ts";
+import type { BuiltAttempt } from "../../../service/sending/built-attempt.ts";
 import type { StageParts } from "../stage-parts.ts";
 import type { Controls } from "./controls.ts";
 import { isLikelyLimit, isServed, kindOf, maySignalLimit, namesLimit } from "./limit-refusals.ts";

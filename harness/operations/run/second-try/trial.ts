@@ -7,6 +7,7 @@ import { join } from "node:path";
 import type { Failure } from "../../../core/fail.ts";
 import { Journal } from "../../../history/journal.ts";
 import type { Progress } from "../../../model/run/progress.ts";
+import { newRunId } from "../../../model/run/run-id.ts";
 import { secretsOf } from "../../../model/target/secrets.ts";
 import type { Target } from "../../../model/target/target.ts";
 import { type Backends, serversIn, urlOf } from "../../../service/backend.ts";
@@ -15,7 +16,7 @@ import type { ChangeLog } from "../../../service/stores/changes/change-log.ts";
 import { STORES } from "../../../service/stores/list.ts";
 import { lastingFailure, notReadyOnly } from "../calibration/clean-requests.ts";
 import { keyFormOf } from "../calibration/key-quotes.ts";
-import { newRunId, openStage, type Stage } from "../stage.ts";
+import { openStage, type Stage } from "../stage.ts";
 import { openLogs } from "../tables/open-logs.ts";
 import type { Suspect } from "./suspects.ts";
 

@@ -1,9 +1,8 @@
 /** Builds the HTTP request for a planned attempt, with a key and an `${operation}` value that are unique to the run. */
 
-import type { Exchange } from "../../../http/burst/exchange.ts";
 import type { AttemptPlan } from "../../../model/run/scenario.ts";
 import { type Contract, fittedKey } from "../../../model/target/contract.ts";
-import type { Attempt, Headers, HttpRequest } from "../../../model/target/operation.ts";
+import type { Attempt, HttpRequest } from "../../../model/target/operation.ts";
 import { fingerprintOf, hasSharedText, OTHER_RESOURCE } from "../../../model/target/operation.ts";
 import { renderBody, withKeyInBody } from "../../../model/target/payload.ts";
 import { formText } from "../../../model/target/payload-form.ts";
@@ -13,38 +12,12 @@ import { withRequest } from "../../../model/target/request-variant.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { signatureOf } from "../../../model/target/signature.ts";
 import { contractOf } from "../../../model/target/target.ts";
+import type { BuiltAttempt, OperationNames } from "../../../service/sending/built-attempt.ts";
 import { signAsRead } from "../calibration/signing-secret.ts";
 import type { Stage } from "../stage.ts";
 import { AttemptHeaders } from "./attempt-headers.ts";
-import { namesFor, type OperationNames, uniqueText } from "./operation-names.ts";
+import { namesFor, uniqueText } from "./operation-names.ts";
 import { SentNames } from "./sent-names.ts";
-
-export interface BuiltAttempt {
-  /** If set, this is called instead of sending the request to a replica, for example to start a timed job. */
-  readonly open?: () => Exchange;
-  /** The attempt as the history records it, without secrets. */
-  readonly attempt: Attempt;
-  /** The request as it is sent, with secrets. */
-  readonly request: HttpRequest;
-  /** When the client disconnects, or null if it waits for the response. */
-  readonly abortAfterMs: number | null;
-  /** If true, `abortAfterMs` counts from the moment when the operation's fault fires. */
-  readonly waitsUntilFired: boolean;
-  /** If set, `abortAfterMs` counts from the moment when this promise resolves. */
-  readonly abortSince?: Promise<void>;
-  /** The attempt is published to a queue. */
-  readonly isMessage: boolean;
-  /** The attempt is sent through the proxy that injects client-side network faults. */
-  readonly isThroughLink: boolean;
-  /** The login token that the attempt carries: the current one, a newly fetched one, or none. */
-  readonly token: "present" | "new" | null;
-  /** The attempt is sent after its operation's job has ended. */
-  readonly isAfterJob: boolean;
-  /**
-   * Returns the signature headers for a message, using the current time. Absent if the operation has no `sign` setting.
-   */
-  readonly sign?: (id: string, body: string) => Headers;
-}
 
 /**
  * Signs the attempt again, as a real sender does for each delivery. A receiver may refuse a signature after a few

@@ -3,7 +3,8 @@
  * the other headers are cached: a benchmark sends thousands of requests per second.
  */
 
-import { filledIn, namesIn } from "../../../core/placeholder.ts";
+import { namesIn } from "../../../core/placeholder.ts";
+import { internalHeader, lowerCased } from "../../../http/headers.ts";
 import type { AttemptPlan } from "../../../model/run/scenario.ts";
 import { eventHeadersIn } from "../../../model/target/fan-out.ts";
 import type { Headers } from "../../../model/target/operation.ts";
@@ -129,12 +130,6 @@ function eventOf({ endpoint, payload }: AttemptPlan): string {
   return payload?.kind === "invalid" ? (payload.eventOf ?? endpoint) : endpoint;
 }
 
-/** Parses an entry such as `x-replay: force`. The default value is "true". */
-export function internalHeader(entry: string): readonly [name: string, value: string] {
-  const [name = "", ...value] = entry.split(":");
-  return [name.trim().toLowerCase(), value.join(":").trim() || "true"];
-}
-
 /**
  * Quotes a key and escapes its quotes and backslashes (RFC 9651 section 4.1.6). Trims it first, because surrounding
  * spaces are not part of a header value, but would be inside quotes.
@@ -150,17 +145,4 @@ function withPhases(headers: Headers | undefined, phases: readonly string[]): He
     value.replaceAll("${phases}", phases.join(" ")),
   ]);
   return Object.fromEntries(filled);
-}
-
-/**
- * Lower-cases header names and fills placeholders with `values`. These come from responses, so characters that could
- * end a header are percent-encoded.
- */
-export function lowerCased(headers: Headers | undefined, values: Values = {}): Headers {
-  const texts = Object.fromEntries(
-    Object.entries(values).map(([name, value]) => [name, String(value).replace(/[^ -~]+/g, encodeURIComponent)]),
-  );
-  return Object.fromEntries(
-    Object.entries(headers ?? {}).map(([name, value]) => [name.toLowerCase(), filledIn(value, texts)]),
-  );
 }

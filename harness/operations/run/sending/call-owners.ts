@@ -6,8 +6,8 @@ import type { Contract } from "../../../model/target/contract.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
 import type { Outcome } from "../../../model/target/operation.ts";
 import type { Landing } from "../../../service/mocks/owners.ts";
+import type { BuiltAttempt } from "../../../service/sending/built-attempt.ts";
 import type { Stage } from "../stage.ts";
-import type { BuiltAttempt } from "./attempt-builder.ts";
 
 /** Call this function before sending the request. Call the returned function when the request has ended. */
 export function expectCalls(

@@ -4,11 +4,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../../core/fail.ts";
 import { filledIn } from "../../../core/placeholder.ts";
 import { cookieHeaderOf, cookiesIn } from "../../../http/cookies.ts";
+import { requestOf } from "../../../http/setup-request.ts";
 import { BEARER_HEADER, type Login } from "../../../model/target/caller.ts";
 import { excerpt, type Headers, type Responded } from "../../../model/target/operation.ts";
 import { keepToken, SECRET_COOKIE_MIN } from "../../../model/target/secrets.ts";
 import { asLogin } from "../../../model/target/tokens.ts";
-import { type AskOptions, ask, requestOf, responseValue } from "./caller-request.ts";
+import { type AskOptions, ask, responseValue } from "./caller-request.ts";
 
 /** A token is renewed after this share of its lifetime, so that requests in flight can finish before it expires. */
 const RENEW_AFTER = 0.5;

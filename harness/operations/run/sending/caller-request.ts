@@ -6,18 +6,8 @@ import { parseJson, pointerTo } from "../../../core/json.ts";
 import { lossInWords, sendOnce } from "../../../http/burst/send-once.ts";
 import { retryAfterMs } from "../../../model/run/retry-policy.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
-import {
-  excerpt,
-  type Headers,
-  type HttpRequest,
-  type Outcome,
-  type Responded,
-} from "../../../model/target/operation.ts";
-import { formText } from "../../../model/target/payload-form.ts";
-import { contentTypeOf, filledBody, filledPath, type Values } from "../../../model/target/payload-format.ts";
+import { excerpt, type HttpRequest, type Outcome, type Responded } from "../../../model/target/operation.ts";
 import { redacted } from "../../../model/target/secrets.ts";
-import type { SetupRequest } from "../../../model/target/setup.ts";
-import { lowerCased } from "./attempt-headers.ts";
 
 /** How often to try a request. A service may fail briefly after its start, or after its connections were cut. */
 const TRIES = 4;
@@ -46,25 +36,6 @@ export function setupFailure(cause: unknown, sentence: string): unknown {
   if (!(cause instanceof Failure) || cause.code !== "not-ready") return cause;
   const Kind = cause instanceof TemporaryFailure ? TemporaryFailure : Failure;
   return new Kind(cause.code, `${sentence}. ${cause.message}`, { cause, service: cause.service, isOfSetup: true });
-}
-
-/**
- * Builds a login or setup request, with `values` in its placeholders. Its own headers override the headers in `others`.
- */
-export function requestOf(request: SetupRequest, others: Headers, values: Values): HttpRequest {
-  const { method, path, headers, body = "", form } = request;
-  const content = form ?? body;
-  const text = filledBody(typeof content === "string" ? content : JSON.stringify(content), values);
-  return {
-    method,
-    path: filledPath(path, values),
-    headers: {
-      ...(text !== "" && { "content-type": contentTypeOf(request) }),
-      ...lowerCased(others),
-      ...lowerCased(headers, values),
-    },
-    body: form === undefined ? text : formText(text),
-  };
 }
 
 /**

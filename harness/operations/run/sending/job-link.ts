@@ -4,6 +4,7 @@ import { fieldText, isPattern } from "../../../core/field.ts";
 import { joinPath } from "../../../http/burst/connection.ts";
 import { urlOf } from "../../../http/burst/replica-url.ts";
 import { lossInWords } from "../../../http/burst/send-once.ts";
+import { lowerCased } from "../../../http/headers.ts";
 import { retryAfterMs } from "../../../model/run/retry-policy.ts";
 import { endingIn, type JobSight, linkPlace, type Pending } from "../../../model/target/job.ts";
 import { type Attempt, excerpt, type Outcome, type Responded } from "../../../model/target/operation.ts";
@@ -11,7 +12,6 @@ import { filledPath } from "../../../model/target/payload-format.ts";
 import { withHashesAt } from "../../../model/target/personal-data.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import type { StageParts } from "../stage-parts.ts";
-import { lowerCased } from "./attempt-headers.ts";
 
 /** The most redirects to follow. The status URL of a finished job may redirect to its result. */
 const REDIRECTS_MAX = 3;

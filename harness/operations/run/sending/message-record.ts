@@ -9,8 +9,8 @@ import { isPoison } from "../../../model/target/delivery.ts";
 import type { Attempt, Micros, Outcome } from "../../../model/target/operation.ts";
 import { redactedOutcome } from "../../../model/target/secrets.ts";
 import type { OnSeen, SeenDelivery } from "../../../service/broker/published-message.ts";
+import type { BuiltAttempt } from "../../../service/sending/built-attempt.ts";
 import type { Stage } from "../stage.ts";
-import type { BuiltAttempt } from "./attempt-builder.ts";
 import { brokerOf } from "./send-attempt.ts";
 
 /**

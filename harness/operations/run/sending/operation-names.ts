@@ -2,17 +2,9 @@
  * Derives keys and `${operation}` values that are unique to a run, so that a plan can run again against a target that
  * remembers old keys. The same run, scenario, name, and try always give the same values.
  */
-import { hash } from "node:crypto";
 
-/** The identifiers of a planned operation in this run. */
-export interface OperationNames {
-  /** The readable name, such as `retry-after-answer/r3`. Later tries add their number: `retry-after-answer/r3~2`. */
-  readonly operation: string;
-  /** The marker: the unique value of `${operation}`, which identifies the operation's rows in the effect queries. */
-  readonly reference: string;
-  /** The operation's key, unless the plan says otherwise. */
-  readonly uuid: string;
-}
+import { hash } from "node:crypto";
+import type { OperationNames } from "../../../service/sending/built-attempt.ts";
 
 export function namesFor(runId: string, scenario: string, name: string, tries: number): OperationNames {
   const digest = hash("sha256", JSON.stringify([runId, scenario, name, tries]), "hex");

@@ -4,7 +4,7 @@
  */
 import { type BurstOptions, type BurstRequest, burst, type Completion } from "../../../http/burst/burst.ts";
 import { urlOf } from "../../../http/burst/replica-url.ts";
-import type { BuiltAttempt } from "./attempt-builder.ts";
+import type { BuiltAttempt } from "../../../service/sending/built-attempt.ts";
 import { type CallerSessions, RENEWALS_MAX, refusesToken } from "./caller-sessions.ts";
 
 export interface CallersRequest extends BurstRequest {

@@ -4,11 +4,11 @@ import { Failure } from "../../../core/fail.ts";
 import type { BurstRequest } from "../../../http/burst/burst.ts";
 import { outcomeOf, sendOnce } from "../../../http/burst/send-once.ts";
 import type { HttpRequest, Outcome } from "../../../model/target/operation.ts";
+import type { BuiltAttempt } from "../../../service/sending/built-attempt.ts";
 import { meterOf } from "../remote/meter.ts";
 import { meteredAttempt } from "../remote/metered-burst.ts";
 import type { Stage } from "../stage.ts";
 import type { StageParts } from "../stage-parts.ts";
-import type { BuiltAttempt } from "./attempt-builder.ts";
 import { expectCalls } from "./call-owners.ts";
 
 type Sender = Pick<Stage, "running" | "target" | "signal" | "timeoutMs" | "sessions">;

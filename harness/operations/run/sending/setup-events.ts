@@ -4,9 +4,9 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { type SendOptions, sendOnce } from "../../../http/burst/send-once.ts";
+import { lowerCased } from "../../../http/headers.ts";
 import type { News, NewsFeed, StripeEvent } from "../../../service/mocks/news-feed.ts";
 import type { SeenCall } from "../../../service/mocks/seen-call.ts";
-import { lowerCased } from "./attempt-headers.ts";
 import { isDone } from "./caller-request.ts";
 import { paidAfter, returnRequest, type Visit } from "./customer.ts";
 

@@ -4,6 +4,7 @@ import { Failure } from "../../../core/fail.ts";
 import { fieldIn, fieldText } from "../../../core/field.ts";
 import { outcomeOf, sendOnce } from "../../../http/burst/send-once.ts";
 import { type Cookies, cookiesIn } from "../../../http/cookies.ts";
+import { requestOf } from "../../../http/setup-request.ts";
 import { fittedKey } from "../../../model/target/contract.ts";
 import { describe, type Headers, type Responded } from "../../../model/target/operation.ts";
 import type { Values } from "../../../model/target/payload-format.ts";
@@ -12,7 +13,7 @@ import type { Setup } from "../../../model/target/setup.ts";
 import type { Target } from "../../../model/target/target.ts";
 import type { Commands } from "../../../service/commands.ts";
 import { quoted } from "./attempt-headers.ts";
-import { type AskOptions, ask, isDone, requestOf, responseValue } from "./caller-request.ts";
+import { type AskOptions, ask, isDone, responseValue } from "./caller-request.ts";
 import { following } from "./redirects.ts";
 
 export interface StepOptions extends AskOptions {

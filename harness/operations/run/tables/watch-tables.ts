@@ -10,11 +10,11 @@ import { speaksOfWork } from "../../../model/target/target-work.ts";
 import type { Backends } from "../../../service/backend.ts";
 import { type ChangeLog, MESSAGE_TABLE } from "../../../service/stores/changes/change-log.ts";
 import { OperationNames } from "../../../service/stores/changes/operation-names.ts";
+import { rulesOf } from "../../../service/stores/changes/table-rules.ts";
 import { type SharedNames, TableProbe } from "../../probes/tables/table-probe.ts";
 import { sendSamples } from "../calibration/footprint-samples.ts";
 import type { Stage } from "../stage.ts";
 import { openLogs } from "./open-logs.ts";
-import { rulesOf } from "./table-rules.ts";
 import { TableWatch } from "./table-watch.ts";
 
 export interface WatchedTables extends AsyncDisposable {

@@ -3,9 +3,10 @@
  * on the rows of its test. If those are unknown or are not enough, it runs after the requests that came before it.
  * The process of the tests serves no trial, because its mocks may hide a race.
  */
+
 import type { SuiteGap } from "../../../../model/run/route-facts.ts";
 import { redacted } from "../../../../model/target/secrets.ts";
-import type { Stage } from "../../../../operations/run/stage.ts";
+import type { JourneyContext } from "../../../journey-context.ts";
 import type { RestorableTarget } from "../../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";
 import type { Exchanged } from "../../record-test.ts";
@@ -29,17 +30,17 @@ export interface Replayed {
 /** `start`: the state of the stores after the start of the service. */
 export async function replay(
   harvest: Harvest,
-  stage: Stage,
+  service: JourneyContext,
   target: RestorableTarget,
   start: Checkpoint,
   pauseMs: number,
 ): Promise<Replayed> {
-  const linker = await stage.loadSuiteLinker?.();
-  if (linker === undefined) throw new Error("this stage was opened without journeys");
-  await using client = await openServiceClient(stage, target, pauseMs, linker);
+  const linker = await service.loadSuiteLinker?.();
+  if (linker === undefined) throw new Error("this command cannot replay a test suite");
+  await using client = await openServiceClient(service, target, pauseMs, linker);
   const tell = (index: number, count: number) =>
-    stage.trialWatch?.tell(`sending the requests of the suite to the service: ${index + 1} of ${count}`);
-  const tools = { target, start, client, linker, signer: new Signer(stage.target, linker), tell };
+    service.trialWatch?.tell(`sending the requests of the suite to the service: ${index + 1} of ${count}`);
+  const tools = { target, start, client, linker, signer: new Signer(service.target, linker), tell };
   const onRows = await replayOnRows(harvest.ways, tools);
   const tested = writingRoutesIn(onRows);
   const open = [
@@ -73,7 +74,10 @@ export async function replay(
         ...(accepted.length === 1 && { nearUsers: usersNear(request) }),
       })),
     ),
-    gaps: [...refusals.map(gapOf), ...untried].map((gap) => ({ ...gap, reason: redacted(gap.reason, stage.secrets) })),
+    gaps: [...refusals.map(gapOf), ...untried].map((gap) => ({
+      ...gap,
+      reason: redacted(gap.reason, service.secrets),
+    })),
   };
 }
 

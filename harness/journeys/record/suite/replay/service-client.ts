@@ -1,9 +1,10 @@
 /** Sends one request of a suite to the real service, records it, and says whether it did what it did in its test. */
+
 import { once } from "node:events";
 import { request as httpRequest } from "node:http";
 import { routeLine, siteOf } from "../../../../model/run/outbound.ts";
 import type { SentRequest, SuiteLinker, TextResponse } from "../../../../model/run/suite-requests.ts";
-import type { Stage } from "../../../../operations/run/stage.ts";
+import type { RunContext } from "../../../../service/run-context.ts";
 import type { RestorableTarget } from "../../../play/service/restorable-target.ts";
 import { PathTokens } from "../../path-tokens.ts";
 import { type Exchanged, withCheckpoints } from "../../record-test.ts";
@@ -30,15 +31,15 @@ export interface ServiceClient extends AsyncDisposable {
 }
 
 export async function openServiceClient(
-  stage: Stage,
+  service: RunContext,
   target: RestorableTarget,
   pauseMs: number,
   linker: SuiteLinker,
 ): Promise<ServiceClient> {
   const sent: (Exchanged & Work)[] = [];
-  const calls = stage.running.dependencies?.log.calls ?? [];
-  const around = withCheckpoints(target, sent, pauseMs, new PathTokens(stage.secrets), stage.running);
-  const recorder = await Recorder.open(stage.running.urls[0] as URL, 0, around);
+  const calls = service.running.dependencies?.log.calls ?? [];
+  const around = withCheckpoints(target, sent, pauseMs, new PathTokens(service.secrets), service.running);
+  const recorder = await Recorder.open(service.running.urls[0] as URL, 0, around);
   const send: ServiceClient["send"] = async (request, tested) => {
     const earlierCalls = calls.length;
     await sendTo(recorder, request);

@@ -21,7 +21,7 @@ export const tryDatabaseCrash: Phase = async (route, { isQuick }) => {
   const { run, request } = route;
   const { name, plays } = run;
   if (isQuick || request.key === undefined || request.onceBy === undefined) return;
-  const { database } = plays.tools.stage.running.controls;
+  const { database } = plays.service.running.controls;
   if (hasClientKey(route))
     run.omitted.add("no key was tested under load or at a rate limit of the service: use `idemproof load`");
   if (hasClientKey(route) && plays.target.polls.size > 0)
@@ -44,12 +44,12 @@ export const tryDatabaseCrash: Phase = async (route, { isQuick }) => {
  * The service is stopped meanwhile, so no cleanup job runs.
  */
 export async function afterCrash({ run: { plays, name }, request }: JourneyRoute): Promise<Checkpoint> {
-  const { target, tools } = plays;
+  const { target, service } = plays;
   const play = new Play(plays, sequenceTrial("clean", []), await target.restore(request.after));
   let recovered = play.base;
   await target.restarts.all(async () => {
     await sleep(WAL_FLUSH_MS);
-    await tools.faults.around({ fault: "database-crash" }, play.trial.namesOf(play.memberOf(name)), () =>
+    await service.faults.around({ fault: "database-crash" }, play.trial.namesOf(play.memberOf(name)), () =>
       sleep(CRASH_DETECTION_MS),
     );
     // Date the checkpoint before the crash, so that the time spent on recovery does not count toward the key's age.

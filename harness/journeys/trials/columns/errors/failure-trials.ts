@@ -139,7 +139,7 @@ export async function callsOf(route: JourneyRoute, extent: Extent): Promise<read
 }
 
 function standInOf({ run }: JourneyRoute, { place }: HandlerPoint) {
-  const { dependencies, processor } = run.plays.tools.stage.running;
+  const { dependencies, processor } = run.plays.service.running;
   return dependencies?.standIns.find(({ name }) => name === routeAt(place).dependency) ?? processor?.standIn;
 }
 

@@ -14,7 +14,7 @@ import { tryAll } from "../try-plans.ts";
 
 export const tryLookups: Phase = async (route) => {
   const { run } = route;
-  const { calls = [] } = run.plays.tools.stage.running.dependencies?.log ?? {};
+  const { calls = [] } = run.plays.service.running.dependencies?.log ?? {};
   const hasLookups = ({ place }: HandlerPoint): boolean =>
     calls.some(({ dependency, result }) => result === "read" && dependency === routeAt(place).dependency);
   for (const at of (await callsOf(route)).filter(hasLookups)) {

@@ -55,7 +55,7 @@ export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
 }
 
 export async function tryLostResponse(run: RouteRun): Promise<void> {
-  const { clientLinks } = run.plays.tools.stage.running;
+  const { clientLinks } = run.plays.service.running;
   await run.try(settled(lostResponseTrial(run.name), clientLinks.length === 0 && AS_REPEAT));
 }
 
@@ -70,7 +70,7 @@ async function tryUnobservedWrites(run: RouteRun, { member, points }: Handler): 
     return verbs.map((verb) => ({ place, verb }));
   });
   if (writes.length === 0 || points.some(({ at }) => at.kind === "commit")) return;
-  if (run.plays.tools.stage.running.controls.sqlite === undefined) {
+  if (run.plays.service.running.controls.sqlite === undefined) {
     if (!points.some(({ at }) => at.kind === "write"))
       run.candidates.leaveOpen(
         { situation: "errors", id: "an error at a write" },

@@ -38,7 +38,7 @@ export async function aged(route: JourneyRoute, from: Checkpoint, ms: number, wa
   const sweeps = waitMs > 0 ? (await sweepsOf(route)).filter(({ isOverdue }) => !isOverdue) : [];
   const since = performance.now();
   const untilSent = async (sweep: Sweep): Promise<void> => {
-    const hasCome = (): boolean => sweep.sentAt > since || plays.tools.stage.signal.aborted;
+    const hasCome = (): boolean => sweep.sentAt > since || plays.service.signal.aborted;
     sweep.isOverdue = !(await until(hasCome, sweep.deletes ? waitMs : POLL_MS_MAX));
   };
   await Promise.all(sweeps.map(untilSent));
@@ -96,7 +96,7 @@ export function cleanupsOf(route: JourneyRoute): NonNullable<JourneyRoute["jobs"
 
 /** Whether the service's source code deletes old idempotency keys. */
 export function hasCleanupInSource(route: JourneyRoute): boolean {
-  const texts = route.run.plays.tools.stage.target.texts?.() ?? [];
+  const texts = route.run.plays.service.target.texts?.() ?? [];
   return tablesOfKey(route).some((table) => texts.some(({ text }) => deletesOldRows(text, table)));
 }
 

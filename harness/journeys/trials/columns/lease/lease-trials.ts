@@ -15,7 +15,7 @@ import { leaseCandidates, pausesOf } from "./lease-candidates.ts";
 
 export const tryExpiredLeases: Phase = async ({ run, contract }, { triesJob }) => {
   const { name, plays, facts } = run;
-  const { pauseMs = AGES_MS.claim } = plays.tools.stage.target.file.journeys?.[facts.journey] ?? {};
+  const { pauseMs = AGES_MS.claim } = plays.service.target.file.journeys?.[facts.journey] ?? {};
   const handler = await handlerOf(run, name);
   const [first] = leasePoints(handler, false);
   const leaseMs = typeof contract?.leaseMs === "number" ? contract.leaseMs : undefined;

@@ -116,7 +116,7 @@ function note(route: JourneyRoute, pair: Pair, { result, reason }: Outcome): voi
     id,
     route: pair.other.route,
     result,
-    ...(reason && { reason: redacted(reason, plays.tools.stage.secrets) }),
+    ...(reason && { reason: redacted(reason, plays.service.secrets) }),
   };
   // Store the pair's result, except for a pair of two recorded requests of the same kind, such as two checkouts.
   // The race of the route with itself already covers such a pair.

@@ -25,7 +25,7 @@ export async function noteRepeatLines(run: RouteRun): Promise<void> {
   if (run.facts.isAccepted) return;
   if (!run.facts.wasSafe && run.judge.ignoresMark(run.record())) await traceRepeat(run);
   const { target, quietMs } = plays;
-  const lines = PlayLines.of(plays.tools.stage);
+  const lines = PlayLines.of(plays.service);
   const change = lines && run.judge.questionedChange(run.record());
   if (lines === undefined || change === undefined) return;
   const play = await plays.begin(sequenceTrial("clean", [name, name]));
@@ -54,7 +54,7 @@ async function traceRepeat(run: RouteRun): Promise<void> {
 }
 
 export function withQuestionedLines(group: RouteGroup, run: RouteRun): RouteGroup {
-  const sent = PlayLines.of(run.plays.tools.stage)?.sentIn(markerOf(run)) ?? [];
+  const sent = PlayLines.of(run.plays.service)?.sentIn(markerOf(run)) ?? [];
   const change = sent.length > 0 ? run.judge.questionedChange(group) : undefined;
   const source = change ? sharedSource(causesOf(change, sent)) : [];
   return source.length > 0 ? { ...group, facts: { ...group.facts, source } } : group;

@@ -14,7 +14,7 @@ const ONE_REPLICA = impossible("bound-to-replica", "the other replica refuses ev
  */
 export const tryOtherReplica: Phase = async ({ run, request }) => {
   const { plays, name } = run;
-  const isLeftOut = plays.replicas < plays.tools.stage.running.urls.length;
+  const isLeftOut = plays.replicas < plays.service.running.urls.length;
   if (!isLeftOut || request.onceBy === undefined || run.hasFailed("repeat")) return;
   const alone = await plays.send(sequenceTrial("clean", [name], { crossesReplicas: true }), (one) =>
     one.send([name], 1),

@@ -18,8 +18,8 @@ export interface BatchProbe {
 }
 
 export function batchProbe({ request, run }: JourneyRoute, envelope: Envelope, hasJob: boolean): BatchProbe {
-  const { tools, target, main, checkpoints, quietMs, restoring } = run.plays;
-  const plays = new CleanPlays(tools, target, main, checkpoints.get(undefined) ?? request.before);
+  const { service, target, main, checkpoints, quietMs, restoring } = run.plays;
+  const plays = new CleanPlays(service, target, main, checkpoints.get(undefined) ?? request.before);
   plays.quietMs = quietMs;
   plays.restoring = restoring;
   const copies = new Map<string, string>();

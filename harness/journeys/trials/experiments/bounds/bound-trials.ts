@@ -109,7 +109,7 @@ async function notesBreach(
   const { changes, beforeRepeat = changes } = played.play.end;
   const breach = redacted(
     breachOf(plan.bound, changes) ?? breachOf(plan.bound, beforeRepeat) ?? plan.words,
-    plays.tools.stage.secrets,
+    plays.service.secrets,
   );
   const [name, { strict }] = [BOUND_NAMES[kind], BOUND_SETTINGS[kind]];
   const way = plan.walk && plan.walk.after.length > 1 ? ` (${plan.words})` : "";
@@ -120,7 +120,7 @@ async function notesBreach(
   const gap: AskedGap = {
     situation,
     kind: facts.acceptsQuestions ? "limit" : "undecided",
-    candidate: redacted(run.candidateOf(plan).id, plays.tools.stage.secrets),
+    candidate: redacted(run.candidateOf(plan).id, plays.service.secrets),
     reason: `${name} may be wrong: answer the question`,
     asked: { kind, breach: breach + way, answers },
   };
@@ -132,7 +132,7 @@ async function notesBreach(
 async function confirmsRule(run: JourneyRoute["run"], plan: Omit<BoundPlan, "byDefault">): Promise<boolean> {
   const { length } = run.trials;
   const isBroken = (await run.confirm(plan))?.play.end.brokenRules !== undefined;
-  if (isBroken) run.plays.tools.stage.trialWatch?.fail(run.record());
+  if (isBroken) run.plays.service.trialWatch?.fail(run.record());
   else run.trials.length = length;
   return isBroken;
 }

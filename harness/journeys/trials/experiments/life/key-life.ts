@@ -9,7 +9,7 @@ import { redacted } from "../../../../model/target/secrets.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 
 export function settingsOf({ run }: JourneyRoute): Partial<JourneyFile> {
-  return run.plays.tools.stage.target.file.journeys?.[run.facts.journey] ?? {};
+  return run.plays.service.target.file.journeys?.[run.facts.journey] ?? {};
 }
 
 export function hasClientKey({ request: { key, onceBy } }: JourneyRoute): boolean {
@@ -40,5 +40,5 @@ export function noteQuestion({ run }: JourneyRoute, situation: SituationId, reas
 
 /** Adds a note to the report about behaviour that was observed, and that is allowed. */
 export function noteRemark({ run: { facts, plays } }: JourneyRoute, text: string): void {
-  facts.remarks = [...new Set([...(facts.remarks ?? []), redacted(text, plays.tools.stage.secrets)])];
+  facts.remarks = [...new Set([...(facts.remarks ?? []), redacted(text, plays.service.secrets)])];
 }

@@ -83,7 +83,7 @@ async function withOtherValue(route: JourneyRoute, field: BodyField): Promise<Fi
     ),
     stored: valuesInSameColumns(route, field),
     refusal,
-    texts: route.run.plays.tools.stage.target.texts?.() ?? [],
+    texts: route.run.plays.service.target.texts?.() ?? [],
   });
   // Try no further values for a password or token, because a valid one would belong to another user.
   const most = isSecretField(field.name) ? 0 : VALUES_MAX[isAccepted ? "afterSameEffect" : "afterRefusal"];

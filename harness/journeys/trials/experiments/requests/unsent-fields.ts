@@ -27,7 +27,7 @@ export function unsentFieldsOf({ request: { request, before, settled }, run }: J
   if (!isMap(parseJson(bodyTextOf(request)))) return [];
   const sent = bodyFieldsOf(request).flatMap(({ name }) => name.split("/").map(leafOf));
   const { records } = run;
-  const texts = run.plays.tools.stage.target.texts?.() ?? [];
+  const texts = run.plays.service.target.texts?.() ?? [];
   const rows = changedRows(before, settled).filter((row) => !row.before && !records.includes(row.place));
   const cells = new Map(
     rows

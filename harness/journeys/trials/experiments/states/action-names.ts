@@ -35,7 +35,7 @@ export function labelsOf(route: JourneyRoute, request: JourneyRequest, all: read
       const isChoice = "kind" in variable && (variable.kind === "constant" || variable.kind === "text");
       const isWord = !isNumeric(recorded) || effectsOf(route, one).transitions.some(({ to }) => to === recorded);
       const isSecret =
-        isSecretOrCardField(slot.name) || redacted(recorded, route.run.plays.tools.stage.secrets) !== recorded;
+        isSecretOrCardField(slot.name) || redacted(recorded, route.run.plays.service.secrets) !== recorded;
       return (
         isChoice && isWord && !isSecret && (slot.kind === "field" || slot.kind === "query") && LABEL.test(recorded)
       );

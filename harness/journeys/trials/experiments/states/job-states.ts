@@ -10,7 +10,7 @@
 import { grouped } from "../../../../core/grouped.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { type Checkpoint, tablesIn } from "../../../play/state/checkpoint.ts";
-import { type Service, sendCopy } from "../../../record/identity/probe.ts";
+import { type ProbeSetting, sendCopy } from "../../../record/identity/probe.ts";
 import type { OtherStates } from "../../../record/jobs/timed-jobs.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import { type JourneyRequest, writesIn } from "../../../record/journey-requests.ts";
@@ -36,7 +36,7 @@ const WORD = /^\p{L}[\p{L}_-]{0,31}$/u;
 
 /** Finds further states of the objects in `tables`, which are the tables that timed jobs use. */
 export async function statesForJobs(
-  service: Service,
+  setting: ProbeSetting,
   all: readonly JourneyRequest[],
   tables: ReadonlySet<string>,
 ): Promise<OtherStates> {
@@ -58,7 +58,7 @@ export async function statesForJobs(
   for (const from of queue)
     for (const action of actions.filter((one) => namedRows(one).some(({ place }) => place === from.place))) {
       if (++steps > STEPS_MAX) return { found, isCut: true };
-      const next = await take(service, from, action);
+      const next = await take(setting, from, action);
       if (next === undefined || ends.has(endOf(next))) continue;
       ends.add(endOf(next));
       found.push(next);
@@ -78,14 +78,14 @@ function recordedStates(writers: readonly JourneyRequest[], places: ReadonlySet<
 }
 
 /** Sends a request to the object, and returns its new state. Undefined if the request is refused or changes nothing. */
-async function take(service: Service, from: Reached, action: JourneyRequest): Promise<Reached | undefined> {
+async function take(setting: ProbeSetting, from: Reached, action: JourneyRequest): Promise<Reached | undefined> {
   const { state, steps, namer } = from;
   const isAimed = namedRows(action).some(({ place, id }) => place === from.place && id === from.id);
   const aimed = isAimed ? action.request : forSameRow(namer, action);
   if (aimed === undefined) return undefined;
   const { request } = withNewKey({ ...action, request: aimed }, UNUSED_KEY - steps.length);
   for (const copy of isAimed || haveOneUser(namer, action) ? [request] : [request, withCredentialsOf(namer, request)]) {
-    const { isSuccess, changes, end } = await sendCopy(service, action, copy, state.after, false);
+    const { isSuccess, changes, end } = await sendCopy(setting, action, copy, state.after, false);
     if (isSuccess && changes.length > 0) {
       const next = { ...state, before: state.after, settled: end, after: end, changes };
       return { ...from, state: next, steps: [...steps, action.route] };

@@ -113,7 +113,7 @@ export class Sender {
   }
 
   get #playCount(): number {
-    return this.route.run.plays.tools.stage.state.trialPlans.size;
+    return this.route.run.plays.service.state.trialPlans.size;
   }
 
   async #playAt(checkpoint: Checkpoint, options: RestoreOptions): Promise<Play> {

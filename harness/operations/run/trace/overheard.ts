@@ -3,15 +3,16 @@
  * to the history.
  */
 
-import type { Recorded } from "../../model/run/history.ts";
-import type { Step } from "../../model/run/scenario.ts";
-import type { Trace } from "../../model/run/trace.ts";
-import type { Stage } from "../../operations/run/stage.ts";
-import { distinctNamesOf } from "../statements/request-names.ts";
-import { mentions } from "../store-proxy/held-session.ts";
-import { type Heard, HeardSteps } from "./heard.ts";
-import { keptSteps, type TracedScenario } from "./kept-steps.ts";
-import { listen, storesOf } from "./recorder.ts";
+import type { Recorded } from "../../../model/run/history.ts";
+import type { Step } from "../../../model/run/scenario.ts";
+import type { Trace } from "../../../model/run/trace.ts";
+import { distinctNamesOf } from "../../../service/statements/request-names.ts";
+import { mentions } from "../../../service/store-proxy/held-session.ts";
+import { type Heard, HeardSteps } from "../../../service/trace/heard.ts";
+import { keptSteps, type TracedScenario } from "../../../service/trace/kept-steps.ts";
+import { storesOf } from "../../../service/trace/listen.ts";
+import type { Stage } from "../stage.ts";
+import { listenToScenarios } from "./recorder.ts";
 
 interface Overheard {
   readonly heard: HeardSteps;
@@ -29,7 +30,7 @@ export function overhear(stage: Stage, id: string, plan: readonly Step[]): Dispo
   if (!plan.some((step) => step.do === "related" && step.kind !== "journey")) return undefined;
   const own = { heard: new HeardSteps(), scenario: { id, from: stage.now(), senders: new Map() } };
   overheard.set(stage.state, (overheard.get(stage.state) ?? new Map()).set(id, own));
-  return { [Symbol.dispose]: listen(stage, own.heard, [own.scenario]) };
+  return { [Symbol.dispose]: listenToScenarios(stage, own.heard, [own.scenario]) };
 }
 
 /** `objects` holds the requests about each object. Returns undefined if not all of their steps were recorded. */

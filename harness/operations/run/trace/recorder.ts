@@ -5,20 +5,16 @@
 
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Event } from "../../model/run/event.ts";
-import type { Trace, TracedLog } from "../../model/run/trace.ts";
-import { redacted } from "../../model/target/secrets.ts";
-import { withIds } from "../../operations/run/sending/request-identity.ts";
-import type { Stage } from "../../operations/run/stage.ts";
-import { COMMANDS_LOG } from "../commands.ts";
-import { sqliteFileOf } from "../databases/sqlite-file.ts";
-import { usedDatabases } from "../databases/used-databases.ts";
-import { listenToCalls } from "./call-listener.ts";
-import { HeardSteps, VALUE_CHARACTERS_MAX } from "./heard.ts";
-import { keptSteps, type TracedScenario } from "./kept-steps.ts";
-import { followLogs, type LogSource } from "./log-reader.ts";
-import { withSearchedLines } from "./searched-lines.ts";
-import { StatementListener } from "./statement-listener.ts";
+import type { TracedLog } from "../../../model/run/trace.ts";
+import { redacted } from "../../../model/target/secrets.ts";
+import { COMMANDS_LOG } from "../../../service/commands.ts";
+import { HeardSteps } from "../../../service/trace/heard.ts";
+import { keptSteps, type TracedScenario } from "../../../service/trace/kept-steps.ts";
+import { listen, storesOf } from "../../../service/trace/listen.ts";
+import { followLogs, type LogSource } from "../../../service/trace/log-reader.ts";
+import { withSearchedLines } from "../../../service/trace/searched-lines.ts";
+import { withIds } from "../sending/request-identity.ts";
+import type { Stage } from "../stage.ts";
 
 /** How long the service must be idle before a trace ends. Work such as a late commit may follow a response. */
 const QUIET_MS = 40;
@@ -83,50 +79,23 @@ export async function recordTraces(stage: Stage): Promise<void> {
   }
 }
 
-/** Which stores a trace covers. `isSqliteHeard` means that the line hook has recorded SQLite's statements. */
-export function storesOf(
-  { running, target }: Stage,
-  isSqliteHeard = false,
-): Pick<Trace, "hasStatements" | "unseen" | "hasSeveralDatabases"> {
-  const hasSqlite = running.controls.sqlite !== undefined || sqliteFileOf(target.file)?.isGuess === false;
-  const unseen = [...(hasSqlite && !isSqliteHeard ? ["SQLite"] : []), ...(running.unknownStores ?? [])];
-  const databases = usedDatabases(running).filter(({ store }) => !store.startsWith("redis"));
-  return {
-    hasStatements: running.storeProxies.length > 0 || isSqliteHeard,
-    ...(unseen.length > 0 && { unseen }),
-    ...(databases.length + Number(isSqliteHeard) > 1 && { hasSeveralDatabases: true }),
-  };
-}
-
 function startRecording(stage: Stage): Recording {
   const heard = new HeardSteps();
   const scenarios: Recording["scenarios"] = [];
-  return { heard, scenarios, stop: listen(stage, heard, scenarios), endLogs: async () => undefined };
+  return { heard, scenarios, stop: listenToScenarios(stage, heard, scenarios), endLogs: async () => undefined };
 }
 
-/** Records the service's statements and calls, and the scenarios' requests, until the returned function is called. */
-export function listen(stage: Stage, heard: HeardSteps, scenarios: readonly TracedScenario[]): () => void {
-  const { running, target, secrets, now, journal } = stage;
-  const statements = new StatementListener(heard, now, (text) => redacted(text, secrets));
-  const hidden = { secrets, pointers: target.file.redact ?? [] };
-  const taps = [running.dependencies?.tap, running.processor?.tap].filter((tap) => tap !== undefined);
-  const noteRequest = (event: Event): void => {
-    if (event.type === "invoked") {
-      const { attempt } = event;
-      scenarios.find(({ id }) => id === attempt.scenario)?.senders.set(attempt.id, withIds(stage, attempt));
-    } else if (event.type === "completed" && event.outcome.kind === "responded")
-      heard.bodies.set(event.attemptId, event.outcome.body.text.slice(0, VALUE_CHARACTERS_MAX));
-  };
-  const stops = [
-    journal.listen(noteRequest),
-    ...running.storeProxies.map((proxy, replica) => statements.listen(proxy, { replica })),
-    ...(running.workers?.all ?? []).flatMap(({ name, proxy }) =>
-      proxy ? statements.listen(proxy, { worker: name }) : [],
-    ),
-    ...taps.map((tap) => listenToCalls(tap, heard, now, hidden)),
-  ];
+/** Records the service's steps and the scenarios' requests, until the returned function is called. */
+export function listenToScenarios(stage: Stage, heard: HeardSteps, scenarios: readonly TracedScenario[]): () => void {
+  const stopSteps = listen(stage, heard);
+  const stopRequests = stage.journal.listen((event) => {
+    if (event.type !== "invoked") return;
+    const { attempt } = event;
+    scenarios.find(({ id }) => id === attempt.scenario)?.senders.set(attempt.id, withIds(stage, attempt));
+  });
   return () => {
-    for (const stop of stops) stop();
+    stopRequests();
+    stopSteps();
   };
 }
 

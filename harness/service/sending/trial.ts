@@ -1,34 +1,20 @@
 /**
- * One trial of a group: it sends the group's messages ("members") about one object, such as an order, and tracks their
- * responses.
+ * One trial: it sends messages ("members") about one object, such as an order, and tracks their responses.
  */
+
+import { lowerCased } from "../../http/headers.ts";
 import type { RelatedTrial } from "../../model/run/related.ts";
 import { isOverlap, type TrialPlan } from "../../model/run/trial-plan.ts";
+import { faultOf } from "../../model/run/trial-steps.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { type Attempt, describe, excerpt, type Outcome } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
 import { withHashesAt } from "../../model/target/personal-data.ts";
 import { saysInProgress } from "../../model/target/retry-signal.ts";
 import { redacted, redactedHeaders, redactedOutcome } from "../../model/target/secrets.ts";
-import { faultOf } from "../plan/trials/handler-faults.ts";
-import type { FaultRunner } from "../run/faults/fault-runner.ts";
-import type { AttemptBuilder, BuiltAttempt } from "../run/sending/attempt-builder.ts";
-import { lowerCased } from "../run/sending/attempt-headers.ts";
-import type { OperationNames } from "../run/sending/operation-names.ts";
-import type { Sender } from "../run/sending/sender.ts";
-import type { Stage } from "../run/stage.ts";
-import type { Member, Message, RelatedObject } from "./group.ts";
-
-/** The environment and the helpers that a scenario provides to its trials. */
-export interface TrialTools {
-  readonly stage: Stage;
-  readonly scenario: string;
-  readonly builder: Pick<AttemptBuilder, "namesOf" | "nextId">;
-  readonly sender: Pick<Sender, "send" | "checkTarget">;
-  readonly faults: Pick<FaultRunner, "around">;
-  /** Runs `work` in an extra environment. Does nothing if the run cannot start one. */
-  inAnotherEnvironment?(signal: AbortSignal, work: (tools: TrialTools) => Promise<void>): Promise<void>;
-}
+import type { ScenarioContext } from "../run-context.ts";
+import type { BuiltAttempt, OperationNames } from "./built-attempt.ts";
+import type { Member, Message, RelatedObject } from "./member.ts";
 
 export class Trial implements RelatedObject {
   readonly marker: string;
@@ -42,7 +28,7 @@ export class Trial implements RelatedObject {
   successes = 0;
   /** The 5xx responses to the trial's client requests. Webhooks and commands are excluded. */
   readonly errors: Extract<Outcome, { kind: "responded" }>[] = [];
-  readonly #tools: TrialTools;
+  readonly #context: ScenarioContext;
   readonly #names: OperationNames;
   readonly #sent: string[] = [];
   /** The members that were not accepted yet, with their last outcomes. */
@@ -50,8 +36,8 @@ export class Trial implements RelatedObject {
   readonly #accepted = new Set<Member>();
   readonly #sentAgain = new Set<Member>();
 
-  constructor(tools: TrialTools, names: OperationNames, plan: TrialPlan) {
-    this.#tools = tools;
+  constructor(context: ScenarioContext, names: OperationNames, plan: TrialPlan) {
+    this.#context = context;
     this.marker = names.reference;
     this.#names = names;
     this.plan = plan;
@@ -111,8 +97,8 @@ export class Trial implements RelatedObject {
   }
 
   async sendBuilt(members: readonly Member[], built: readonly BuiltAttempt[]): Promise<readonly Outcome[]> {
-    const { sender, stage } = this.#tools;
-    stage.signal.throwIfAborted();
+    const { sender, signal } = this.#context;
+    signal.throwIfAborted();
     const landed = await sender.send(built, built.length > 1 ? "last-header-byte" : "none");
     sender.checkTarget();
     for (const [index, member] of members.entries()) {
@@ -131,7 +117,7 @@ export class Trial implements RelatedObject {
   }
 
   record(values: RelatedTrial["values"]): RelatedTrial {
-    const { secrets, target } = this.#tools.stage;
+    const { secrets, target } = this.#context;
     const { kind, words, story } = this.plan;
     const { member = "", fault } = faultOf(this.plan) ?? {};
     const beside = fault?.besideCall === undefined ? {} : { besideCall: fault.besideCall };
@@ -156,8 +142,7 @@ export class Trial implements RelatedObject {
   }
 
   #built(member: Member, replica: number): BuiltAttempt {
-    const { stage, scenario, builder } = this.#tools;
-    const { sessions, secrets, target, running } = stage;
+    const { scenario, builder, sessions, secrets, target, running } = this.#context;
     const { variant = "plain" } = this.plan;
     const message = member.message(this, variant) ?? member.message(this, "plain");
     if (message === null) throw new Error(`${member.name} has no plain message`);

@@ -2,9 +2,9 @@
  * Handles the service's rate limit. It tells the user at the first 429, and limits the total wait of all requests and
  * setups.
  */
-import { Failure } from "../../core/fail.ts";
-import { retryAfterMs } from "../../model/run/retry-policy.ts";
-import type { Responded } from "../../model/target/operation.ts";
+import { Failure } from "../core/fail.ts";
+import { retryAfterMs } from "../model/run/retry-policy.ts";
+import type { Responded } from "../model/target/operation.ts";
 
 /** Long enough for a one-minute limit to reset once. */
 const WAIT_MS_MAX = 65_000;

@@ -2,13 +2,20 @@
  * Learns what the responses to a request without a key mean. A repeat may get a refusal, a redirect, or the current
  * state.
  */
-import { type Contract, matches, type ResponsePattern } from "../../model/target/contract.ts";
-import { SAYS_NO } from "../../model/target/english-words.ts";
-import { readMeaning } from "../../model/target/meaning.ts";
-import type { Outcome, Responded } from "../../model/target/operation.ts";
-import { saysInProgress } from "../../model/target/retry-signal.ts";
-import type { TargetOperation } from "../../model/target/target.ts";
-import { isRefusal, patternsOf } from "../run/calibration/refused-repeats.ts";
+
+import { type Contract, matches, type ResponsePattern } from "./contract.ts";
+import { SAYS_NO } from "./english-words.ts";
+import { errorCodeOf } from "./error-code.ts";
+import { meantStatus } from "./inner-error.ts";
+import { readMeaning } from "./meaning.ts";
+import type { Outcome, Responded } from "./operation.ts";
+import { saysInProgress } from "./retry-signal.ts";
+import type { TargetOperation } from "./target.ts";
+
+/** A longer body is an error page, which begins the same way for every error. */
+const BODY_CHARACTERS_MAX = 1_000;
+/** These statuses describe a problem of the caller, not a repeated request. */
+const NOT_ABOUT_THE_REQUEST = [401, 408, 429];
 
 export class KnownResponses {
   /** The response to the repeat of a success in the first sample. */
@@ -114,4 +121,29 @@ function patternOf(samples: readonly Outcome[]): ResponsePattern | [] {
   if (first === undefined) return [];
   const patterns = [...patternsOf(first, false), { status: first.status }];
   return patterns.find((pattern) => all.every((one) => matches(pattern, one))) ?? [];
+}
+
+export function isRefusal(outcome: Outcome): outcome is Responded {
+  if (outcome.kind !== "responded") return false;
+  return (
+    meantStatus(outcome) >= 400 && meantStatus(outcome) < 500 && !NOT_ABOUT_THE_REQUEST.includes(meantStatus(outcome))
+  );
+}
+
+/**
+ * Candidate patterns for a refusal, narrowest first: the whole body with wildcards for ids, then the error code. The
+ * status alone is not enough, because other errors may share it.
+ */
+export function patternsOf(refusal: Responded, isInvalidToo: boolean): readonly ResponsePattern[] {
+  const { status, body } = refusal;
+  const code = errorCodeOf(refusal);
+  if (body.text.trim() === "" && isInvalidToo) return [];
+  const escaped = body.text.replace(/[\w-]+|[^\w\s]/g, (part) => {
+    if (/\d/.test(part)) return "[\\w-]+";
+    return /^[\w-]/.test(part) ? part : `\\${part}`;
+  });
+  return [
+    ...(body.text.length > BODY_CHARACTERS_MAX ? [] : [{ status, pointer: `^(${escaped})$` }]),
+    ...(code ? [code] : []),
+  ];
 }

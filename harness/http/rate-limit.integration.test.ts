@@ -2,9 +2,9 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { expect, test } from "vitest";
-import { Failure } from "../../core/fail.ts";
-import { parseTarget } from "../../target-file/target-file.ts";
-import { Client } from "./client.ts";
+import { Failure } from "../core/fail.ts";
+import { Client } from "../operations/detect/client.ts";
+import { parseTarget } from "../target-file/target-file.ts";
 import { RateLimit } from "./rate-limit.ts";
 import { trafficTo } from "./traffic.ts";
 

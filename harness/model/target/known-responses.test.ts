@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { smallTarget } from "../../dev/testing/plan-contexts.ts";
-import type { Outcome } from "../../model/target/operation.ts";
-import { operation } from "../../model/target/target-operation.ts";
 import { KnownResponses } from "./known-responses.ts";
+import type { Outcome } from "./operation.ts";
+import { operation } from "./target-operation.ts";
 
 const got = (status: number, text: string) => ({ kind: "responded", status, headers: {}, body: { text } }) as Outcome;
 const invoice = (id: number, state: string) => got(200, `{"id":${id},"state":"${state}"}`);

@@ -1,7 +1,7 @@
 /** Collects the target file's table settings, and the tables that its queries read. */
 import type { TableRules } from "../../../model/run/writes.ts";
 import type { TargetFile } from "../../../model/target/target.ts";
-import { readStatement } from "../../../service/store-proxy/statement.ts";
+import { readStatement } from "../../store-proxy/statement.ts";
 
 export function rulesOf({ tables, effects, totals, records }: TargetFile): TableRules {
   const readBy = (source: TargetFile["effects" | "records"]): readonly string[] =>

@@ -1,11 +1,11 @@
 /**
  * Restarts a service with the line hook, which reports the source line of each statement. These replays are not judged.
  */
-import { settleAll } from "../../core/settle-all.ts";
-import type { Stage } from "../../operations/run/stage.ts";
-import type { Sent } from "./noted-texts.ts";
-import { textsOf } from "./searched-lines.ts";
-import { SentLines } from "./sent-lines.ts";
+import { settleAll } from "../../../core/settle-all.ts";
+import type { Sent } from "../../../service/trace/noted-texts.ts";
+import { textsOf } from "../../../service/trace/searched-lines.ts";
+import { SentLines } from "../../../service/trace/sent-lines.ts";
+import type { Stage } from "../stage.ts";
 
 /** Resolves to the statements and outgoing calls that the service has sent since this function was last called. */
 export type NewlySent = () => Promise<readonly Sent[]>;

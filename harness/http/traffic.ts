@@ -1,10 +1,10 @@
 /** Counts the requests that one Idemproof command sends to a service, and adapts their timeout. */
 
-import { Failure } from "../../core/fail.ts";
-import { lossInWords, sendOnce } from "../../http/burst/send-once.ts";
-import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
-import type { Values } from "../../model/target/payload-format.ts";
-import { newRunId } from "../run/stage.ts";
+import { Failure } from "../core/fail.ts";
+import { newRunId } from "../model/run/run-id.ts";
+import type { HttpRequest, Outcome } from "../model/target/operation.ts";
+import type { Values } from "../model/target/payload-format.ts";
+import { lossInWords, sendOnce } from "./burst/send-once.ts";
 import { RateLimit } from "./rate-limit.ts";
 
 /**
