@@ -5,7 +5,7 @@ import { basename, dirname, join } from "node:path";
 import { Command } from "commander";
 import { fixedFailuresOf } from "../api/failures/open-failures.ts";
 import { saveKnown } from "../api/failures/save-known.ts";
-import { judgedFile } from "../api/judged-file.ts";
+import { judgedFile } from "../api/judge/judged-file.ts";
 import { readKnown } from "../api/reports/report-file.ts";
 import { reportOf } from "../api/reports/run-report.ts";
 import { escaped } from "../core/escaped.ts";

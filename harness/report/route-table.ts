@@ -10,7 +10,7 @@ import { isSafeRepeat, plainRoute } from "../model/target/journeys.ts";
 import { routesBeside } from "../model/target/untested.ts";
 import type { Judgement } from "../operations/judge/judge.ts";
 import { operationRows } from "../operations/report/scorecard/operation-rows.ts";
-import type { JourneyReport } from "./journey-report.ts";
+import type { JourneyReport } from "./findings.ts";
 import type { Report } from "./report.ts";
 import { type ReportedRoute, testedAmong } from "./reported-route.ts";
 

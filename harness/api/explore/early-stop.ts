@@ -1,9 +1,9 @@
 /** Judges the events of `explore` during the run, so that the search stops soon after the first violation. */
 
+import { weight } from "../../model/judging/check.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { EarlyStop } from "../../model/run/interleaving.ts";
 import type { Violation } from "../../model/run/invariant.ts";
-import { weight } from "../../operations/judge/finding.ts";
 import { orderOf } from "../../report/reported-interleaving.ts";
 import { RecordSoFar } from "../run/record-so-far.ts";
 

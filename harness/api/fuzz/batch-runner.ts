@@ -3,11 +3,11 @@
 import { devNull } from "node:os";
 import type { HistoryBuilder } from "../../history/history-builder.ts";
 import { Journal } from "../../history/journal.ts";
+import { weight } from "../../model/judging/check.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Batch, Sequence } from "../../model/run/sequence.ts";
 import type { Shard } from "../../model/run/shard.ts";
 import type { Harm } from "../../model/target/harm.ts";
-import { weight } from "../../operations/judge/finding.ts";
 import { withFootprints } from "../../operations/judge/footprints/footprints.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
 import { judgeScenarios } from "../../operations/judge/judge.ts";

@@ -3,8 +3,8 @@
  * adds the failures of all others. So a rerun can complete a shard, but cannot hide a failure.
  */
 import { grouped } from "../../core/grouped.ts";
-import { renamed } from "../../operations/judge/joined.ts";
 import type { ScenarioVerdict } from "../../operations/judge/scenario-verdict.ts";
+import { renamed } from "./joined-judgement.ts";
 import type { JudgedStart } from "./judged-start.ts";
 
 export interface CountedScenario {

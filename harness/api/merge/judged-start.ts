@@ -6,13 +6,13 @@ import { isKeyCheck } from "../../model/run/contract-checks.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import { reasonsOfShard } from "../../operations/judge/joined.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
 import { selectsNoRoute } from "../../operations/judge/run-reasons.ts";
 import type { Report } from "../../report/report.ts";
-import { judgedFile } from "../judged-file.ts";
+import { judgedFile } from "../judge/judged-file.ts";
 import { readReport } from "../reports/report-file.ts";
 import { type FoundShard, notAShard } from "./find-shards.ts";
+import { reasonsOfShard } from "./joined-judgement.ts";
 
 export interface JudgedStart {
   readonly shard: ShardStart;

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { effect, HistorySketch } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
-import { nextToMinimise } from "../../operations/failures/causes.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
 import { judge } from "../../operations/judge/judge.ts";
+import { nextToMinimise } from "../../operations/report/failures/causes.ts";
 import { firstRecipes } from "./first-recipes.ts";
 
 test.each([

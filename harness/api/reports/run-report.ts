@@ -3,8 +3,8 @@
 import { journeyReport } from "../../journeys/advice/journey-report.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
 import type { KnownFile } from "../../report/known-file.ts";
-import { makeReport } from "../../report/make-report.ts";
 import type { Report } from "../../report/report.ts";
+import { makeReport } from "./make-report.ts";
 import { withScripts } from "./with-scripts.ts";
 
 /** `known` is used only to separate the causes of known failures from those of new ones. */

@@ -42,7 +42,7 @@ import { watchWallClock } from "../../service/machine/wall-clock.ts";
 import type { RunningTarget } from "../../service/running-target.ts";
 import { EmptiedAtStart } from "../../service/stores/changes/emptied-tables.ts";
 import { TooManyRows } from "../../service/stores/row-budget.ts";
-import { judgedFile } from "../judged-file.ts";
+import { judgedFile } from "../judge/judged-file.ts";
 import { minimise } from "../minimise/minimise.ts";
 import { type FitOptions, fitRun } from "./fit-run.ts";
 import { withoutQueries } from "./journey-queries.ts";

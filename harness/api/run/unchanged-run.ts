@@ -4,7 +4,7 @@ import { Journal } from "../../history/journal.ts";
 import { emptyOf, RUN_FILES } from "../../history/report-directory.ts";
 import type { Selection } from "../../model/target/selection.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import { judgedFile } from "../judged-file.ts";
+import { judgedFile } from "../judge/judged-file.ts";
 import { finishIdle, type Idle } from "../shards/idle-shard.ts";
 import type { FinishedRun, PartObserver } from "./finished-run.ts";
 

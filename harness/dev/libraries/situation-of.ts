@@ -1,10 +1,10 @@
 /** Assigns the attempts of one key to a column of the table, based on their faults and their scenario. */
 
+import { situationsOf } from "../../model/judging/situation.ts";
 import type { FaultWindow, History, Recorded } from "../../model/run/history.ts";
 import { type Proof, violation } from "../../model/run/invariant.ts";
 import { isServerError, isSuccess } from "../../model/run/responses.ts";
 import { sameBody } from "../../model/target/operation.ts";
-import { situationsOf } from "../../operations/judge/evidence/situation.ts";
 import type { Situation, Symptom } from "./vocabulary.ts";
 
 const OF_SCENARIO: Readonly<Record<string, Situation>> = {

@@ -2,10 +2,10 @@
  * Plants defects into the history of a run: in each table or call, in each scenario, and in many operations at once.
  */
 import { grouped } from "../../core/grouped.ts";
+import type { Defect, Victim } from "../../model/judging/place.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
 import { judge } from "../../operations/judge/judge.ts";
-import type { Defect, Victim } from "../../operations/judge/proof/place.ts";
 import { type AnyPlanter, Planter } from "../../operations/judge/proof/planter.ts";
 import type { Planted } from "./planted.ts";
 

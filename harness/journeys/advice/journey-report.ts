@@ -12,7 +12,7 @@
  * The result is data in `report.json`. `report/reporters/` formats it for the terminal, HTML, Markdown, and JUnit.
  */
 
-import type { JourneyReport } from "../../report/journey-report.ts";
+import type { JourneyReport } from "../../report/findings.ts";
 import { withAskedRepeats } from "./asked-repeats.ts";
 import { routeFailuresOf } from "./route-causes.ts";
 import { routeRows } from "./route-table.ts";

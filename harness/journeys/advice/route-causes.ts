@@ -9,7 +9,7 @@ import type { Step } from "../../model/run/scenario.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
 import { TRIGGERS } from "../../report/failures/trigger.ts";
 import { witnessOf } from "../../report/failures/witness.ts";
-import type { IsKnown } from "../../report/journey-report.ts";
+import type { IsKnown } from "../../report/findings.ts";
 import type { Report, ReportedRecipe, ReportedViolation } from "../../report/report.ts";
 import { severityOf } from "../../report/reported-route.ts";
 import { type Case, caseOf } from "../../report/trace/case.ts";

@@ -1,5 +1,6 @@
 /** Builds the report's table of routes, with the result of each route and the reason for it. */
 
+import { withKeyChecks } from "../../api/reports/key-results.ts";
 import { openCandidate, RANKS } from "../../model/run/candidates.ts";
 import type { RouteGap } from "../../model/run/route-facts.ts";
 import { repeatOf } from "../../model/run/route-facts.ts";
@@ -14,7 +15,6 @@ import { isProved } from "../judge/route-defects.ts";
 import { recordsOfRepeat, routeNotes } from "../judge/route-notes.ts";
 import { maskedIn, rolesIn } from "../judge/route-roles.ts";
 import { cellsOf, racesWith, routeObstacles, snapshotObstacles } from "../judge/scorecard.ts";
-import { withKeyChecks } from "./key-results.ts";
 import { withPartners } from "./race-partners.ts";
 import { doubtsOf, reportedTrialsOf, tablesWrittenBy } from "./reported-trials.ts";
 

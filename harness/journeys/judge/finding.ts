@@ -1,7 +1,7 @@
 /** One way in which a trial is wrong, apart from a difference to its baseline. */
 
+import type { Told, WEIGHTS } from "../../model/judging/harm.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
-import type { Told, WEIGHTS } from "../../operations/judge/ledger/harm.ts";
 
 export interface Finding {
   readonly kind: ViolationKind;

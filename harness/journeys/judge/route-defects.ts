@@ -3,9 +3,9 @@
  * A route passes only if the judge would catch such a defect.
  */
 import { grouped } from "../../core/grouped.ts";
+import { type Defect, FACTORS, type Place } from "../../model/judging/place.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type StateChange, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
-import { type Defect, FACTORS, type Place } from "../../operations/judge/proof/place.ts";
 import { assess, isWrong, levelOf } from "./assessment.ts";
 import { answeredOnce } from "./open-answer.ts";
 import { writesOfRequest } from "./right-ends.ts";

@@ -1,10 +1,10 @@
 /** Lists the writes and calls of each route at which the self-check can plant a fake defect. */
 
+import { allExcused, type Place } from "../../model/judging/place.ts";
 import { extended } from "../../model/run/extended.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { type RouteGroup, type RouteTrial, replacingRoute, routeGroupsIn } from "../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
-import { allExcused, type Place } from "../../operations/judge/proof/place.ts";
 import { isListedIn } from "./differences.ts";
 import { isJobRow } from "./queue-rows.ts";
 import { isOfEachTry } from "./right-ends.ts";

@@ -5,6 +5,7 @@
 
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
+import { WEIGHTS } from "../../model/judging/harm.ts";
 import { answerLine } from "../../model/run/answer-line.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import { routeAt } from "../../model/run/outbound.ts";
@@ -14,7 +15,6 @@ import { type StateDifference, siteOfDifference, valueInWords } from "../../mode
 import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor, lineFor } from "../../model/run/writes.ts";
 import type { RouteAnswer } from "../../model/target/route-answer.ts";
-import { WEIGHTS } from "../../operations/judge/ledger/harm.ts";
 import { type Assessment, assess, isWrong, type WeighedDifference } from "./assessment.ts";
 import { isSurplus } from "./differences.ts";
 import { callRuleLine, fallbackChoices } from "./fallbacks.ts";

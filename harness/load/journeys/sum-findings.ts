@@ -1,9 +1,9 @@
 /** Compares each sum with the responses that the users got. `harmsOf` decides whether a difference is harm. */
 
+import { harmsOf } from "../../model/judging/harm.ts";
 import { routeAt } from "../../model/run/outbound.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import type { TargetFile } from "../../model/target/target.ts";
-import { harmsOf } from "../../operations/judge/ledger/harm.ts";
 import type { Books } from "./books.ts";
 import type { Journey, JourneyStep } from "./journey.ts";
 import type { SumRoles } from "./sum-roles.ts";

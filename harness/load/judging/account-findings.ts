@@ -3,13 +3,13 @@
  * are proof is a violation, and harm in other tallies is a question.
  */
 
+import { type Account, harmsOf } from "../../model/judging/harm.ts";
 import type { Tally } from "../../model/run/tally.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import { acknowledgedEffectExists } from "../../operations/judge/invariants/acknowledged-effect-exists.ts";
 import { atMostOneEffect } from "../../operations/judge/invariants/at-most-one-effect.ts";
 import { oneDownstreamOperation } from "../../operations/judge/invariants/one-downstream-operation.ts";
 import { totalsCountOnce } from "../../operations/judge/invariants/totals-count-once.ts";
-import { type Account, harmsOf } from "../../operations/judge/ledger/harm.ts";
 import type { LoadViolation } from "../report/load-report.ts";
 import { type Findings, NO_FINDINGS } from "./findings.ts";
 

@@ -1,12 +1,12 @@
 /** Judges the history of one window, and keeps what the report of the load needs of it. */
 
 import { readHistory } from "../../history/read-history.ts";
+import { type Finding, weight } from "../../model/judging/check.ts";
 import type { Share } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import { describe } from "../../model/target/operation.ts";
 import { callShares } from "../../operations/judge/evidence/calls/untied-calls.ts";
-import { type Finding, weight } from "../../operations/judge/finding.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
 import { oncePerObject } from "../../operations/judge/invariants/once-per-object.ts";
 import { type Judgement, judge, judgeQuietly } from "../../operations/judge/judge.ts";

@@ -3,13 +3,13 @@
  * no operation. A write that is missing from a window is expected in those totals, so both are judged.
  */
 
+import type { Defect, Place, Victim } from "../../model/judging/place.ts";
 import type { Share } from "../../model/run/footprint.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { siteOf } from "../../model/run/outbound.ts";
 import { withFootprints } from "../../operations/judge/footprints/footprints.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
 import { judge } from "../../operations/judge/judge.ts";
-import type { Defect, Place, Victim } from "../../operations/judge/proof/place.ts";
 import { type Outcome, Planter } from "../../operations/judge/proof/planter.ts";
 import type { Findings } from "../judging/findings.ts";
 import { sharesIn } from "../judging/window-verdict.ts";

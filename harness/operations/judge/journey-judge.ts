@@ -2,13 +2,14 @@
  * The interface through which the shared judge evaluates the routes of journeys. `journeys/judge/` implements it. The
  * caller attaches it to the history with `withJourneyJudge`, so this folder imports no feature.
  */
+
+import type { Told } from "../../model/judging/harm.ts";
+import type { Place } from "../../model/judging/place.ts";
 import type { Footprints, Question, WatchedTables } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import type { Proof } from "../../model/run/invariant.ts";
 import { hasRoutes, type RouteGroup, type RouteTrial } from "../../model/run/route-group.ts";
 import type { Harm } from "../../model/target/harm.ts";
-import type { Told } from "./ledger/harm.ts";
-import type { Place } from "./proof/place.ts";
 
 export interface JourneyJudge {
   /** The extra and missing effects of each judged trial, by its marker. */

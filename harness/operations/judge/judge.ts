@@ -1,6 +1,7 @@
 /** Judges every scenario, and combines the results into the verdict of the run by a fixed table. */
 
 import { announceVerdict } from "../../core/verdict-channel.ts";
+import { weight } from "../../model/judging/check.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { combine, type Invariant, type Level, type Result, type Violation } from "../../model/run/invariant.ts";
@@ -8,7 +9,6 @@ import type { PlaceProof } from "../../model/run/proof.ts";
 import { CLOCK_SET_MS_MAX } from "../../model/run/tolerances.ts";
 import { invariantsOfRun } from "./applicable.ts";
 import { refusalsOfNewOperations } from "./exhaustion.ts";
-import { weight } from "./finding.ts";
 import { withFootprints } from "./footprints/footprints.ts";
 import { withQuestions } from "./ledger/questions.ts";
 import { unjudgedRowReasons } from "./owner-rule-reasons.ts";

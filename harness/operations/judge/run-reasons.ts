@@ -1,13 +1,13 @@
 /** Reasons why a whole run is inconclusive, apart from its scenarios. */
 
 import { counted } from "../../core/counted.ts";
+import { newRouteReasons } from "../../journeys/judge/new-routes.ts";
+import { unrunWriteReasons } from "../../journeys/judge/unrun-writes.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { Result } from "../../model/run/invariant.ts";
 import { olderSkipExplores } from "../../model/run/older-files.ts";
 import { undecidedReasons } from "./ledger/questions.ts";
-import { newRouteReasons } from "./new-routes.ts";
 import { undeclaredCallReasons } from "./undeclared-calls.ts";
-import { unrunWriteReasons } from "./unrun-writes.ts";
 import { type JudgedWork, workReasons } from "./work-questions.ts";
 
 interface Judged extends JudgedWork {

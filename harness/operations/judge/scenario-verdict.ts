@@ -1,6 +1,8 @@
 /** Checks every invariant on the history of one scenario, and explains any result other than a pass. */
 
 import { counted } from "../../core/counted.ts";
+import { type Finding, weight, withoutLimits } from "../../model/judging/check.ts";
+import { despiteFailedRestart } from "../../model/judging/failed-restart.ts";
 import { isKeyCheck } from "../../model/run/contract-checks.ts";
 import type { Excuse } from "../../model/run/excuse.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
@@ -19,8 +21,6 @@ import { refusalNotes } from "./evidence/excuses/refusals.ts";
 import { abandonedNotes } from "./evidence/keys/abandoned-keys.ts";
 import { hasSeveralIds, tellsReplays } from "./evidence/responses/relevance.ts";
 import { type Exhaustion, exhaustionReasons, withoutExhaustion } from "./exhaustion.ts";
-import { despiteFailedRestart } from "./failed-restart.ts";
-import { type Finding, weight, withoutLimits } from "./finding.ts";
 import { refundNotes } from "./invariants/failure-is-refunded.ts";
 import { awaitedWorkIn, lateWorkNotes, lateWorkReasons } from "./late-work-notes.ts";
 import { lockAdvice } from "./ledger/outlasted-lease.ts";

@@ -4,6 +4,7 @@
  */
 
 import { counted } from "../../../core/counted.ts";
+import { isLost, weighed } from "../../../model/judging/harm.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import {
   type Invariant,
@@ -16,7 +17,6 @@ import { plainPlaces } from "../../../model/run/plain-places.ts";
 import { hasResponse, name } from "../../../model/run/responses.ts";
 import { isUnderLoad } from "../../../model/run/shed-load.ts";
 import type { Tally } from "../../../model/run/tally.ts";
-import { isLost, weighed } from "../ledger/harm.ts";
 import { type Entry, ledgerOf } from "../ledger/ledger.ts";
 import { nounOf, otherWritesOf, placeOf, windowText } from "../ledger/words.ts";
 

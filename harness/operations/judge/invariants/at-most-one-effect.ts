@@ -1,6 +1,7 @@
 /** The core promise: however often a client retries, the operation takes effect at most once. */
 
 import { counted } from "../../../core/counted.ts";
+import { isTwice, weighed } from "../../../model/judging/harm.ts";
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import {
   type Invariant,
@@ -15,7 +16,6 @@ import type { Tally } from "../../../model/run/tally.ts";
 import { sameBody } from "../../../model/target/operation.ts";
 import { nothingRemembered } from "../evidence/effects/reference-use.ts";
 import { isInLastTry } from "../evidence/tries.ts";
-import { isTwice, weighed } from "../ledger/harm.ts";
 import { type Entry, effectOf, ledgerOf } from "../ledger/ledger.ts";
 import { severalPayloads } from "../ledger/several-payloads.ts";
 import { placeOf, windowText } from "../ledger/words.ts";

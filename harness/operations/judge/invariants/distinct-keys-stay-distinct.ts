@@ -1,5 +1,6 @@
 /** Keys that differ in length, case, or their last character are different keys and must not collide. */
 
+import { weighed } from "../../../model/judging/harm.ts";
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
 import {
@@ -18,7 +19,6 @@ import { wasDeclined } from "../evidence/calls/declines.ts";
 import { showsResponseOf } from "../evidence/effects/own-effect.ts";
 import { carries, groupsWithOwnKey, isAfter, loneFirst } from "../evidence/keys/key-group.ts";
 import { saySame } from "../evidence/responses/response-difference.ts";
-import { weighed } from "../ledger/harm.ts";
 
 export const distinctKeysStayDistinct = {
   id: "distinct-keys-stay-distinct",

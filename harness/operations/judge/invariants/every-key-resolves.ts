@@ -1,6 +1,7 @@
 /** No key is stuck: a client that obeys Retry-After gets a final response within lease plus margin. */
 
 import { blockedText, spanText } from "../../../core/span-text.ts";
+import { weighed } from "../../../model/judging/harm.ts";
 import { faultName } from "../../../model/run/fault-name.ts";
 import { natureOf } from "../../../model/run/fault-nature.ts";
 import type { FaultWindow, History, OperationRecord, Recorded } from "../../../model/run/history.ts";
@@ -31,7 +32,6 @@ import { type Outlook, outlooksIn } from "../evidence/keys/blocked-keys.ts";
 import { claimText } from "../evidence/keys/claim-words.ts";
 import { throttledPermanently } from "../evidence/keys/throttled.ts";
 import { isInLastTry } from "../evidence/tries.ts";
-import { weighed } from "../ledger/harm.ts";
 import { outlastedLeases } from "../ledger/outlasted-lease.ts";
 
 export const everyKeyResolves = {

@@ -3,6 +3,7 @@
  * one refund.
  */
 import { counted } from "../../../core/counted.ts";
+import { weighed } from "../../../model/judging/harm.ts";
 import type { History } from "../../../model/run/history.ts";
 import {
   type Invariant,
@@ -23,7 +24,6 @@ import {
   type RefundState,
   refundAccounts,
 } from "../ledger/call-refunds.ts";
-import { weighed } from "../ledger/harm.ts";
 
 export const failureIsRefunded = {
   id: "failure-is-refunded",

@@ -3,6 +3,7 @@
  * must not reveal data of the first request.
  */
 
+import { weighed } from "../../../model/judging/harm.ts";
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import {
   type Invariant,
@@ -34,7 +35,6 @@ import { isToldApart } from "../evidence/keys/told-apart.ts";
 import { DistinguishableBodies } from "../evidence/responses/distinguishable-bodies.ts";
 import { saySame } from "../evidence/responses/response-difference.ts";
 import { showsSameResult } from "../evidence/responses/same-result.ts";
-import { weighed } from "../ledger/harm.ts";
 
 export const noReplayAcrossMismatch = {
   id: "no-replay-across-mismatch",

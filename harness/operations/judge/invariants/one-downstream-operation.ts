@@ -4,6 +4,7 @@
  */
 
 import { counted } from "../../../core/counted.ts";
+import { isTwice, weighed } from "../../../model/judging/harm.ts";
 import { mainWritesOf } from "../../../model/run/calls-of.ts";
 import type { History } from "../../../model/run/history.ts";
 import {
@@ -23,7 +24,6 @@ import { effectCounter } from "../evidence/effects/effect-counts.ts";
 import { nothingRemembered, type ReferenceUse } from "../evidence/effects/reference-use.ts";
 import { callFindings } from "../ledger/call-findings.ts";
 import { callViolations } from "../ledger/call-violations.ts";
-import { isTwice, weighed } from "../ledger/harm.ts";
 import { type Entry, ledgerOf } from "../ledger/ledger.ts";
 import { CHARGES } from "../ledger/words.ts";
 

@@ -1,5 +1,6 @@
 /** Checks that a message which can never be processed (a poison message) does not block the valid messages after it. */
 
+import { weighed } from "../../../model/judging/harm.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, unnamed, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
 import { isSuccess, name } from "../../../model/run/responses.ts";
@@ -7,7 +8,6 @@ import { isPoison } from "../../../model/target/delivery.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
 import { describe } from "../../../model/target/operation.ts";
 import { CAUSED_BY_THE_RUN, type Explanation, explanationOf } from "../evidence/excuses/explanation.ts";
-import { weighed } from "../ledger/harm.ts";
 
 const ACCEPTED: readonly Explanation[] = [...CAUSED_BY_THE_RUN, "slow-machine", "throttled", "credentials"];
 const NO_POISON = "no always-failing message was sent";

@@ -3,6 +3,7 @@
  * query must be treated as the contract says. If scopes are separate, it must never get the first response.
  */
 
+import { weighed } from "../../../model/judging/harm.ts";
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import {
   type Invariant,
@@ -33,7 +34,6 @@ import { hasOwnEffect, showsResponseOf } from "../evidence/effects/own-effect.ts
 import { groupsByKey, hasOrdinaryKey, isAfter, loneFirst, ownerOf } from "../evidence/keys/key-group.ts";
 import { DistinguishableBodies } from "../evidence/responses/distinguishable-bodies.ts";
 import { saySame } from "../evidence/responses/response-difference.ts";
-import { weighed } from "../ledger/harm.ts";
 
 const DIMENSIONS = ["caller", "endpoint", "query"] as const;
 type Dimension = (typeof DIMENSIONS)[number];

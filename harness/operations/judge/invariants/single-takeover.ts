@@ -1,12 +1,12 @@
 /** When a lease expires, only one of the waiting requests may take the key. */
 import { counted } from "../../../core/counted.ts";
+import { isTwice, weighed } from "../../../model/judging/harm.ts";
 import type { History } from "../../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
 import { hasResponse, isMarkedReplay, name, type RecordedResponse } from "../../../model/run/responses.ts";
 import { withoutConflicts } from "../evidence/keys/conflict.ts";
 import { leaveNothing, readingOf, type Takeover, takeoversOf } from "../evidence/keys/takeover.ts";
 import { bodyDifference, sayOther } from "../evidence/responses/response-difference.ts";
-import { isTwice, weighed } from "../ledger/harm.ts";
 import { entryOf } from "../ledger/ledger.ts";
 
 export const singleTakeover = {

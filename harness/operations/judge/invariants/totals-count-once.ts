@@ -3,6 +3,7 @@
  */
 
 import { counted } from "../../../core/counted.ts";
+import { isLost, isTwice } from "../../../model/judging/harm.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import {
   type Invariant,
@@ -15,7 +16,6 @@ import {
 import { name } from "../../../model/run/responses.ts";
 import type { Tally } from "../../../model/run/tally.ts";
 import { isFile } from "../../../model/run/writes.ts";
-import { isLost, isTwice } from "../ledger/harm.ts";
 import { type Entry, effectOf, ledgerOf } from "../ledger/ledger.ts";
 import { windowText } from "../ledger/words.ts";
 

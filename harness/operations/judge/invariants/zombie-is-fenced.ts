@@ -3,13 +3,13 @@
  * resumes.
  */
 import { counted } from "../../../core/counted.ts";
+import { weighed } from "../../../model/judging/harm.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
 import { hasResponse, isMarkedReplay, isSuccess, name } from "../../../model/run/responses.ts";
 import { withoutConflicts } from "../evidence/keys/conflict.ts";
 import { readingOf, type Takeover, takeoversOf } from "../evidence/keys/takeover.ts";
 import { otherResponse } from "../evidence/responses/response-difference.ts";
-import { weighed } from "../ledger/harm.ts";
 import { entryOf } from "../ledger/ledger.ts";
 
 export const zombieIsFenced = {

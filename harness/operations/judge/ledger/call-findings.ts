@@ -1,5 +1,6 @@
 /** Classifies what is wrong with an operation's calls to one route. The ledger decides whether there are too many. */
 
+import { isTwice } from "../../../model/judging/harm.ts";
 import { dependencyCallsOf } from "../../../model/run/calls-of.ts";
 import type { History } from "../../../model/run/history.ts";
 import type { Violation } from "../../../model/run/invariant.ts";
@@ -7,7 +8,6 @@ import { type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
 import { isSuccess } from "../../../model/run/responses.ts";
 import { type RouteCalls, routeCallsOf, sharedCallOf } from "../evidence/calls/route-calls.ts";
 import { oncePerHistory } from "../evidence/once.ts";
-import { isTwice } from "./harm.ts";
 import { type Entry, ledgerOf } from "./ledger.ts";
 
 export interface CallFinding extends RouteCalls {

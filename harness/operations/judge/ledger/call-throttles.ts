@@ -1,5 +1,6 @@
 /** Finds operations that failed permanently, although the provider had only told the service to retry later. */
 
+import { weighed } from "../../../model/judging/harm.ts";
 import { dependencyCallsOf } from "../../../model/run/calls-of.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type Violation, violation } from "../../../model/run/invariant.ts";
@@ -13,7 +14,6 @@ import type { ReferenceUse } from "../evidence/effects/reference-use.ts";
 import { storesErrors } from "../evidence/excuses/errors.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import { isFinalRefusal, validOperations } from "../evidence/responses/final-refusal.ts";
-import { weighed } from "./harm.ts";
 
 export interface FinalThrottle {
   /**

@@ -1,5 +1,6 @@
 /** Turns findings about outbound calls into violations. */
 import { counted } from "../../../core/counted.ts";
+import { harmsOf, weighed } from "../../../model/judging/harm.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type Proof, type Violation, violation } from "../../../model/run/invariant.ts";
 import { mayBeSafe, safeLine, siteOf } from "../../../model/run/outbound.ts";
@@ -7,7 +8,6 @@ import { names } from "../../../model/run/responses.ts";
 import { excerpt } from "../../../model/target/operation.ts";
 import { sharedCallOf } from "../evidence/calls/route-calls.ts";
 import { type CallFinding, callFindings, isLockedOut } from "./call-findings.ts";
-import { harmsOf, weighed } from "./harm.ts";
 import { type Entry, entryOf, ledgerOf } from "./ledger.ts";
 
 const VERBS: Readonly<Record<string, string>> = {

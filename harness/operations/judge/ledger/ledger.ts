@@ -3,6 +3,7 @@
  * that each source counted, and the resulting harm.
  */
 
+import { type Account, harmsOf } from "../../../model/judging/harm.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import type { Tally } from "../../../model/run/tally.ts";
 import type { Harm } from "../../../model/target/harm.ts";
@@ -17,7 +18,6 @@ import { fromPauses } from "./from-pauses.ts";
 import { fromQuery } from "./from-query.ts";
 import { fromResponses } from "./from-responses.ts";
 import { fromTotals } from "./from-totals.ts";
-import { type Account, harmsOf } from "./harm.ts";
 import { withLateWork } from "./late-work.ts";
 import { relatedEntriesOf } from "./related-entries.ts";
 import { finalRefusalOf, type Refusal } from "./told.ts";

@@ -2,6 +2,8 @@
  * Detects a paused request that keeps its locks for too long. That violates a documented lease. Without a lease, the
  * report gives advice.
  */
+
+import { weighed } from "../../../model/judging/harm.ts";
 import { isFreeze } from "../../../model/run/fault-nature.ts";
 import type { FaultWindow, History, Recorded } from "../../../model/run/history.ts";
 import { type Violation, violation } from "../../../model/run/invariant.ts";
@@ -12,7 +14,6 @@ import type { Micros } from "../../../model/target/operation.ts";
 import { retriesDuring } from "../evidence/excuses/blocked.ts";
 import { isTimeout } from "../evidence/excuses/errors.ts";
 import { mayBeSlowness } from "../evidence/excuses/slow-machine.ts";
-import { weighed } from "./harm.ts";
 
 interface LongLock {
   readonly freeze: FaultWindow;

@@ -2,6 +2,7 @@
 
 import { counted } from "../../../core/counted.ts";
 import { grouped } from "../../../core/grouped.ts";
+import { harmsOf } from "../../../model/judging/harm.ts";
 import { newQuestions } from "../../../model/run/base-comparison.ts";
 import { type Question, WATCH_LOST } from "../../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../../model/run/history.ts";
@@ -18,7 +19,6 @@ import { isKeyless } from "../../../model/target/related.ts";
 import { journeyJudgeOf } from "../journey-judge.ts";
 import { callQuestions } from "./call-questions.ts";
 import { claimQuestions } from "./claim-questions.ts";
-import { harmsOf } from "./harm.ts";
 import { type Entry, ledgerOf } from "./ledger.ts";
 
 export interface Doubt {

@@ -3,6 +3,7 @@
  * operation.
  */
 
+import { type Account, harmsOf } from "../../../model/judging/harm.ts";
 import type { History } from "../../../model/run/history.ts";
 import type { Violation } from "../../../model/run/invariant.ts";
 import { olderMeasure } from "../../../model/run/older-files.ts";
@@ -12,7 +13,6 @@ import type { Harm } from "../../../model/target/harm.ts";
 import { type ReferenceUse, referenceUses } from "../evidence/effects/reference-use.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 import { journeyJudgeOf } from "../journey-judge.ts";
-import { type Account, harmsOf } from "./harm.ts";
 
 export interface RelatedEntry extends Account {
   readonly use: ReferenceUse;

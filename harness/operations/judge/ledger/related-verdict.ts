@@ -1,5 +1,6 @@
 /** Builds an invariant's verdict from the effect counts of the trials of related messages. */
 
+import { isLost, isTwice } from "../../../model/judging/harm.ts";
 import type { History } from "../../../model/run/history.ts";
 import { type Verdict, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
 import { winnersOf } from "../../../model/run/related.ts";
@@ -7,7 +8,6 @@ import { isRouteGroup, type RouteTrial, routeGroupsIn } from "../../../model/run
 import type { Tally } from "../../../model/run/tally.ts";
 import type { GroupKind } from "../../../model/target/related.ts";
 import { journeyJudgeOf } from "../journey-judge.ts";
-import { isLost, isTwice } from "./harm.ts";
 import { ONCE, oldStateOf, type RelatedEntry, relatedEntriesOf } from "./related-entries.ts";
 
 const OTHERS_NAMED_MAX = 3;

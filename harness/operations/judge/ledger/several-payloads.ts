@@ -2,13 +2,14 @@
  * Counts the effects of keys that were sent with several payloads, if the contract allows only one payload to take
  * effect.
  */
+
+import { harmsOf } from "../../../model/judging/harm.ts";
 import type { History, KeyGroup } from "../../../model/run/history.ts";
 import type { Harm } from "../../../model/target/harm.ts";
 import { effectCounter } from "../evidence/effects/effect-counts.ts";
 import { subjectsOf } from "../evidence/effects/record-and-effect.ts";
 import { isRemembered } from "../evidence/effects/reference-use.ts";
 import { takesOnePayload } from "../evidence/keys/other-payload.ts";
-import { harmsOf } from "./harm.ts";
 
 export interface SeveralPayloads {
   readonly group: KeyGroup;

@@ -1,4 +1,6 @@
 /** Finds the final refusals of valid operations. The ledger decides whether they are correct. */
+
+import type { Told } from "../../../model/judging/harm.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import {
   firstSuccess,
@@ -13,7 +15,6 @@ import type { ReferenceUse } from "../evidence/effects/reference-use.ts";
 import { faultReach } from "../evidence/excuses/fault-reach.ts";
 import { isAfter } from "../evidence/keys/key-group.ts";
 import { isFinalRefusal, refusalOf } from "../evidence/responses/final-refusal.ts";
-import type { Told } from "./harm.ts";
 
 export interface Refusal {
   readonly told: Exclude<Told, "success" | "rejection" | "open">;

@@ -3,6 +3,7 @@
  */
 import { counted } from "../../../core/counted.ts";
 import { grouped } from "../../../core/grouped.ts";
+import { allExcused, type Place, type Victim } from "../../../model/judging/place.ts";
 import { callsOf } from "../../../model/run/calls-of.ts";
 import type { History, RunHistory } from "../../../model/run/history.ts";
 import { type CallSite, type OutboundCall, overwrites, PROCESSOR, siteOf } from "../../../model/run/outbound.ts";
@@ -14,7 +15,6 @@ import { rememberedReferences } from "../evidence/effects/reference-use.ts";
 import { faultsNear } from "../evidence/effects/work-doubt.ts";
 import { neededChoices, safeChoices } from "../ledger/call-questions.ts";
 import { markerChoices } from "../ledger/marker-choices.ts";
-import { allExcused, type Place, type Victim } from "./place.ts";
 import { type CallVictim, withPlantedCalls } from "./planted-calls.ts";
 
 interface Candidate extends CallVictim {

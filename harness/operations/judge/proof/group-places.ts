@@ -2,6 +2,7 @@
 
 import { counted } from "../../../core/counted.ts";
 import { grouped } from "../../../core/grouped.ts";
+import { allExcused, type Defect, FACTORS, type Place, type Victim } from "../../../model/judging/place.ts";
 import { extended } from "../../../model/run/extended.ts";
 import type { RunHistory } from "../../../model/run/history.ts";
 import type { RelatedGroup, RelatedTrial } from "../../../model/run/related.ts";
@@ -14,7 +15,6 @@ import { mayTakeOtherWay } from "../trials/related/related-rule.ts";
 import { doneIn, hasStaleEvents, mayBeSkipped } from "../trials/related/related-sequences.ts";
 import { answersFor, sentIn } from "../trials/related/related-tallies.ts";
 import { copiedColumns, excusesAfter, itemsOf, keylessVictims, shareIn } from "./keyless-defects.ts";
-import { allExcused, type Defect, FACTORS, type Place, type Victim } from "./place.ts";
 
 const NOUNS = { call: "call", read: "item", table: "row", query: "row", total: "row" };
 

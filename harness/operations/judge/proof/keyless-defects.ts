@@ -3,12 +3,12 @@
  * takes effect twice or not at all.
  */
 
+import type { Place } from "../../../model/judging/place.ts";
 import { type RelatedTrial, winnersOf } from "../../../model/run/related.ts";
 import { ITEMS_MIN } from "../../../model/run/tolerances.ts";
 import type { GroupEvidence } from "../trials/related/related-evidence.ts";
 import { type Measure, minus, textsOf } from "../trials/related/related-measure.ts";
 import { rightEnds } from "../trials/related/related-sequences.ts";
-import type { Place } from "./place.ts";
 
 /**
  * The trials that wrote here and ended correctly. If every repeat differs, the run asks about this place. Then all

@@ -1,11 +1,11 @@
 /** Lists all tables, columns, queries, and routes at which the self-check can plant a defect in a run's history. */
 
+import type { Place, PlaceFinder } from "../../../model/judging/place.ts";
 import type { RunHistory } from "../../../model/run/history.ts";
 import type { Memory } from "../footprints/memory.ts";
 import { journeyJudgeOf } from "../journey-judge.ts";
 import { callPlaces } from "./call-places.ts";
 import { groupPlaces } from "./group-places.ts";
-import type { Place, PlaceFinder } from "./place.ts";
 import { queryPlaces } from "./query-places.ts";
 import { refundPlaces } from "./refund-places.ts";
 import { tablePlaces } from "./table-places.ts";

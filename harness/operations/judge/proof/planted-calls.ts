@@ -1,12 +1,12 @@
 /** Copies the history of a run with an extra call, a missing call, or a call with a wrong amount. */
 
+import type { Defect, Victim } from "../../../model/judging/place.ts";
 import { callsOf } from "../../../model/run/calls-of.ts";
 import { extended } from "../../../model/run/extended.ts";
 import type { History, RunHistory } from "../../../model/run/history.ts";
 import { type OutboundCall, siteOf } from "../../../model/run/outbound.ts";
 import { WRONG_AMOUNT_FACTOR } from "../../../model/run/tolerances.ts";
 import type { Micros } from "../../../model/target/operation.ts";
-import type { Defect, Victim } from "./place.ts";
 
 export interface CallVictim extends Victim {
   readonly beganAt: Micros;

@@ -1,4 +1,6 @@
 /** Plants a defect for the self-check, by editing the recorded writes of some operations to one table or column. */
+
+import type { Defect } from "../../../model/judging/place.ts";
 import { WRONG_AMOUNT_FACTOR } from "../../../model/run/tolerances.ts";
 import {
   type Site,
@@ -11,7 +13,6 @@ import {
 import type { Measure } from "../footprints/measures.ts";
 import { stepCountOf } from "../footprints/untied-steps.ts";
 import type { WrittenUse } from "../footprints/written-uses.ts";
-import type { Defect } from "./place.ts";
 
 /** Returns null if the defect does not apply to `site`, or if none of the operations wrote there. */
 export function withPlantedWrites(

@@ -1,10 +1,11 @@
 /** Plants a defect into the history of a judged run, and judges the affected scenarios again. */
 
+import { weight } from "../../../model/judging/check.ts";
+import type { Defect, Place, Victim } from "../../../model/judging/place.ts";
 import type { RunHistory } from "../../../model/run/history.ts";
 import type { Reaction } from "../../../model/run/proof.ts";
 import { missingCalls } from "../evidence/calls/missing-calls.ts";
 import { missingLateCalls } from "../evidence/calls/missing-late-calls.ts";
-import { weight } from "../finding.ts";
 import { withFootprints } from "../footprints/footprints.ts";
 import { Memory } from "../footprints/memory.ts";
 import { type Judgement, judgeScenarios } from "../judge.ts";
@@ -12,7 +13,6 @@ import { callFindings } from "../ledger/call-findings.ts";
 import { callQuestions } from "../ledger/call-questions.ts";
 import { withQuestions } from "../ledger/questions.ts";
 import type { ScenarioVerdict } from "../scenario-verdict.ts";
-import type { Defect, Place, Victim } from "./place.ts";
 import { placesOf } from "./places.ts";
 
 /** `allowed`: the judge found the defect, but the target file permits it. */

@@ -3,12 +3,12 @@
  * verifies that the judge notices them.
  */
 
+import type { Place, Victim } from "../../../model/judging/place.ts";
 import type { Question } from "../../../model/run/footprint.ts";
 import type { RunHistory } from "../../../model/run/history.ts";
 import type { ControlResult, PlaceProof } from "../../../model/run/proof.ts";
 import { PROOF_ATTEMPTS_MAX } from "../../../model/run/tolerances.ts";
 import type { Judgement } from "../judge.ts";
-import type { Place, Victim } from "./place.ts";
 import { type AnyPlanter, Planter } from "./planter.ts";
 
 type Control = "second" | "missing";

@@ -1,14 +1,14 @@
 /** Lists the results of the `effects` and `totals` queries in which the self-check can plant a defect. */
 
 import { grouped } from "../../../core/grouped.ts";
+import type { Defect, Place, Victim } from "../../../model/judging/place.ts";
+import { FACTORS } from "../../../model/judging/place.ts";
 import type { Effect } from "../../../model/run/event.ts";
 import { extended } from "../../../model/run/extended.ts";
 import type { History, RunHistory } from "../../../model/run/history.ts";
 import { isSuccess } from "../../../model/run/responses.ts";
 import { acknowledgementsByReference } from "../evidence/effects/acknowledgement.ts";
 import { rememberedReferences } from "../evidence/effects/reference-use.ts";
-import type { Defect, Place, Victim } from "./place.ts";
-import { FACTORS } from "./place.ts";
 
 type Planter = (history: History, defect: Defect, references: readonly string[]) => History;
 

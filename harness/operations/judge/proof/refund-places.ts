@@ -4,10 +4,10 @@
  */
 import { counted } from "../../../core/counted.ts";
 import { grouped } from "../../../core/grouped.ts";
+import type { Place, Victim } from "../../../model/judging/place.ts";
 import type { RunHistory } from "../../../model/run/history.ts";
 import { siteOf } from "../../../model/run/outbound.ts";
 import { mayBeEvicted, refundAccounts } from "../ledger/call-refunds.ts";
-import type { Place, Victim } from "./place.ts";
 import { withPlantedCalls } from "./planted-calls.ts";
 
 export function refundPlaces(recorded: RunHistory): readonly Place[] {

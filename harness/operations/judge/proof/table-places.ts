@@ -1,5 +1,6 @@
 /** Lists the tables and columns at which the self-check can plant a defect: those that each operation writes. */
 
+import { allExcused, type Place, type Victim } from "../../../model/judging/place.ts";
 import type { StageName } from "../../../model/run/event.ts";
 import type { RunHistory } from "../../../model/run/history.ts";
 import { baseNameOf, choicesFor, type TableReading, type TableRules, writeOf } from "../../../model/run/writes.ts";
@@ -10,7 +11,6 @@ import type { Footprint, Part } from "../footprints/roles.ts";
 import { unusualRowsOf } from "../footprints/row-states.ts";
 import { amountInWords } from "../footprints/summary.ts";
 import type { WrittenUse } from "../footprints/written-uses.ts";
-import { allExcused, type Place, type Victim } from "./place.ts";
 import { withPlantedWrites } from "./planted-writes.ts";
 
 interface Sent {

@@ -1,7 +1,7 @@
 /** Every violation of a judgement, with what it means for the verdict. A report lists only some of them. */
 
+import { weight } from "../../../model/judging/check.ts";
 import type { Violation } from "../../../model/run/invariant.ts";
-import { weight } from "../../judge/finding.ts";
 import type { Judgement } from "../../judge/judge.ts";
 
 export interface Found {

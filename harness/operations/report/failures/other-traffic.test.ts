@@ -4,9 +4,9 @@ import { answer, effect, HistorySketch } from "../../../dev/testing/history-buil
 import { historyOf } from "../../../history/history-builder.ts";
 import { toldCauses } from "../../../report/reporters/failures/told-causes.ts";
 import { findingsOf } from "../../../report/reporters/findings.ts";
-import { leadsInTraffic } from "../../failures/causes.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
+import { leadsInTraffic } from "./causes.ts";
 import { otherRequestsOf } from "./other-traffic.ts";
 
 /** Judges a run in which a retry takes effect again while `others` further requests are in flight. */

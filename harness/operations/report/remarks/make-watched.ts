@@ -1,5 +1,7 @@
 /** Builds the report fields that list the watched tables and dependencies, and the warnings about weak evidence. */
 
+import { unrunQuestions } from "../../../journeys/advice/unrun-questions.ts";
+import { newRouteQuestions } from "../../../journeys/judge/new-routes.ts";
 import { newQuestions } from "../../../model/run/base-comparison.ts";
 import { plainPlaces } from "../../../model/run/plain-places.ts";
 import type { RelatedGroup } from "../../../model/run/related.ts";
@@ -8,12 +10,10 @@ import { untestedTexts } from "../../../report/remarks/untested.ts";
 import type { Report } from "../../../report/report.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { claimQuestions } from "../../judge/ledger/claim-questions.ts";
-import { newRouteQuestions } from "../../judge/new-routes.ts";
 import { workQuestions } from "../../judge/work-questions.ts";
 import { watchedCalls } from "./call-warnings.ts";
 import { firstOperationOnly } from "./first-operation-only.ts";
 import { leadsIn } from "./leads.ts";
-import { unrunQuestions } from "./unrun-questions.ts";
 
 export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakEvidence"> {
   const { history } = judgement;

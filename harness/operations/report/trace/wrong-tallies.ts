@@ -1,8 +1,9 @@
 /** Finds the counts of the ledger that a trace has to explain. */
+
+import { isLost, isTwice } from "../../../model/judging/harm.ts";
 import type { Tally } from "../../../model/run/tally.ts";
 import { measureOf } from "../../../report/older-report.ts";
 import type { Case } from "../../../report/trace/case.ts";
-import { isLost, isTwice } from "../../judge/ledger/harm.ts";
 import { entryOf } from "../../judge/ledger/ledger.ts";
 
 /**

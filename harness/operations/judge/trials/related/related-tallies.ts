@@ -1,12 +1,12 @@
 /** Converts the differences between a group's trials and their baselines into counts for the ledger. */
 
+import { type Comparison, WEIGHTS } from "../../../../model/judging/harm.ts";
 import type { Question } from "../../../../model/run/footprint.ts";
 import { dependencyLine, routeAt, routeListLine, safeLine } from "../../../../model/run/outbound.ts";
 import { plainPlaces } from "../../../../model/run/plain-places.ts";
 import { echoesSetup, measureName, pointerAt, type RelatedTrial } from "../../../../model/run/related.ts";
 import type { Tally } from "../../../../model/run/tally.ts";
 import { choicesFor, lineFor, rowWordsOf } from "../../../../model/run/writes.ts";
-import { type Comparison, WEIGHTS } from "../../ledger/harm.ts";
 import { waitsForLaterRun } from "./keyless-differences.ts";
 import type { Difference } from "./related-difference.ts";
 import type { GroupEvidence } from "./related-evidence.ts";

@@ -1,35 +1,35 @@
 /** Makes the finished report from a judgement. */
 
-import type { ScenarioFacts } from "../model/run/history.ts";
-import { together } from "../model/run/reconciliation.ts";
-import { routeGroupsIn } from "../model/run/route-group.ts";
-import type { SkipKind } from "../model/run/skip-kind.ts";
-import { joinedSelection } from "../model/target/selection.ts";
-import { failuresOf, reportedLimits } from "../operations/failures/causes.ts";
-import { UNTESTED_ORDER } from "../operations/judge/applicable.ts";
-import { unfollowedReasons } from "../operations/judge/evidence/effects/jobs.ts";
-import { agedClaimNotes, endingClaimsText } from "../operations/judge/evidence/keys/claim-words.ts";
-import type { Finding } from "../operations/judge/finding.ts";
-import type { Judgement } from "../operations/judge/judge.ts";
-import { goneRowNotes } from "../operations/judge/owner-rule-reasons.ts";
-import { foundIn } from "../operations/report/failures/found.ts";
-import { searchIn, withSequence } from "../operations/report/fuzz/make-sequence-report.ts";
-import { excusedIn } from "../operations/report/remarks/excused-counts.ts";
-import { watchedIn } from "../operations/report/remarks/make-watched.ts";
-import { withTraces } from "../operations/report/trace/with-traces.ts";
-import type { JourneyReport } from "./journey-report.ts";
-import type { KnownFile } from "./known-file.ts";
-import { routesToday, withRenames } from "./known-renames.ts";
-import { isKnownIn } from "./known-routes.ts";
-import { besideOpenCells, summaryOf } from "./make-summary.ts";
-import { shardNote } from "./parts/shard-report.ts";
-import { raceOf } from "./race.ts";
-import { withFewQuestions } from "./remarks/few-questions.ts";
-import type { Report, ReportedViolation } from "./report.ts";
-import { reportedInterleavings } from "./reported-interleaving.ts";
-import { objectsIn } from "./reported-objects.ts";
-import { fewNames } from "./reporters/few-names.ts";
-import { routesIn } from "./route-table.ts";
+import type { Finding } from "../../model/judging/check.ts";
+import type { ScenarioFacts } from "../../model/run/history.ts";
+import { together } from "../../model/run/reconciliation.ts";
+import { routeGroupsIn } from "../../model/run/route-group.ts";
+import type { SkipKind } from "../../model/run/skip-kind.ts";
+import { joinedSelection } from "../../model/target/selection.ts";
+import { UNTESTED_ORDER } from "../../operations/judge/applicable.ts";
+import { unfollowedReasons } from "../../operations/judge/evidence/effects/jobs.ts";
+import { agedClaimNotes, endingClaimsText } from "../../operations/judge/evidence/keys/claim-words.ts";
+import type { Judgement } from "../../operations/judge/judge.ts";
+import { goneRowNotes } from "../../operations/judge/owner-rule-reasons.ts";
+import { failuresOf, reportedLimits } from "../../operations/report/failures/causes.ts";
+import { foundIn } from "../../operations/report/failures/found.ts";
+import { searchIn, withSequence } from "../../operations/report/fuzz/make-sequence-report.ts";
+import { excusedIn } from "../../operations/report/remarks/excused-counts.ts";
+import { watchedIn } from "../../operations/report/remarks/make-watched.ts";
+import { withTraces } from "../../operations/report/trace/with-traces.ts";
+import type { JourneyReport } from "../../report/findings.ts";
+import type { KnownFile } from "../../report/known-file.ts";
+import { routesToday, withRenames } from "../../report/known-renames.ts";
+import { isKnownIn } from "../../report/known-routes.ts";
+import { besideOpenCells, summaryOf } from "../../report/make-summary.ts";
+import { shardNote } from "../../report/parts/shard-report.ts";
+import { raceOf } from "../../report/race.ts";
+import { withFewQuestions } from "../../report/remarks/few-questions.ts";
+import type { Report, ReportedViolation } from "../../report/report.ts";
+import { reportedInterleavings } from "../../report/reported-interleaving.ts";
+import { objectsIn } from "../../report/reported-objects.ts";
+import { fewNames } from "../../report/reporters/few-names.ts";
+import { routesIn } from "../../report/route-table.ts";
 
 /** `known` is used only to keep known and new failures in separate causes. */
 export function makeReport(judgement: Judgement, journeys: JourneyReport, known?: readonly KnownFile[]): Report {

@@ -1,20 +1,20 @@
 /** The violations that a report lists, and their causes. */
 
-import { grouped } from "../../core/grouped.ts";
-import type { History } from "../../model/run/history.ts";
-import type { Failures, IsKnown, JourneyReport } from "../../report/journey-report.ts";
-import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "../../report/report.ts";
-import { orderOf } from "../../report/reported-interleaving.ts";
-import type { Judgement } from "../judge/judge.ts";
-import { candidatesOf } from "../report/advice/candidates.ts";
-import { diagnoser } from "../report/advice/diagnosis.ts";
-import type { Finding } from "../report/advice/finding.ts";
-import { type Cause, causesOf } from "../report/advice/grouping.ts";
-import { groupOf, handlerOf, keyLayerOf } from "../report/advice/key-layers.ts";
-import { withExperiment } from "../report/advice/minimised.ts";
-import { recipeFor } from "../report/failures/make-recipe.ts";
-import { otherRequestsOf } from "../report/failures/other-traffic.ts";
-import { reportedViolation } from "../report/failures/reported-violation.ts";
+import { grouped } from "../../../core/grouped.ts";
+import type { History } from "../../../model/run/history.ts";
+import type { Failures, IsKnown, JourneyReport } from "../../../report/findings.ts";
+import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "../../../report/report.ts";
+import { orderOf } from "../../../report/reported-interleaving.ts";
+import type { Judgement } from "../../judge/judge.ts";
+import { candidatesOf } from "../advice/candidates.ts";
+import { diagnoser } from "../advice/diagnosis.ts";
+import type { Finding } from "../advice/finding.ts";
+import { type Cause, causesOf } from "../advice/grouping.ts";
+import { groupOf, handlerOf, keyLayerOf } from "../advice/key-layers.ts";
+import { withExperiment } from "../advice/minimised.ts";
+import { recipeFor } from "./make-recipe.ts";
+import { otherRequestsOf } from "./other-traffic.ts";
+import { reportedViolation } from "./reported-violation.ts";
 
 type ReportedLimit = NonNullable<Report["limits"]>[number];
 type ReportedCause = NonNullable<Report["causes"]>[number];

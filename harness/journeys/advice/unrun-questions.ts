@@ -1,9 +1,9 @@
 /** Raises a question for the user about each newly added code block that may write data, and that never ran. */
 
-import type { RunHistory } from "../../../model/run/history.ts";
-import { acceptingLine, type UnrunWrite } from "../../../model/target/unrun-write.ts";
-import type { Warning } from "../../../report/reporters/questions.ts";
-import { askedWrites } from "../../judge/unrun-writes.ts";
+import type { RunHistory } from "../../model/run/history.ts";
+import { acceptingLine, type UnrunWrite } from "../../model/target/unrun-write.ts";
+import type { Warning } from "../../report/reporters/questions.ts";
+import { askedWrites } from "../judge/unrun-writes.ts";
 
 export function unrunQuestions(history: RunHistory): readonly Warning[] {
   return askedWrites(history).map((write) => ({

@@ -2,9 +2,9 @@
  * The only place that decides harm. It compares what a client was told with effect counts, a state difference, or a
  * finding.
  */
-import type { Tally } from "../../../model/run/tally.ts";
-import type { ViolationKind } from "../../../model/run/violation-kind.ts";
-import type { Harm } from "../../../model/target/harm.ts";
+import type { Tally } from "../run/tally.ts";
+import type { ViolationKind } from "../run/violation-kind.ts";
+import type { Harm } from "../target/harm.ts";
 
 /**
  * What a well-behaved client believes at the end. `open`: it never learned the outcome. `refusal`: a valid request was

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Tally } from "../../../model/run/tally.ts";
+import type { Tally } from "../run/tally.ts";
 import { harmsOf, type Told, WEIGHTS } from "./harm.ts";
 
 function tally(count: number, isProof = true): Tally {

@@ -4,14 +4,14 @@ import type { WatchedTables } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { combine, type Invariant } from "../../model/run/invariant.ts";
 import { gapsIn } from "../../model/run/watch-gaps.ts";
-import { invariantsOfRun } from "./applicable.ts";
-import { type Judgement, overall } from "./judge.ts";
-import { joinedQuestions } from "./ledger/questions.ts";
-import { joinedProof } from "./proof/joined-proof.ts";
-import { runReasons } from "./run-reasons.ts";
-import type { ScenarioVerdict } from "./scenario-verdict.ts";
-import { concludeSearch } from "./search.ts";
-import { joinedExperiments } from "./trials/minimised.ts";
+import { invariantsOfRun } from "../../operations/judge/applicable.ts";
+import { type Judgement, overall } from "../../operations/judge/judge.ts";
+import { joinedQuestions } from "../../operations/judge/ledger/questions.ts";
+import { runReasons } from "../../operations/judge/run-reasons.ts";
+import type { ScenarioVerdict } from "../../operations/judge/scenario-verdict.ts";
+import { concludeSearch } from "../../operations/judge/search.ts";
+import { joinedExperiments } from "../../operations/judge/trials/minimised.ts";
+import { joinedProof } from "./joined-proof.ts";
 
 export interface Joining {
   /** The first history provides the facts of the run. */

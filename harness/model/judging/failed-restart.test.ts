@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { effect, HistorySketch } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
-import type { Event, StageName } from "../../model/run/event.ts";
-import { invariants } from "./invariants/list.ts";
-import { judge } from "./judge.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { judge } from "../../operations/judge/judge.ts";
+import type { Event, StageName } from "../run/event.ts";
 
 const once = () => new HistorySketch().attempt({}, 0, 20);
 const twice = () => once().books([effect("op", { id: "1" }), effect("op", { id: "2" })]);

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
+import { joined, reasonsOfShard } from "../../api/merge/joined-judgement.ts";
 import { reportOf } from "../../api/reports/run-report.ts";
 import { readableReport } from "../../cli/output/run-reports.ts";
 import { HistorySketch } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
+import { judge } from "../../operations/judge/judge.ts";
 import { runSummaryOf } from "../../report/reporters/run-summary.ts";
-import { invariants } from "./invariants/list.ts";
-import { joined, reasonsOfShard } from "./joined.ts";
-import { judge } from "./judge.ts";
 
 /** Judges a run in which `--since` has selected no route. */
 function judged(isNew: boolean) {

@@ -1,11 +1,11 @@
 /** Reads and judges the history of a target, and reports progress. */
 
-import { readHistory } from "../history/read-history.ts";
-import { withJourneyJudge } from "../journeys/judge/journey-judge.ts";
-import type { Invariant } from "../model/run/invariant.ts";
-import type { Progress } from "../model/run/progress.ts";
-import { type Judgement, judge } from "../operations/judge/judge.ts";
-import { withProof } from "../operations/judge/proof/proof.ts";
+import { readHistory } from "../../history/read-history.ts";
+import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
+import type { Invariant } from "../../model/run/invariant.ts";
+import type { Progress } from "../../model/run/progress.ts";
+import { type Judgement, judge } from "../../operations/judge/judge.ts";
+import { withProof } from "../../operations/judge/proof/proof.ts";
 
 export async function judgedFile(
   path: string,

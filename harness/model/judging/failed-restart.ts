@@ -1,8 +1,8 @@
 /** A replica that fails to restart ends the run. Only the violations that this may have caused become inconclusive. */
-import type { StageName } from "../../model/run/event.ts";
-import type { History } from "../../model/run/history.ts";
-import type { Verdict, Violation } from "../../model/run/invariant.ts";
-import { OF_GROUND_TRUTH, type ViolationKind } from "../../model/run/violation-kind.ts";
+import type { StageName } from "../run/event.ts";
+import type { History } from "../run/history.ts";
+import type { Verdict, Violation } from "../run/invariant.ts";
+import { OF_GROUND_TRUTH, type ViolationKind } from "../run/violation-kind.ts";
 
 const IN_DOUBT: Verdict = {
   result: "inconclusive",

@@ -3,10 +3,10 @@
  * documented limits. A limit that allows a second execution after a crash does not allow one for ordinary duplicates.
  */
 
-import type { FaultWindow, History, Recorded } from "../../../model/run/history.ts";
-import type { Violation } from "../../../model/run/invariant.ts";
-import { isServerError } from "../../../model/run/responses.ts";
-import type { Situation } from "../../../model/target/harm.ts";
+import type { FaultWindow, History, Recorded } from "../run/history.ts";
+import type { Violation } from "../run/invariant.ts";
+import { isServerError } from "../run/responses.ts";
+import type { Situation } from "../target/harm.ts";
 
 const SITUATION_OF_FAULT: Readonly<Record<string, Situation>> = {
   "kill-replica": "after-crash",

@@ -1,8 +1,8 @@
 /** A table, column, query, or route in a run's history at which the self-check can plant defects. */
-import type { Question } from "../../../model/run/footprint.ts";
-import type { RunHistory } from "../../../model/run/history.ts";
-import type { PlaceProof } from "../../../model/run/proof.ts";
-import { WRONG_AMOUNT_FACTOR } from "../../../model/run/tolerances.ts";
+import type { Question } from "../run/footprint.ts";
+import type { RunHistory } from "../run/history.ts";
+import type { PlaceProof } from "../run/proof.ts";
+import { WRONG_AMOUNT_FACTOR } from "../run/tolerances.ts";
 
 export type Defect = "second" | "missing" | "wrong-amount";
 

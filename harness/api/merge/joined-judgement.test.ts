@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { ControlResult } from "../../model/run/proof.ts";
-import { type Joining, joined } from "./joined.ts";
+import { type Joining, joined } from "./joined-judgement.ts";
 
 const row = (name: string, second: ControlResult, missing: ControlResult) => ({
   operation: "pay",

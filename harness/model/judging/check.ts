@@ -1,16 +1,9 @@
 /** The verdict of one invariant on one scenario, and how it affects the result of the run. */
 
-import type { History } from "../../model/run/history.ts";
-import {
-  type Invariant,
-  type Level,
-  type Result,
-  type Verdict,
-  type Violation,
-  verdictOf,
-} from "../../model/run/invariant.ts";
-import type { Limit } from "../../model/target/harm.ts";
-import { situationsOf } from "./evidence/situation.ts";
+import type { History } from "../run/history.ts";
+import { type Invariant, type Level, type Result, type Verdict, type Violation, verdictOf } from "../run/invariant.ts";
+import type { Limit } from "../target/harm.ts";
+import { situationsOf } from "./situation.ts";
 
 /** One invariant's verdict on one scenario. */
 export interface Finding {
