@@ -5,9 +5,9 @@
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { secretsInMessage } from "../model/target/message-secrets.ts";
-import { isSecretField, snakeCased } from "../model/target/secret-names.ts";
 import { isLongEnough } from "../model/target/secrets.ts";
 import type { TargetFile } from "../model/target/target.ts";
+import { isSecretField, snakeCased } from "../model/text/secret-names.ts";
 import { assignmentsIn, ENV_FILE, SAMPLE } from "./text/env-text.ts";
 import { decodedText } from "./text/text-encoding.ts";
 

@@ -3,7 +3,7 @@
  * 65,000 users.
  */
 import { randomInt, randomUUID } from "node:crypto";
-import { epochMsOf } from "../../core/timestamps.ts";
+import { epochMsOf } from "../../model/text/dates.ts";
 
 export const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 /** This many characters at the end of a word hold the counter. */

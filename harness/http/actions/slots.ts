@@ -8,7 +8,7 @@ import { parseJson, parseJsonWithIds, valueAt } from "../../core/json.ts";
 import { type Leaf, leavesOf } from "../../core/leaves.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { REPEAT } from "../../model/target/payload-form.ts";
-import { isSecretField } from "../../model/target/secret-names.ts";
+import { isSecretField } from "../../model/text/secret-names.ts";
 import { BODY_DEPTH_MAX } from "../samples/body-depth.ts";
 import type { Sample } from "../samples/sample.ts";
 

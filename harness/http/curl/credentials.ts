@@ -3,8 +3,8 @@
 import { parseJson } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { secretsInMessage } from "../../model/target/message-secrets.ts";
-import { isSecretField, isSecretParameter } from "../../model/target/secret-names.ts";
 import { SECRET_CHARACTERS_MIN } from "../../model/target/secrets.ts";
+import { isSecretField, isSecretParameter } from "../../model/text/secret-names.ts";
 import { isCredentialHeader } from "../samples/key-place.ts";
 import { leavesIn, nameAt, type Sample } from "../samples/sample.ts";
 import { withNames } from "./values.ts";

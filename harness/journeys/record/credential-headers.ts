@@ -1,6 +1,6 @@
 /** Tells which headers say who sends a request. */
 import type { JourneyFile } from "../../model/target/journeys.ts";
-import { isSecretHeader } from "../../model/target/secret-names.ts";
+import { isSecretHeader } from "../../model/text/secret-names.ts";
 
 export function isCredentialHeader(name: string): boolean {
   if (/signature/i.test(name)) return false;

@@ -2,7 +2,7 @@
 
 import { fieldsOf } from "../../http/actions/request/exact-request.ts";
 import { wholeText } from "../../model/run/response-values.ts";
-import { CSRF_NAME } from "../../model/target/secret-names.ts";
+import { CSRF_NAME } from "../../model/text/secret-names.ts";
 import { changedRows } from "../play/state/checkpoint.ts";
 import { isPage, type JourneyRequest } from "./journey-requests.ts";
 

@@ -4,9 +4,9 @@ import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
 import { hasText } from "../../model/run/row-search.ts";
 import { allSecretsIn, type HttpMessage } from "../../model/target/message-secrets.ts";
 import { MAY_TAKE_TOKEN, secretsInPath } from "../../model/target/path-secrets.ts";
-import { isPlainNumberName, isTokenField } from "../../model/target/secret-names.ts";
 import { keepShortSecret, keepToken } from "../../model/target/secrets.ts";
 import { SHORT_NUMBER, UNIQUE_DIGITS_MIN } from "../../model/target/short-secrets.ts";
+import { isPlainNumberName, isTokenField } from "../../model/text/secret-names.ts";
 import { type Checkpoint, tablesIn } from "../play/state/checkpoint.ts";
 
 /** A plain word is not hidden, because a password such as `admin` may also be a path segment. */

@@ -15,7 +15,7 @@
 
 import { readFile, writeFile } from "node:fs/promises";
 import { Failure } from "../../core/fail.ts";
-import { epochMsOf, TIME } from "../../core/timestamps.ts";
+import { epochMsOf, TIME } from "../../model/text/dates.ts";
 import { allTextsOf, bodyTextOf } from "../../http/actions/request/exact-request.ts";
 import type { SuiteGap } from "../../model/run/route-facts.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";

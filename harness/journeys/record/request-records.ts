@@ -6,7 +6,7 @@
 import { grouped } from "../../core/grouped.ts";
 import { changed } from "../../http/actions/request/exact-request.ts";
 import { differencesBetween, type StateChange, siteOfDifference } from "../../model/run/state-changes.ts";
-import { isSecretHeader } from "../../model/target/secret-names.ts";
+import { isSecretHeader } from "../../model/text/secret-names.ts";
 import type { JourneyContext } from "../journey-context.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";

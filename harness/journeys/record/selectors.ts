@@ -2,7 +2,7 @@
 
 import { fieldsOf } from "../../http/actions/request/exact-request.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
-import { isSecretOrCardField } from "../../model/target/secret-names.ts";
+import { isSecretOrCardField } from "../../model/text/secret-names.ts";
 import { segmentsOf } from "./route-names.ts";
 
 const USUAL_FIELD =

@@ -3,7 +3,6 @@
 import { createHash } from "node:crypto";
 import { isMap, parseJson } from "../../core/json.ts";
 import { onceFor } from "../../core/once-for.ts";
-import { WHOLE_TIME } from "../../core/timestamps.ts";
 import { fieldsOf } from "../../http/actions/request/exact-request.ts";
 import { bodyFields, fieldText } from "../../model/client/request-fields.ts";
 import { isLargeCell } from "../../model/run/large-cells.ts";
@@ -11,6 +10,7 @@ import type { NumberEvidence, RoleEvidence } from "../../model/run/role-evidence
 import { isNumeric } from "../../model/run/state-changes.ts";
 import type { Row } from "../../model/run/store-state.ts";
 import { SMALL_NUMBER_MAX } from "../../model/run/tolerances.ts";
+import { WHOLE_TIME } from "../../model/text/dates.ts";
 import { type ChangedRow, changedRows, tablesIn } from "../play/state/checkpoint.ts";
 import { cellsOf } from "../play/state/row-cells.ts";
 import { isSpreadId } from "../play/state/spread-ids.ts";

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import type { Contract } from "../../model/target/contract.ts";
-import { isSecretHeader } from "../../model/target/secret-names.ts";
+import { isSecretHeader } from "../../model/text/secret-names.ts";
 import type { Start } from "../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../play/play.ts";
 import type { RouteRun } from "../play/route-run.ts";

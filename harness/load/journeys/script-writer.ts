@@ -5,7 +5,6 @@
  */
 
 import { grouped } from "../../core/grouped.ts";
-import { epochMsOf, TIME } from "../../core/timestamps.ts";
 import { type Action, type Chosen, type Part, replyOf, type Taken, takenText } from "../../http/actions/action.ts";
 import { freshText, freshTime, freshWord } from "../../http/actions/fresh-values.ts";
 import { type Offer, offersIn } from "../../http/actions/offers.ts";
@@ -16,6 +15,7 @@ import { signerOf } from "../../http/actions/signing/signer.ts";
 import type { Slot } from "../../http/actions/slots.ts";
 import { slotsIn, templatesOf } from "../../http/actions/templates.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
+import { epochMsOf, TIME } from "../../model/text/dates.ts";
 
 interface Exchange {
   readonly request: HttpRequest;

@@ -3,8 +3,6 @@
  * Values are searched recursively, because a value may itself be JSON, a URL, or a connection string.
  */
 import { isMap, parseJson } from "../../core/json.ts";
-import { isCardNumber } from "./card-number.ts";
-import { secretsInPath } from "./path-secrets.ts";
 import {
   DATA_TOKEN,
   isAboutLogin,
@@ -16,7 +14,9 @@ import {
   isSecretParameter,
   SESSION_COOKIE,
   snakeCased,
-} from "./secret-names.ts";
+} from "../text/secret-names.ts";
+import { isCardNumber } from "./card-number.ts";
+import { secretsInPath } from "./path-secrets.ts";
 import { BETWEEN_COOKIES, isLongEnough, SECRET_COOKIE_MIN } from "./secrets.ts";
 import { SHORT_NUMBER, type ShortSecret } from "./short-secrets.ts";
 

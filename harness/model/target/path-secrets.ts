@@ -1,5 +1,5 @@
 /** Finds URL path segments that look like credentials, based on their format and the preceding segment. */
-import { snakeCased } from "./secret-names.ts";
+import { snakeCased } from "../text/secret-names.ts";
 
 /** Path words that are followed by a token and never by an object id, so even a UUID after them is a secret. */
 const TAKES_TOKEN = /(^|_)(reset|magic|token|password|otp|unsubscribe|secret)(_|$)|^(verify|confirm)_?e?mail/;

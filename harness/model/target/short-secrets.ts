@@ -2,7 +2,7 @@
  * Redacts short numeric secrets, such as PINs and one-time codes. An amount or an id may have the same digits, so the
  * preceding words decide whether a number is hidden.
  */
-import { isPlainNumberName, isSecretOrCardField, snakeCased } from "./secret-names.ts";
+import { isPlainNumberName, isSecretOrCardField, snakeCased } from "../text/secret-names.ts";
 
 export interface ShortSecret {
   readonly digits: string;

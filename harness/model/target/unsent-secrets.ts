@@ -2,8 +2,9 @@
  * Hides the codes and links that a service generates, in logs and in calls to mocks. They are new in each trial, so the
  * test's requests do not contain them.
  */
+
+import { isPlainNumberName, isSecretOrCardField } from "../text/secret-names.ts";
 import { secretsInMessage } from "./message-secrets.ts";
-import { isPlainNumberName, isSecretOrCardField } from "./secret-names.ts";
 import { REDACTED } from "./secrets.ts";
 import { type NumberPlace, withNumbersHidden } from "./short-secrets.ts";
 

@@ -1,8 +1,8 @@
 /** Records the statements that pass the store proxies, with their connections, transactions, and results. */
 
-import { shortStatement } from "../../core/short-statement.ts";
 import type { StepSource, TracedStatement } from "../../model/run/trace.ts";
 import type { Micros } from "../../model/target/operation.ts";
+import { shortStatement } from "../../model/text/short-statement.ts";
 import { type HeldSession, rowsIn, type SentStatement, type StepResult } from "../store-proxy/held-session.ts";
 import type { Statement } from "../store-proxy/statement.ts";
 import type { StoreProxy } from "../store-proxy/store-proxy.ts";

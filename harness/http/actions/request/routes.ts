@@ -2,7 +2,7 @@
 
 import { fieldText } from "../../../core/field.ts";
 import { secretsInPath } from "../../../model/target/path-secrets.ts";
-import { PASSWORD_FIELD } from "../../../model/target/secret-names.ts";
+import { PASSWORD_FIELD } from "../../../model/text/secret-names.ts";
 import { isLoginPath } from "../../samples/route-words.ts";
 import { leavesIn, nameAt, operationName, type Sample } from "../../samples/sample.ts";
 

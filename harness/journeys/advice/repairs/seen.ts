@@ -1,8 +1,9 @@
 /** The input and the output of the rules that suggest fixes. */
-import { shortStatement } from "../../../core/short-statement.ts";
+
 import type { Recorded } from "../../../model/run/history.ts";
 import type { TracedStatement, TracedStep } from "../../../model/run/trace.ts";
 import { isPattern } from "../../../model/run/writes.ts";
+import { shortStatement } from "../../../model/text/short-statement.ts";
 import { deedsOf } from "../../../report/trace/deeds.ts";
 import { type Deed, isAt, isLasting, isStatement, type Remark } from "../../../report/trace/timeline.ts";
 import { cleanOf } from "../../judge/right-ends.ts";

@@ -7,7 +7,7 @@
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { isNumeric, type StateDifference, siteOfDifference, stateColumnsOf } from "../../../model/run/state-changes.ts";
 import { isState } from "../../../model/run/usual-names.ts";
-import { snakeCased } from "../../../model/target/secret-names.ts";
+import { snakeCased } from "../../../model/text/secret-names.ts";
 import { isListedIn } from "../differences.ts";
 import { writesOfRepeat, writesOfRequest } from "../right-ends.ts";
 import { unansweredRepeat } from "../unanswered-repeat.ts";

@@ -3,9 +3,9 @@
  * That shows which jobs a fault has left claimed, and how to put them back into their queue, whatever its columns mean.
  */
 
-import { epochMsOf, TIME, WHOLE_TIME } from "../../../core/timestamps.ts";
 import type { Row } from "../../../model/run/store-state.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
+import { epochMsOf, TIME, WHOLE_TIME } from "../../../model/text/dates.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import { type ChangedRow, type Checkpoint, changedRows, tablesIn } from "../state/checkpoint.ts";
 import { shifted } from "../state/stored-times.ts";

@@ -2,7 +2,7 @@
  * One statement may poll several queues, which only its parameters tell apart. Each set of parameters is a lane with its
  * own pace, because an empty poll of one queue says nothing about another.
  */
-import { TIME } from "../../../core/timestamps.ts";
+import { TIME } from "../../../model/text/dates.ts";
 import { RANDOM_ID } from "../state/row-cells.ts";
 
 /** A statement that repeats faster than this is a loop inside a job, and not polling. */

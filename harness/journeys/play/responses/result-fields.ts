@@ -4,13 +4,13 @@
  */
 
 import { grouped } from "../../../core/grouped.ts";
-import { WHOLE_TIME } from "../../../core/timestamps.ts";
 import { isLargeCell } from "../../../model/run/large-cells.ts";
 import type { ResultField } from "../../../model/run/route-facts.ts";
 import { hasText } from "../../../model/run/row-search.ts";
 import { SMALL_NUMBER_MAX } from "../../../model/run/tolerances.ts";
 import { byNearness, isVolatileField, traceFieldsOf } from "../../../model/run/trace-ids.ts";
 import type { Outcome } from "../../../model/target/operation.ts";
+import { WHOLE_TIME } from "../../../model/text/dates.ts";
 import type { ChangedRow, Checkpoint } from "../state/checkpoint.ts";
 import { tablesIn } from "../state/checkpoint.ts";
 import { idColumnsOf, LONG_ID_CHARACTERS } from "../state/references.ts";

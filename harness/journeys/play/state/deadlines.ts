@@ -3,9 +3,9 @@
  * Other timestamps are compared only by day, which would hide a two-hour extension that was applied twice.
  */
 
-import { epochMsOf, WHOLE_TIME } from "../../../core/timestamps.ts";
 import { type Deadline, FINEST_SECONDS } from "../../../model/run/deadline.ts";
 import { isInRedis } from "../../../model/run/writes.ts";
+import { epochMsOf, WHOLE_TIME } from "../../../model/text/dates.ts";
 import type { ChangedRow, Checkpoint } from "./checkpoint.ts";
 import { cellsOf } from "./row-cells.ts";
 import { isMoney } from "./unix-times.ts";

@@ -1,15 +1,15 @@
 /** Lists the changes between two checkpoints with random ids, times, and secrets masked, so that identical runs compare equal. */
 
 import { DAY_MS } from "../../../core/duration.ts";
-import { epochMsOf, TIME } from "../../../core/timestamps.ts";
 import { isLargeCell } from "../../../model/run/large-cells.ts";
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import type { Row } from "../../../model/run/store-state.ts";
 import { isInRedis } from "../../../model/run/writes.ts";
 import { hashed } from "../../../model/target/personal-data.ts";
-import { isSecretOrCardField, isTokenField } from "../../../model/target/secret-names.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { isShortSecret } from "../../../model/target/short-secrets.ts";
+import { epochMsOf, TIME } from "../../../model/text/dates.ts";
+import { isSecretOrCardField, isTokenField } from "../../../model/text/secret-names.ts";
 import { type ChangedRow, type Checkpoint, changedRows, holds } from "./checkpoint.ts";
 import type { Deadlines } from "./deadlines.ts";
 import { referencesAmong } from "./references.ts";

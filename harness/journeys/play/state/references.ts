@@ -4,10 +4,10 @@
  */
 
 import { grouped } from "../../../core/grouped.ts";
-import { WHOLE_TIME } from "../../../core/timestamps.ts";
 import { isLargeCell } from "../../../model/run/large-cells.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
+import { WHOLE_TIME } from "../../../model/text/dates.ts";
 import type { ChangedRow } from "./checkpoint.ts";
 import { cellsOf, RANDOM_ID } from "./row-cells.ts";
 

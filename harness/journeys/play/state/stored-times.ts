@@ -1,9 +1,9 @@
 /** Parses and shifts the timestamps in stored values. Backdating a lease makes it expire without a real wait. */
 
-import { DATE_AND_SECONDS, epochMsOf, SECONDS_DIGITS, TIME, WHOLE_TIME } from "../../../core/timestamps.ts";
 import { differingIds, withEdits } from "../../../model/run/layered-rows.ts";
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
 import { withRowMap } from "../../../model/run/table-state.ts";
+import { DATE_AND_SECONDS, epochMsOf, SECONDS_DIGITS, TIME, WHOLE_TIME } from "../../../model/text/dates.ts";
 import { isMoney } from "./unix-times.ts";
 
 export const WHOLE_DATE = /^\d{4}-\d\d-\d\d$/;

@@ -2,7 +2,7 @@
 
 import { scrambled } from "../../../core/scrambled.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
-import { isCardField, isSecretField, snakeCased } from "../../../model/target/secret-names.ts";
+import { isCardField, isSecretField, snakeCased } from "../../../model/text/secret-names.ts";
 import { type Checkpoint, changedRows, holds, tablesIn } from "../../play/state/checkpoint.ts";
 import { RANDOM_ID } from "../../play/state/row-cells.ts";
 import { isSpreadId } from "../../play/state/spread-ids.ts";

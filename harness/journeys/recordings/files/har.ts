@@ -5,7 +5,7 @@ import { valueAt } from "../../../core/json.ts";
 import type { Reply } from "../../../http/actions/offers.ts";
 import { contentIn } from "../../../http/actions/request/request-content.ts";
 import { slotsOf } from "../../../http/actions/slots.ts";
-import { CSRF_NAME } from "../../../model/target/secret-names.ts";
+import { CSRF_NAME } from "../../../model/text/secret-names.ts";
 import { listOf } from "../../../service/openapi/document.ts";
 import { headersOf, type Pairs, type Recorded, type Recording, recorded, UPLOADS } from "../recorded.ts";
 

@@ -21,7 +21,7 @@ import {
 import { isAboutAccount, isWrite } from "../../../http/actions/request/routes.ts";
 import type { Slot } from "../../../http/actions/slots.ts";
 import { ranked } from "../../../http/samples/sample.ts";
-import { CSRF_NAME } from "../../../model/target/secret-names.ts";
+import { CSRF_NAME } from "../../../model/text/secret-names.ts";
 import type { Link, Step } from "./step.ts";
 
 interface Offered {

@@ -11,6 +11,7 @@ import type { Sample } from "../../../http/samples/sample.ts";
 import { TEST_PASSWORD, TEST_SECRET } from "../../../http/samples/test-values.ts";
 import { allSecretsIn, secretsInMessage } from "../../../model/target/message-secrets.ts";
 import { secretsInPath } from "../../../model/target/path-secrets.ts";
+import { keepSecret, SECRET_CHARACTERS_MIN } from "../../../model/target/secrets.ts";
 import {
   CSRF_NAME,
   isCardField,
@@ -20,8 +21,7 @@ import {
   isTokenField,
   PASSWORD_FIELD,
   SESSION_COOKIE,
-} from "../../../model/target/secret-names.ts";
-import { keepSecret, SECRET_CHARACTERS_MIN } from "../../../model/target/secrets.ts";
+} from "../../../model/text/secret-names.ts";
 import { basic, type Recording } from "../recorded.ts";
 
 /** A secret that is safe to replace anywhere. A short text or a plain word could also be part of other values. */

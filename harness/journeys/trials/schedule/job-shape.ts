@@ -3,8 +3,8 @@
  * omits values that cannot affect which code the job runs, such as ids and timestamps.
  */
 
-import { TIME } from "../../../core/timestamps.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
+import { TIME } from "../../../model/text/dates.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import { ANY_TABLE } from "../../play/background/polls.ts";
 import type { ChangedRow } from "../../play/state/checkpoint.ts";

@@ -2,7 +2,8 @@
  * Looks up the service's recorded statements, so that advice can quote them and does not suggest what the service
  * already does.
  */
-import { shortStatement } from "../../../core/short-statement.ts";
+
+import { shortStatement } from "../../model/text/short-statement.ts";
 import type { PlainWrite } from "../../../model/run/plain-write.ts";
 import { endpointOf } from "../../../model/run/responses.ts";
 import type { TracedStatement } from "../../../model/run/trace.ts";

@@ -1,8 +1,8 @@
 /** A trace as lines of text, for the terminal, Markdown, and JUnit. */
 
 import { aroundErrors } from "../../../core/around-errors.ts";
-import { shortStatement } from "../../../core/short-statement.ts";
 import { lineText } from "../../../core/source-line.ts";
+import { shortStatement } from "../../../model/text/short-statement.ts";
 import type { ReportedTrace, TraceRow } from "../../reported-trace.ts";
 import { counted } from "../counted.ts";
 

@@ -6,7 +6,7 @@
 import { grouped } from "../../../../core/grouped.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
-import { snakeCased } from "../../../../model/target/secret-names.ts";
+import { snakeCased } from "../../../../model/text/secret-names.ts";
 import { changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
 import { isNamedAsId, isRandom, objectIdsOf } from "../../../record/identity/client-ids.ts";
 import type { RequestPart } from "../../../record/identity/request-parts.ts";

@@ -2,11 +2,11 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { grouped } from "../../../../core/grouped.ts";
-import { TIME } from "../../../../core/timestamps.ts";
 import type { EffectBound, EffectPattern } from "../../../../model/run/effect-bound.ts";
 import { EFFECT } from "../../../../model/run/effect-bound.ts";
 import type { StateChange } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
+import { TIME } from "../../../../model/text/dates.ts";
 import { changedRows } from "../../../play/state/checkpoint.ts";
 import { partsOf, quantitiesOf } from "../../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";

@@ -1,9 +1,9 @@
 /** Makes an event newer than a later one, whatever the fields that order them are called. */
 
 import { DAY_MS } from "../../../../core/duration.ts";
-import { epochMsOf, WHOLE_TIME } from "../../../../core/timestamps.ts";
 import { isState } from "../../../../model/run/usual-names.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
+import { epochMsOf, WHOLE_TIME } from "../../../../model/text/dates.ts";
 import { shifted, WHOLE_DATE } from "../../../play/state/stored-times.ts";
 import type { RequestPart } from "../../../record/identity/request-parts.ts";
 import { partsOf } from "../../../record/identity/request-parts.ts";

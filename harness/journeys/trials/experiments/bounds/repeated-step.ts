@@ -4,9 +4,9 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { WHOLE_TIME } from "../../../../core/timestamps.ts";
 import type { EffectBound, EffectPattern } from "../../../../model/run/effect-bound.ts";
 import { EFFECT } from "../../../../model/run/effect-bound.ts";
+import { WHOLE_TIME } from "../../../../model/text/dates.ts";
 import { changedRows } from "../../../play/state/checkpoint.ts";
 import { WHOLE_DATE } from "../../../play/state/stored-times.ts";
 import type { RequestPart } from "../../../record/identity/request-parts.ts";

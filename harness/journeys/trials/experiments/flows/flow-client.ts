@@ -9,7 +9,7 @@ import type { ClientValue, Use } from "../../../../http/actions/recorded-actions
 import type { SecondCustomer } from "../../../../model/run/flows.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
-import { snakeCased } from "../../../../model/target/secret-names.ts";
+import { snakeCased } from "../../../../model/text/secret-names.ts";
 import { holds } from "../../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { clientCopyOf, takeValues } from "../rivals/client-copies.ts";

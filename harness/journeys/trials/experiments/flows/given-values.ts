@@ -12,7 +12,7 @@ import { slotsIn } from "../../../../http/actions/templates.ts";
 import { likenessOf } from "../../../../http/actions/value-sources.ts";
 import { words } from "../../../../model/run/usual-names.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
-import { snakeCased } from "../../../../model/target/secret-names.ts";
+import { snakeCased } from "../../../../model/text/secret-names.ts";
 import { valuesOf } from "../../../play/responses/readings.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { type JointChoice, jointChoice } from "./joint-choice.ts";

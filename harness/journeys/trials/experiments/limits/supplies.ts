@@ -4,8 +4,8 @@
  */
 
 import { rounded } from "../../../../core/rounded.ts";
-import { WHOLE_TIME } from "../../../../core/timestamps.ts";
 import type { Row, TableState } from "../../../../model/run/store-state.ts";
+import { WHOLE_TIME } from "../../../../model/text/dates.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 import { numberIn, numbersOf, stepIn } from "./moves.ts";
 

@@ -12,7 +12,7 @@ import {
 } from "../../../../http/actions/request/body-fields.ts";
 import { type CandidateRule, implied, impossible } from "../../../../model/run/candidates.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
-import { CSRF_NAME, isSecretField } from "../../../../model/target/secret-names.ts";
+import { CSRF_NAME, isSecretField } from "../../../../model/text/secret-names.ts";
 import { TOO_MANY_REQUESTS } from "../../../play/play.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";

@@ -5,7 +5,7 @@ import { changed, fieldsOf, withReplaced } from "../../../../http/actions/reques
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
-import { snakeCased } from "../../../../model/target/secret-names.ts";
+import { snakeCased } from "../../../../model/text/secret-names.ts";
 import { changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
 import { isSpreadId } from "../../../play/state/spread-ids.ts";
 import { DISTINCT_CHARACTERS, partsOf } from "../../../record/identity/request-parts.ts";

@@ -1,8 +1,8 @@
 /** Recognises two updates of one object that carry their own order, as the events of a provider do. */
 
-import { epochMsOf, WHOLE_TIME } from "../../../../core/timestamps.ts";
 import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
+import { epochMsOf, WHOLE_TIME } from "../../../../model/text/dates.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { sharesRow } from "./shared-rows.ts";
 

@@ -5,7 +5,7 @@
 
 import { onceFor } from "../../../../core/once-for.ts";
 import { type BodyField, bodyFieldsOf } from "../../../../http/actions/request/body-fields.ts";
-import { isSecretField } from "../../../../model/target/secret-names.ts";
+import { isSecretField } from "../../../../model/text/secret-names.ts";
 import type { FixedRequest } from "../../../play/play.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";

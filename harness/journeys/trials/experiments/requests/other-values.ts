@@ -4,8 +4,8 @@
  */
 import { DAY_MS } from "../../../../core/duration.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
-import { snakeCased } from "../../../../model/target/secret-names.ts";
 import type { SourceText } from "../../../../model/target/target.ts";
+import { snakeCased } from "../../../../model/text/secret-names.ts";
 
 /** Limits the candidates from each source of values, so that one long list does not crowd out the others. */
 const VALUES_MAX = 3;

@@ -9,7 +9,7 @@ import { type BodyField, bodyFieldsOf } from "../../../../http/actions/request/b
 import { bodyTextOf, changed } from "../../../../http/actions/request/exact-request.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
-import { isSecretOrCardField, snakeCased } from "../../../../model/target/secret-names.ts";
+import { isSecretOrCardField, snakeCased } from "../../../../model/text/secret-names.ts";
 import type { FixedRequest } from "../../../play/play.ts";
 import { changedRows } from "../../../play/state/checkpoint.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";

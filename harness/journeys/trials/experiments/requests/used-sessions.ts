@@ -4,17 +4,11 @@
  * an exceeded limit.
  */
 
-import {
-  bodyTextOf,
-  changed,
-  fieldsOf,
-  headersOf,
-  withReplaced,
-} from "../../../../http/actions/request/exact-request.ts";
+import { bodyTextOf, changed, fieldsOf, headersOf, withReplaced } from "../../../../http/actions/request/exact-request.ts";
 import { cookiesIn, cookiesSentIn } from "../../../../http/cookies.ts";
 import { pageOf } from "../../../../model/target/known-responses.ts";
 import { type HttpRequest, type Outcome, type Responded, withoutIds } from "../../../../model/target/operation.ts";
-import { CSRF_NAME } from "../../../../model/target/secret-names.ts";
+import { CSRF_NAME } from "../../../../model/text/secret-names.ts";
 import { keepSecretsOf } from "../../../../service/recorded-secrets.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { Start } from "../../../play/clean/clean-plays.ts";

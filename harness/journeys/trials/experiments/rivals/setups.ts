@@ -9,7 +9,7 @@
 
 import { isDistinct } from "../../../../http/actions/value-sources.ts";
 import type { RivalSetup } from "../../../../model/run/rivals.ts";
-import { isSecretField } from "../../../../model/target/secret-names.ts";
+import { isSecretField } from "../../../../model/text/secret-names.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { aimedValues } from "./aim.ts";
 import { type Conflict, isSameRow, mirrored, type Side } from "./conflicts.ts";

@@ -2,8 +2,8 @@
 
 import { onceFor } from "../../../../core/once-for.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
-import { isSecretOrCardField } from "../../../../model/target/secret-names.ts";
 import { redacted, withoutEnvironment } from "../../../../model/target/secrets.ts";
+import { isSecretOrCardField } from "../../../../model/text/secret-names.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { effectsOf } from "../bounds/step-effects.ts";

@@ -3,9 +3,9 @@
  * refuse every request, and the search would learn nothing about its other checks.
  */
 
-import { epochMsOf, WHOLE_TIME } from "../../../../core/timestamps.ts";
 import type { Variable } from "../../../../http/actions/action.ts";
 import type { Use } from "../../../../http/actions/recorded-actions.ts";
+import { epochMsOf, WHOLE_TIME } from "../../../../model/text/dates.ts";
 import { withCells } from "../../../play/state/checkpoint.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";

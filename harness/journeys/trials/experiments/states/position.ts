@@ -2,11 +2,11 @@
 
 import { grouped } from "../../../../core/grouped.ts";
 import { rounded } from "../../../../core/rounded.ts";
-import { WHOLE_TIME } from "../../../../core/timestamps.ts";
 import type { Variable } from "../../../../http/actions/action.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Row } from "../../../../model/run/store-state.ts";
-import { isSecretOrCardField } from "../../../../model/target/secret-names.ts";
+import { WHOLE_TIME } from "../../../../model/text/dates.ts";
+import { isSecretOrCardField } from "../../../../model/text/secret-names.ts";
 import type { ChangedRow, Checkpoint } from "../../../play/state/checkpoint.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";

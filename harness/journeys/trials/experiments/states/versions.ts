@@ -1,8 +1,8 @@
 /** Finds the values of a request that belong to an optimistic lock. */
 
-import { epochMsOf, WHOLE_TIME } from "../../../../core/timestamps.ts";
 import type { Use } from "../../../../http/actions/recorded-actions.ts";
 import { isDistinct } from "../../../../http/actions/value-sources.ts";
+import { epochMsOf, WHOLE_TIME } from "../../../../model/text/dates.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 
 /** A version that a request sends for an optimistic lock, with the stored cell that it must equal. */
