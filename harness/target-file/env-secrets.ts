@@ -4,18 +4,16 @@
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
+import { snakeCased } from "../core/snake-cased.ts";
 import { secretsInMessage } from "../model/target/message-secrets.ts";
 import { isLongEnough } from "../model/target/secrets.ts";
 import type { TargetFile } from "../model/target/target.ts";
-import { isSecretField, snakeCased } from "../model/text/secret-names.ts";
+import { isSecretField, LIKELY_SECRET_VARIABLE, SECRET_VARIABLE } from "../model/text/secret-names.ts";
 import { assignmentsIn, ENV_FILE, SAMPLE } from "./text/env-text.ts";
 import { decodedText } from "./text/text-encoding.ts";
 
 /** Shorter values are not redacted, because they also occur by chance. */
 const CHARACTERS_MIN = 6;
-/** Matches the names of variables whose value is always a secret, even if it is an ordinary word. */
-const SECRET_NAME = /(pass(word|wd|phrase)?|pwd?|secret|token|salt|pepper|mnemonic|(^|_)pin)(_?\d+)?$/;
-const LIKELY_NAME = /key|token|pass|auth|sign|hmac|hash|salt|cred|private|licen[cs]e|cookie|seed/;
 const SETTING_NAME = /(^|_)(id|name|host|header|prefix|table|path|file|dir|ttl|model|version|bucket|queue|topic)$/;
 /**
  * Matches values that look like ordinary settings: words, a number with its unit, a host, a path, or an email address.
@@ -65,9 +63,9 @@ function pathsOf({ start }: TargetFile, directory: string): readonly string[] {
 
 function isSecret(name: string, value: string): boolean {
   if (/^\$\{\w+\}$|^[\w+:]+:\/\/|^-----BEGIN/.test(value)) return false;
-  if (SECRET_NAME.test(name) || (isSecretField(name) && name.endsWith("key"))) return true;
+  if (SECRET_VARIABLE.test(name) || (isSecretField(name) && name.endsWith("key"))) return true;
   if (SETTING_NAME.test(name) || SETTING.test(value)) return false;
-  return isSecretField(name) || LIKELY_NAME.test(name) || isRandom(value);
+  return isSecretField(name) || LIKELY_SECRET_VARIABLE.test(name) || isRandom(value);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** A validation error in a target file: where it is, what was found, and what was expected. */
 import { withoutEnvironment } from "../model/target/secrets.ts";
+import { SECRET_SETTING } from "../model/text/secret-names.ts";
 
 export interface Mistake {
   readonly path: readonly PropertyKey[];
@@ -17,7 +18,6 @@ export function lineOf({ path, problem }: Mistake): string {
 }
 
 const FOUND_CHARACTERS_MAX = 80;
-const SECRET_PLACE = /^(headers|authorization|cookie|(.*_)?(secret|password))$/i;
 const URL_PASSWORD = /(\/\/[^/:@]*:)[^/]*@/;
 const CHARACTER_NAMES: Readonly<Record<string, string>> = {
   "00A0": "a non-breaking space",
@@ -40,7 +40,7 @@ function shortened(text: string): string {
 
 /** Like `found`, but a value that may be a secret is only described. */
 export function foundAt(path: readonly PropertyKey[], value: unknown): string {
-  if (!path.some((name) => SECRET_PLACE.test(String(name)))) return found(value);
+  if (!path.some((name) => SECRET_SETTING.test(String(name)))) return found(value);
   if (typeof value === "object" && value !== null) return Array.isArray(value) ? "a list" : "a map";
   return typeof value === "string" && value !== "" ? foundSecret(value) : found(value);
 }
@@ -58,6 +58,6 @@ export function foundSecret(text: string): string {
 
 /** Redacts secrets before escaping and truncation, after which they could not be recognised. */
 function withoutSecrets(name: string, value: unknown): unknown {
-  if (SECRET_PLACE.test(name)) return "[redacted]";
+  if (SECRET_SETTING.test(name)) return "[redacted]";
   return typeof value === "string" ? withoutEnvironment(value).replace(URL_PASSWORD, "$1[redacted]@") : value;
 }

@@ -2,8 +2,9 @@
 import { isPattern } from "../../core/field.ts";
 import { stepsOf } from "../../core/json.ts";
 import { filledIn } from "../../core/placeholder.ts";
+import { snakeCased } from "../../core/snake-cased.ts";
 import { asLiteral, type ScriptRequest } from "../../model/run/script-plan.ts";
-import { isSecretHeader, isSecretOrCardField, snakeCased } from "../../model/text/secret-names.ts";
+import { isSecretHeader, isSecretOrCardField } from "../../model/text/secret-names.ts";
 import type { Taken, Template } from "./action.ts";
 import { LAST_SEGMENT } from "./offers.ts";
 import type { Exchange, RecordedAction } from "./recorded-actions.ts";

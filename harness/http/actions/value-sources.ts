@@ -5,9 +5,9 @@
  */
 
 import { onceFor } from "../../core/once-for.ts";
+import { snakeCased } from "../../core/snake-cased.ts";
 import { isNamedAsQuantity } from "../../model/run/usual-names.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
-import { snakeCased } from "../../model/text/secret-names.ts";
 import { replyOf, type Taken, takenText } from "./action.ts";
 import { type Offer, offersIn } from "./offers.ts";
 import { bestOrigin, isEcho, isId } from "./origins.ts";

@@ -2,12 +2,12 @@
  * Signs a JWT for a service that only verifies tokens from another service. This works because `init` chooses the
  * service's secret.
  */
-import { createHmac } from "node:crypto";
-import { isMap, parseJson } from "../../core/json.ts";
+import { isMap } from "../../core/json.ts";
 import { isCredentialHeader } from "../../http/samples/key-place.ts";
 import type { Sample, Written } from "../../http/samples/sample.ts";
 import { TEST_SECRET, TEST_USER_ID } from "../../http/samples/test-values.ts";
 import { SECRET_SHAPE } from "../../model/target/message-secrets.ts";
+import { decodedPart, encodedPart, JWT, signedJwt } from "../../model/text/jwt.ts";
 import type { Project } from "../project/project.ts";
 import { namesSecret, testSecretOf, upperName } from "../project/settings/env-values.ts";
 import { readVariables } from "../project/settings/read-variables.ts";
@@ -23,7 +23,7 @@ export interface OwnToken {
 
 const LIBRARY = /jwt|jose|jsonwebtoken/i;
 const SIGNS = /JWT\w*_(SECRET|KEY)|TOKEN_SECRET|AUTH_SECRET|^SECRET(_KEY)?$/;
-const JWT = /^((?:[A-Za-z]+ )?)(eyJ[\w-]+)\.(eyJ[\w-]+)\.[\w-]*$/;
+const SCHEME_AND_JWT = new RegExp(`^((?:[A-Za-z]+ )?)${JWT.source}$`);
 /** Matches claims that may be credentials themselves. */
 const OF_A_SESSION = /SESSION|^(JTI|NONCE)$/;
 /** The expiry time of the tokens: 1 January 2100, as a Unix timestamp. */
@@ -58,18 +58,19 @@ export function ownTokens(
     claims: claimsOf(user),
   }));
   const ofUser = recorded.flatMap(tokensIn).slice(-1);
+  const fixed = { ...partiesIn(env), exp: EXPIRES_AT_SECONDS };
   return [...ofUser, ...madeUp].map(({ header, scheme, bits, claims }, index) => ({
     env: secrets,
     header,
-    value: scheme + signed({ ...claims, ...partiesIn(env), exp: EXPIRES_AT_SECONDS }, bits, secret),
+    value: scheme + signedJwt(encodedPart({ alg: `HS${bits}`, typ: "JWT" }), { ...claims, ...fixed }, bits, secret),
     hasRecordedClaims: index < ofUser.length,
   }));
 }
 
 function tokensIn({ headers }: Sample) {
   return Object.entries(headers).flatMap(([header, value]) => {
-    const [, scheme = "", ...parts] = (isCredentialHeader(header) && JWT.exec(value)) || [];
-    const [head, claims] = parts.map((one) => parseJson(Buffer.from(one, "base64url").toString()));
+    const [, scheme = "", ...parts] = (isCredentialHeader(header) && SCHEME_AND_JWT.exec(value)) || [];
+    const [head, claims] = parts.map(decodedPart);
     if (!isMap(head) || !isMap(claims)) return [];
     const [, bits = "256"] = /^HS(384|512)$/.exec(String(head["alg"])) ?? [];
     return [{ header, scheme, bits, claims: withoutCredentials(claims) }];
@@ -107,12 +108,4 @@ function partiesIn(env: Written): Written {
 function claimsOf(user: string | number): Written {
   const ids = { sub: String(user), id: user, userId: user, user_id: user };
   return { ...ids, email: "alice@example.com" };
-}
-
-/** Signs a JWT (RFC 7519) with HMAC. */
-function signed(claims: Written, bits: string, secret: string): string {
-  const parts = [{ alg: `HS${bits}`, typ: "JWT" }, claims].map((one) =>
-    Buffer.from(JSON.stringify(one)).toString("base64url"),
-  );
-  return [...parts, createHmac(`sha${bits}`, secret).update(parts.join(".")).digest("base64url")].join(".");
 }

@@ -8,6 +8,7 @@ import { namesIn } from "../../core/placeholder.ts";
 import { isLasting } from "../../http/samples/lasting-resources.ts";
 import { isAction, stateAfter } from "../../http/samples/route-words.ts";
 import { type Candidate, distinct, leavesIn, REDIRECTS, ranked, type Sample } from "../../http/samples/sample.ts";
+import { CLOCK_READING } from "../../model/text/dates.ts";
 import { acceptedDraft, type Draft, KEY_FORMS_MAX, keyFormsAt } from "../proposal/draft.ts";
 import { issuedKeysOf } from "../proposal/issued-key.ts";
 import { contentOf } from "../proposal/key-need.ts";
@@ -115,7 +116,7 @@ async function sentTwice(explored: Explored, draft: Draft, key: string | null): 
 function outcomeOf(seen: Twice): string {
   const [first, repeat] = [seen.first.exchange.answer, seen.repeat.exchange.answer];
   // Removes times from the responses, because they differ only by chance.
-  const [one, other] = [first, repeat].map(({ body }) => body.text.replaceAll(/\d\d:\d\d:[\d.]+/g, ""));
+  const [one, other] = [first, repeat].map(({ body }) => body.text.replaceAll(CLOCK_READING, ""));
   return JSON.stringify([repeat.status, one === other, seen.repeat.exchange.isSuccess && isUnchanged(seen)]);
 }
 

@@ -1,6 +1,7 @@
 /** Finds the sign-up and login operations in an OpenAPI document. */
 import { isMap, parseJson } from "../../core/json.ts";
 import type { Written } from "../../http/samples/sample.ts";
+import { PASSWORD_FIELD } from "../../model/text/secret-names.ts";
 import { bodiesOf } from "./bodies.ts";
 import type { Write } from "./operations.ts";
 
@@ -18,7 +19,6 @@ export interface AccountRequest {
 
 const LOGIN = /(log-?in|sign-?in|tokens?|sessions?|authenticate|jwt\/create)\/?$/i;
 const SIGN_UP = /(regist\w+|sign-?up|users?|accounts?)\/?$/i;
-const PASSWORD = /passw|^pwd$/i;
 
 /** Whether the operation is a login, a sign-up, or similar. These take no key, so `init` does not try them. */
 export function isAboutAccounts({ ownPath }: Write): boolean {
@@ -46,13 +46,15 @@ function requestAt(writes: readonly Write[], pattern: RegExp, account: Account):
 }
 
 function hasPassword(fields: unknown): fields is Written {
-  return isMap(fields) && Object.entries(fields).some(([name, value]) => PASSWORD.test(name) || hasPassword(value));
+  return (
+    isMap(fields) && Object.entries(fields).some(([name, value]) => PASSWORD_FIELD.test(name) || hasPassword(value))
+  );
 }
 
 function filled(fields: Written, account: Account): Written {
   const chosen = (name: string, value: unknown): unknown => {
     if (isMap(value)) return filled(value, account);
-    if (PASSWORD.test(name)) return account.password;
+    if (PASSWORD_FIELD.test(name)) return account.password;
     return /mail/i.test(name) ? account.email : /^(user_?name|user|login|name)$/i.test(name) ? account.user : value;
   };
   return Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, chosen(name, value)]));

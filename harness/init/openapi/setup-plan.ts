@@ -17,6 +17,8 @@ import {
   type Written,
   writtenRequest,
 } from "../../http/samples/sample.ts";
+import { FUNDS } from "../../model/text/amounts.ts";
+import { UUID_CHARACTERS } from "../../model/text/ids.ts";
 import { fieldsOf, keyword } from "../../service/openapi/schema.ts";
 import { withNewKey } from "../keyless/makers.ts";
 import { isAboutAccounts } from "./accounts.ts";
@@ -30,13 +32,11 @@ const UNIQUE = /^(name|slug|handle|username|reference|external_?id|sku|email|own
 /** Matches the sides of a transfer. These fields refer to an account, although their names do not say so. */
 const SIDE = /^(from|to|source|destination|sender|receiver|recipient|payer|payee|debit|credit)_id$/;
 const FUNDING = /\/(deposits?|credits?|top-?ups?|funds?)\/?$/i;
-const FUNDS = /balance|stock|inventory|^(available|initial|opening)/i;
 /** The amount of funds for a new account. It covers all operations of a run, and fits into a column of ten digits. */
 const PLENTY = 1_000_000;
 /** Only the first two variants of a setup add funds. The last adds none, because a service may limit them. */
 const FUNDED_TURNS = 2;
 const DEPTH_MAX = 3;
-const UUID_CHARACTERS = 36;
 
 export interface PlanOptions {
   readonly writes: readonly Write[];

@@ -5,6 +5,7 @@ import { withValue } from "../../core/payload-text.ts";
 import { freeParts } from "../../http/samples/multipart.ts";
 import { type Candidate, type Leaf, leavesIn, ranked, type Sample, type Written } from "../../http/samples/sample.ts";
 import { otherValueOf } from "../../model/target/payload-value.ts";
+import { DECISIVE } from "../../model/text/amounts.ts";
 import type { Exchange } from "../../operations/detect/client.ts";
 import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
 import type { Draft } from "./draft.ts";
@@ -14,8 +15,6 @@ import type { UsualWrites } from "./usual-writes.ts";
 const FIELDS_MAX = 12;
 /** Two requests for `outcome`, and one for `invalid`. */
 export const REQUESTS_PER_FIELD = 3;
-/** These fields always affect the outcome, whether or not a response shows them. */
-const DECISIVE = /amount|price|total|quantity|currency/i;
 
 /** Returns a different, probably valid value for each field of the body. */
 export function otherValues({ body }: Sample, { key, choices = {} }: Candidate): readonly Leaf[] {

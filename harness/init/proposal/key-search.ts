@@ -6,6 +6,7 @@ import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { isLikelyKey, USUAL_PLACE } from "../../http/samples/key-place.ts";
 import { otherValueOf } from "../../model/target/payload-value.ts";
+import { isUuid } from "../../model/text/ids.ts";
 import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
 import type { Draft } from "./draft.ts";
 import { plainFields } from "./fields.ts";
@@ -18,8 +19,6 @@ const OTHER_PAYLOADS_MAX = 3;
  * different payloads.
  */
 export const KEY_SEARCH_REQUESTS = 2 * RETRY_REQUESTS * (1 + KEY_PLACES_MAX) + 1;
-
-const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
 /**
  * Takes the first location in which a key stops a retry. If there is none, the service may be faulty. The key then goes
@@ -75,7 +74,7 @@ async function refusesOtherPayload({ sample, first, clientFor }: Draft): Promise
 
 /** Whether the field holds a UUID. The service has accepted new values there, so the client generates that UUID. */
 function namesRequest({ sample }: Draft, field: string): boolean {
-  return UUID.test(String(valueAt(parseJson(sample.body), field)));
+  return isUuid(String(valueAt(parseJson(sample.body), field)));
 }
 
 /**

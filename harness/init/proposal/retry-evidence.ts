@@ -1,5 +1,6 @@
 /** Tests whether a key prevents a retry from executing again. Decides by the responses, or else by the written rows. */
 import { fieldText } from "../../core/field.ts";
+import { CLOCK_READING } from "../../model/text/dates.ts";
 import type { Client, Exchange } from "../../operations/detect/client.ts";
 import type { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
 import { Identity } from "../../operations/detect/identity.ts";
@@ -7,7 +8,6 @@ import { sendSettled } from "../../operations/detect/promises/settled.ts";
 import type { Draft } from "./draft.ts";
 
 export const RETRY_REQUESTS = 4;
-const TIME = /\d\d:\d\d:[\d.]+|\b1\d{9}\b/g;
 
 interface Retried {
   readonly first: Exchange;
@@ -49,7 +49,7 @@ export async function retryAt(draft: Draft, database: WatchedDatabase | null, re
  * differ by chance.
  */
 function withoutEcho({ answer, key, reference }: Exchange): string {
-  return answer.body.text.replaceAll(key, "").replaceAll(reference, "").replaceAll(TIME, "");
+  return answer.body.text.replaceAll(key, "").replaceAll(reference, "").replaceAll(CLOCK_READING, "");
 }
 
 /** A missing id does not count as new, because a replay in a different format has none of the ids. */

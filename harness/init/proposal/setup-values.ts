@@ -2,6 +2,7 @@
 import { Failure } from "../../core/fail.ts";
 import { fieldText } from "../../core/field.ts";
 import { leavesIn, nameAt, operationName, ranked, type Sample, type Written } from "../../http/samples/sample.ts";
+import { isDateOrTime } from "../../model/text/dates.ts";
 import type { Client } from "../../operations/detect/client.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 
@@ -10,7 +11,6 @@ const VALUES_MAX = 4;
 /** The maximum number of times that the request is sent with its setup. */
 export const VALUE_TRIES_MAX = MAKERS_MAX * (VALUES_MAX + 3);
 const WHOLE_BODY = "^(.*)$";
-const TIME = /^\d{4}-\d\d-\d\d|^1\d{9}(\d{3})?(\.\d+)?$/;
 const ID = /(^|-)(id|uuid|sid)$/;
 
 /** Yields variants of the sample whose setup steps read a different `value`. `open` creates a client for a sample. */
@@ -50,7 +50,9 @@ async function valuesOf(
     const response = async (): Promise<string> => String((await client.prepare()).marks[name]);
     const [one, other] = [await response(), await response()];
     const pointers = leavesIn(one)
-      .filter(({ pointer, value }) => String(value) !== fieldText(other, pointer) && value && !TIME.test(String(value)))
+      .filter(
+        ({ pointer, value }) => String(value) !== fieldText(other, pointer) && value && !isDateOrTime(String(value)),
+      )
       .map(({ pointer }) => pointer);
     return ranked(pointers, (pointer) => Number(!ID.test(operationName(nameAt(pointer)))));
   } catch (error) {

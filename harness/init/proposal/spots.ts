@@ -4,6 +4,7 @@ import { isMap, parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { freeParts } from "../../http/samples/multipart.ts";
 import { type Candidate, leavesIn, nameAt, operationName, ranked, type Sample } from "../../http/samples/sample.ts";
+import { startsWithDate } from "../../model/text/dates.ts";
 
 export interface Spot {
   readonly sample: Sample;
@@ -25,7 +26,7 @@ const FREE_TEXTS = [
 ];
 const LOOKUP_NAME =
   /(^|-)(id|sku|code|e?mail|phone|slug|token|method|type|status|url|iban|account|product|customer|user)$/;
-const LOOKUP_VALUE = /@|:\/\/|^[a-z]{2,5}_\w+$|^\d{4}-\d\d-\d\d/;
+const LOOKUP_VALUE = /@|:\/\/|^[a-z]{2,5}_\w+$/;
 const EMAIL = /^[^@\s]+@[^@\s]+$/;
 const USUAL_FIELDS = ["/reference", "/description", "/metadata/reference"];
 const SPOTS_MAX = 8;
@@ -83,7 +84,8 @@ function spotsOf(sample: Sample, { key, choices = {}, spareTexts = [] }: Candida
 
 function looksUp(name: string, value: unknown): boolean {
   const isOwnId = /external|reference|client/i.test(name);
-  return !isOwnId && (LOOKUP_NAME.test(operationName(name)) || LOOKUP_VALUE.test(String(value)));
+  const text = String(value);
+  return !isOwnId && (LOOKUP_NAME.test(operationName(name)) || LOOKUP_VALUE.test(text) || startsWithDate(text));
 }
 
 /** Returns variants of the request with `${operation}` in one more of its existing fields, most likely first. */

@@ -11,6 +11,7 @@ import { ranked, type Sample } from "../../http/samples/sample.ts";
 import { hasWorked, type Player } from "../../journeys/recordings/linking/player.ts";
 import type { Step } from "../../journeys/recordings/linking/step.ts";
 import { marksOf, variantsOf, withTexts } from "../../journeys/recordings/linking/unique-values.ts";
+import { FUNDS } from "../../model/text/amounts.ts";
 import { neededBy } from "./chain.ts";
 import type { Role, Roles } from "./roles.ts";
 
@@ -21,7 +22,6 @@ export interface Funding {
   readonly deposits: ReadonlyMap<Step, Step>;
 }
 
-const FUNDS = /balance|stock|inventory|^(available|initial|opening)/i;
 /**
  * The amounts to try, because the service may limit a deposit. The largest fits a column of ten digits with two
  * decimals.

@@ -4,12 +4,12 @@
  */
 
 import { fieldIn } from "../../core/field.ts";
+import { snakeCased } from "../../core/snake-cased.ts";
 import { bodyTextOf, fieldsOf } from "../../http/actions/request/exact-request.ts";
 import type { RepeatLogs } from "../../model/run/role-evidence.ts";
 import type { OnceBy } from "../../model/run/route-facts.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { HttpRequest } from "../../model/target/operation.ts";
-import { snakeCased } from "../../model/text/secret-names.ts";
 import { holds } from "../play/state/checkpoint.ts";
 import type { Exchanged } from "./record-test.ts";
 

@@ -15,7 +15,6 @@
 
 import { readFile, writeFile } from "node:fs/promises";
 import { Failure } from "../../core/fail.ts";
-import { epochMsOf, TIME } from "../../model/text/dates.ts";
 import { allTextsOf, bodyTextOf } from "../../http/actions/request/exact-request.ts";
 import type { SuiteGap } from "../../model/run/route-facts.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
@@ -23,6 +22,7 @@ import { type HttpRequest, type Outcome, withoutIds } from "../../model/target/o
 import { redacted } from "../../model/target/secrets.ts";
 import type { CoverageWindow } from "../../model/target/selection.ts";
 import { asLogin } from "../../model/target/tokens.ts";
+import { epochMsOf, TIME } from "../../model/text/dates.ts";
 import { adviceOnResponses, type TestRequest } from "../../service/mocks/poor-responses.ts";
 import { exitInWords } from "../../service/process/exit-in-words.ts";
 import { keepSecretsOf, keepSecretsOfOutcome } from "../../service/recorded-secrets.ts";

@@ -7,10 +7,10 @@
 
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
+import { snakeCased } from "../../core/snake-cased.ts";
 import { fieldsOf, headersOf } from "../../http/actions/request/exact-request.ts";
 import { isNumeric } from "../../model/run/state-changes.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
-import { snakeCased } from "../../model/text/secret-names.ts";
 import { changedRows, tablesIn } from "../play/state/checkpoint.ts";
 import { RANDOM_ID } from "../play/state/row-cells.ts";
 import { isCredentialOf } from "./credential-headers.ts";

@@ -63,11 +63,6 @@ export function goneText({ rule, row, lastedMs }: GoneRow): string {
   return `the rule ${rule} returned rows that went away again and do not count, such as ${rowText(row)} ${time}`;
 }
 
-/** Whether the name looks like an id column, such as `id`, `host_id`, or `hostId`. */
-export function isIdColumn(name: string): boolean {
-  return /(^|_)(uu)?id$/i.test(name) || /[a-z]Id$/.test(name);
-}
-
 function rowText(row: RuleRow): string {
   return `(${Object.entries(row)
     .map(([name, value]) => `${name}: ${value}`)

@@ -2,7 +2,7 @@
  * Classifies tables and columns by common naming conventions. The judges of operations, journeys, and loads each decide
  * how far to rely on a name.
  */
-import { snakeCased } from "../text/secret-names.ts";
+import { snakeCased } from "../../core/snake-cased.ts";
 import { baseNameOf, FILE_TABLE, isFile } from "./writes.ts";
 
 /** Builds a pattern for snake_case names that contain a given word or its plural. List the words as in `lock|cache`. */

@@ -1,5 +1,5 @@
 /** Recognises a payment card number by its digits, for fields with a vague name such as `number`. */
-import { snakeCased } from "../text/secret-names.ts";
+import { snakeCased } from "../../core/snake-cased.ts";
 
 const NUMBER_FIELD = /(^|_)(number|num|no|nr|pan|card|cc)$/;
 /** The prefixes and lengths of the large card networks. A timestamp matches none of them. */

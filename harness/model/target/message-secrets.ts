@@ -3,6 +3,8 @@
  * Values are searched recursively, because a value may itself be JSON, a URL, or a connection string.
  */
 import { isMap, parseJson } from "../../core/json.ts";
+import { snakeCased } from "../../core/snake-cased.ts";
+import { isUuid } from "../text/ids.ts";
 import {
   DATA_TOKEN,
   isAboutLogin,
@@ -13,7 +15,6 @@ import {
   isSecretOrCardField,
   isSecretParameter,
   SESSION_COOKIE,
-  snakeCased,
 } from "../text/secret-names.ts";
 import { isCardNumber } from "./card-number.ts";
 import { secretsInPath } from "./path-secrets.ts";
@@ -41,7 +42,7 @@ interface Search {
   readonly short: ShortSecret[];
 }
 
-/** Matches JWTs and the API keys of well-known providers. */
+/** Matches the API keys of well-known providers, and anything that may be a JWT, which is wider than `JWT`. */
 export const SECRET_SHAPE =
   /(?<![\w-])eyJ[\w-]+\.[\w-]+\.[\w-]*|\b(?:[sr]k_(?:live|test)|whsec|gh[opsur]|github_pat|glpat|xox[abpr]|shp(?:at|ss)|sk-(?:proj|ant))[_-][\w-]{8,}|\b(?:A[KS]IA[A-Z\d]{16}|AIza[\w-]{35}|SG\.[\w-]{16,}\.[\w-]{16,})/g;
 /**
@@ -88,7 +89,6 @@ const GRAPHQL_FIELD = /^\s*(?:mutation|query)\b[^{]*\{\s*(\w+)/;
 const GRAPHQL_VARIABLE = /(?<!\w)(\w+)\s*:\s*\$(\w+)/g;
 /** Matches a long value that is neither plain words nor the id of a Stripe object. */
 const OPAQUE = /^(?!(tok|pm|cs)_)(?=.*(\d|[a-z][A-Z]))\S{16,}$/;
-const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 /** The maximum nesting depth of encoded texts, such as a URL in JSON in a form. */
 const LAYERS_MAX = 5;
 /** How many enclosing fields can be part of a secret's name, as in `card.details.number`. */
@@ -244,7 +244,7 @@ function holdsSecret(name: string, value: string, { isLogin, isResponse }: Searc
   if (isCardNumber(name, value)) return true;
   const isOtherCode = COUPON.test(value) || (isResponse && RESULT_CODE.test(value));
   if (isLogin && isCodeField(name) && LOGIN_CODE.test(value) && !isOtherCode) return true;
-  if (SESSION_ID.test(words)) return OPAQUE.test(value) && !UUID.test(value);
+  if (SESSION_ID.test(words)) return OPAQUE.test(value) && !isUuid(value);
   return /(token|^auth)$/.test(words) && !DATA_TOKEN.test(words) && OPAQUE.test(value);
 }
 

@@ -1,5 +1,6 @@
 /** Finds URL path segments that look like credentials, based on their format and the preceding segment. */
-import { snakeCased } from "../text/secret-names.ts";
+import { snakeCased } from "../../core/snake-cased.ts";
+import { isUuid } from "../text/ids.ts";
 
 /** Path words that are followed by a token and never by an object id, so even a UUID after them is a secret. */
 const TAKES_TOKEN = /(^|_)(reset|magic|token|password|otp|unsubscribe|secret)(_|$)|^(verify|confirm)_?e?mail/;
@@ -9,7 +10,6 @@ export const MAY_TAKE_TOKEN =
 const TAKES_DIGITS = /(^|_)(otp|totp|pin|passcode|2fa|mfa)$/;
 /** Matches a bot token: a number, a colon, and a secret. Excludes custom methods such as `/jobs/7:cancel`. */
 const BOT_TOKEN = /^bot\d+(:|%3A)[\w-]+$|^\d+(:|%3A)(?![a-z]+([A-Z][a-z]+){0,3}$)[\w-]{16,}$/;
-const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 /** Matches an object id, such as `ord_8Fk2`, a ULID, or a MongoDB id. */
 const OBJECT_ID = /^[a-z]{2,10}_|^0[\dA-HJKMNP-TV-Z]{25}$|^[\da-f]{24}$/;
 const FILE_NAME = /\.[a-z]{1,5}(:\d+)*$/;
@@ -39,8 +39,8 @@ function isCredential(part: string, word: string): boolean {
   if (BOT_TOKEN.test(part)) return true;
   if (/^\d+$/.test(part)) return part.length >= 4 && TAKES_DIGITS.test(word);
   if (FILE_NAME.test(part)) return false;
-  if (TAKES_TOKEN.test(word)) return UUID.test(part) || isOpaque(part);
-  if (UUID.test(part) || OBJECT_ID.test(part)) return false;
+  if (TAKES_TOKEN.test(word)) return isUuid(part) || isOpaque(part);
+  if (isUuid(part) || OBJECT_ID.test(part)) return false;
   return RANDOM.test(part) || isRandomLetters(part) || (MAY_TAKE_TOKEN.test(word) && isOpaque(part));
 }
 

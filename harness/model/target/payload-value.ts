@@ -2,6 +2,8 @@
  * Generates another value for a field that the target will probably accept. The value keeps the format of the original,
  * because targets often validate text.
  */
+import { startsWithDate } from "../text/dates.ts";
+import { isUuid } from "../text/ids.ts";
 
 /** Returns undefined if no value can be generated for this type. The target file must then provide one. */
 export function otherValueOf(field: string, value: unknown): unknown {
@@ -23,11 +25,9 @@ function otherText(field: string, value: string): string {
     const other = value.toLowerCase() === "eur" ? "usd" : "eur";
     return value === value.toUpperCase() ? other.toUpperCase() : other;
   }
-  const isUuid = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i.test(value);
-  if (isUuid) return value.replace(/.$/, (digit) => (digit === "0" ? "1" : "0"));
-  const isDate = /^\d{4}-\d\d-\d\d/.test(value);
+  if (isUuid(value)) return value.replace(/.$/, (digit) => (digit === "0" ? "1" : "0"));
   // Adds four years, so that 29 February stays valid.
-  if (isDate) return value.replace(/^\d{4}/, (year) => String(Number(year) + 4).padStart(4, "0"));
+  if (startsWithDate(value)) return value.replace(/^\d{4}/, (year) => String(Number(year) + 4).padStart(4, "0"));
   const isNumber = /^-?\d+(\.\d+)?$/.test(value);
   if (isNumber) return value.replace(/\d$/, (digit) => (digit === "9" ? "8" : String(Number(digit) + 1)));
   return value.includes("@") ? value.replace("@", "-2@") : `${value}-2`;

@@ -3,6 +3,7 @@
  * drop a sign, keep only 32 bits, ignore case, accents, or spaces, or read only a prefix. A target may refuse any of
  * these values as invalid.
  */
+import { startsWithDate } from "../text/dates.ts";
 
 /**
  * Long enough to expose a column, a fingerprint, or a stored request that is truncated after a few hundred characters.
@@ -57,7 +58,7 @@ export function variedValue(value: unknown, name: VariationName): unknown {
 export function isFreeText(field: string, value: unknown): value is string {
   if (typeof value !== "string" || !/[a-z]{2}/i.test(value)) return false;
   if (/currency|country|locale|language/i.test(field)) return false;
-  return !/\$\{|@|:\/\/|^\d{4}-\d\d-\d\d|^[0-9a-f]{8}-[0-9a-f]{4}-/i.test(value);
+  return !/\$\{|@|:\/\/|^[0-9a-f]{8}-[0-9a-f]{4}-/i.test(value) && !startsWithDate(value);
 }
 
 function padded(value: string, characters: number): string {

@@ -7,6 +7,7 @@
 import { hideInBugs } from "../../core/bug.ts";
 import { parseJson } from "../../core/json.ts";
 import { namesIn } from "../../core/placeholder.ts";
+import { isSecretName, LOGIN_COOKIE, LOGIN_SECRET, PUBLIC_HEADER, SECRET_HEADER } from "../text/secret-names.ts";
 import type { Login } from "./caller.ts";
 import type { Headers, Outcome } from "./operation.ts";
 import { forgetSeen, hashed, withHashesAt, withoutSeen } from "./personal-data.ts";
@@ -20,13 +21,6 @@ import { forgetTokens, noteTokenNews, withoutTokens } from "./tokens.ts";
 export const SECRET_CHARACTERS_MIN = 4;
 /** Shorter numbers are often amounts or counts. They are hidden only where the words around them show a secret. */
 const SECRET_DIGITS_MIN = 8;
-const SECRET_HEADER = /auth|token|secret|cookie|key|password|session|signature|credential/i;
-const SECRET_FIELD = /(token|secret|password|assertion|key)$/i;
-/** Narrower than `SECRET_FIELD`, because a column such as a product key is not secret. */
-const SECRET_COLUMN =
-  /token(?!s)|secret|passw(or)?d|(api|access|private)[\W_]?key|jwt|bearer|cookie(?!s)|credential|^auth(orization)?$/i;
-/** Standard headers whose values are not secret. */
-const PUBLIC_HEADER = /^(accept.*|content-.*|user-agent|idempotency-.*|prefer|cache-control|expect)$/i;
 const JSON_WORDS = new Set(["true", "false", "null"]);
 export const REDACTED = "[redacted]";
 /** The minimum length of a secret cookie. Shorter ones hold settings, such as a language. */
@@ -80,7 +74,7 @@ export function keepShortSecret(secret: ShortSecret): void {
  * rows. In headers, all cookie values are hidden.
  */
 export function keepCookie(name: string, value: string): void {
-  if (value.length >= SECRET_COOKIE_MIN && /sess|sid$|auth|token|jwt|[cx]srf/i.test(name)) keepToken(value);
+  if (value.length >= SECRET_COOKIE_MIN && LOGIN_COOKIE.test(name)) keepToken(value);
 }
 
 /** Whether any request uses the `setup` value `name` in a credential header. */
@@ -90,20 +84,13 @@ export function isCredential({ callers, operations, related }: TargetFile, name:
     .concat(Object.values(callers).flatMap(({ setup = {} }) => Object.values(setup)))
     .concat(requestsOfGroups(related))
     .flatMap(({ request }) => Object.entries(request.headers ?? {}))
-    .some(
-      ([header, value]) => SECRET_HEADER.test(header) && !PUBLIC_HEADER.test(header) && namesIn(value).includes(name),
-    );
-}
-
-/** Whether the name suggests a credential. If `isHeader` is false, it is the name of a field or a column. */
-export function isSecretName(name: string, isHeader: boolean): boolean {
-  return isHeader ? SECRET_HEADER.test(name) && !PUBLIC_HEADER.test(name) : SECRET_COLUMN.test(name);
+    .some(([header, value]) => isSecretName(header, true) && namesIn(value).includes(name));
 }
 
 function secretFields(document: unknown): readonly string[] {
   if (typeof document !== "object" || document === null) return [];
   return Object.entries(document).flatMap(([name, value]) =>
-    typeof value === "string" && SECRET_FIELD.test(name) ? [value] : secretFields(value),
+    typeof value === "string" && LOGIN_SECRET.test(name) ? [value] : secretFields(value),
   );
 }
 
@@ -165,9 +152,7 @@ function rawSecrets(file: TargetFile): readonly string[] {
     ...[...Object.values(callers), ...Object.values(operations)]
       .flatMap(({ setup = {} }) => Object.values(setup))
       .concat(requestsOfGroups(file.related))
-      .flatMap(({ request }) =>
-        valuesOf(request.headers, (name) => SECRET_HEADER.test(name) && !PUBLIC_HEADER.test(name)),
-      ),
+      .flatMap(({ request }) => valuesOf(request.headers, (name) => isSecretName(name, true))),
     ...Object.values(file.rules ?? {})
       .flatMap((rule) => (typeof rule === "string" ? [] : (rule.on ?? [])))
       .flatMap(passwordIn),

@@ -2,7 +2,8 @@
  * Redacts short numeric secrets, such as PINs and one-time codes. An amount or an id may have the same digits, so the
  * preceding words decide whether a number is hidden.
  */
-import { isPlainNumberName, isSecretOrCardField, snakeCased } from "../text/secret-names.ts";
+import { snakeCased } from "../../core/snake-cased.ts";
+import { isPlainNumberName, isSecretOrCardField } from "../text/secret-names.ts";
 
 export interface ShortSecret {
   readonly digits: string;

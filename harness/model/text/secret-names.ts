@@ -1,10 +1,29 @@
-/** Recognises secrets by the name of their field, parameter, header, or cookie. */
+/** Recognises secrets by the name of their field, parameter, header, cookie, or variable. */
 import { onceForText } from "../../core/once-for.ts";
+import { snakeCased } from "../../core/snake-cased.ts";
 
 export const PASSWORD_FIELD = /passw|passphrase|^(pwd|pass)$/i;
+/** Narrower than `PASSWORD_FIELD`, to tell that a row or a request is about an account. A `pass` may be a ticket. */
+export const NAMES_PASSWORD = /passw/i;
 /** The name of a field, a header, or a cookie that holds a token against cross-site request forgery. */
 export const CSRF_NAME = /([cx]srf|authenticity|requestverification|forgery)[\w-]*token$|[cx]srf$|^_token$/i;
 export const SESSION_COOKIE = /sess|sid|auth|token|jwt|remember|[cx]srf/i;
+/** Narrower than `SESSION_COOKIE`, for operations, whose judge cannot compare a value that is redacted. */
+export const LOGIN_COOKIE = /sess|sid$|auth|token|jwt|[cx]srf/i;
+/** A secret field in the request or the response of a login. */
+export const LOGIN_SECRET = /(token|secret|password|assertion|key)$/i;
+/** Narrower than `LOGIN_SECRET`, because a column such as a product key is not secret. */
+const SECRET_COLUMN =
+  /token(?!s)|secret|passw(or)?d|(api|access|private)[\W_]?key|jwt|bearer|cookie(?!s)|credential|^auth(orization)?$/i;
+export const SECRET_HEADER = /auth|token|secret|cookie|key|passw|session|signature|credential|jwt/i;
+/** Standard headers whose values are not secret. */
+export const PUBLIC_HEADER = /^(accept.*|content-.*|user-agent|idempotency-.*|prefer|cache-control|expect)$/i;
+/** Matches the names of variables whose value is always a secret, even if it is an ordinary word. */
+export const SECRET_VARIABLE = /(pass(word|wd|phrase)?|pwd?|secret|token|salt|pepper|mnemonic|(^|_)pin)(_?\d+)?$/;
+export const LIKELY_SECRET_VARIABLE = /key|token|pass|auth|sign|hmac|hash|salt|cred|private|licen[cs]e|cookie|seed/;
+export const SECRET_OF_CONTAINER = /PASS|SECRET|TOKEN|KEY$/i;
+/** A key of the target file whose value no error message shows. */
+export const SECRET_SETTING = /^(headers|authorization|cookie|(.*_)?(secret|password))$/i;
 
 /**
  * Matches the names of secret fields. A bare `token` or `key` does not match, because it is often data, such as a card
@@ -38,7 +57,6 @@ export const DATA_TOKEN = /card|pay|source|client|request|idempot|dedup|page|nex
 const PLAIN_NUMBER =
   /(^|_)((uu)?id|amount|price|total|sum|balance|cost|fee|tax|cent|credit|point|quantity|qty|stock|count|limit|attempt|size|length|order|invoice|sku|year|zip|port|status|version|expire|timeout|second|ms)s?(_minor)?$|(error|status|coupon|promo|country|zip|postal|product)_?code$/;
 const SECRET_PARAMETER = /^(key|auth|sig|hmac)$|(token|signature)$/;
-const SECRET_HEADER = /auth|token|secret|cookie|key|passw|session|signature|credential|jwt/i;
 
 export const isSecretField = onceForText((name: string): boolean => {
   const words = snakeCased(name);
@@ -83,10 +101,7 @@ export function isSecretHeader(name: string): boolean {
   return SECRET_HEADER.test(name) && !/idempot|^access-control-|-authenticate$|^:/i.test(name);
 }
 
-/** Converts a name to snake case: `user[apiKey]` becomes `user_api_key`. */
-export const snakeCased = onceForText((name: string): string =>
-  name
-    .replaceAll(/(?<=[a-z])(?=[A-Z])|\W+/g, "_")
-    .replace(/_$/, "")
-    .toLowerCase(),
-);
+/** Whether the name suggests a credential. If `isHeader` is false, it is the name of a field or a column. */
+export function isSecretName(name: string, isHeader: boolean): boolean {
+  return isHeader ? SECRET_HEADER.test(name) && !PUBLIC_HEADER.test(name) : SECRET_COLUMN.test(name);
+}

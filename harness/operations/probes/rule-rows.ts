@@ -3,7 +3,8 @@ import { isPattern } from "../../core/field.ts";
 import { parseJson, stepsOf } from "../../core/json.ts";
 import type { RuleRow } from "../../model/run/owner-rules.ts";
 import { hashed, withHashesAt } from "../../model/target/personal-data.ts";
-import { isSecretName, redacted } from "../../model/target/secrets.ts";
+import { redacted } from "../../model/target/secrets.ts";
+import { isSecretName } from "../../model/text/secret-names.ts";
 import type { Row } from "../../service/stores/reading.ts";
 import { textOf } from "./probe-rows.ts";
 

@@ -7,10 +7,10 @@ import { isPattern } from "../../core/field.ts";
 import { parseJson } from "../../core/json.ts";
 import { bodyFields, type Fields, formFields } from "../../model/client/request-fields.ts";
 import { withHashesAt } from "../../model/target/personal-data.ts";
-import { isSecretName, redacted } from "../../model/target/secrets.ts";
+import { redacted } from "../../model/target/secrets.ts";
 import { isShortSecret } from "../../model/target/short-secrets.ts";
 import { withoutUnsentSecrets } from "../../model/target/unsent-secrets.ts";
-import { isCardField } from "../../model/text/secret-names.ts";
+import { isCardField, isSecretName } from "../../model/text/secret-names.ts";
 
 export interface Hidden {
   readonly secrets: readonly string[];

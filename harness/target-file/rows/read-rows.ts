@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import { resolve } from "node:path";
 import { type Column, columnNamesIn, data, onlyColumnIn, type Rows, type Slot } from "../../model/target/rows.ts";
-import { isSecretName } from "../../model/target/secrets.ts";
+import { isSecretName } from "../../model/text/secret-names.ts";
 import { mapIn, valueIn } from "../file-value.ts";
 import type { Mistake } from "../mistake.ts";
 import { isShortened } from "./cell-numbers.ts";

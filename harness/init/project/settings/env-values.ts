@@ -1,6 +1,8 @@
 /** Decides which values of an env file are safe for `init` to copy, and generates replacements for the others. */
 
 import { TEST_SECRET } from "../../../http/samples/test-values.ts";
+import { WHOLE_DATE } from "../../../model/text/dates.ts";
+import { isUuid } from "../../../model/text/ids.ts";
 import { MODE_VARIABLE } from "../../../target-file/text/env-text.ts";
 import { madeUpKey } from "./made-up-keys.ts";
 
@@ -78,7 +80,7 @@ export function madeUpValue(name: string, value: string): string {
   if (MODE_VARIABLE.test(name) && value === "") return "development";
   if (/^\d+$/.test(value)) return "".padEnd(value.length, value.startsWith("7") ? "3" : "7");
   if (/^[\da-f]{16,}$/i.test(value)) return "".padEnd(value.length, "fedcba9876543210");
-  if (/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(value)) return "12345678-1234-4234-8234-123456789012";
+  if (isUuid(value)) return "12345678-1234-4234-8234-123456789012";
   if (/^[\w+/-]{16,}==?$/.test(value))
     return Buffer.alloc(Buffer.byteLength(value, "base64"), TEST_SECRET).toString("base64");
   if (/^(\[.*\]|\{.*\})$/s.test(value)) return `${value[0]}${value.at(-1)}`;
@@ -90,7 +92,7 @@ export function madeUpValue(name: string, value: string): string {
   if (namesSecret(name)) return TEST_SECRET;
   if (/^(\d+(\.\d+)?(ms|[smhd]))+$/.test(value)) return "1h";
   if (/^P(?=.*\d)(\d+D)?(T(\d+[HMS])+)?$/.test(value)) return "PT1H";
-  if (/^\d{4}-\d\d-\d\d$/.test(value)) return "2020-01-01";
+  if (WHOLE_DATE.test(value)) return "2020-01-01";
   if (/^v?\d+\.\d+\.\d+$/.test(value)) return value.replace(/\d.*/, "1.0.0");
   // Uses HMAC, because the generated secret works with no other kind of signature.
   if (/(^|(JWT|TOKEN)_(\w+_)?)ALG(ORITHM)?$/.test(name)) return "HS256";

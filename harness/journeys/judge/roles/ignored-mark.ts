@@ -4,10 +4,10 @@
  * same, so this pattern alone does not fail a route.
  */
 
+import { snakeCased } from "../../../core/snake-cased.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { isNumeric, type StateDifference, siteOfDifference, stateColumnsOf } from "../../../model/run/state-changes.ts";
 import { isState } from "../../../model/run/usual-names.ts";
-import { snakeCased } from "../../../model/text/secret-names.ts";
 import { isListedIn } from "../differences.ts";
 import { writesOfRepeat, writesOfRequest } from "../right-ends.ts";
 import { unansweredRepeat } from "../unanswered-repeat.ts";

@@ -4,9 +4,9 @@
  * quantity is involved.
  */
 
+import { snakeCased } from "../../../core/snake-cased.ts";
 import { isNumeric, type StateChange, type StateDifference, type Varying } from "../../../model/run/state-changes.ts";
 import { isNamedAsQuantity, isRecordTable, senseOfTable } from "../../../model/run/usual-names.ts";
-import { snakeCased } from "../../../model/text/secret-names.ts";
 
 const RETRY_METADATA =
   /(^|_)(attempt|tries|retry|retries|error|failure|version|revision|lock|lease|(claim|claimed|locked|leased)_(at|by|until|token|id)|fence|epoch|generation|worker|updated|modified|seen|duration|heartbeat|deliveries|delivery_count|duplicate|replay|last_(login|used|active|activity|access|accessed|sign_in)|run_at|run_after)s?($|_)/;

@@ -3,10 +3,10 @@
  */
 
 import { DAY_MS } from "../../../core/duration.ts";
+import { snakeCased } from "../../../core/snake-cased.ts";
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import { isNamedAsQuantity } from "../../../model/run/usual-names.ts";
 import { epochMsOf, WHOLE_TIME } from "../../../model/text/dates.ts";
-import { snakeCased } from "../../../model/text/secret-names.ts";
 import { type ChangedRow, type Checkpoint, tablesIn } from "./checkpoint.ts";
 
 const OF_TIME =

@@ -1,8 +1,9 @@
 /** Finds the values of a request that its client may have made up as an id. Only an experiment shows which is a key. */
 
 import { scrambled } from "../../../core/scrambled.ts";
+import { snakeCased } from "../../../core/snake-cased.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
-import { isCardField, isSecretField, snakeCased } from "../../../model/text/secret-names.ts";
+import { isCardField, isSecretField } from "../../../model/text/secret-names.ts";
 import { type Checkpoint, changedRows, holds, tablesIn } from "../../play/state/checkpoint.ts";
 import { RANDOM_ID } from "../../play/state/row-cells.ts";
 import { isSpreadId } from "../../play/state/spread-ids.ts";

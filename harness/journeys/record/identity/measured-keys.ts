@@ -7,11 +7,11 @@
 
 import { grouped } from "../../../core/grouped.ts";
 import { onceFor } from "../../../core/once-for.ts";
+import { snakeCased } from "../../../core/snake-cased.ts";
 import type { RepeatLogs } from "../../../model/run/role-evidence.ts";
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import { isRecordTable } from "../../../model/run/usual-names.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
-import { snakeCased } from "../../../model/text/secret-names.ts";
 import { type JourneyRequest, withEvidence } from "../journey-requests.ts";
 import { EVENT_ROUTE } from "../once-evidence.ts";
 import { bisect } from "./bisect.ts";

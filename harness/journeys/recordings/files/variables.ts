@@ -6,8 +6,7 @@
 import { randomInt, randomUUID } from "node:crypto";
 import { parseJson } from "../../../core/json.ts";
 import { withoutComments } from "../../../core/payload-text.ts";
-import { isSecretName } from "../../../model/target/secrets.ts";
-import { isSecretField } from "../../../model/text/secret-names.ts";
+import { isSecretField, isSecretName } from "../../../model/text/secret-names.ts";
 
 export type Variables = Readonly<Record<string, string>>;
 

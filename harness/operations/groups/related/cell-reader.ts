@@ -1,6 +1,7 @@
 /** Normalises a table cell, so that it is equal for two objects in the same state and safe to store in a history. */
 import { hash } from "node:crypto";
-import { isSecretName, redacted } from "../../../model/target/secrets.ts";
+import { redacted } from "../../../model/target/secrets.ts";
+import { isSecretName } from "../../../model/text/secret-names.ts";
 import type { Trial } from "../../../service/sending/trial.ts";
 import { numberOf, timeOf } from "../../../service/stores/changes/cell-values.ts";
 import { idsIn } from "../../../service/stores/changes/operation-names.ts";

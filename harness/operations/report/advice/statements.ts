@@ -3,10 +3,10 @@
  * already does.
  */
 
-import { shortStatement } from "../../model/text/short-statement.ts";
 import type { PlainWrite } from "../../../model/run/plain-write.ts";
 import { endpointOf } from "../../../model/run/responses.ts";
 import type { TracedStatement } from "../../../model/run/trace.ts";
+import { shortStatement } from "../../../model/text/short-statement.ts";
 import { orderOf } from "../../../report/reported-interleaving.ts";
 import { takesLock } from "../../../report/trace/timeline.ts";
 import type { Incident } from "./incident.ts";

@@ -1,9 +1,10 @@
 /** Turns the attempts of an operation into the requests of a script, with new keys and with variables for the secrets. */
+
+import { snakeCased } from "../../../core/snake-cased.ts";
 import type { RunFacts } from "../../../model/run/event.ts";
 import type { Recorded } from "../../../model/run/history.ts";
 import { asLiteral, type NoScript, type ScriptRequest, type ScriptRequests } from "../../../model/run/script-plan.ts";
 import type { Attempt } from "../../../model/target/operation.ts";
-import { snakeCased } from "../../model/text/secret-names.ts";
 import { REDACTED } from "../../../model/target/secrets.ts";
 import { variableOf } from "../../../report/failures/curl.ts";
 

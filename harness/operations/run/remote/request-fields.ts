@@ -8,8 +8,8 @@ import { type Leaf, leavesOf } from "../../../core/leaves.ts";
 import { withValue } from "../../../core/payload-text.ts";
 import { plainText } from "../../../model/target/payload.ts";
 import { otherValueOf } from "../../../model/target/payload-value.ts";
-import { isSecretName } from "../../../model/target/secrets.ts";
 import type { Target, TargetOperation } from "../../../model/target/target.ts";
+import { isSecretName } from "../../../model/text/secret-names.ts";
 import { ID_NAME } from "../../probes/list/page.ts";
 
 /** The name of the single operation of a `--url` run. */

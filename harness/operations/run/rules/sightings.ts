@@ -1,7 +1,7 @@
 /** Tracks the rows that one rule's query returns over time: when each row appeared, and whether it was reported. */
 import { grouped } from "../../../core/grouped.ts";
-import { isIdColumn } from "../../../model/run/owner-rules.ts";
 import type { Micros } from "../../../model/target/operation.ts";
+import { isIdColumn } from "../../../model/text/ids.ts";
 import type { Row } from "../../../service/stores/reading.ts";
 
 export interface Sighting {

@@ -6,9 +6,9 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { parseJson, pointerTo, valueAt } from "../../../core/json.ts";
+import { snakeCased } from "../../../core/snake-cased.ts";
 import type { GuessedReply } from "../../../model/run/store-state.ts";
 import { type DependencyFile, type FixedResponse, GUESSED_BODY } from "../../../model/target/target-dependencies.ts";
-import { snakeCased } from "../../../model/text/secret-names.ts";
 import { covers, fixedReply, isRead, responseTo, routeOf } from "../declared-routes.ts";
 import type { Executed, Handler } from "../preset.ts";
 import { bodyWith, listIn } from "./found-body.ts";

@@ -1,7 +1,7 @@
 /** Extracts the filters from a lookup call to a mock, and matches stored objects against them. */
 import { unescape as unescaped } from "node:querystring";
+import { snakeCased } from "../../../core/snake-cased.ts";
 import { type Fields, fieldText, formFields } from "../../../model/client/request-fields.ts";
-import { snakeCased } from "../../../model/text/secret-names.ts";
 import type { Incoming } from "../../processor/processor-server.ts";
 
 /** Matches parameters for signing, paging, or time ranges. The mock does not filter objects by them. */

@@ -4,9 +4,9 @@
  */
 
 import { grouped } from "../../../../core/grouped.ts";
+import { snakeCased } from "../../../../core/snake-cased.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
-import { snakeCased } from "../../../../model/text/secret-names.ts";
 import { changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
 import { isNamedAsId, isRandom, objectIdsOf } from "../../../record/identity/client-ids.ts";
 import type { RequestPart } from "../../../record/identity/request-parts.ts";

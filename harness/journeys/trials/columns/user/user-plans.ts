@@ -3,10 +3,10 @@
  * or with a second credential of the same user.
  */
 
+import { snakeCased } from "../../../../core/snake-cased.ts";
 import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import { SECOND_CREDENTIAL } from "../../../../model/run/key-use.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
-import { snakeCased } from "../../../../model/text/secret-names.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { CleanPlay, Start } from "../../../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../../../play/play.ts";

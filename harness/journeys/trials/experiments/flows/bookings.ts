@@ -4,6 +4,7 @@
  * names. If only that comparison finds a problem, the scorecard shows the race as untested instead of passed.
  */
 
+import { snakeCased } from "../../../../core/snake-cased.ts";
 import { isId } from "../../../../http/actions/origins.ts";
 import type { Slot } from "../../../../http/actions/slots.ts";
 import { likenessOf } from "../../../../http/actions/value-sources.ts";
@@ -11,7 +12,6 @@ import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Row } from "../../../../model/run/store-state.ts";
 import { isState, words } from "../../../../model/run/usual-names.ts";
 import { WHOLE_TIME } from "../../../../model/text/dates.ts";
-import { snakeCased } from "../../../../model/text/secret-names.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";
 import { stepIn } from "../limits/moves.ts";

@@ -3,13 +3,13 @@
  * Like a real client, it sends the customer's own idempotency keys, and copies values from earlier responses.
  */
 
+import { snakeCased } from "../../../../core/snake-cased.ts";
 import { replyOf, takenText, type UserValues } from "../../../../http/actions/action.ts";
 import { UUID } from "../../../../http/actions/fresh-values.ts";
 import type { ClientValue, Use } from "../../../../http/actions/recorded-actions.ts";
 import type { SecondCustomer } from "../../../../model/run/flows.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
-import { snakeCased } from "../../../../model/text/secret-names.ts";
 import { holds } from "../../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { clientCopyOf, takeValues } from "../rivals/client-copies.ts";

@@ -4,6 +4,7 @@
  */
 
 import { onceFor } from "../../../../core/once-for.ts";
+import { snakeCased } from "../../../../core/snake-cased.ts";
 import { replyOf } from "../../../../http/actions/action.ts";
 import { type Offer, offersIn, valueIn } from "../../../../http/actions/offers.ts";
 import { isId } from "../../../../http/actions/origins.ts";
@@ -12,7 +13,6 @@ import { slotsIn } from "../../../../http/actions/templates.ts";
 import { likenessOf } from "../../../../http/actions/value-sources.ts";
 import { words } from "../../../../model/run/usual-names.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
-import { snakeCased } from "../../../../model/text/secret-names.ts";
 import { valuesOf } from "../../../play/responses/readings.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { type JointChoice, jointChoice } from "./joint-choice.ts";

@@ -1,6 +1,6 @@
 /** Changes what a sender changes when it delivers an event again: the number and the time of the attempt. */
+import { snakeCased } from "../../../../core/snake-cased.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
-import { snakeCased } from "../../../../model/text/secret-names.ts";
 import { partsOf, type RequestPart } from "../../../record/identity/request-parts.ts";
 
 const COUNTER = /^\d{1,3}$/;

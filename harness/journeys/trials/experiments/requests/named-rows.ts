@@ -1,11 +1,11 @@
 /** Finds the stored rows that a request names by an id, and aims another request at them. */
 
 import { onceFor } from "../../../../core/once-for.ts";
+import { snakeCased } from "../../../../core/snake-cased.ts";
 import { changed, fieldsOf, withReplaced } from "../../../../http/actions/request/exact-request.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
-import { snakeCased } from "../../../../model/text/secret-names.ts";
 import { changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
 import { isSpreadId } from "../../../play/state/spread-ids.ts";
 import { DISTINCT_CHARACTERS, partsOf } from "../../../record/identity/request-parts.ts";

@@ -3,9 +3,9 @@
  * The caller must send each one to learn whether it is valid and changes the effect.
  */
 import { DAY_MS } from "../../../../core/duration.ts";
+import { snakeCased } from "../../../../core/snake-cased.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { SourceText } from "../../../../model/target/target.ts";
-import { snakeCased } from "../../../../model/text/secret-names.ts";
 
 /** Limits the candidates from each source of values, so that one long list does not crowd out the others. */
 const VALUES_MAX = 3;

@@ -1,9 +1,9 @@
 /** Looks for a sign that two events come from two senders, each of which has its own ids. */
 
+import { snakeCased } from "../../../../core/snake-cased.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { WHOLE_TIME } from "../../../../model/text/dates.ts";
-import { snakeCased } from "../../../../model/text/secret-names.ts";
 import { changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
 import { RANDOM_ID } from "../../../play/state/row-cells.ts";
 import { partsOf, type RequestPart } from "../../../record/identity/request-parts.ts";

@@ -5,11 +5,12 @@
 
 import { isMap, parseJson, pointerTo } from "../../../../core/json.ts";
 import { withValue } from "../../../../core/payload-text.ts";
+import { snakeCased } from "../../../../core/snake-cased.ts";
 import { type BodyField, bodyFieldsOf } from "../../../../http/actions/request/body-fields.ts";
 import { bodyTextOf, changed } from "../../../../http/actions/request/exact-request.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
-import { isSecretOrCardField, snakeCased } from "../../../../model/text/secret-names.ts";
+import { isSecretOrCardField } from "../../../../model/text/secret-names.ts";
 import type { FixedRequest } from "../../../play/play.ts";
 import { changedRows } from "../../../play/state/checkpoint.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";

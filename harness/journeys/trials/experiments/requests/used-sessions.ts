@@ -4,7 +4,13 @@
  * an exceeded limit.
  */
 
-import { bodyTextOf, changed, fieldsOf, headersOf, withReplaced } from "../../../../http/actions/request/exact-request.ts";
+import {
+  bodyTextOf,
+  changed,
+  fieldsOf,
+  headersOf,
+  withReplaced,
+} from "../../../../http/actions/request/exact-request.ts";
 import { cookiesIn, cookiesSentIn } from "../../../../http/cookies.ts";
 import { pageOf } from "../../../../model/target/known-responses.ts";
 import { type HttpRequest, type Outcome, type Responded, withoutIds } from "../../../../model/target/operation.ts";

@@ -1,7 +1,8 @@
 /** Extracts the identifiers that a row from a rule can share with the requests of an operation. */
 import type { Recorded } from "../../../../model/run/history.ts";
 import { textWithIds } from "../../../../model/run/name-index.ts";
-import { isIdColumn, type RuleRows } from "../../../../model/run/owner-rules.ts";
+import type { RuleRows } from "../../../../model/run/owner-rules.ts";
+import { isIdColumn } from "../../../../model/text/ids.ts";
 
 export interface Mentions {
   /** The long words within operation markers and idempotency keys. */
