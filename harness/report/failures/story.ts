@@ -1,8 +1,6 @@
 /** A story describes what happened around one violation, in reading order. Headlines and the evidence of a page are built from it. */
 import type { Headers, Micros, Outcome } from "../../model/target/operation.ts";
 
-export type { InvariantId } from "../../model/run/invariant.ts";
-
 export interface Story {
   /** The id of the violation that this story shows. */
   readonly violation: string;

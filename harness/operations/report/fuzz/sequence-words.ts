@@ -53,7 +53,7 @@ export function sequenceWords(
   const stepWords = (step: SequenceStep): string => {
     switch (step.do) {
       case "send":
-        return `send ${endpoint} with ${words(step.request)}${step.fault ? `; ${faultWords(step.fault)}` : ""}`;
+        return `send ${endpoint} with ${words(step.request)}${step.fault ? `; ${plannedFaultWords(step.fault)}` : ""}`;
       case "send-at-once":
         return `send ${endpoint} at once: ${[...grouped(step.requests, words)].map(([text, { length }]) => `${length} with ${text}`).join(", ")}`;
       case "end-lease":
@@ -70,7 +70,7 @@ export function sequenceWords(
   ];
 }
 
-function faultWords(fault: SequenceFault): string {
+function plannedFaultWords(fault: SequenceFault): string {
   if ("phase" in fault) return `${PHASES[fault.phase] ?? `at ${fault.phase}`}, ${AT_PHASE[fault.kind]}`;
   switch (fault.kind) {
     case "abort-after":

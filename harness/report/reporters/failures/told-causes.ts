@@ -7,6 +7,7 @@ import type { Defect } from "../../known-defects.ts";
 import { isJoined } from "../../parts/report-parts.ts";
 import type { Report, ReportedViolation } from "../../report.ts";
 import { routeHeadline, severityOf } from "../../reported-route.ts";
+import { capitalized } from "../capitalized.ts";
 import { keylessWords } from "./keyless-words.ts";
 
 type Minimising = Pick<NonNullable<Report["causes"]>[number], "recipe" | "notMinimised" | "operations">;
@@ -62,7 +63,7 @@ function causesOf(report: Report): ToldCause[] {
           title:
             (lead.route && routeHeadline(lead.route)) ??
             keylessWords(minimising.recipe?.failure ?? lead)?.title ??
-            (harm === undefined ? invariant.statement : sentence(harmText(harm, lead))),
+            (harm === undefined ? invariant.statement : capitalized(harmText(harm, lead))),
           ...minimising,
           lead,
           others,
@@ -122,7 +123,9 @@ export function partPrefix({ part }: ToldCause): string {
 /** Returns the headline for a cause without recorded request details (a story), as in a client test. */
 export function plainHeadline({ title, lead, recipe }: ToldCause): string {
   if (lead.rule !== undefined) return `The rule ${lead.rule.name} was broken`;
-  return keylessWords(recipe?.failure ?? lead)?.headline ?? (lead.harm === undefined ? sentence(lead.message) : title);
+  return (
+    keylessWords(recipe?.failure ?? lead)?.headline ?? (lead.harm === undefined ? capitalized(lead.message) : title)
+  );
 }
 
 /**
@@ -141,8 +144,4 @@ export function permitText({ permit }: ReportedViolation): string {
 
 export function limitText({ says, source, count, scenario }: NonNullable<Report["limits"]>[number]): string {
   return `"${says}" (${source}): seen ${count} ${count === 1 ? "time" : "times"}, first in ${scenario}`;
-}
-
-export function sentence(words: string): string {
-  return words.charAt(0).toUpperCase() + words.slice(1);
 }

@@ -1,8 +1,8 @@
 /** The details of a scorecard cell: what it tests, which trials it needs, and the played trials, worst result first. */
 
 import type { VNode } from "preact";
+import { capitalized } from "../capitalized.ts";
 import { counted } from "../counted.ts";
-import { sentence } from "../failures/told-causes.ts";
 import { MEANINGS, type ShownCell } from "../scorecard.ts";
 import { CellCandidates } from "./cell-candidates.tsx";
 
@@ -19,7 +19,7 @@ export function CellTrials({ cell, rowId, trialsMax }: { cell: ShownCell; rowId:
   return (
     <div>
       <p>
-        <strong>{`${sentence(title)}: ${MEANINGS[mark]}.`}</strong>
+        <strong>{`${capitalized(title)}: ${MEANINGS[mark]}.`}</strong>
         {` ${meaning}. `}
         <a href={`#${rowId}`}>Close</a>
       </p>

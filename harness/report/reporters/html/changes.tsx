@@ -1,16 +1,17 @@
 /** The first lines of a run with known failures: what is new, fixed, or newly untested. */
+
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
+import { capitalized } from "../capitalized.ts";
 import { failureCounts, knownLines, resultOf } from "../failures/known-text.ts";
-import { sentence } from "../failures/told-causes.ts";
 import { Facts } from "./coverage.tsx";
 
 export function Changes({ report }: { report: Report }): VNode {
   const doubt = resultOf(report) === "inconclusive" ? ", but a part is undecided" : "";
   return (
     <section id="changes" class="first" aria-labelledby="changes-says">
-      <h1 id="changes-says">{sentence(failureCounts(report)) + doubt}</h1>
-      <Facts facts={knownLines(report).map(sentence)} />
+      <h1 id="changes-says">{capitalized(failureCounts(report)) + doubt}</h1>
+      <Facts facts={knownLines(report).map(capitalized)} />
     </section>
   );
 }

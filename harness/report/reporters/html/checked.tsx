@@ -6,8 +6,9 @@
 import type { VNode } from "preact";
 import { isKeylessRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
+import { capitalized } from "../capitalized.ts";
 import { counted } from "../counted.ts";
-import { sentence, toldCauses } from "../failures/told-causes.ts";
+import { toldCauses } from "../failures/told-causes.ts";
 import { proofOfRun } from "../proof-table.ts";
 import { watchedText } from "../watched-text.ts";
 import { Coverage, Remarks } from "./coverage.tsx";
@@ -38,7 +39,7 @@ export function Checked({ report }: { report: Report }): VNode {
         <>
           <Summary report={report} />
           <Questions report={report} />
-          <p class="after">{`${sentence(watchedText(report))}.`}</p>
+          <p class="after">{`${capitalized(watchedText(report))}.`}</p>
           <Remarks report={report} />
           <Coverage report={report} />
         </>

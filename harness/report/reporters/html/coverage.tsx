@@ -2,7 +2,7 @@
 
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
-import { sentence } from "../failures/told-causes.ts";
+import { capitalized } from "../capitalized.ts";
 import { gapsOf } from "../gaps/gaps.ts";
 import { nextSteps } from "../gaps/next-steps.ts";
 import { obstaclesBesideScorecard, openBesideScorecard } from "../gaps/open-scenarios.ts";
@@ -32,7 +32,7 @@ export function Coverage({ report, gaps = [] }: { report: Report; gaps?: readonl
       )}
       <Facts facts={first} />
       {skipCountLines(report).map((line) => (
-        <p key={line} class="soft">{`${sentence(line)}.`}</p>
+        <p key={line} class="soft">{`${capitalized(line)}.`}</p>
       ))}
       {others.length + inapplicable.length > 0 && (
         <details>
@@ -54,7 +54,7 @@ export function Remarks({ report, isGapShown }: { report: Report; isGapShown?: b
   const notes = [...serverErrors, ...(isGapShown ? [] : leftOutOfRoutes(report)), ...others].map(
     (note) => `Note: ${note}`,
   );
-  return <Facts facts={[...partsLines(report).map(sentence), ...remarks.map(remarkText), ...notes]} />;
+  return <Facts facts={[...partsLines(report).map(capitalized), ...remarks.map(remarkText), ...notes]} />;
 }
 
 export function isGap({ kind }: Remark): boolean {

@@ -1,8 +1,9 @@
 /** The first thing that a reader sees. A headline says what was observed, and never why it happened. */
 
 import { blockedText } from "../../../core/span-text.ts";
+import type { InvariantId } from "../../../model/run/invariant.ts";
 import { changedFields } from "../../failures/request-difference.ts";
-import type { InvariantId, Story } from "../../failures/story.ts";
+import type { Story } from "../../failures/story.ts";
 import { measureOf } from "../../older-report.ts";
 import type { ReportedViolation } from "../../report.ts";
 import { routeHeadline } from "../../reported-route.ts";

@@ -1,7 +1,8 @@
 /** The table of how routes with an idempotency key behave. */
+
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
-import { sentence } from "../failures/told-causes.ts";
+import { capitalized } from "../capitalized.ts";
 import { KEY_HEADINGS, keyRows } from "../key-table.ts";
 
 export function Keys({ report }: { report: Report }): VNode | null {
@@ -12,7 +13,7 @@ export function Keys({ report }: { report: Report }): VNode | null {
       <thead>
         <tr>
           {KEY_HEADINGS.map((one) => (
-            <th key={one}>{sentence(one)}</th>
+            <th key={one}>{capitalized(one)}</th>
           ))}
         </tr>
       </thead>

@@ -2,8 +2,8 @@
 import type { VNode } from "preact";
 import type { Story } from "../../failures/story.ts";
 import type { ReportedViolation } from "../../report.ts";
+import { capitalized } from "../capitalized.ts";
 import { narrativeOf } from "./failures/narrative.tsx";
-import { capitalized } from "./words.ts";
 
 export function Lead({ violation, story }: { violation: ReportedViolation; story: Story | null }): VNode {
   if (violation.route) return <p>{`${violation.route.details.join(". ")}.`}</p>;

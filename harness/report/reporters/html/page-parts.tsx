@@ -1,8 +1,8 @@
 /** Parts that the pages of `bench` and `load` share. */
 import type { ComponentChildren, VNode } from "preact";
+import { capitalized } from "../capitalized.ts";
 import { Scrollable } from "./scrollable.tsx";
 import { SHAPES } from "./top.tsx";
-import { capitalized } from "./words.ts";
 
 const RESULTS = {
   pass: { words: "Passed", shape: SHAPES.pass },

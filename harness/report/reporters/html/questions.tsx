@@ -5,7 +5,7 @@
 
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
-import { sentence } from "../failures/told-causes.ts";
+import { capitalized } from "../capitalized.ts";
 import { likelyFacts, questionsOf, type Warning } from "../questions.ts";
 import { ACCEPT_LABEL, acceptCommand, repeatTable, shownChoices } from "../repeat-table.ts";
 import { TraceView } from "./failures/trace-view.tsx";
@@ -40,7 +40,7 @@ function Question({
       {question.message}
       {likelyFacts(question).map(([label, text]) => (
         <p key={label}>
-          <strong>{`${sentence(label)}: `}</strong>
+          <strong>{`${capitalized(label)}: `}</strong>
           {text}
         </p>
       ))}
@@ -71,7 +71,7 @@ function Repeats({ question }: { question: Warning }): VNode | null {
           <tr>
             {titles.map((title) => (
               <th key={title} scope="col">
-                {sentence(title)}
+                {capitalized(title)}
               </th>
             ))}
           </tr>

@@ -2,7 +2,8 @@
 
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
-import { sentence, toldCauses } from "../failures/told-causes.ts";
+import { capitalized } from "../capitalized.ts";
+import { toldCauses } from "../failures/told-causes.ts";
 import { routeListLines } from "../route-list-lines.ts";
 import { MEANINGS, type ScoreRow, scorecardOf, withoutScorecard } from "../scorecard.ts";
 import { selectionLines } from "../selection-lines.ts";
@@ -17,7 +18,7 @@ const TRIALS_MAX = 5_000;
 export function Routes({ report }: { report: Report }): VNode {
   const { columns, rows, folded, footnotes, legend } = scorecardOf(report);
   if (rows.length === 0 && folded === undefined)
-    return <Facts facts={[...withoutScorecard(report), ...selectionLines(report, true)].map(sentence)} />;
+    return <Facts facts={[...withoutScorecard(report), ...selectionLines(report, true)].map(capitalized)} />;
   const unreached = (report.routes ?? []).filter(({ isUnreached, result }) => isUnreached && result === "skip");
   const causes = toldCauses(report);
   const causeOf = (route: string) => {
@@ -76,7 +77,7 @@ export function Routes({ report }: { report: Report }): VNode {
           ))}
         </ol>
       )}
-      <Facts facts={[...selectionLines(report, true), ...routeListLines(report, true)].map(sentence)} />
+      <Facts facts={[...selectionLines(report, true), ...routeListLines(report, true)].map(capitalized)} />
       {folded !== undefined && (
         <details>
           <summary>{folded}</summary>

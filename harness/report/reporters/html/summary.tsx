@@ -3,7 +3,7 @@
 import type { VNode } from "preact";
 import { isJourneyRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
-import { sentence } from "../failures/told-causes.ts";
+import { capitalized } from "../capitalized.ts";
 import { countsLabel, countsText } from "../reconciled-keys.ts";
 import { resumeText } from "../resume-text.ts";
 import { summaryRows } from "../summary-rows.ts";
@@ -25,7 +25,7 @@ export function Summary({ report }: { report: Report }): VNode | null {
         </tbody>
       </table>
       {report.reconciliation.reason === null && (
-        <p class="after">{`${isJourneyRun(report) ? "" : `${sentence(countsLabel(report))}: `}${countsText(report)}.`}</p>
+        <p class="after">{`${isJourneyRun(report) ? "" : `${capitalized(countsLabel(report))}: `}${countsText(report)}.`}</p>
       )}
     </>
   );

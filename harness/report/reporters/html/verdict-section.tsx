@@ -4,9 +4,9 @@ import type { VNode } from "preact";
 import { isJourneyRun, isKeylessRun } from "../../parts/report-parts.ts";
 import { shardFinding } from "../../parts/shard-report.ts";
 import type { Report } from "../../report.ts";
+import { capitalized } from "../capitalized.ts";
 import { counted } from "../counted.ts";
 import { knownLines, resultOf } from "../failures/known-text.ts";
-import { sentence } from "../failures/told-causes.ts";
 import { questionsOf } from "../questions.ts";
 import { isProved } from "../reconciled-keys.ts";
 import { routeCounts } from "../route-rows.ts";
@@ -23,8 +23,8 @@ export function VerdictSection({ report }: { report: Report }): VNode {
   return (
     <section class="first" aria-labelledby="says">
       <h1 id="says">{headlineOf(report)}</h1>
-      <Facts facts={knownLines(report).map(sentence)} />
-      <p class="lead">{`${leadOf(report)} ${sentence(watchedText(report))}.`}</p>
+      <Facts facts={knownLines(report).map(capitalized)} />
+      <p class="lead">{`${leadOf(report)} ${capitalized(watchedText(report))}.`}</p>
       <Reasons report={report} />
       <Questions report={report} />
       <Routes report={report} />
@@ -41,7 +41,7 @@ function headlineOf(report: Report): string {
   if (ending === "interrupted") return "The run was interrupted, so a part was not checked";
   if (verdict === "inconclusive" && resultOf(report) === "pass") return "No new failure";
   if (verdict === "inconclusive") return "This run cannot tell whether every promise is kept";
-  if (isUnchanged(report)) return sentence(unchangedText(report.since));
+  if (isUnchanged(report)) return capitalized(unchangedText(report.since));
   if (verdict === "skip") return "Nothing was checked";
   if (report.shard) return `Shard ${shardFinding(report.shard, report)}. Only the merge gives the verdict`;
   if (questionsOf(report).length > 0) return "No violation was found, but a question is open";

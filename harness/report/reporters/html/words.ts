@@ -55,7 +55,3 @@ export function responseDetail({ answer: { failure }, invokedAt, completedAt }: 
   const [reason = ""] = failure.reason.split(": ");
   return `${NO_RESPONSE[reason] ?? reason} ${after}`.trim();
 }
-
-export function capitalized(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
-}

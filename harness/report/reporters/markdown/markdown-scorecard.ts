@@ -1,7 +1,7 @@
 /** The scorecard and the table of keys in Markdown. */
 
 import type { Report } from "../../report.ts";
-import { sentence } from "../failures/told-causes.ts";
+import { capitalized } from "../capitalized.ts";
 import { KEY_HEADINGS, keyRows } from "../key-table.ts";
 import { testedLines } from "../route-rows.ts";
 import { MEANINGS, type Scorecard, withoutScorecard } from "../scorecard.ts";
@@ -26,7 +26,7 @@ export function scorecardMarkdown(report: Report, card: Scorecard): readonly str
       : [[`${MARKS.skip} ${cell(folded)}`, ...blank, "not tested. The HTML and JSON reports list all"]]),
   ];
   return [
-    withoutScorecard(report).map((line) => `${sentence(line)}.`),
+    withoutScorecard(report).map((line) => `${capitalized(line)}.`),
     testedLines(report),
     rows.length === 0 ? [] : grid.map(tableRow),
     legend.length === 0 ? [] : [legend.map((one) => `${MARKS[one]} ${MEANINGS[one]}`).join(", ")],
@@ -38,7 +38,7 @@ export function keysMarkdown(report: Report): readonly string[] {
   const keys = keyRows(report).map((row) => row.map(cell));
   return keys.length === 0
     ? []
-    : [...[KEY_HEADINGS.map(sentence), KEY_HEADINGS.map(() => "---"), ...keys].map(tableRow), ""];
+    : [...[KEY_HEADINGS.map(capitalized), KEY_HEADINGS.map(() => "---"), ...keys].map(tableRow), ""];
 }
 
 function raised(footnote: number | undefined): string {

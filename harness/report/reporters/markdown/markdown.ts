@@ -4,10 +4,11 @@ import { contractText } from "../../contract-text.ts";
 import { hasContract, textsFromParts } from "../../parts/report-parts.ts";
 import { MERGE_DECIDES, shardFinding } from "../../parts/shard-report.ts";
 import type { Report } from "../../report.ts";
+import { capitalized } from "../capitalized.ts";
 import { counted } from "../counted.ts";
 import { CHANGES_SHOWN_MAX, failureCounts, knownLines, knownNoun, resultOf, stateOf } from "../failures/known-text.ts";
 import { shownFailure } from "../failures/shown-failure.ts";
-import { limitText, partPrefix, permitText, sentence, type ToldCause, toldCauses } from "../failures/told-causes.ts";
+import { limitText, partPrefix, permitText, type ToldCause, toldCauses } from "../failures/told-causes.ts";
 import { FIT_TITLE, fitRows } from "../fit-rows.ts";
 import { gapsOf } from "../gaps/gaps.ts";
 import { nextSteps } from "../gaps/next-steps.ts";
@@ -75,7 +76,7 @@ function listed(lines: readonly string[]): readonly string[] {
 }
 
 function head(report: Report, changesMax?: number): readonly string[] {
-  const counts = report.known ? [`**${sentence(failureCounts(report))}.**`, ""] : [];
+  const counts = report.known ? [`**${capitalized(failureCounts(report))}.**`, ""] : [];
   const resume = report.resume ? [resumeText(report), "", report.resume.replace(/^/gm, "    "), ""] : [];
   return [
     titleOf(report),
@@ -116,7 +117,7 @@ function details(report: Report, tables: readonly string[]): readonly string[] {
     ...contractFit(report),
     ...tables,
     ...proofMarkdown(proofOfRun(report)),
-    `**${cell(sentence(watchedText(report)))}.**`,
+    `**${cell(capitalized(watchedText(report)))}.**`,
     "",
     ...partsLines(report).map((line) => `- ${line}`),
     ...report.reasons.map((reason) => `- because ${cell(reason)}`),
@@ -178,7 +179,7 @@ function gaps(report: Report): string[] {
   const steps = nextSteps(report).filter((step) => !isSaidIn(card, step));
   const others = unchecked.filter((gap) => !steps.includes(gap) && !isSaidIn(card, gap));
   return [
-    ...skipCountLines(report).flatMap((line) => [`${sentence(line)}.`, ""]),
+    ...skipCountLines(report).flatMap((line) => [`${capitalized(line)}.`, ""]),
     ...(steps.length > 0
       ? ["To check next:", "", ...steps.map((step, index) => `${index + 1}. ${cell(step)}`), ""]
       : []),
@@ -227,7 +228,7 @@ function keys(report: Report): string[] {
       `- unresolved: \`${one.reference}\` in \`${one.scenario}\`, key ${one.key === null ? "none" : `\`${one.key}\``}: ${cell(knownText(one))}`,
   );
   return [
-    `${sentence(countsLabel(report))}: ${cell(countsText(report))}.`,
+    `${capitalized(countsLabel(report))}: ${cell(countsText(report))}.`,
     "",
     ...(unresolved.length > 0 ? [...unresolved, ""] : []),
   ];

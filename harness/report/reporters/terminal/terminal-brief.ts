@@ -3,9 +3,9 @@
 import pc from "picocolors";
 import { isJourneyRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
+import { capitalized } from "../capitalized.ts";
 import { counted } from "../counted.ts";
 import { CHANGES_SHOWN_MAX, knownLines, resultOf } from "../failures/known-text.ts";
-import { sentence } from "../failures/told-causes.ts";
 import { printable } from "../printable.ts";
 import { routeListLines } from "../route-list-lines.ts";
 import { type Scorecard, withoutScorecard } from "../scorecard.ts";
@@ -106,7 +106,7 @@ function watchedLine(report: Report, hidden: number, colors: Colors): string {
   const checked = report.invariants.find(({ id }) => id === "ends-as-clean-sequence")?.checked;
   const trials = isJourneyRun(report) && checked ? ` (${counted(checked, "trial")})` : "";
   const more = hidden === 0 ? "" : colors.dim(`. --verbose has ${counted(hidden, "more note")}`);
-  const lineOf = (text: string): string => `${report.routes?.length ? sentence(text) : text}${trials}${more}`;
+  const lineOf = (text: string): string => `${report.routes?.length ? capitalized(text) : text}${trials}${more}`;
   const named = lineOf(watchedText(report));
   return fits(named) || !isJourneyRun(report) ? named : lineOf(watchedText(report, true));
 }

@@ -5,6 +5,7 @@
 import type { VNode } from "preact";
 import type { Story } from "../../../failures/story.ts";
 import type { Report } from "../../../report.ts";
+import { capitalized } from "../../capitalized.ts";
 import { counted } from "../../counted.ts";
 import { scriptLines, triggerLines } from "../../failures/advice-lines.ts";
 import { commandLines, type Line, mainCommandOf, shownFailure } from "../../failures/shown-failure.ts";
@@ -12,7 +13,6 @@ import { partPrefix, standingText, type ToldCause } from "../../failures/told-ca
 import { Counts } from "../counts.tsx";
 import { headlineOf } from "../headline.ts";
 import { Lead } from "../lead.tsx";
-import { capitalized } from "../words.ts";
 import { Consequences } from "./consequences.tsx";
 import { Evidence } from "./evidence.tsx";
 import { Repair } from "./repair.tsx";

@@ -1,13 +1,15 @@
 /** Describes what the clients sent, what they got, and what the service stored. It never guesses the cause. */
 
 import type { ComponentChildren } from "preact";
+import type { InvariantId } from "../../../../model/run/invariant.ts";
 import { changedFields } from "../../../failures/request-difference.ts";
-import type { InvariantId, Story, StoryRequest } from "../../../failures/story.ts";
+import type { Story, StoryRequest } from "../../../failures/story.ts";
 import { totalOf } from "../../../older-report.ts";
 import type { ReportedViolation } from "../../../report.ts";
+import { capitalized } from "../../capitalized.ts";
 import { counted } from "../../counted.ts";
 import { pluralOf, storedOf } from "../nouns.ts";
-import { capitalized, durationText, responseText } from "../words.ts";
+import { durationText, responseText } from "../words.ts";
 import { callEnding } from "./call-words.ts";
 import { nameOf, senderOf } from "./sender.tsx";
 

@@ -1,7 +1,7 @@
 /** Who sent a request, and what it asked for. */
 import type { VNode } from "preact";
 import type { Story, StoryRequest } from "../../../failures/story.ts";
-import { capitalized } from "../words.ts";
+import { capitalized } from "../../capitalized.ts";
 
 export function nameOf({ method, path }: StoryRequest): VNode {
   return <code>{`${method} ${path}`}</code>;
