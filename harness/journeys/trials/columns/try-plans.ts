@@ -4,6 +4,7 @@ import { candidateIdOf, type PlannedTrial, settled, toPlay } from "../../plans/p
 import type { Handler } from "../../plans/route-plans.ts";
 import { mayUse } from "../../plans/route-plans.ts";
 import type { Start } from "../../play/clean/clean-plays.ts";
+import { isInJob } from "../../play/findings.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import type { Extent } from "../journey-route.ts";
 import { unlessPlayed } from "../resume/earlier-work.ts";
@@ -16,6 +17,8 @@ const STILL_BLOCKED = implied(
   "rival-still-blocked",
   "the other request waits for a lock from an earlier pause until the commit",
 );
+
+const SHARED_JOB = implied("shared-job", "another route tests the same job with data of the same shape");
 
 export async function handlerOf({ plays }: RouteRun, member: string, start: Start = {}): Promise<Handler> {
   return { member, points: (await plays.of([member], start)).points };
@@ -67,4 +70,12 @@ export async function tryHolds(
     );
     for (let later = index + 1; later <= end; later += 1) blocked.add(later);
   }
+}
+
+/** If another route tests this route's background job, marks the trials that disturb the job as unnecessary. */
+export function withoutTriedJobs(
+  plans: readonly PlannedTrial[],
+  { triesJob }: Pick<Extent, "triesJob">,
+): readonly PlannedTrial[] {
+  return plans.map((plan) => settled(plan, !triesJob && isInJob(plan) && SHARED_JOB));
 }

@@ -2,8 +2,8 @@ import { randomUUID } from "node:crypto";
 import { expect, test } from "vitest";
 import type { Row } from "../../../model/run/store-state.ts";
 import { faultTrial, type ObservedStep } from "../../plans/route-plans.ts";
+import { withoutTriedJobs } from "../columns/try-plans.ts";
 import { type JobRun, shapeOf } from "./job-shape.ts";
-import { withoutTriedJobs } from "./shared-jobs.ts";
 
 const step = (name: string, tables = ["jobs"]): ObservedStep => ({
   at: { kind: "write", place: "jobs", isLate: true, statement: { name, nth: 1 } },

@@ -1,32 +1,18 @@
 /** If several routes start the same background job, decides which of them tests that job. */
 
-import { implied } from "../../../model/run/candidates.ts";
 import { digestOf } from "../../../service/processor/keyed-request.ts";
 import { until } from "../../../service/until.ts";
-import { type PlannedTrial, settled } from "../../plans/planned-trial.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
-import { isInJob } from "../../play/findings.ts";
 import { isSamePoint } from "../../play/gate/point-names.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
 import { type ChangedRow, changedRows, holds } from "../../play/state/checkpoint.ts";
 import { cellsOf } from "../../play/state/row-cells.ts";
 import { sendBeforeJob } from "../../play/steps/delayed-job.ts";
-import type { Extent } from "../journey-route.ts";
 import { type JobRun, shapeOf } from "./job-shape.ts";
 
 /** A summary of each route's background job, for comparing jobs. Undefined if the route must test its job itself. */
 const shapes = new WeakMap<RouteRun, string | undefined>();
-
-export const SHARED_JOB = implied("shared-job", "another route tests the same job with data of the same shape");
-
-/** If another route tests this route's background job, marks the trials that disturb the job as unnecessary. */
-export function withoutTriedJobs(
-  plans: readonly PlannedTrial[],
-  { triesJob }: Pick<Extent, "triesJob">,
-): readonly PlannedTrial[] {
-  return plans.map((plan) => settled(plan, !triesJob && isInJob(plan) && SHARED_JOB));
-}
 
 /** Whether two routes start the same job, with data of the same shape. */
 export function haveSameJob(one: RouteRun, other: RouteRun): boolean {

@@ -4,8 +4,7 @@ import { type PlannedTrial, toPlay } from "../../../plans/planned-trial.ts";
 import { burstTrials, type Handler, heldTrials } from "../../../plans/route-plans.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import type { Extent } from "../../journey-route.ts";
-import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
-import { handlerOf, tryAll, tryHolds } from "../try-plans.ts";
+import { handlerOf, tryAll, tryHolds, withoutTriedJobs } from "../try-plans.ts";
 import { jobRaces, likeliestHold } from "./candidates.ts";
 
 /**

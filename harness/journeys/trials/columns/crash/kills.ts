@@ -5,9 +5,8 @@ import { toPlay } from "../../../plans/planned-trial.ts";
 import { isInJob } from "../../../play/findings.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import type { Extent } from "../../journey-route.ts";
-import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
 import { isObserved, UNOBSERVED } from "../common-gaps.ts";
-import { handlerOf, tryAll } from "../try-plans.ts";
+import { handlerOf, tryAll, withoutTriedJobs } from "../try-plans.ts";
 import { killTrials } from "./candidates.ts";
 
 export async function tryKills(run: RouteRun, extent: Extent): Promise<void> {

@@ -20,9 +20,8 @@ import {
 } from "../../experiments/life/key-life.ts";
 import { ask, wrongPlayOf } from "../../experiments/unpromised.ts";
 import type { Extent, JourneyRoute, Phase } from "../../journey-route.ts";
-import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
 import { claimedPoint } from "../lease/lease-length.ts";
-import { handlerOf, tryAll } from "../try-plans.ts";
+import { handlerOf, tryAll, withoutTriedJobs } from "../try-plans.ts";
 import { deadlockTrials } from "./candidates.ts";
 
 const ACCEPTED = 202;

@@ -8,8 +8,7 @@ import type { Handler, ObservedStep } from "../../../plans/route-plans.ts";
 import { ANY_TABLE } from "../../../play/background/polls.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import type { Extent, Part } from "../../journey-route.ts";
-import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
-import { handlerOf, listed } from "../try-plans.ts";
+import { handlerOf, listed, withoutTriedJobs } from "../try-plans.ts";
 import {
   earlySuccessTrials,
   errorsAfterCommits,

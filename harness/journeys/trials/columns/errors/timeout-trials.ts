@@ -5,8 +5,7 @@ import { type PlannedTrial, settled } from "../../../plans/planned-trial.ts";
 import { faultTrial, type Handler, type ObservedStep } from "../../../plans/route-plans.ts";
 import type { Extent, Phase } from "../../journey-route.ts";
 import { unlessPlayed } from "../../resume/earlier-work.ts";
-import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
-import { handlerOf, listed } from "../try-plans.ts";
+import { handlerOf, listed, withoutTriedJobs } from "../try-plans.ts";
 import { callsOf } from "./failure-trials.ts";
 
 /**

@@ -5,8 +5,8 @@ import { AFTER_LEASE_MS, type LeaseFacts, leasePoints, leaseTrials } from "../..
 import type { PlannedTrial } from "../../../plans/planned-trial.ts";
 import type { Handler } from "../../../plans/route-plans.ts";
 import { AGES_MS } from "../../../play/ending/ending.ts";
-import { withoutTriedJobs } from "../../schedule/shared-jobs.ts";
 import { isObserved, UNOBSERVED } from "../common-gaps.ts";
+import { withoutTriedJobs } from "../try-plans.ts";
 
 const NO_CLAIM = impossible("no-claim", "it commits no claim before its work");
 
