@@ -75,7 +75,7 @@ export async function runJourneys(step: RelatedStep, service: JourneyContext, fi
   let isUsed = false;
   const runOne = async ([name, file]: (typeof journeys)[number], spare?: string) => {
     if (isUsed) await coverage?.enter("start");
-    if (isUsed) await target.restore(start, { restarts: true });
+    if (isUsed) await target.state.restore(start, { restarts: true });
     const journey = new JourneyRun(
       service,
       target,
@@ -160,7 +160,7 @@ export async function runJourneys(step: RelatedStep, service: JourneyContext, fi
       save(own);
     }
     const wantsAllRoutes = !only && !again && !chosen?.routes && !choice.spares.has(name) && !changed.mayLeaveNoRoute;
-    if (wantsAllRoutes && journey.routes.size === 0) throw noWriter(name, target);
+    if (wantsAllRoutes && journey.routes.size === 0) throw noWriter(name, target.stores.unrestored);
   };
   for (const one of journeys) if (!only || groups.length === 0) await runOne(one);
   // Store which routes `--since` selected only after all journeys have run. If the time budget ends the run between two
@@ -171,7 +171,7 @@ export async function runJourneys(step: RelatedStep, service: JourneyContext, fi
   for (const one of journeys.filter(([name]) => !since && choice.spares.has(name)))
     if (groups.every(({ facts }) => facts.answer === "untested")) await runOne(one, choice.spares.get(one[0]));
   // Reset the stores, because an inconclusive scenario may run again in this environment.
-  await target.restore(start);
+  await target.state.restore(start);
   scriptMemoryOf(service.journal).seed = undefined;
 }
 
@@ -206,7 +206,7 @@ async function fuzz(journey: JourneyRun, whole: JourneyFuzz, isWanted: (request:
   await new JourneySearch(journey, share).playAll();
 }
 
-function noWriter(journey: string, { unrestored }: RestorableTarget): TestFailure {
+function noWriter(journey: string, unrestored: readonly string[]): TestFailure {
   const fix =
     unrestored[0] ??
     "give the service a store of the run, such as ${postgres} in start.env, and let the test create something";

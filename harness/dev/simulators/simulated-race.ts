@@ -49,7 +49,7 @@ export async function simulateRace(
     of: (sent: readonly string[]) => ({ ...cleanPlayOf(pair, sent), points: sent.flatMap((one) => steps[whoIs(one)]) }),
     requestOf: (name: string) => ({ route: name, response: name }),
     differences: (one: readonly StateChange[], other: readonly StateChange[]) => differencesBetween(one, other, {}),
-    target: { varying: {} },
+    target: { noise: { varying: {} } },
   };
   const run = {
     plays,

@@ -195,7 +195,7 @@ export class Play {
   }
 
   get hasMetRateLimit(): boolean {
-    if (this.setting.hasQuota && this.setting.target.isEdited) return false;
+    if (this.setting.hasQuota && this.setting.target.state.isEdited) return false;
     // A service may pass on the 429 of its provider.
     if (this.trial.plan.steps.some((step) => step.do === "fail" && step.fault.form === "throttle")) return false;
     return this.end.responses.some(({ status }) => status === TOO_MANY_REQUESTS);
@@ -228,7 +228,7 @@ export class Play {
     await target.signIns.renewFor(names.map((name) => this.setting.requestOf(name).request));
     const replicas = this.trial.plan.crossesReplicas ? service.running.urls.length : this.setting.replicas;
     const { isOneReplica, isThroughLink = false, isFaulted = false, delayMs = 0, hangsUp } = options;
-    await target.untilUp();
+    await target.waits.untilUp();
     const members = names.map((name) => this.memberOf(name));
     const built = members.map((member, at) => {
       const one = this.trial.build(member, (replica + (isOneReplica ? 0 : at)) % replicas);
@@ -279,7 +279,7 @@ export class Play {
     };
     const backdate = async () => {
       if (this.setting.advance && !this.end.agedMs) await this.#advanceTimes(this.setting.advance);
-      await this.setting.target.age(this.base, ms - (this.end.agedMs ?? 0), wakesQueues, mayMove);
+      await this.setting.target.state.age(this.base, ms - (this.end.agedMs ?? 0), wakesQueues, mayMove);
       return [...this.agedTimes.keys()];
     };
     await (this.rules ? this.rules.across(backdate) : backdate());
@@ -291,14 +291,14 @@ export class Play {
 
   async #advanceTimes({ sites, ms, waitMs }: Advance): Promise<void> {
     const { target, service } = this.setting;
-    await target.age(this.base, -ms, false, (_, site) => sites.includes(site));
+    await target.state.age(this.base, -ms, false, (_, site) => sites.includes(site));
     await sleep(waitMs, undefined, { signal: service.signal });
   }
 
   /** Reads the stores, and returns what has changed since the checkpoint. */
   async look(): Promise<TrialEnd["changes"]> {
     const { target, main } = this.setting;
-    const [startedAt, now] = [performance.now(), await target.checkpoint()];
+    const [startedAt, now] = [performance.now(), await target.state.checkpoint()];
     this.onLook?.(startedAt, now);
     const members = [...this.#members.keys()].map((name) => this.setting.requestOf(name));
     this.isDoubtful = target.noise.doubts.note(this.base, now, main, members) || this.#hasMissedJob;
@@ -313,7 +313,7 @@ export class Play {
       response.unstored = this.setting.results.unstoredIn(outcome, now);
       if (response.unstored.length === 0 && this.#unverified.delete(response)) delete response.unstored;
     }
-    this.end.changes = target.changesOfPlay(this.base, now, (place) => this.setting.writes(place));
+    this.end.changes = target.state.changesOfPlay(this.base, now, (place) => this.setting.writes(place));
     await this.rules?.look(now);
     this.noteRules();
     return this.end.changes;

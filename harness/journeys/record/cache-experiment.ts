@@ -9,8 +9,9 @@ import type { TableState } from "../../model/run/store-state.ts";
 import { withoutIds } from "../../model/target/operation.ts";
 import type { JourneyContext } from "../journey-context.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../play/background/polls.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";
-import { POLL_MS_MAX, type RestorableTarget } from "../play/service/restorable-target.ts";
+import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import { type Checkpoint, tablesIn } from "../play/state/checkpoint.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
@@ -64,19 +65,19 @@ async function playWithout(plays: CleanPlays, request: JourneyRequest, place: st
   const playFrom = async (story: { story?: string }) => {
     const play = await plays.begin(sequenceTrial("clean", [request.name], story));
     const [response] = await play.send([request.name], 0);
-    await target.settle(LATE_MS, pollMs);
-    const [end, [outcome]] = [await target.checkpoint(), play.outcomes];
+    await target.waits.settle(LATE_MS, pollMs);
+    const [end, [outcome]] = [await target.state.checkpoint(), play.outcomes];
     const body = outcome?.kind === "responded" ? withoutIds(outcome.body.text) : "";
-    return { base: play.base, end, status: response?.status, body, changes: target.changes(play.base, end) };
+    return { base: play.base, end, status: response?.status, body, changes: target.state.changes(play.base, end) };
   };
   const [usual, emptied] = [await playFrom({}), await playFrom({ story: place })];
   const isSteady = usual.body === withoutIds(request.response.body.text);
   const hasSameResponse = usual.status === emptied.status && (!isSteady || usual.body === emptied.body);
-  const hasSameEffects = differencesBetween(emptied.changes, usual.changes, target.varying).every(
+  const hasSameEffects = differencesBetween(emptied.changes, usual.changes, target.noise.varying).every(
     (one) => one.change.place === place || (one.side === "other" && one.actual?.startsWith("[")),
   );
   // An emptied counter restarts with another number, whereas a cache is refilled with its old value.
-  const hasOtherNumber = target
+  const hasOtherNumber = target.state
     .changes(usual.end, emptied.end)
     .some((one) => one.place === place && Object.values(one.was ?? {}).some(isNumeric));
   const isRemoved = !tablesIn(emptied.base).get(place)?.rows.size;

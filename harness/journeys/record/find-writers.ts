@@ -6,7 +6,8 @@
 import type { JourneyContext } from "../journey-context.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";
 import { type FirstPlays, playFirst, type Recording } from "../play/clean/first-plays.ts";
-import type { RestorableTarget, RestoreOptions } from "../play/service/restorable-target.ts";
+import type { RestorableTarget } from "../play/service/restorable-target.ts";
+import type { RestoreOptions } from "../play/service/stored-state.ts";
 import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { PAUSES_MS } from "./record-test.ts";
@@ -37,7 +38,8 @@ export function stretchesOf(target: RestorableTarget, all: readonly JourneyReque
     // Check for an enqueued job separately, because comparisons ignore the service's own queue.
     const hasAddedJob = () =>
       way !== "" && changedRows(before, settled).some((row) => row.table.isOwnQueue && !row.before);
-    const hasWritten = changes.length > 0 && (!target.isEqual(target.changes(before, responded), []) || hasAddedJob());
+    const hasWritten =
+      changes.length > 0 && (!target.noise.isEqual(target.state.changes(before, responded), []) || hasAddedJob());
     const isLeader =
       one.job !== undefined ||
       one.inSuite?.sequence !== stretches.at(-1)?.[0]?.inSuite?.sequence ||
@@ -65,7 +67,7 @@ export async function findWriters(
   for (const [index, request] of [...requests.entries()].reverse()) {
     if (!open && !stretch.includes(request)) continue;
     const { before, after, changes, shape, answer } = request;
-    const hasLateChange = !target.isEqual(target.changes(before, after), changes);
+    const hasLateChange = !target.noise.isEqual(target.state.changes(before, after), changes);
     if (hasLateChange) open ??= { end: after, suspects: [] };
     const isUsual = requests.slice(0, index).some((one) => one.shape === shape);
     if (changes.length === 0 ? !open || requests[index - 1]?.shape === shape : !open && (isUsual || !isWanted(request)))
@@ -108,7 +110,7 @@ export async function playWriter(
   const { before, responded, settled } = request;
   const recording: Recording = {
     steps: request.steps,
-    ends: [responded, settled, end].map((one) => target.changes(before, one)),
+    ends: [responded, settled, end].map((one) => target.state.changes(before, one)),
     lateMs: Math.min(end.atMs - responded.atMs + LATE_MS.more, LATE_MS.most),
   };
   const playWith = async (options: RestoreOptions) => {
@@ -138,7 +140,8 @@ export async function playWriter(
 
 /** How long after its response a handler may still write, as far as the recording shows. */
 export function latestWorkMs(target: RestorableTarget, all: readonly JourneyRequest[]): number {
-  const isUnchanged = (from: Checkpoint, to: Checkpoint): boolean => target.isEqual(target.changes(from, to), []);
+  const isUnchanged = (from: Checkpoint, to: Checkpoint): boolean =>
+    target.noise.isEqual(target.state.changes(from, to), []);
   if (all.every(({ responded, after }) => isUnchanged(responded, after))) return 0;
   return all.every(({ settled, after }) => isUnchanged(settled, after)) ? PAUSES_MS.short : PAUSES_MS.long;
 }

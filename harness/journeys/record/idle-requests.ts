@@ -13,7 +13,7 @@ import { sequenceTrial } from "../plans/route-plans.ts";
 import { CleanPlays } from "../play/clean/clean-plays.ts";
 import type { Action } from "../play/gate/breakpoints.ts";
 import type { Play } from "../play/play.ts";
-import { QUIET_MS } from "../play/service/restorable-target.ts";
+import { QUIET_MS } from "../play/service/waits.ts";
 import type { Checkpoint } from "../play/state/checkpoint.ts";
 import { isSpreadId } from "../play/state/spread-ids.ts";
 import { freshId } from "./identity/client-ids.ts";
@@ -114,7 +114,7 @@ export class IdleRequests {
       let duplicate: Promise<unknown> | undefined;
       const onHit = async (): Promise<Action> => {
         duplicate = play.send([name], 0);
-        const isOver = async () => play.outcomes.length > 0 || (await target.isBlocked());
+        const isOver = async () => play.outcomes.length > 0 || (await target.waits.isBlocked());
         // The play awaits the duplicate below, and gets its error there.
         await Promise.race([duplicate, until(isOver, HOLD_MS + 2 * tookMs)]).catch(() => undefined);
         early = [...play.outcomes];
@@ -166,15 +166,17 @@ export class IdleRequests {
     const plays = new CleanPlays(service, target, { ...recorded, request }, from);
     const play = await plays.begin(sequenceTrial("clean", [recorded.name]));
     await work(play);
-    const changes = target.changes(play.base, await target.checkpoint());
+    const changes = target.state.changes(play.base, await target.state.checkpoint());
     // Work that follows the response would otherwise write into the next play.
-    const isLate = !target.isEqual(target.changes(recorded.responded, recorded.settled), []);
-    await target.drain(QUIET_MS);
-    await target.settle(isLate && target.polls.size === 0 ? PAUSES_MS.short : QUIET_MS);
+    const isLate = !target.noise.isEqual(target.state.changes(recorded.responded, recorded.settled), []);
+    await target.waits.drain(QUIET_MS);
+    await target.waits.settle(isLate && target.polls.size === 0 ? PAUSES_MS.short : QUIET_MS);
     const [outcome] = play.outcomes;
     // A handler that has not responded may still be at work.
-    if (outcome?.kind !== "responded") await target.restore(from, { restarts: true });
-    const usual = target.changes(recorded.before, recorded.responded).filter((one) => !target.isEqual([one], []));
+    if (outcome?.kind !== "responded") await target.state.restore(from, { restarts: true });
+    const usual = target.state
+      .changes(recorded.before, recorded.responded)
+      .filter((one) => !target.noise.isEqual([one], []));
     const done = usual.filter(({ place, kind }) => changes.some((one) => one.place === place && one.kind === kind));
     const response = outcome?.kind === "responded" ? outcome : undefined;
     // Another value may take another path, and be served with fewer writes, as an order that waits for a review is.

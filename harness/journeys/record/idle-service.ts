@@ -1,8 +1,14 @@
 /** What a run learns from the service before its first request. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { differencesBetween, siteOfDifference } from "../../model/run/state-changes.ts";
 import type { TrialTraces } from "../../service/trace/trial-traces.ts";
+import { until } from "../../service/until.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import type { Checkpoint } from "../play/state/checkpoint.ts";
 import type { RecordedTest } from "./record-test.ts";
+
+/** For how long the idle service is observed. The longer time is for a poll that came only once. */
+const OBSERVE_MS = { least: 1_200, most: 2_400 };
 
 export interface IdleService {
   readonly start: Checkpoint;
@@ -20,6 +26,27 @@ export interface FirstRecording extends IdleService {
 }
 
 export async function observeIdleService(target: RestorableTarget, traces: TrialTraces): Promise<IdleService> {
-  const restless = await target.observeIdle();
-  return { restless, statements: traces.endIdleTime(), start: await target.checkpoint() };
+  const restless = await observeIdle(target);
+  return { restless, statements: traces.endIdleTime(), start: await target.state.checkpoint() };
+}
+
+/** Watches the idle service to learn its polling. Returns the tables and columns that change without a request. */
+export async function observeIdle(target: RestorableTarget): Promise<readonly string[]> {
+  const sitesDuring = async (wait: () => Promise<unknown>): Promise<readonly string[]> => {
+    const before = await target.state.checkpoint();
+    await wait();
+    return differencesBetween(target.state.changes(before, await target.state.checkpoint()), [], {}).map(
+      siteOfDifference,
+    );
+  };
+  target.gate.isUnasked = true;
+  const early = await sitesDuring(() => sleep(OBSERVE_MS.least, undefined, { signal: target.service.signal }));
+  const isKnown = (): boolean => early.length === 0 && !target.polls.hasUnknownPeriod;
+  const late = await sitesDuring(() => until(isKnown, OBSERVE_MS.most - OBSERVE_MS.least));
+  target.gate.isUnasked = false;
+  const { storeProxies, workers } = target.service.running;
+  for (const proxy of [...storeProxies, ...(workers?.all.map((one) => one.proxy) ?? [])]) proxy?.ofStart.end();
+  const restless = [...new Set(early.filter((site) => late.includes(site)))];
+  for (const site of restless) target.noise.varying[site] = "write";
+  return restless;
 }

@@ -58,8 +58,8 @@ export function requestsOf(
     counts.set(route, count);
     const answer = answers.get(plainRoute(route)) ?? answers.get(plainRoute(formerRoute));
     const evidence = onceEvidenceOf(one, route, contract);
-    const all = target.changes(one.before, one.settled);
-    const changes = all.filter((change) => !target.isEqual([change], []));
+    const all = target.state.changes(one.before, one.settled);
+    const changes = all.filter((change) => !target.noise.isEqual([change], []));
     const response = one.outcome?.kind === "responded" ? one.outcome : NO_RESPONSE;
     return withEvidence(
       {

@@ -48,9 +48,9 @@ async function countsRefusals(
   );
   // The first request creates the counter, and the second one shows whether it counts.
   await play.send([name], 0);
-  const between = await target.checkpoint();
+  const between = await target.state.checkpoint();
   const [response] = await play.send([name], 0);
-  const changes = target.changes(between, await target.checkpoint()).filter((one) => one.place === place);
+  const changes = target.state.changes(between, await target.state.checkpoint()).filter((one) => one.place === place);
   // The real request may write further keys of the same pattern, which may be effects.
   const isWhole = changes.length >= recorded.changes.filter((one) => one.place === place).length;
   const countsOne = changes.every(({ cells, was }) => Number(cells["value"]) - Number(was?.["value"]) === 1);

@@ -32,7 +32,9 @@ import { until } from "../../service/until.ts";
 import { failedProcessText } from "../../service/work/failed-process.ts";
 import type { JourneyContext } from "../journey-context.ts";
 import type { ObservedStep } from "../plans/route-plans.ts";
-import { POLL_MS_MAX, QUIET_MS, type RestorableTarget } from "../play/service/restorable-target.ts";
+import { POLL_MS_MAX } from "../play/background/polls.ts";
+import type { RestorableTarget } from "../play/service/restorable-target.ts";
+import { QUIET_MS } from "../play/service/waits.ts";
 import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
 import { PathTokens } from "./path-tokens.ts";
 import { type Around, Recorder } from "./recorder.ts";
@@ -173,10 +175,10 @@ export async function recordTest(
     failure.hasRequests = exchanges.length > 0;
     throw failure;
   }
-  await target.settle(Math.max(END_TIMES * PAUSES_MS.short, PAUSES_MS[pauses]), POLL_MS_MAX);
+  await target.waits.settle(Math.max(END_TIMES * PAUSES_MS.short, PAUSES_MS[pauses]), POLL_MS_MAX);
   await endFileWatch?.();
-  for (const queue of seenQueues(exchanges)) target.varying[queue] = "write";
-  return { exchanges, end: await target.checkpoint(), hasUpgrades: recorder.hasUpgrades };
+  for (const queue of seenQueues(exchanges)) target.noise.varying[queue] = "write";
+  return { exchanges, end: await target.state.checkpoint(), hasUpgrades: recorder.hasUpgrades };
 }
 
 function testRequestOf({ request: { method }, outcome, before }: Exchanged): TestRequest {
@@ -216,13 +218,13 @@ export function withCheckpoints(
       // Protect the request's timestamps from shifting, except those near the present, which every new row has too.
       for (const ms of times) if (Math.abs(ms - Date.now()) > NOW_MS) target.origin.namedTimes.add(ms);
     }
-    await target.untilUp();
+    await target.waits.untilUp();
     // A GET may write after its response, for example to count a visit.
     // Wait for such writes here, so that they are not recorded as effects of this request.
     const earlierGets = request.method === "GET" ? [] : unpaused.splice(0);
-    if (earlierGets.length > 0) await target.settle(pauseMs);
+    if (earlierGets.length > 0) await target.waits.settle(pauseMs);
     const ofRequest = await lineHook?.coverage?.enter("request");
-    const before = await target.checkpoint();
+    const before = await target.state.checkpoint();
     for (const one of earlierGets) target.promptRoutes.set(one.route, changedRows(one.responded, before).length === 0);
     const pathTokens = tokens.hideIn(request.path, before);
     tokens.learnFrom(message);
@@ -237,7 +239,7 @@ export function withCheckpoints(
     const tookMs = performance.now() - from;
     if (outcome?.kind === "responded")
       tokens.learnFrom({ ...outcome, body: outcome.body.text, requested: request.path });
-    const responded = await target.checkpoint();
+    const responded = await target.state.checkpoint();
     const way = wayOf(gate.observed);
     const reads = gate.observed.flatMap(({ at, tables }) => (at.kind === "read" ? tables : []));
     const ofJob = await lineHook?.coverage?.enter("job");
@@ -246,12 +248,12 @@ export function withCheckpoints(
     const mayWork = pauseMs > 0 && (request.method !== "GET" || changedRows(before, responded).length > 0);
     if (mayWork) {
       const quietMs = prompt.has(route) || target.promptRoutes.get(route) ? QUIET_MS : pauseMs;
-      if (target.jobs.isKnown) await target.drain(quietMs);
-      await target.settle(quietMs, POLL_MS_MAX);
+      if (target.jobs.isKnown) await target.waits.drain(quietMs);
+      await target.waits.settle(quietMs, POLL_MS_MAX);
       gate.job.noteEnd();
     }
     if (pauseMs > 0 && !mayWork && !target.promptRoutes.get(route)) unpaused.push({ route, responded });
-    const settled = mayWork ? await target.checkpoint() : responded;
+    const settled = mayWork ? await target.state.checkpoint() : responded;
     const isPrompt = changedRows(responded, settled).length === 0;
     if (isPrompt) prompt.add(route);
     // A quick job may have ended before the response, and be slower in the next recording.

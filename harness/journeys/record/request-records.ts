@@ -37,7 +37,7 @@ export async function requestRecordsIn(
         sequenceTrial("clean", [request.name]),
       );
       const [response] = await play.send([request.name], 0);
-      await target.settle(LATE_MS);
+      await target.waits.settle(LATE_MS);
       // Skip the result if a pending job from the checkpoint ran, because its writes do not belong to the request.
       if (response?.reading === "refusal" && target.gate.job.worker === undefined)
         sites.push(...sitesOf(await play.look()));

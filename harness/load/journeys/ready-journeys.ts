@@ -7,6 +7,7 @@ import { Failure } from "../../core/fail.ts";
 import { Journal } from "../../history/journal.ts";
 import { makeLogs } from "../../history/report-directory.ts";
 import { RestorableTarget } from "../../journeys/play/service/restorable-target.ts";
+import { observeIdle } from "../../journeys/record/idle-service.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import { newRunId } from "../../model/run/run-id.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
@@ -108,14 +109,17 @@ export function now(): number {
 
 async function recordAll(stage: Stage, progress: Progress) {
   await using target = await RestorableTarget.open(withoutStandIns(stage));
-  await target.observeIdle();
+  await observeIdle(target);
   const recorded: RecordedJourney[] = [];
   for (const one of Object.entries(stage.target.file.journeys ?? {})) {
     progress.step(`recording ${one[0]} twice`);
-    if (recorded.length > 0) await target.restore(target.first, { restarts: true });
+    if (recorded.length > 0) await target.state.restore(target.origin.first, { restarts: true });
     recorded.push(await recordTwice(stage, target, one));
   }
-  return { recorded, unread: target.unrestored.map((one) => `a load counts only what it can restore, and ${one}`) };
+  return {
+    recorded,
+    unread: target.stores.unrestored.map((one) => `a load counts only what it can restore, and ${one}`),
+  };
 }
 
 async function learn(

@@ -55,17 +55,17 @@ export async function recordTwice(
     for (const { outcome, route } of all) if (outcome === null) notes.add(`${route} was not sent: it is a stream`);
     return withoutPolls(all.filter(({ outcome }) => outcome !== null));
   };
-  const start = await target.checkpoint();
+  const start = await target.state.checkpoint();
   if (file.jobs?.length || Object.keys(file.saved ?? {}).some(isJobName))
     notes.add(`the timed jobs of ${name} were not woken: \`idemproof run\` does that`);
   if (file.unreached) notes.add("new routes without a test were not looked for: `idemproof run` does that");
   const others = grouped(await record(), ({ route }) => route);
-  await target.restore(file.fixedIds ? start : withSkippedIds(start));
+  await target.state.restore(file.fixedIds ? start : withSkippedIds(start));
   // If the test fails, retries with the original ids and a restart. It may rely on its ids, or the service may keep
   // state in memory.
   const requests = await record().catch(async (error: unknown) => {
     if (!(error instanceof TestFailure)) throw error;
-    await target.restore(start, { restarts: true });
+    await target.state.restore(start, { restarts: true });
     return record();
   });
   const pairs = requests.map((one) => ({
@@ -79,7 +79,7 @@ export async function recordTwice(
     script[at] ? { ...one, step: { ...stepOf(one, one.other, script[at], file), refusals: stage.refusals } } : [],
   );
   const [steps, writers] = [played.map(({ step }) => step), played.filter(({ step }) => !isRead(step))];
-  const changes = requests.flatMap(({ before, after }) => target.changes(before, after));
+  const changes = requests.flatMap(({ before, after }) => target.state.changes(before, after));
   const evidence = await evidenceOf(service, target, [name, file], { all: requests, writers });
   for (const [at, { step }] of writers.entries()) step.evidence = evidence[at];
   const keyRecords = evidence[0]?.facts.evidence?.keyRecords ?? [];

@@ -41,18 +41,18 @@ export async function evidenceOf(
   [journey, file]: readonly [string, JourneyFile],
   { all, writers }: { readonly all: readonly JourneyRequest[]; readonly writers: readonly Writer[] },
 ): Promise<readonly StepEvidence[]> {
-  const end = await target.checkpoint();
+  const end = await target.state.checkpoint();
   const roles = await rolesIn(service, target, all);
   const found: StepEvidence[] = [];
   for (const [at, one] of writers.entries()) {
     const until = writers[at + 1]?.before ?? end;
-    const changes = target.changes(one.before, until);
+    const changes = target.state.changes(one.before, until);
     const facts: RouteFacts = {
       ...roles,
       journey,
       route: one.route,
       onceBy: one.onceBy ? { [one.route]: one.onceBy } : {},
-      varying: { ...unsteadyNumbers(changes, one), ...target.varying },
+      varying: { ...unsteadyNumbers(changes, one), ...target.noise.varying },
       ...(file.logs && { snapshot: { name: snapshotNameOf(journey, file), logs: file.logs } }),
       ...(one.isScheduled && { isScheduled: true }),
       ...(isPage(one) && { isPage: true }),
@@ -63,7 +63,7 @@ export async function evidenceOf(
     const inBoth = (sitesIn: typeof movedIn) => sitesIn(one).filter((site) => sitesIn(one.other).includes(site));
     found.push({ facts, changes, ofRepeat, moved: inBoth(movedIn), states: inBoth(statesIn) });
   }
-  await target.restore(end);
+  await target.state.restore(end);
   // Clears the mocks' keys. The first users get the same generated ids as these plays, and the service may derive
   // provider keys from them.
   service.running.dependencies?.forgetBefore(performance.now());
@@ -73,7 +73,7 @@ export async function evidenceOf(
 async function repeat(plays: CleanPlays): Promise<readonly StateChange[]> {
   const play = await plays.begin(sequenceTrial("clean", [plays.main.name]));
   await play.send([plays.main.name], 0);
-  await plays.target.settle(LATE_MS);
+  await plays.target.waits.settle(LATE_MS);
   return play.look();
 }
 

@@ -42,7 +42,7 @@ describe("old keys", () => {
     ],
     [
       "a forgotten key shows without observed statements",
-      { serve: () => "201", target: { changesOfPlay: () => changesOf(steps) } },
+      { serve: () => "201", state: { changesOfPlay: () => changesOf(steps) } },
       ["undecided: keys last only 1 s"],
     ],
     [

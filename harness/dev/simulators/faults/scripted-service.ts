@@ -58,26 +58,25 @@ export function scriptedService(serve: Serve) {
   };
   const target = {
     gate,
-    checkpoint,
-    settle: nothing,
-    drain: nothing,
-    untilUp: nothing,
+    waits: { settle: nothing, drain: nothing, untilUp: nothing },
     jobs: { untilDone: nothing },
     restarts: { all: gate.asking },
     aliases: { toService: Object, fromService: Object },
     signIns: { renewFor: nothing, toService: Object, fromService: Object },
-    origin: { lastLateSteps: new Map() },
+    origin: { first: {}, lastLateSteps: new Map() },
     noise: { outwaited: new Map(), doubts: { note: () => false }, guesses: { between: () => [] } },
-    changesOfPlay: () => changesOf(now.last),
-    restore: () => {
-      gate.reset();
-      Object.assign(now, { ageMs: 0, nth: 0, isSignedOut: false });
-      return checkpoint();
-    },
-    first: {},
-    age: (since: object, ms: number, _: boolean, mayMove: (epochMs: number, site: string) => boolean) => {
-      if (mayMove(0, "keys.at")) now.ageMs += ms;
-      now.isSignedOut ||= since === target.first && mayMove(0, "sessions.at");
+    state: {
+      checkpoint,
+      changesOfPlay: () => changesOf(now.last),
+      restore: () => {
+        gate.reset();
+        Object.assign(now, { ageMs: 0, nth: 0, isSignedOut: false });
+        return checkpoint();
+      },
+      age: (since: object, ms: number, _: boolean, mayMove: (epochMs: number, site: string) => boolean) => {
+        if (mayMove(0, "keys.at")) now.ageMs += ms;
+        now.isSignedOut ||= since === target.origin.first && mayMove(0, "sessions.at");
+      },
     },
   };
   const send = async () => {

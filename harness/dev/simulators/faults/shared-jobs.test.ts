@@ -32,8 +32,9 @@ function routeOf(name: string, { row, sent = [{}], status = 202, oldId = "0", ..
     return `${status} ${steps}`;
   };
   const drain = () => calls.push(...sent.map((one) => ({ key: null, ...one })));
-  const [target, running] = [{ checkpoint, restore: checkpoint, drain }, { dependencies: { log: { calls } } }];
-  return standInRoute({ steps, serve, target, running, ...sketch, run: { name, ...sketch.run } }).route;
+  const [state, running] = [{ checkpoint, restore: checkpoint }, { dependencies: { log: { calls } } }];
+  return standInRoute({ steps, serve, state, waits: { drain }, running, ...sketch, run: { name, ...sketch.run } })
+    .route;
 }
 
 const hashed = (id: string) => ({ row: { id }, sent: [{ undeclaredKey: digestOf(id) }] });

@@ -25,6 +25,8 @@ type Part =
   | "facts"
   | "plays"
   | "target"
+  | "state"
+  | "waits"
   | "gate"
   | "running"
   | "settings"
@@ -82,6 +84,8 @@ export function standInRoute(sketch: Sketch, situation = "") {
   const { target, service } = scriptedService(serve);
   const polls = new Set(sketch.polls);
   Object.assign(target, { polls: Object.assign(polls, { isQuick: polls.has }) }, sketch.target);
+  Object.assign(target.state, sketch.state);
+  Object.assign(target.waits, sketch.waits);
   Object.assign(target.gate, { sweeps: { on: () => [] } }, sketch.gate);
   const dependencies = { standIns: [{ name: "", file: {}, facts: {}, ...sketch.mock }], log: { calls: [] } };
   const context = {
@@ -101,7 +105,7 @@ export function standInRoute(sketch: Sketch, situation = "") {
     { changes: changesOf(changes), responses: Array(2).fill({ reading: "success" }) },
   ];
   const begin = async (plan: PlannedTrial): Promise<Play> =>
-    new Play(plays as unknown as PlaySetting, plan, (await target.restore()) as never);
+    new Play(plays as unknown as PlaySetting, plan, (await target.state.restore()) as never);
   const plays = {
     target,
     begin,
@@ -118,7 +122,7 @@ export function standInRoute(sketch: Sketch, situation = "") {
     results: { watched: [], traces: [], unstoredIn: () => [] },
     cleanMsOf: () => 0,
     requestOf: (name: string) => ({ ...request, name }),
-    of: async () => ({ points, trial: { end }, play: { base: await target.checkpoint() }, tookMs: 0 }),
+    of: async () => ({ points, trial: { end }, play: { base: await target.state.checkpoint() }, tookMs: 0 }),
     lookBeforeJobs: (play: Play) => play.look(),
     send: async (plan: PlannedTrial, work: (play: Play) => Promise<unknown>) => {
       const play = await begin(plan);

@@ -81,7 +81,7 @@ function playsOn(setting: Setting, main: JourneyRequest) {
   };
   const changes = (one: Checkpoint, other: Checkpoint) =>
     changedRows(one, other).map(({ place, after }) => ({ kind: "insert", place, cells: after }));
-  const idle = { drain() {}, aliases: { learn() {} }, polls: { reads: () => false }, varying: {} };
+  const idle = { waits: { drain() {} }, aliases: { learn() {} }, polls: { reads: () => false } };
   const file = { journeys: { shop: setting.journey } };
   return {
     main,
@@ -94,7 +94,7 @@ function playsOn(setting: Setting, main: JourneyRequest) {
     restoring: {},
     replicas: 2,
     trials: [{ end: main }],
-    target: { ...idle, gate, isEqual, changes, checkpoint: () => now },
+    target: { ...idle, gate, noise: { varying: {}, isEqual }, state: { changes, checkpoint: () => now } },
     service: { target: { file }, secrets: [], running: { urls: ["one", "other"] } },
     differences: (one: Changes, other: Changes) => differencesBetween(one, other, {}),
     keepAs: (story: string) => checkpoints.set(story, now),

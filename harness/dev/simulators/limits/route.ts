@@ -142,20 +142,20 @@ export function routeIn(world: World) {
 
 function targetOn(store: Store, world: World) {
   return {
-    varying: {},
+    noise: { varying: {}, isEqual: isDeepStrictEqual },
     polls: { reads: (table: string) => table === "jobs" },
     gate: { observed: [] },
     aliases: { learn: () => {} },
-    settle: () => {},
-    drain: () => {},
-    isEqual: isDeepStrictEqual,
-    changes: changesBetween,
-    checkpoint: () => store.now,
-    edit: (change: (now: Checkpoint) => Checkpoint) => {
-      const wanted = change(store.now);
-      const result = world.edit?.(wanted) ?? "written";
-      if (result === "written") store.now = wanted;
-      return result !== "refused";
+    waits: { settle: () => {}, drain: () => {} },
+    state: {
+      changes: changesBetween,
+      checkpoint: () => store.now,
+      edit: (change: (now: Checkpoint) => Checkpoint) => {
+        const wanted = change(store.now);
+        const result = world.edit?.(wanted) ?? "written";
+        if (result === "written") store.now = wanted;
+        return result !== "refused";
+      },
     },
   };
 }

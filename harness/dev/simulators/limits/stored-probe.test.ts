@@ -124,8 +124,8 @@ test("rows are still copied if a constraint forbids the negative row that keeps 
 test("an edit has failed if the store skips the rows of one of two tables", async () => {
   const { route, stored } = await probed(bill("", ["bills", "fees"]));
   const { target } = route.run.plays;
-  const edit = target.edit.bind(target);
-  target.edit = (change) => edit((now) => change(now) && editOf(stored.numbers, { [ROWS]: 9 }).apply(now));
+  const edit = target.state.edit.bind(target);
+  target.state.edit = (change) => edit((now) => change(now) && editOf(stored.numbers, { [ROWS]: 9 }).apply(now));
   expect(await writeEdit(target, stored.numbers, { [ROWS]: 9, "rows of fees": 9 })).toBe(false);
 });
 

@@ -85,17 +85,16 @@ function playsOf(service: ScriptedService, own: JourneyRequest) {
   const differences = (one: readonly StateChange[], other: readonly StateChange[]) =>
     differencesBetween(one, other, {});
   const target = {
-    varying: {},
-    polls: { reads: () => false },
+    noise: { varying: {}, isEqual: (...both: Parameters<typeof differences>) => differences(...both).length === 0 },
+    polls: { reads: () => false, jobPeriodMs: 0 },
     gate: { observed: [] },
-    jobPeriodMs: 0,
-    drain() {},
-    settle() {},
+    waits: { drain() {}, settle() {} },
     aliases: { learn() {}, noteHelp() {} },
-    checkpoint: () => service.now,
-    changes: changesBetween,
-    isEqual: (...both: Parameters<typeof differences>) => differences(...both).length === 0,
-    edit: (change: (now: Checkpoint) => Checkpoint) => Object.assign(service, { now: change(service.now) }),
+    state: {
+      checkpoint: () => service.now,
+      changes: changesBetween,
+      edit: (change: (now: Checkpoint) => Checkpoint) => Object.assign(service, { now: change(service.now) }),
+    },
   };
   const begin = ({ story }: Start) => {
     service.now = checkpoints.get(story) as Checkpoint;

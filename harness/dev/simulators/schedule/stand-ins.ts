@@ -38,7 +38,7 @@ export function environmentOf(index: number) {
     signIns: { mayHelp: () => false, mayHelpRetry: () => false },
     strays: new StrayWrites(),
     noise: new Noise([]),
-    settle: () => undefined,
+    waits: { settle: () => undefined },
   };
 }
 

@@ -93,10 +93,10 @@ export class Polls {
     return [...this.#polls.values()].some(({ periodMs, isChore }) => periodMs === Infinity && !isChore);
   }
 
-  /** The longest interval among the polls that have found work, with a margin for delays. */
+  /** The longest interval among the polls that have found work, with a margin for delays, up to `POLL_MS_MAX`. */
   get jobPeriodMs(): number {
     const paces = [...this.#fruitful].flatMap((poll) => [poll, ...poll.lanes.steady.filter((one) => one.hasFoundWork)]);
-    return LATE.times * Math.max(0, ...paces.map(({ periodMs }) => periodMs));
+    return Math.min(LATE.times * Math.max(0, ...paces.map(({ periodMs }) => periodMs)), POLL_MS_MAX);
   }
 
   has(name: string): boolean {

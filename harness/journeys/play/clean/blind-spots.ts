@@ -3,10 +3,12 @@
  * recording, because the user's test may itself write directly to the database.
  */
 
+import { onceFor } from "../../../core/once-for.ts";
 import { baseNameOf, isInRedis } from "../../../model/run/writes.ts";
 import type { RunningTarget } from "../../../service/running-target.ts";
 import { UNKNOWN_CATALOGUE } from "../../../service/store-proxy/catalogue.ts";
 import type { PlaySetting } from "../play.ts";
+import type { RestorableTarget } from "../service/restorable-target.ts";
 import { type Checkpoint, changedRows, tablesIn } from "../state/checkpoint.ts";
 
 export interface Reading {
@@ -19,6 +21,9 @@ export interface UnseenWrite {
   readonly store: string;
   readonly place: string;
 }
+
+/** Each database's catalogue of views and triggers. The result is empty if the database user may not read it. */
+const cataloguesOf = onceFor(({ locks }: RestorableTarget) => locks.catalogues().catch(() => new Map<string, never>()));
 
 /** Lists the tables that changed during a play, although the proxies saw no statement that could have changed them. */
 export async function unseenWritesIn(
@@ -34,15 +39,15 @@ export async function unseenWritesIn(
       ({ place, before }) => !(isInRedis({ table: place }) && before?.["expires"]) && place !== "pg_largeobject",
     );
     return [...new Set(rows.map(({ place }) => place))].flatMap((place) => {
-      const server = target.servers.get(to.states.findIndex(({ tables }) => tables.has(place)));
+      const server = target.stores.servers.get(to.states.findIndex(({ tables }) => tables.has(place)));
       const change = server && { ...server, place, since, to, table: baseNameOf(place) };
       return change && proxy?.serves(change.store) && !seenWrites.names(change) ? change : [];
     });
   });
   if (suspects.length === 0) return [];
   // Wait for open statements, because a commit may be visible before its result has reached the proxy.
-  await target.settle(0);
-  const catalogues = await target.catalogues();
+  await target.waits.settle(0);
+  const catalogues = await cataloguesOf(target);
   return suspects.flatMap((change) => {
     const { store, place, to, isFurther } = change;
     const catalogue = (!isFurther && catalogues.get(store)) || UNKNOWN_CATALOGUE;

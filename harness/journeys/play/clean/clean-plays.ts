@@ -18,10 +18,13 @@ import { membersIn } from "../../../model/run/trial-steps.ts";
 import { until } from "../../../service/until.ts";
 import type { JourneyContext } from "../../journey-context.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../background/polls.ts";
 import { AGES_MS } from "../ending/ending.ts";
 import { type FixedRequest, Play, type PlaySetting } from "../play.ts";
 import { ResultFields } from "../responses/result-fields.ts";
-import { POLL_MS_MAX, QUIET_MS, type RestorableTarget, type RestoreOptions } from "../service/restorable-target.ts";
+import type { RestorableTarget } from "../service/restorable-target.ts";
+import type { RestoreOptions } from "../service/stored-state.ts";
+import { QUIET_MS } from "../service/waits.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
 import { PlayRules } from "../state/play-rules.ts";
 import { sendBeforeJob } from "../steps/delayed-job.ts";
@@ -120,7 +123,7 @@ export class CleanPlays implements PlaySetting {
     this.service = service;
     this.target = target;
     this.main = main;
-    this.#jobPeriodMs = Math.max(target.jobPeriodMs, theirs ? theirs.#jobPeriodMs : 0);
+    this.#jobPeriodMs = Math.max(target.polls.jobPeriodMs, theirs ? theirs.#jobPeriodMs : 0);
     this.#shared = theirs ? theirs.#shared : new SharedBaselines();
     this.varyingFields = theirs?.varyingFields ?? new Set();
     this.results = theirs?.results ?? new ResultFields();
@@ -211,10 +214,11 @@ export class CleanPlays implements PlaySetting {
     const play = await this.begin(sequenceTrial("clean", []));
     // If this route is a timed job, run the job before the restart, so that it has no work left.
     // The job may also run at startup, and its writes would then be mistaken for writes that every startup makes.
-    if (this.main.job) await play.send([this.main.name], 0).then(() => this.target.settle(this.quietMs, POLL_MS_MAX));
-    const base = this.main.job ? await this.target.checkpoint() : play.base;
-    await this.target.restartSpare(true);
-    return this.target.startWrites.learn(base, await this.target.checkpoint());
+    if (this.main.job)
+      await play.send([this.main.name], 0).then(() => this.target.waits.settle(this.quietMs, POLL_MS_MAX));
+    const base = this.main.job ? await this.target.state.checkpoint() : play.base;
+    await this.target.restarts.spare(true);
+    return this.target.restarts.startWrites.learn(base, await this.target.state.checkpoint());
   }
 
   async begin(plan: TrialPlan, options: RestoreOptions = {}): Promise<Play> {
@@ -223,7 +227,7 @@ export class CleanPlays implements PlaySetting {
     // A restart only clears in-memory state, which does not matter when no request is sent.
     if (plan.steps.length === 0) restoring.restarts = false;
     const from = performance.now();
-    const base = await this.target.restore(checkpoint, restoring);
+    const base = await this.target.state.restore(checkpoint, restoring);
     if (restoring.restarts) {
       this.#cost.restarts += 1;
       this.#cost.restartsMs += performance.now() - from;
@@ -278,7 +282,7 @@ export class CleanPlays implements PlaySetting {
   async send(plan: TrialPlan, work: (play: Play) => Promise<unknown>, options: RestoreOptions = {}): Promise<Play> {
     const play = await this.begin(plan, options);
     await work(play);
-    if (options.restarts && play.hasMetRateLimit && this.target.isEdited) this.hasQuota = true;
+    if (options.restarts && play.hasMetRateLimit && this.target.state.isEdited) this.hasQuota = true;
     return play.hasMetRateLimit && !options.restarts ? this.send(plan, work, { ...options, restarts: true }) : play;
   }
 
@@ -312,12 +316,12 @@ export class CleanPlays implements PlaySetting {
     const play = await this.send(plan, work, options);
     await this.lookBeforeJobs(play);
     if (options.waitsMs) await sleep(options.waitsMs, undefined, { signal: this.service.signal });
-    await this.target.settle(this.quietMs, options.isPatient ? POLL_MS_MAX : this.#jobPeriodMs);
+    await this.target.waits.settle(this.quietMs, options.isPatient ? POLL_MS_MAX : this.#jobPeriodMs);
     if (options.outlastsKeys) play.end.hasOutlastedKeys = true;
     const { agedMs } = options;
     for (const ms of agedMs === undefined ? [] : new Set([Math.min(AGES_MS.lease, agedMs), agedMs])) {
       await play.ageTo(ms);
-      await this.target.settle(this.quietMs, POLL_MS_MAX);
+      await this.target.waits.settle(this.quietMs, POLL_MS_MAX);
     }
     await play.look();
     return this.keep(play, this.target.gate.observed, idOf(sequence, story, options));
@@ -339,16 +343,16 @@ export class CleanPlays implements PlaySetting {
 
   /** Waits for background jobs, and saves the current state as a starting point with the name `story`. */
   async keepAs(story: string): Promise<Checkpoint> {
-    await this.target.drain(this.quietMs);
-    await this.target.settle(this.quietMs, POLL_MS_MAX);
-    const checkpoint = await this.target.checkpoint();
+    await this.target.waits.drain(this.quietMs);
+    await this.target.waits.settle(this.quietMs, POLL_MS_MAX);
+    const checkpoint = await this.target.state.checkpoint();
     this.checkpoints.set(story, checkpoint);
     return checkpoint;
   }
 
   async lookBeforeJobs(play: Play): Promise<void> {
     // Drain the queues first. Queued jobs may not show as rows, so pending jobs would look the same as lost jobs.
-    const isDone = await this.target.drain(this.quietMs);
+    const isDone = await this.target.waits.drain(this.quietMs);
     const changes = await play.look();
     if (isDone && this.target.gate.job.worker === undefined) play.end.beforeJobs = changes;
   }
@@ -362,10 +366,10 @@ export class CleanPlays implements PlaySetting {
       options,
     );
     this.lastControl = play;
-    await this.target.drain(this.quietMs);
+    await this.target.waits.drain(this.quietMs);
     let isEqual = false;
     const isOver = async (): Promise<boolean> => {
-      const isSettled = this.target.isSettled(this.quietMs + LATE_MS, POLL_MS_MAX);
+      const isSettled = this.target.waits.isSettled(this.quietMs + LATE_MS, POLL_MS_MAX);
       const actual = await play.look();
       isEqual = [changes, beforeJobs].some((expected) => this.isEqual(actual, expected));
       return isEqual || isSettled;
@@ -400,10 +404,10 @@ export class CleanPlays implements PlaySetting {
     this.#onOtherReplica.add(clean);
     const play = await this.send(clean.play.trial.plan, async (one) => {
       if (this.delaysPolls) return sendBeforeJob(one, members, { replica: 1 });
-      for (const member of members) await one.send([member], 1).then(() => this.target.settle(this.quietMs));
+      for (const member of members) await one.send([member], 1).then(() => this.target.waits.settle(this.quietMs));
     });
     await this.lookBeforeJobs(play);
-    await this.target.settle(this.quietMs, this.#jobPeriodMs);
+    await this.target.waits.settle(this.quietMs, this.#jobPeriodMs);
     if (play.open.length === clean.play.open.length)
       this.learnVarying(await play.look(), clean.trial.end.changes, { members, only: isSlight });
   }
@@ -422,9 +426,11 @@ export class CleanPlays implements PlaySetting {
   /** Watches the idle service after a control run. Changes to tables that no request writes are attributed to timers. */
   async observeTimers(ms: number): Promise<void> {
     const { target } = this;
-    const before = await target.checkpoint();
+    const before = await target.state.checkpoint();
     await sleep(ms, undefined, { signal: this.service.signal });
-    const changes = target.changes(before, await target.checkpoint()).filter((one) => target.noise.mayBeOfTimer(one));
+    const changes = target.state
+      .changes(before, await target.state.checkpoint())
+      .filter((one) => target.noise.mayBeOfTimer(one));
     target.noise.noteTimers(differencesBetween(changes, [], {}));
   }
 

@@ -22,9 +22,9 @@ export async function control(plays: CleanPlays, recover?: () => Promise<boolean
     plays.restoring = { ...plays.restoring, aliases: "customers" };
     return target.aliases.noteHelp("customers");
   }
-  target.isRestartUseless ||= !(await plays.control({ restarts: true }));
-  if (target.isRestartUseless && plays.lastControl?.hasMetRateLimit) throw new ControlLost(RATE_LIMITED);
-  if (target.isRestartUseless)
+  target.restarts.areUseless ||= !(await plays.control({ restarts: true }));
+  if (target.restarts.areUseless && plays.lastControl?.hasMetRateLimit) throw new ControlLost(RATE_LIMITED);
+  if (target.restarts.areUseless)
     throw new ControlLost("a clean play no longer equals the recording, also after a restart");
   target.hasMemory = true;
 }

@@ -7,9 +7,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { differencesBetween, type StateChange, type Varying } from "../../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../background/polls.ts";
 import { LATE_WRITE_MS } from "../background/stray-writes.ts";
 import type { Play, PlaySetting } from "../play.ts";
-import { POLL_MS_MAX } from "../service/restorable-target.ts";
 import type { DoubledCall } from "./noise.ts";
 
 /**
@@ -85,8 +85,8 @@ async function* seriesOf(plays: Plays, most: typeof SERIES.probing, pollMs?: num
   for (let left = most.plays; left > 0 && performance.now() < endsAt; left -= 1) {
     const play = await plays.send(sequenceTrial("clean", [main.name]), (one) => one.send([main.name], 0));
     if (play.open.length > 0) return;
-    await target.drain(quietMs);
-    await target.settle(quietMs, pollMs);
+    await target.waits.drain(quietMs);
+    await target.waits.settle(quietMs, pollMs);
     yield await play.look();
   }
 }

@@ -7,8 +7,9 @@ import type { StateChange, StateDifference } from "../../../model/run/state-chan
 import { until } from "../../../service/until.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { beforeJob, lastLateStepOf, usualPauseMs } from "../background/pauses.ts";
+import { POLL_MS_MAX } from "../background/polls.ts";
 import { isSamePoint } from "../gate/point-names.ts";
-import { POLL_MS_MAX, QUIET_MS } from "../service/restorable-target.ts";
+import { QUIET_MS } from "../service/waits.ts";
 import { confirmedWrites, type Reading, sharesOneProxy, unseenWritesIn } from "./blind-spots.ts";
 import type { CleanPlays } from "./clean-plays.ts";
 import { learnDoubledCalls } from "./doubled-calls.ts";
@@ -123,13 +124,13 @@ async function playUntil(
   play.onLook = (at, checkpoint) => readings.push({ at, checkpoint });
   for (const member of sequence) await play.send([member], 0);
   // Read the stores at once, so that a worker's later write to the same table is not attributed to the request.
-  readings.push({ at: performance.now(), checkpoint: await target.checkpoint() });
+  readings.push({ at: performance.now(), checkpoint: await target.state.checkpoint() });
   await plays.lookBeforeJobs(play);
   const [atOnce, earlySteps] = [play.end.changes, gate.timeline.length];
   let [seen, observedCount, unobservedMs] = [atOnce, gate.observed.length, 0];
-  if (quietMs > 0) await target.settle(quietMs);
+  if (quietMs > 0) await target.waits.settle(quietMs);
   const isOver = async (): Promise<boolean> => {
-    const isSettled = target.isSettled(QUIET_MS);
+    const isSettled = target.waits.isSettled(QUIET_MS);
     const actual = await play.look();
     // A change without an observed statement is a write to a file, so measure its delay here.
     if (!plays.isEqual(actual, seen) && gate.observed.length === observedCount && gate.job.worker === undefined)
@@ -138,7 +139,7 @@ async function playUntil(
     return isSettled && isAlike(plays, actual, expected);
   };
   if (play.open.length === 0 && !(await until(isOver, lateMs, LOOK_EVERY_MS))) {
-    await target.settle(QUIET_MS, POLL_MS_MAX);
+    await target.waits.settle(QUIET_MS, POLL_MS_MAX);
     await play.look();
   }
   // The handler was still running when `beforeJobs` was read, so that state is not a valid outcome.

@@ -75,6 +75,11 @@ export class Noise {
     return isListed(this.#ignored, { table: place });
   }
 
+  /** Compares two sets of changes, and ignores only what is nondeterministic for all routes. */
+  isEqual(one: readonly StateChange[], other: readonly StateChange[]): boolean {
+    return differencesBetween(one, other, this.varying).length === 0;
+  }
+
   /** The nondeterministic columns of a route. With `other`: those that vary only when both routes get a request. */
   ofRoute(route: string, other?: string): Growing {
     const id = JSON.stringify([route, other]);

@@ -28,7 +28,7 @@ export async function endAbandonedJobs(ending: Ending, last: TrialReview): Promi
   const differences = ending.differencesTo(last.nearest);
   // A claim that also finishes its job leaves the same row as in the baseline.
   const abandoned = claims
-    .untouchedIn(await setting.target.checkpoint())
+    .untouchedIn(await setting.target.state.checkpoint())
     .filter(({ place }) => differences.some(({ change }) => change.place === place))
     .map((job): AbandonedJob => {
       const polls = setting.target.polls.statementsOn(baseNameOf(job.place));
@@ -56,7 +56,7 @@ export async function endAbandonedJobs(ending: Ending, last: TrialReview): Promi
 
 async function putBack({ end, setting }: Play, jobs: readonly AbandonedJob[]): Promise<boolean> {
   if (jobs.some(({ waiting }) => waiting === undefined)) return false;
-  const isWritten = await setting.target.rewrite((now) =>
+  const isWritten = await setting.target.state.rewrite((now) =>
     jobs.reduce((state, job) => withCells(state, job, { ...job.waiting, ...countsOf(job) }), now),
   );
   if (!isWritten) return false;
@@ -69,7 +69,9 @@ async function putBack({ end, setting }: Play, jobs: readonly AbandonedJob[]): P
 /** Resets the attempt counters of abandoned jobs, so that a second attempt does not count as an effect. */
 async function forgetFurtherAttempts(play: Play, jobs: readonly AbandonedJob[]): Promise<void> {
   if (jobs.every(({ counters }) => counters.length === 0)) return;
-  await play.setting.target.rewrite((now) => jobs.reduce((state, job) => withCells(state, job, countsOf(job)), now));
+  await play.setting.target.state.rewrite((now) =>
+    jobs.reduce((state, job) => withCells(state, job, countsOf(job)), now),
+  );
   await play.look();
 }
 

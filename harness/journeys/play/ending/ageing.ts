@@ -3,8 +3,8 @@
  * so that leases expire and delayed jobs become due.
  */
 import type { TrialReview } from "../../../model/run/route-facts.ts";
+import { POLL_MS_MAX } from "../background/polls.ts";
 import type { Play } from "../play.ts";
-import { POLL_MS_MAX } from "../service/restorable-target.ts";
 import { AGES_MS, type Ending, isWrong, patienceMsOf } from "./ending.ts";
 import { needsRetry, type Retries } from "./retrying.ts";
 import { settledReview } from "./settling.ts";

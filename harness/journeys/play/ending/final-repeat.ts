@@ -9,9 +9,9 @@ import type { ReadResponse } from "../../../model/run/route-facts.ts";
 import { siteOfDifference } from "../../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../model/run/trial-steps.ts";
+import { POLL_MS_MAX } from "../background/polls.ts";
 import type { CleanPlays } from "../clean/clean-plays.ts";
 import { type Play, TOO_MANY_REQUESTS } from "../play.ts";
-import { POLL_MS_MAX } from "../service/restorable-target.ts";
 import { AGES_MS, patienceMsOf, REAL_WAIT_MS } from "./ending.ts";
 
 /** Runs the baselines that show how the other routes of a plan treat a repeat. Call this before the play begins. */
@@ -47,7 +47,7 @@ export async function sendRepeats(play: Play, plays: CleanPlays): Promise<boolea
   }
   // Wait only briefly after a fault in a job.
   // A killed worker leaves its job stalled, which would mark the queue as stuck for good.
-  await target.drain(quietMs, play.end.isInJob && play.trial.plan.kind === "fault");
+  await target.waits.drain(quietMs, play.end.isInJob && play.trial.plan.kind === "fault");
   const after = await play.look();
   // The trial's background job may have finished during the retry, so its changes are expected too.
   const { sent } = play.record();
@@ -92,7 +92,7 @@ async function definiteResponse(play: Play, plays: CleanPlays, member: string): 
     if (ms >= play.retentionMs) break;
     if (ms > (play.end.agedMs ?? 0)) await play.ageTo(ms, false);
     if (ms === 0 && play.end.isSecondPlay) await sleep(REAL_WAIT_MS.afterFault, undefined, { signal: service.signal });
-    await target.settle(quietMs, POLL_MS_MAX);
+    await target.waits.settle(quietMs, POLL_MS_MAX);
     response = await play.repeat(member);
   }
   if (await isUnresolved(play, plays, response)) play.end.unresolved = [...(play.end.unresolved ?? []), member];

@@ -4,7 +4,7 @@
  */
 
 import type { TrialReview } from "../../../model/run/route-facts.ts";
-import { POLL_MS_MAX } from "../service/restorable-target.ts";
+import { POLL_MS_MAX } from "../background/polls.ts";
 import { comesBackMsOf, type Ending, isDisturbed, isWrong, patienceMsOf, REAL_WAIT_MS } from "./ending.ts";
 import { settledReview } from "./settling.ts";
 
@@ -25,7 +25,7 @@ export class Retries {
   async atOnce(): Promise<TrialReview> {
     const { play } = this.#ending;
     if (isDisturbed(play) && play.open.length > 0) {
-      await play.setting.target.settle(play.setting.quietMs);
+      await play.setting.target.waits.settle(play.setting.quietMs);
       if ((await play.look()).some((one) => one.kind === "delete" || one.kind === "update"))
         play.end.beforeRetry = play.end.changes;
       await this.#send(play.open);
@@ -72,8 +72,8 @@ export class Retries {
     const isRefused = trial.plan.kind === "fault" && end.responses.at(-1)?.signal === "final";
     if (!isRefused || end.afterRefusal || end.decline || !setting.main.onceBy) return;
     // The refused request may have queued its work.
-    await setting.target.drain(setting.quietMs, true);
-    await setting.target.settle(setting.quietMs, POLL_MS_MAX);
+    await setting.target.waits.drain(setting.quietMs, true);
+    await setting.target.waits.settle(setting.quietMs, POLL_MS_MAX);
     if ((await play.look()).length > 0 && end.isSecondPlay) {
       await settledReview(this.#ending, Math.max(REAL_WAIT_MS.afterFault, comesBackMsOf(play)));
       if (setting.target.polls.size > 0) await play.ageTo(Math.max(end.agedMs ?? 0, patienceMsOf(play)));

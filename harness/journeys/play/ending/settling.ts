@@ -2,7 +2,7 @@
 
 import type { TrialReview } from "../../../model/run/route-facts.ts";
 import { until } from "../../../service/until.ts";
-import { POLL_MS_MAX } from "../service/restorable-target.ts";
+import { POLL_MS_MAX } from "../background/polls.ts";
 import { comesBackMsOf, type Ending } from "./ending.ts";
 
 /** The longest polling interval that is awaited when a failure is being confirmed. */
@@ -14,11 +14,11 @@ export async function settledReview({ play, review }: Ending, leastMs = 0): Prom
   const { target, quietMs } = play.setting;
   const pollMs = play.end.isSecondPlay ? Math.max(PATIENT_POLL_MS_MAX, comesBackMsOf(play)) : POLL_MS_MAX;
   const from = performance.now();
-  await target.drain(quietMs, play.end.isInJob || play.trial.plan.kind === "fault");
+  await target.waits.drain(quietMs, play.end.isInJob || play.trial.plan.kind === "fault");
   let last: TrialReview | undefined;
   const isOver = async (): Promise<boolean> => {
-    if (!target.isSettled(quietMs)) return false;
-    const isSettled = performance.now() - from >= leastMs && target.isSettled(quietMs, pollMs);
+    if (!target.waits.isSettled(quietMs)) return false;
+    const isSettled = performance.now() - from >= leastMs && target.waits.isSettled(quietMs, pollMs);
     await play.look();
     last = review();
     return isSettled || last.level === "right";

@@ -27,7 +27,7 @@ const TIMER_TIMES = 4;
 export async function explainFailure(player: TrialPlayer, plan: TrialPlan, second: Played): Promise<void> {
   const { plays, later, findings, judge } = player.route;
   const [{ play }, { target, service }] = [second, plays];
-  const ended = await target.checkpoint();
+  const ended = await target.state.checkpoint();
   const hasMetJob = target.gate.job.worker !== undefined;
   const statements = target.gate.observed.map(({ at }) => at.statement?.name);
   const isOnlyRule = play.end.brokenRules !== undefined && second.review.places.length === 0;

@@ -5,11 +5,11 @@
 
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { until } from "../../../service/until.ts";
+import { POLL_MS_MAX } from "../background/polls.ts";
 import { AGES_MS, patienceMsOf } from "../ending/ending.ts";
 import type { Play } from "../play.ts";
 import { valuesOf } from "../responses/readings.ts";
 import { hasMoreFailureWords } from "../responses/signals.ts";
-import { POLL_MS_MAX } from "../service/restorable-target.ts";
 
 /** After this many retries, the run assumes that the job never gives up. */
 const RETRIES_MAX = 12;
@@ -23,7 +23,7 @@ const STATE = /^(?!true$|null$)([\p{L}_ -]{1,32}|[a-z]?\d{1,2})$/u;
 /** Retries a declined payment immediately, and again after simulating the expiry of a lease. */
 export async function retryAfterDecline(play: Play, member: string): Promise<void> {
   const { target, quietMs } = play.setting;
-  await target.settle(quietMs);
+  await target.waits.settle(quietMs);
   const changes = await play.look();
   const states = statesAfterCall(play);
   await play.send([member], 1);
@@ -31,7 +31,7 @@ export async function retryAfterDecline(play: Play, member: string): Promise<voi
     const [first, last] = [play.end.responses[0], play.end.responses.at(-1)];
     if (play.open.length === 0 || (last?.reading === "refusal" && last.status === first?.status)) break;
     await play.ageTo(ms);
-    await target.settle(quietMs, play.end.isSecondPlay ? POLL_MS_MAX : 0);
+    await target.waits.settle(quietMs, play.end.isSecondPlay ? POLL_MS_MAX : 0);
     await play.send([member], 0);
   }
   const usual = valuesOf(play.setting.requestOf(member).response);
@@ -68,7 +68,7 @@ export async function outlastJob(play: Play, member: string, place: string): Pro
   await play.send([member], 1);
   play.end.deadJob = { isTold: admitsFailure(play, member) };
   await target.jobs.untilDone(true);
-  await target.settle(quietMs, POLL_MS_MAX);
+  await target.waits.settle(quietMs, POLL_MS_MAX);
   if (!play.end.deadJob.isTold) await until(() => tries() > 0, BACKOFF_MS);
 }
 
@@ -80,10 +80,10 @@ async function triesAgain(play: Play, tries: () => number): Promise<boolean> {
   // Wait in real time first, because restarting the queue's workers takes longer than their first backoffs.
   if (target.gate.hasQueue && (await until(hasTried, BACKOFF_MS))) return true;
   for (const stepMs of [AGES_MS.lease, HOUR_MS, AGES_MS.job]) {
-    await target.settle(quietMs);
+    await target.waits.settle(quietMs);
     play.hasAgedSuccess = true;
     await play.ageTo(Math.min((play.end.agedMs ?? 0) + stepMs, AGE_MS_MAX));
-    await until(() => hasTried() || target.isSettled(quietMs, POLL_MS_MAX), 3 * POLL_MS_MAX);
+    await until(() => hasTried() || target.waits.isSettled(quietMs, POLL_MS_MAX), 3 * POLL_MS_MAX);
     if (hasTried()) return true;
   }
   return !target.gate.hasQueue && until(hasTried, BACKOFF_MS);

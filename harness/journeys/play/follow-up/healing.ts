@@ -6,9 +6,9 @@ import type { TrialReview } from "../../../model/run/route-facts.ts";
 import type { CellGap } from "../../../model/run/scorecard.ts";
 import { siteOfDifference } from "../../../model/run/state-changes.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../background/polls.ts";
 import type { CleanPlays } from "../clean/clean-plays.ts";
 import { type FixedRequest, Play } from "../play.ts";
-import { POLL_MS_MAX } from "../service/restorable-target.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
 
 export interface Healer extends FixedRequest {
@@ -39,10 +39,10 @@ export async function healerOf(plays: CleanPlays, later: readonly FixedRequest[]
     return undefined;
   for (const healer of later.filter(({ name }) => !sequence.includes(name))) {
     plays.requests.set(healer.name, healer);
-    await target.restore(ended, { ...plays.restoring, keepsTimes: true });
+    await target.state.restore(ended, { ...plays.restoring, keepsTimes: true });
     const rest = new Play(plays, sequenceTrial("clean", [healer.name]), play.base);
     await rest.send([healer.name], 0);
-    await target.settle(quietMs, POLL_MS_MAX);
+    await target.waits.settle(quietMs, POLL_MS_MAX);
     const changes = await rest.look();
     if (rest.open.length > 0) continue;
     const expected = (await plays.of([...sequence, healer.name], {}, { isPatient: true })).trial.end.changes;
@@ -62,12 +62,12 @@ export async function dropHealedRules(
   const { rules, end } = play;
   const healers = later.filter(({ name }) => end.responses.every(({ member }) => member !== name));
   if (rules === undefined || end.brokenRules === undefined || healers.length === 0) return;
-  await plays.target.restore(ended, { ...plays.restoring, keepsTimes: true });
+  await plays.target.state.restore(ended, { ...plays.restoring, keepsTimes: true });
   for (const healer of healers) {
     plays.requests.set(healer.name, healer);
     await new Play(plays, sequenceTrial("clean", [healer.name]), play.base).send([healer.name], 0);
-    await plays.target.drain(plays.quietMs);
-    await plays.target.settle(plays.quietMs, POLL_MS_MAX);
+    await plays.target.waits.drain(plays.quietMs);
+    await plays.target.waits.settle(plays.quietMs, POLL_MS_MAX);
   }
   const left = (await rules.read()).map(({ rule }) => rule);
   rules.healed.push(...end.brokenRules.flatMap(({ rule }) => (left.includes(rule) ? [] : rule)));

@@ -72,12 +72,12 @@ function mayBeSwept({ target: { polls } }: CleanPlays, place: string, steps: Wro
 /** Restarts a process, and returns whether that finishes the work. Most recovery tasks also run at startup. */
 async function isFinishedByStart(plays: CleanPlays, { play, ended, review, reviewWith }: Wrong): Promise<boolean> {
   const { target } = plays;
-  await target.restore(ended, { keepsTimes: true });
-  await target.age(play.base, AGES_MS.claim, false, (_, site) => !plays.keptTimes.has(site));
-  await target.restartSpare(hasKill(play.trial.plan) || plays.restoring.restarts === true);
+  await target.state.restore(ended, { keepsTimes: true });
+  await target.state.age(play.base, AGES_MS.claim, false, (_, site) => !plays.keptTimes.has(site));
+  await target.restarts.spare(hasKill(play.trial.plan) || plays.restoring.restarts === true);
   const isFinished = async (): Promise<boolean> => {
     // The startup may write unrelated rows, so check only the tables that were wrong.
-    const { level, places } = reviewWith(target.changes(play.base, await target.checkpoint()));
+    const { level, places } = reviewWith(target.state.changes(play.base, await target.state.checkpoint()));
     return level === "note" || places.every((place) => !review.places.includes(place));
   };
   return until(isFinished, FIRST_SWEEP_MS, LOOK_EVERY_MS);

@@ -2,9 +2,9 @@
 
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
 import { until } from "../../../service/until.ts";
+import { POLL_MS_MAX } from "../background/polls.ts";
 import type { Breakpoint } from "../gate/breakpoints.ts";
 import type { Play } from "../play.ts";
-import { POLL_MS_MAX } from "../service/restorable-target.ts";
 
 /** The extra time that background work gets to reach a breakpoint on a busy machine. */
 const LATE_MS = 300;
@@ -35,7 +35,7 @@ export class ArmedBreakpoint {
     // Always wait `LATE_MS` longer, even if the breakpoint seems to be in the request and not in background work.
     // If the machine was busy during the baseline run, we may have mistaken background work for a part of the request.
     const isOver = () =>
-      target.isSettled(quietMs + LATE_MS, this.#at.isLate ? POLL_MS_MAX : 0) && performance.now() >= dueAt;
+      target.waits.isSettled(quietMs + LATE_MS, this.#at.isLate ? POLL_MS_MAX : 0) && performance.now() >= dueAt;
     await until(() => this.#hit !== undefined || isOver(), 3 * (quietMs + POLL_MS_MAX));
     this.disarm();
     return (await this.#hit) !== undefined;

@@ -3,8 +3,8 @@
 import { routeAt } from "../../../model/run/outbound.ts";
 import { until } from "../../../service/until.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../background/polls.ts";
 import type { Play } from "../play.ts";
-import { POLL_MS_MAX } from "../service/restorable-target.ts";
 
 /** `usual` has the steps of the request's baseline. The trial ends at the first further lookup after a time skip. */
 export async function takeBoundSteps(play: Play, usual: readonly ObservedStep[]): Promise<boolean> {
@@ -19,8 +19,8 @@ export async function takeBoundSteps(play: Play, usual: readonly ObservedStep[])
     if (step.agedMs === undefined) await play.send(step.members, 0);
     else await play.ageTo(step.agedMs);
     if (bound?.kind === "whileQueued" && step !== steps.at(-1)) continue;
-    await until(() => hasLookedUp() || target.isSettled(quietMs, POLL_MS_MAX), 3 * (quietMs + POLL_MS_MAX));
-    if (!hasLookedUp()) await target.drain(quietMs);
+    await until(() => hasLookedUp() || target.waits.isSettled(quietMs, POLL_MS_MAX), 3 * (quietMs + POLL_MS_MAX));
+    if (!hasLookedUp()) await target.waits.drain(quietMs);
   }
   if (hasLookedUp()) play.end.hasLookedUp = true;
   return true;

@@ -13,7 +13,7 @@ export function watchClaims(play: Play): Disposable | undefined {
   const { length } = play.outcomes;
   const starts = new WeakMap<object, Checkpoint | undefined>();
   // An error must not leave the poll hanging. The next look of the play reports a store that cannot be read.
-  const read = () => target.checkpoint().catch(() => undefined);
+  const read = () => target.state.checkpoint().catch(() => undefined);
   target.gate.claimWatch = {
     async beforePoll(session) {
       await until(() => play.outcomes.length > length, RESPONSE_MS_MAX);

@@ -33,7 +33,7 @@ export async function sendBeforeJob(
   try {
     for (const member of members) {
       await play.send([member], replica);
-      await play.setting.target.settle(play.setting.quietMs);
+      await play.setting.target.waits.settle(play.setting.quietMs);
       // The next request may send the same statement.
       disarm?.();
     }

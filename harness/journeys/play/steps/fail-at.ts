@@ -69,21 +69,21 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
     await rival.ended;
     if (!hasDuplicate && !form && play.open.length > 0 && effects() === effectsBefore)
       play.stoppedAfter = effectsBefore;
-    if (id === "kill" && !killsCommand) await target.beforeStart();
+    if (id === "kill" && !killsCommand) await target.restarts.beforeStart();
   };
   // Inside `gate.asking`, the startup statements of a restarted process are not mistaken for background polling.
   await target.gate.asking(() => service.faults.around(step, names, work, arm));
-  if (id === "kill" && !killsCommand) await target.afterStart();
+  if (id === "kill" && !killsCommand) await target.restarts.afterStart();
   if (isReached && fault.thenKills) {
-    await target.settle(BEFORE_KILL_MS);
+    await target.waits.settle(BEFORE_KILL_MS);
     let killed: Promise<unknown> = Promise.resolve();
     const kill: Arm = (strike) => {
       killed = strikeAt(hit, `after ${at.place} had failed`, strike).then(() => noteCallsInDoubt(play, "kill", at));
       return () => undefined;
     };
-    const untilStart = () => killed.then(() => target.beforeStart());
+    const untilStart = () => killed.then(() => target.restarts.beforeStart());
     await target.gate.asking(() => service.faults.around({ fault: "kill-worker" }, names, untilStart, kill));
-    await target.afterStart();
+    await target.restarts.afterStart();
   }
   // Any worker may take over an interrupted job, so the trial must wait until each polling loop has run again.
   if (at.isLate) target.polls.wrote([ANY_TABLE]);
@@ -108,7 +108,7 @@ async function disconnectAt(play: Play, member: string, at: HandlerPoint): Promi
     hangUp();
     await until(() => play.outcomes.length > 0, HOLD_MS.least);
     target.gate.touch();
-    await until(() => target.isSettled(AFTER_DISCONNECT_MS), HOLD_MS.least);
+    await until(() => target.waits.isSettled(AFTER_DISCONNECT_MS), HOLD_MS.least);
     const { length } = target.gate.observed;
     await rival.run(OTHER_REPLICA);
     const next = target.gate.observed
@@ -126,7 +126,7 @@ async function disconnectAt(play: Play, member: string, at: HandlerPoint): Promi
     } finally {
       breakpoint.disarm();
       await rival.ended;
-      await target.settle(quietMs + AFTER_DISCONNECT_MS + play.setting.requestOf(member).tookMs);
+      await target.waits.settle(quietMs + AFTER_DISCONNECT_MS + play.setting.requestOf(member).tookMs);
     }
   });
 }

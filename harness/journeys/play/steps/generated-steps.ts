@@ -5,7 +5,7 @@ import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
 import { deferred } from "../../../service/deferred.ts";
 import { until } from "../../../service/until.ts";
 import type { Play } from "../play.ts";
-import { QUIET_MS } from "../service/restorable-target.ts";
+import { QUIET_MS } from "../service/waits.ts";
 import { failAt } from "./fail-at.ts";
 
 /** A request that is inactive for this long beyond its usual duration counts as blocked by a paused request. */
@@ -32,7 +32,7 @@ export async function takeGeneratedSteps(
     play.end.callsAfterPause = expired.flatMap(({ callsAhead = [] }) => callsAhead);
   }
   for (const [index, step] of steps.entries()) {
-    if (index > 0) await target.settle(quietMs);
+    if (index > 0) await target.waits.settle(quietMs);
     if (step.afterMs) {
       await paused.beside(play.ageTo(step.afterMs, false));
       // Reset the simulated time, because a later request may take a new lease that must be able to expire too.
@@ -113,7 +113,7 @@ class PausedRequests implements AsyncDisposable {
     });
     const isBlocked = async (): Promise<boolean> => {
       const silentMs = Math.min(target.gate.silentMs, performance.now() - from);
-      return silentMs > BLOCKED_AFTER_MS + main.tookMs || (silentMs > QUIET_MS && (await target.isBlocked()));
+      return silentMs > BLOCKED_AFTER_MS + main.tookMs || (silentMs > QUIET_MS && (await target.waits.isBlocked()));
     };
     await until(() => hasEnded || isBlocked(), withinMs);
     return hasEnded;

@@ -1,7 +1,7 @@
 /** Executes the steps of a trial's plan, one after another. */
 
+import { POLL_MS_MAX } from "../background/polls.ts";
 import type { Play } from "../play.ts";
-import { POLL_MS_MAX } from "../service/restorable-target.ts";
 import { failAt } from "./fail-at.ts";
 import { overtake } from "./overtake.ts";
 import { awaitsEarlierJob, replicaOfDelivery } from "./step-choices.ts";
@@ -11,15 +11,15 @@ export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean>
   const { target, quietMs } = play.setting;
   const { steps, kind } = play.trial.plan;
   for (const [index, step] of steps.entries()) {
-    if (index > 0) await target.settle(quietMs, pollMsMax);
+    if (index > 0) await target.waits.settle(quietMs, pollMsMax);
     if (awaitsEarlierJob(step, steps[index - 1])) {
-      await target.drain(quietMs);
-      await target.settle(quietMs, POLL_MS_MAX);
+      await target.waits.drain(quietMs);
+      await target.waits.settle(quietMs, POLL_MS_MAX);
     }
     if ("agedMs" in step) {
-      if (step.do === "deliver") await target.settle(quietMs, POLL_MS_MAX);
+      if (step.do === "deliver") await target.waits.settle(quietMs, POLL_MS_MAX);
       await play.ageTo(step.agedMs, false);
-      if (step.do === "deliver") await target.settle(quietMs, POLL_MS_MAX);
+      if (step.do === "deliver") await target.waits.settle(quietMs, POLL_MS_MAX);
       // Reset the simulated time, because this step takes a new lease that must be able to expire too.
       delete play.end.agedMs;
     }

@@ -4,9 +4,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
 import { until } from "../../../service/until.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
-import { ANY_TABLE } from "../background/polls.ts";
+import { ANY_TABLE, POLL_MS_MAX } from "../background/polls.ts";
 import type { Play } from "../play.ts";
-import { POLL_MS_MAX, QUIET_MS } from "../service/restorable-target.ts";
+import { QUIET_MS } from "../service/waits.ts";
 import { ArmedBreakpoint } from "./armed-breakpoint.ts";
 import { RivalJob } from "./rival-job.ts";
 import { RivalProgress } from "./rival-progress.ts";
@@ -78,7 +78,7 @@ export class Rival {
     let job: RivalJob | undefined;
     const hasJobStopped = (): boolean => {
       const { size } = new Set(target.gate.observed.slice(length).map(({ at }) => at.statement?.name));
-      job ??= new RivalJob(performance.now(), needsPolls() ? target.jobPeriodMs : 0);
+      job ??= new RivalJob(performance.now(), needsPolls() ? target.polls.jobPeriodMs : 0);
       return job.hasStopped(performance.now(), size, quietMs);
     };
     const isAtGoal = ({ at }: ObservedStep): boolean => at.statement?.name === goal?.statement?.name;
@@ -89,8 +89,8 @@ export class Rival {
     const isOver = async (): Promise<boolean> => {
       if (hasArrived()) return true;
       const stillMs = quietMs - QUIET_MS + (member !== undefined && needsPolls() ? OTHER_JOB_MS : 0);
-      if (isDone && target.isSettled(stillMs, needsPolls() ? POLL_MS_MAX : 0)) return true;
-      play.wasBlocked = target.gate.silentMs > QUIET_MS / 2 && (await target.isBlocked());
+      if (isDone && target.waits.isSettled(stillMs, needsPolls() ? POLL_MS_MAX : 0)) return true;
+      play.wasBlocked = target.gate.silentMs > QUIET_MS / 2 && (await target.waits.isBlocked());
       return play.wasBlocked || (isDone ? hasJobStopped() : hasStopped());
     };
     const isInTime = await until(isOver, Math.max(HOLD_MS.atWork + 4 * tookMs, play.rivalPatienceMs));

@@ -6,9 +6,10 @@ import { isRecordTable } from "../../../model/run/usual-names.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { keepSecretsOf } from "../../../service/recorded-secrets.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../../play/background/polls.ts";
 import { CleanPlays } from "../../play/clean/clean-plays.ts";
 import type { PlaySetting } from "../../play/play.ts";
-import { POLL_MS_MAX, QUIET_MS } from "../../play/service/restorable-target.ts";
+import { QUIET_MS } from "../../play/service/waits.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import { PAUSES_MS } from "../record-test.ts";
@@ -42,7 +43,7 @@ export async function probeOf(
   request: JourneyRequest,
   isRecord = isRecordTable,
 ): Promise<Probe | undefined> {
-  const prompt = setting.target.changes(request.before, request.responded);
+  const prompt = setting.target.state.changes(request.before, request.responded);
   const isPrompt = ({ place }: StateChange): boolean => prompt.some((one) => one.place === place);
   // Waiting for a job is slow, so first see whether the handler itself recognises the repeat.
   for (const awaitsJobs of request.changes.every(isPrompt) ? [false] : [false, true]) {
@@ -85,13 +86,13 @@ export async function sendCopy(
   const plays = new CleanPlays(service, target, { ...recorded, name, request }, from);
   const play = await plays.send(sequenceTrial("clean", [name]), (one) => one.send([name], 0));
   // Work that follows the response without a poll would otherwise write into the next play.
-  const isLate = !target.isEqual(target.changes(recorded.responded, recorded.settled), []);
-  await target.drain(QUIET_MS);
-  await target.settle(
+  const isLate = !target.noise.isEqual(target.state.changes(recorded.responded, recorded.settled), []);
+  await target.waits.drain(QUIET_MS);
+  await target.waits.settle(
     awaitsJobs || (isLate && target.polls.size === 0) ? PAUSES_MS.short : QUIET_MS,
     awaitsJobs ? POLL_MS_MAX : 0,
   );
-  const end = await target.checkpoint();
-  const changes = target.changes(play.base, end).filter((one) => !target.isEqual([one], []));
+  const end = await target.state.checkpoint();
+  const changes = target.state.changes(play.base, end).filter((one) => !target.noise.isEqual([one], []));
   return { isSuccess: play.open.length === 0, status: play.end.responses[0]?.status ?? 0, changes, end };
 }

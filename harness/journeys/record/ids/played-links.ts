@@ -79,13 +79,13 @@ async function tableNamedBy(setting: ProbeSetting, one: JourneyRequest, slot: Sl
     const isStored = changedRows(one.before, without.end).some(({ after }) =>
       Object.values(after ?? {}).includes(spare),
     );
-    return !isStored && setting.target.isEqual(without.changes, one.changes) ? null : undefined;
+    return !isStored && setting.target.noise.isEqual(without.changes, one.changes) ? null : undefined;
   }
   for (const place of places) {
     const moved = withCells(one.before, { place, id: slot.value }, { [String(tables.get(place)?.key)]: spare });
     // Test with `rewrite` whether the database accepts the row's new id, before `play` restores that state.
     // A constraint may reject the id, and a failed restore would restart the service.
-    if ((await setting.target.rewrite(() => moved)) && (await play(moved)).work > without.work) return place;
+    if ((await setting.target.state.rewrite(() => moved)) && (await play(moved)).work > without.work) return place;
   }
   return undefined;
 }

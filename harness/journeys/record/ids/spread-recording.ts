@@ -18,16 +18,16 @@ interface Recording {
 
 export async function recordWithSpreadIds(target: RestorableTarget, recording: Recording): Promise<RecordedTest> {
   const { name, fixedIds, record, onFallback } = recording;
-  const start = await target.checkpoint();
+  const start = await target.state.checkpoint();
   if (fixedIds || withSpreadIds(start) === undefined) return record();
   const fallBack = async (reason: string): Promise<RecordedTest> => {
     await onFallback(
       `recording ${name} again with the ids that the database gives by default, because ${reason}. journeys.${name}.fixedIds: true skips the first try`,
     );
-    await target.restore(start, { restarts: true });
+    await target.state.restore(start, { restarts: true });
     return record();
   };
-  if (!(await target.rewrite((now) => withSpreadIds(now) ?? now))) return fallBack("a store refused other ids");
+  if (!(await target.state.rewrite((now) => withSpreadIds(now) ?? now))) return fallBack("a store refused other ids");
   if (fixedIds === false) return record();
   let recorded: RecordedTest;
   try {

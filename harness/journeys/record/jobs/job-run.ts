@@ -3,9 +3,10 @@
 import { routeOfJob, type TimedJob } from "../../../model/run/timed-job.ts";
 import { outcomeOfExit, RUN } from "../../../model/target/command.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../../play/background/polls.ts";
 import { CleanPlays } from "../../play/clean/clean-plays.ts";
 import type { FixedRequest } from "../../play/play.ts";
-import { POLL_MS_MAX, QUIET_MS } from "../../play/service/restorable-target.ts";
+import { QUIET_MS } from "../../play/service/waits.ts";
 import { type Checkpoint, changedRows } from "../../play/state/checkpoint.ts";
 import type { ProbeSetting } from "../identity/probe.ts";
 import { type Exchanged, PAUSES_MS, wayOf } from "../record-test.ts";
@@ -38,11 +39,11 @@ export async function runJob(
   );
   const earlierCalls = calls.length;
   await play.send([own.name], replica);
-  const responded = job.kind === "polls" ? play.base : await target.checkpoint();
-  if (job.kind === "polls") await target.settle(QUIET_MS, POLL_MS_MAX);
-  if (changedRows(play.base, await target.checkpoint()).length > 0) {
-    await target.drain(PAUSES_MS.short);
-    await target.settle(PAUSES_MS.short, POLL_MS_MAX);
+  const responded = job.kind === "polls" ? play.base : await target.state.checkpoint();
+  if (job.kind === "polls") await target.waits.settle(QUIET_MS, POLL_MS_MAX);
+  if (changedRows(play.base, await target.state.checkpoint()).length > 0) {
+    await target.waits.drain(PAUSES_MS.short);
+    await target.waits.settle(PAUSES_MS.short, POLL_MS_MAX);
     target.gate.job.noteEnd();
   }
   const steps = [...target.gate.observed];
@@ -53,7 +54,7 @@ export async function runJob(
     tookMs: play.tookMs,
     before: play.base,
     responded,
-    settled: await target.checkpoint(),
+    settled: await target.state.checkpoint(),
     way: wayOf(steps),
     reads: steps.flatMap(({ at, tables }) => (at.kind === "read" && !at.isLate ? tables : [])),
     steps,

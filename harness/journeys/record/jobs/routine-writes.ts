@@ -30,7 +30,7 @@ export class RoutineWrites {
     const own = (this.#changes ?? []).filter(({ place }) => !ofRequests.has(place));
     for (const site of differencesBetween(own, [], {}).map(siteOfDifference)) {
       this.ignored.add(site);
-      target.varying[site] = "write";
+      target.noise.varying[site] = "write";
     }
     return this.ignored.size > size;
   }

@@ -47,15 +47,15 @@ export async function jobsOf(
       for (const list of [timers, queue])
         list.push(...started.map((one) => ({ ...job, name: one.name, startedBy: job.name })));
       // No proxy sees the reads of SQLite. So if the service has a SQLite database, assume that the timer uses it.
-      const mayUseStore = steps.length > 0 || (await target.sqliteFiles()).length > 0;
+      const mayUseStore = steps.length > 0 || (await target.stores.sqliteFiles()).length > 0;
       if (await target.jobClock.isSetAgain()) jobs.push(...(mayUseStore ? [job] : []));
       else if (started.length === 0) {
         if (steps.length > 0)
           gaps.push({ route, reason: "its timer fires only once. Name a command for it in `jobs`" });
         // Wait until the service is up again, in case the timer has shut it down.
-        await target.untilUp();
-        if (job.isOfFewProcesses) await target.restore(first.before, { restarts: true });
-        else await target.restartSpare(true);
+        await target.waits.untilUp();
+        if (job.isOfFewProcesses) await target.state.restore(first.before, { restarts: true });
+        else await target.restarts.spare(true);
       }
     }
   }
@@ -70,7 +70,7 @@ export async function jobsOf(
  * Other idle polling jobs are not reported, because an injected fault may leave work for them.
  */
 export function idlePollsOf({ target }: ProbeSetting, all: readonly JourneyRequest[]): readonly RouteGap[] {
-  const own = [...tablesIn(target.first).keys()].map(baseNameOf);
+  const own = [...tablesIn(target.origin.first).keys()].map(baseNameOf);
   const isUnwritten = (table: string): boolean =>
     own.includes(table) && all.flatMap(writtenRows).every(({ place }) => baseNameOf(place) !== table);
   const idle = target.polls.timedAndIdle.filter(

@@ -83,7 +83,7 @@ export async function findTimedJobs(
   // Restore the state at the end of the test. The search for jobs has moved timestamps into the past. From now on the
   // jobs run on their own schedule again, and would otherwise process those rows.
   if (searches.length > 0 || setting.target.jobClock.held)
-    await setting.target.restore((all.at(-1) as JourneyRequest).after);
+    await setting.target.state.restore((all.at(-1) as JourneyRequest).after);
   return {
     runs,
     unwoken: [

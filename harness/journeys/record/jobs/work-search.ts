@@ -124,7 +124,7 @@ export class WorkSearch {
 
   #changes(before: Checkpoint, settled: Checkpoint): JourneyRequest["changes"] {
     const { target } = this.#setting;
-    return target.changes(before, settled).filter((change) => !target.isEqual([change], []));
+    return target.state.changes(before, settled).filter((change) => !target.noise.isEqual([change], []));
   }
 
   /**
@@ -136,7 +136,7 @@ export class WorkSearch {
     { ms, words }: (typeof AGES)[number],
     all: readonly JourneyRequest[],
   ) {
-    const from = { ...afterTime(state.after, this.#setting.target.first, ms), waitingJobs: this.#waiting };
+    const from = { ...afterTime(state.after, this.#setting.target.origin.first, ms), waitingJobs: this.#waiting };
     let ran = await this.#run(from);
     // Let the service's polls finish their work first, so that it is not taken for the work of this job.
     const { polls } = this.#setting.target;

@@ -8,7 +8,8 @@ import { BYTES_MAX, listOf, mapOf, pathIn, readDocument } from "../../../service
 import { USUAL_PATHS } from "../../../service/openapi/usual-paths.ts";
 import type { Written } from "../../../service/openapi/written.ts";
 import type { RunContext } from "../../../service/run-context.ts";
-import { QUIET_MS, type RestorableTarget } from "../../play/service/restorable-target.ts";
+import type { RestorableTarget } from "../../play/service/restorable-target.ts";
+import { QUIET_MS } from "../../play/service/waits.ts";
 import { changedRows } from "../../play/state/checkpoint.ts";
 
 /** The timeout is long, because a service may build its OpenAPI document at the first request. */
@@ -28,11 +29,11 @@ export async function documentedRoutes(
   const [[url], hints] = [running.urls, routesInCode?.().documentPaths];
   // Do not probe a Node.js or Python server without a known framework, because it may crash at an unknown path.
   if (url === undefined || (hints === undefined && running.lineHook?.isLoaded)) return undefined;
-  await target.untilUp();
-  const before = await target.checkpoint();
+  await target.waits.untilUp();
+  const before = await target.state.checkpoint();
   const routes = await target.gate.asking(() => routesServedBy(url, hints ?? [], sent, signal));
-  await target.settle(QUIET_MS);
-  if (changedRows(before, await target.checkpoint()).length > 0) await target.restore(before);
+  await target.waits.settle(QUIET_MS);
+  if (changedRows(before, await target.state.checkpoint()).length > 0) await target.state.restore(before);
   return routes;
 }
 

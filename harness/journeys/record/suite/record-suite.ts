@@ -57,7 +57,7 @@ export async function recordSuite(
     played = await play(harvest);
   }
   const { exchanges, gaps } = played;
-  const last = exchanges.findLast(({ before, settled }) => target.changes(before, settled).length > 0);
+  const last = exchanges.findLast(({ before, settled }) => target.state.changes(before, settled).length > 0);
   if (last === undefined) {
     const lines = [...grouped(gaps, ({ route }) => route)]
       .slice(0, REASONS_MAX)
@@ -71,7 +71,7 @@ export async function recordSuite(
     );
   }
   if (harvest.accepted === undefined) await file.write({ ...harvest, accepted: routesIn(played) });
-  for (const queue of seenQueues(exchanges)) target.varying[queue] = "write";
+  for (const queue of seenQueues(exchanges)) target.noise.varying[queue] = "write";
   return { exchanges, end: last.settled, hasUpgrades: false, suite: { gaps, notes: harvest.notes } };
 }
 

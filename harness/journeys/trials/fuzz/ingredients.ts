@@ -6,9 +6,9 @@
 import { faultOf, membersIn } from "../../../model/run/trial-steps.ts";
 import { AFTER_LEASE_MS } from "../../plans/lease-plans.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../../play/background/polls.ts";
 import { AGES_MS } from "../../play/ending/ending.ts";
 import type { RouteRun } from "../../play/route-run.ts";
-import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
 import { isPage } from "../../record/journey-requests.ts";
 import { errorTrials } from "../columns/errors/candidates.ts";
 import { payloadPlans } from "../columns/payload/payload-plans.ts";
@@ -94,7 +94,7 @@ async function safeAgeOf({ run, contract }: JourneyRoute): Promise<number | unde
       // unless the contract lets the key expire sooner.
       await one.ageTo(AGEINGS_MAX * ms + (one.retentionMs < AGES_MS.lease ? 0 : AGES_MS.lease), false);
       // Give the service's cleanup job time to delete the expired idempotency key.
-      await plays.target.settle(plays.quietMs, POLL_MS_MAX);
+      await plays.target.waits.settle(plays.quietMs, POLL_MS_MAX);
       await one.send([name], 0);
     });
     await plays.lookBeforeJobs(play);

@@ -188,7 +188,7 @@ export class KeyPlay {
 
   #settle(): Promise<void> {
     const { target, quietMs } = this.#play.setting;
-    return target.settle(quietMs);
+    return target.waits.settle(quietMs);
   }
 }
 

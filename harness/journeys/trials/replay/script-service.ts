@@ -23,10 +23,10 @@ export interface ScriptService extends AsyncDisposable {
 
 export async function openScriptService(service: RunContext): Promise<ScriptService> {
   const target = await RestorableTarget.open(service);
-  const seed = scriptMemoryOf(service.journal).seed ?? target.first;
+  const seed = scriptMemoryOf(service.journal).seed ?? target.origin.first;
   return {
-    sqliteFiles: await target.sqliteFiles().catch(() => []),
-    reset: async (restarts) => void (await target.restore(seed, { restarts })),
+    sqliteFiles: await target.stores.sqliteFiles().catch(() => []),
+    reset: async (restarts) => void (await target.state.restore(seed, { restarts })),
     [Symbol.asyncDispose]: () => target[Symbol.asyncDispose](),
   };
 }

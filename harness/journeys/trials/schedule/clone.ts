@@ -12,11 +12,12 @@ import type { StateChange } from "../../../model/run/state-changes.ts";
 import { until } from "../../../service/until.ts";
 import type { JourneyContext } from "../../journey-context.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../../play/background/polls.ts";
 import { CleanPlays } from "../../play/clean/clean-plays.ts";
 import { mayFillCache } from "../../play/clean/noise.ts";
 import { isSamePoint } from "../../play/gate/point-names.ts";
 import type { Play } from "../../play/play.ts";
-import { POLL_MS_MAX, type RestorableTarget } from "../../play/service/restorable-target.ts";
+import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import { changedRows, tablesIn } from "../../play/state/checkpoint.ts";
 import { isCredentialOf } from "../../record/credential-headers.ts";
 import { latestWorkMs } from "../../record/find-writers.ts";
@@ -59,13 +60,13 @@ export class Clone {
     const obstacle = obstacleOf(this.#first, all);
     if (obstacle !== undefined) return obstacle;
     const { origin } = target;
-    target.origin = this.#first.target.origin;
+    target.adopt(this.#first.target.origin);
     for (const one of all) target.aliases.learn(one);
     // A store may refuse the rows, as when a request has created their database.
     const problem = await this.#problemWith(all).catch(messageOf);
     service.signal.throwIfAborted();
-    if (problem === undefined) await target.settle(latestWorkMs(target, all));
-    else target.origin = origin;
+    if (problem === undefined) await target.waits.settle(latestWorkMs(target, all));
+    else target.adopt(origin);
     return problem;
   }
 
@@ -101,7 +102,7 @@ export class Clone {
     const lasting = request.changes.filter((one) => !one.expires && !mayFillCache(request, one));
     const control = await controlRun(plays, request, (actual) => hasPlaces(actual, lasting));
     const { play } = control;
-    const early = target.changes(request.before, request.responded);
+    const early = target.state.changes(request.before, request.responded);
     const needed = lasting.filter((one) => one.kind === "call" || hasPlaces(early, [one]));
     this.isUsed ||= play.open.length === 0;
     this.#controls.set(request, control);
@@ -146,13 +147,13 @@ async function controlRun(
   const { name, steps, responded, settled } = request;
   const play = await plays.begin(sequenceTrial("clean", [name]));
   await play.send([name], 0);
-  await target.drain(quietMs);
+  await target.waits.drain(quietMs);
   if (steps.some(({ at }) => at.isLate) || changedRows(responded, settled).length > 0) {
-    await target.settle(PAUSES_MS.short, POLL_MS_MAX);
+    await target.waits.settle(PAUSES_MS.short, POLL_MS_MAX);
     target.gate.job.noteEnd();
   }
   const isOver = async (): Promise<boolean> => {
-    const isSettled = target.isSettled(quietMs + LATE_MS, POLL_MS_MAX);
+    const isSettled = target.waits.isSettled(quietMs + LATE_MS, POLL_MS_MAX);
     return isRight(await play.look()) || isSettled;
   };
   await until(isOver, 3 * (quietMs + POLL_MS_MAX), LOOK_EVERY_MS);

@@ -32,12 +32,12 @@ interface Follower extends Copy {
 /** `recorded` is the first recording of `first`. */
 export async function follow(own: Follower, first: Copy, recorded: Requests): Promise<Take> {
   const { target } = own;
-  const [start, clone] = [await target.checkpoint(), new Clone(own, first)];
+  const [start, clone] = [await target.state.checkpoint(), new Clone(own, first)];
   const problem = await clone.open(recorded);
   if (problem !== undefined) {
     const { trialWatch, secrets } = first.service;
     trialWatch?.tell(`a further environment records the test itself, because ${redacted(problem, secrets)}`);
-    await target.restore(start, { restarts: clone.isUsed });
+    await target.state.restore(start, { restarts: clone.isUsed });
   }
   // Each list of requests has its own search of states, which only one environment may use.
   const all = problem === undefined ? [...recorded] : await own.record();

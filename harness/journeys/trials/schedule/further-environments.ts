@@ -11,6 +11,7 @@ import { redacted } from "../../../model/target/secrets.ts";
 import { TrialTraces } from "../../../service/trace/trial-traces.ts";
 import type { JourneyContext } from "../../journey-context.ts";
 import { RestorableTarget } from "../../play/service/restorable-target.ts";
+import { observeIdle } from "../../record/idle-service.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { orBareRecord } from "./bare-record.ts";
 import { leftMsOf } from "./cell-count.ts";
@@ -105,7 +106,7 @@ export class FurtherEnvironments {
   #growTo(count: number): void {
     const { file, service, target } = this.#first;
     // Stay with one environment if the copies would share a port, a folder, or a store.
-    if (file.port !== undefined || !service.running.folder?.copy || target.unrestored.length > 0) return;
+    if (file.port !== undefined || !service.running.folder?.copy || target.stores.unrestored.length > 0) return;
     while (this.#runs.length + 1 < count) {
       const start = new AbortController();
       this.#starting.add(start);
@@ -146,7 +147,7 @@ export class FurtherEnvironments {
     const first = this.#first;
     await using target = await RestorableTarget.open(service);
     using traces = new TrialTraces(service);
-    await target.observeIdle();
+    await observeIdle(target);
     traces.endIdleTime();
     const journey = new JourneyRun(service, target, first.name, first.file, first.agenda);
     first.agenda.progress?.addEnvironment(target, (one, only) => traces.addedTo(recordOf(journey, one, true, only)));

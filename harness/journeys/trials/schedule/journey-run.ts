@@ -122,7 +122,7 @@ export class JourneyRun {
     );
     this.#roles = await rolesIn(this.service, this.target, withoutJobs(all));
     // Wait for background work from the experiments on table roles, so that it does not end up in the first baseline.
-    await this.target.settle(latestWorkMs(this.target, all));
+    await this.target.waits.settle(latestWorkMs(this.target, all));
     const survey = new Survey(stretchesOf(this.target, all), (one) => this.#isSelected(one));
     this.#survey = survey;
     this.#recorded = all;
@@ -276,9 +276,9 @@ export class JourneyRun {
   }
 
   async #recordTest(): Promise<RecordedTest> {
-    if (this.#start !== undefined) await this.target.restore(this.#start, { restarts: true });
-    this.target.isRestartUseless = false;
-    this.#start ??= await this.target.checkpoint();
+    if (this.#start !== undefined) await this.target.state.restore(this.#start, { restarts: true });
+    this.target.restarts.areUseless = false;
+    this.#start ??= await this.target.state.checkpoint();
     try {
       if (this.file.suite === undefined) return await this.#recordCommand();
       const { recordSuite } = await import("../../record/suite/record-suite.ts");

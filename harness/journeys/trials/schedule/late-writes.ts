@@ -7,10 +7,10 @@
 import { endingWith } from "../../../model/run/trial-steps.ts";
 import { isExtra, placeOfWrong } from "../../../model/run/wrong-place.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../../play/background/polls.ts";
 import { type EndedTrial, LATE_WRITE_MS, type Observation } from "../../play/background/stray-writes.ts";
 import { isWrong } from "../../play/ending/ending.ts";
 import type { RouteRun } from "../../play/route-run.ts";
-import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
 
 /** Extra waiting time, because a timer in the service may fire later than it did the first time. */
 const MARGIN_MS = 500;
@@ -116,7 +116,7 @@ async function wrongAfter(
 async function wrongAfterWait({ name, plays, player }: RouteRun, waitMs: number): Promise<readonly string[]> {
   const play = await plays.send(sequenceTrial("clean", [name]), (one) => one.send([name], 0));
   await player.awaitTimers(waitMs);
-  await plays.target.settle(plays.quietMs, POLL_MS_MAX);
+  await plays.target.waits.settle(plays.quietMs, POLL_MS_MAX);
   await play.look();
   return player.wrongWritesOf(play);
 }

@@ -75,7 +75,7 @@ async function afterRestart(journey: JourneyRun, route: JourneyRoute): Promise<W
 
 async function onFreshProcess({ service, target }: JourneyRun, { request }: JourneyRoute): Promise<Writer> {
   service.trialWatch?.tell(`${request.name} differs from its recording, so the service restarts`);
-  await target.restore(request.before, { restarts: true });
+  await target.state.restore(request.before, { restarts: true });
   const { writer } = await playWriter(service, target, request, {});
   // If even a fresh process refuses the request, more restarts do not help.
   if (writer.problem === undefined || writer.isRefused) return writer;

@@ -41,13 +41,13 @@ export function recordOf(
   const lack = isOpen ? gapInWords(journey.agenda.listOf(run.name)) : undefined;
   const reasons = [lack, problem !== lack && problem].filter(Boolean).join(". More time may fix this: ");
   const notTested = reasons || undefined;
-  const tables = [...tablesIn(all.at(-1)?.after ?? journey.target.first)];
+  const tables = [...tablesIn(all.at(-1)?.after ?? journey.target.origin.first)];
   const undeclared = refusedCallsOf(journey, route);
   const tested = [...journey.routes.values()].map(({ request }) => request.route);
   const doubts = journey.target.noise.doubts.of(group.facts.route, tested);
   const obstacles = new Set([
     ...journey.obstacles,
-    ...journey.target.unrestored,
+    ...journey.target.stores.unrestored,
     ...blindObstacles(run),
     ...undeclared,
     ...doubts,
@@ -111,7 +111,7 @@ export function recordOf(
       ...journey.target.noise.guesses.notes.map((one) => redacted(one, secrets)),
       ...journey.omitted,
       ...(journey.gaps?.notesOn(group.facts.route) ?? []),
-      ...journey.target.uncompared,
+      ...journey.target.stores.uncompared,
       ...journey.target.rights.bypassed,
     ],
     obstacles: [...obstacles].map((one) => redacted(one, secrets)),

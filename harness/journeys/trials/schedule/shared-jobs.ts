@@ -3,9 +3,9 @@
 import { digestOf } from "../../../service/processor/keyed-request.ts";
 import { until } from "../../../service/until.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../../play/background/polls.ts";
 import { isSamePoint } from "../../play/gate/point-names.ts";
 import type { RouteRun } from "../../play/route-run.ts";
-import { POLL_MS_MAX } from "../../play/service/restorable-target.ts";
 import { type ChangedRow, changedRows, holds } from "../../play/state/checkpoint.ts";
 import { cellsOf } from "../../play/state/row-cells.ts";
 import { sendBeforeJob } from "../../play/steps/delayed-job.ts";
@@ -38,16 +38,16 @@ async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> 
   let [queued, callCount] = [play.base, calls.length];
   const beforeJob = async (): Promise<void> => {
     // Reading the database fails if the job has locked a whole table. In that case, assume that the job has no input.
-    queued = await target.checkpoint().catch(() => play.base);
+    queued = await target.state.checkpoint().catch(() => play.base);
     callCount = calls.length - Number([...target.gate.open.held].some((one) => "key" in one));
   };
   await sendBeforeJob(play, [name], { at: steps[0]?.at, beforeJob });
   // Wait until the job has sent each of its known statements and calls. We have delayed the database poll that starts
   // the job, so the usual wait for background work may end too early.
   const hasRun = ({ at }: ObservedStep): boolean => target.gate.observed.some((one) => isSamePoint(one.at, at));
-  await target.drain(plays.quietMs);
+  await target.waits.drain(plays.quietMs);
   await until(() => steps.every(hasRun), POLL_MS_MAX);
-  await target.settle(plays.quietMs);
+  await target.waits.settle(plays.quietMs);
   const own = calls.slice(callCount).filter(({ noun }) => noun !== null);
   if (play.open.length > 0 || own.length !== steps.filter(({ at }) => at.kind === "call").length) return undefined;
   const written = changedRows(play.base, queued).filter(({ table }) => !table.dependency);
@@ -58,7 +58,7 @@ async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> 
   return {
     steps,
     written,
-    sent: valuesIn(changedRows(queued, await target.checkpoint()).filter(({ table }) => table.dependency)),
+    sent: valuesIn(changedRows(queued, await target.state.checkpoint()).filter(({ table }) => table.dependency)),
     keys: own.map(({ key, undeclaredKey }) => (undeclaredKey ? plain(undeclaredKey) : key)),
     isOld: (value) => holds(play.base, value),
   };

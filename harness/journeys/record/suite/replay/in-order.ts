@@ -123,7 +123,7 @@ export class OrderedReplay {
     const linked = { ...original, ...this.#links.linked(index, sequence.responses) };
     const result = await signer.tryEach(linked, original, async (signed) => {
       if (this.#current !== sequence)
-        await target.restore(sequence.accepted.at(-1)?.exchange.settled ?? start, { keepsTimes: true });
+        await target.state.restore(sequence.accepted.at(-1)?.exchange.settled ?? start, { keepsTimes: true });
       this.#current = undefined;
       return client.send(signed, original.response);
     });

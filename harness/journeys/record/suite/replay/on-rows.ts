@@ -27,9 +27,9 @@ export async function replayOnRows(ways: Harvest["ways"], tools: ReplayTools): P
 async function sendOnRows(request: SuiteRequest, { target, start, client }: ReplayTools): Promise<Accepted | string> {
   const { rows, addedRows, atMs, changed, hasOverlap } = request;
   try {
-    await target.restore({ atMs, states: start.states.map((state) => withTestRows(state, rows, addedRows)) });
+    await target.state.restore({ atMs, states: start.states.map((state) => withTestRows(state, rows, addedRows)) });
   } catch (error) {
-    await target.restore(start, { restarts: true });
+    await target.state.restore(start, { restarts: true });
     return `the rows of its test do not fit the schema of the service: ${messageOf(error)}`;
   }
   const result = await client.send(request, request.response);

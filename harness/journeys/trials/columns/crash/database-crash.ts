@@ -45,7 +45,7 @@ export const tryDatabaseCrash: Phase = async (route, { isQuick }) => {
  */
 export async function afterCrash({ run: { plays, name }, request }: JourneyRoute): Promise<Checkpoint> {
   const { target, service } = plays;
-  const play = new Play(plays, sequenceTrial("clean", []), await target.restore(request.after));
+  const play = new Play(plays, sequenceTrial("clean", []), await target.state.restore(request.after));
   let recovered = play.base;
   await target.restarts.all(async () => {
     await sleep(WAL_FLUSH_MS);
@@ -53,7 +53,7 @@ export async function afterCrash({ run: { plays, name }, request }: JourneyRoute
       sleep(CRASH_DETECTION_MS),
     );
     // Date the checkpoint before the crash, so that the time spent on recovery does not count toward the key's age.
-    recovered = { ...(await target.checkpoint()), atMs: play.base.atMs };
+    recovered = { ...(await target.state.checkpoint()), atMs: play.base.atMs };
   });
   return recovered;
 }

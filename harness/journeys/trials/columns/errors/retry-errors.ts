@@ -6,7 +6,7 @@
 import { inTurn, trialOf } from "../../../../model/run/trial-steps.ts";
 import { settled } from "../../../plans/planned-trial.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
+import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import type { Phase } from "../../journey-route.ts";
 import { AFTER_FAILURE } from "../common-gaps.ts";
 import { tryAll } from "../try-plans.ts";
@@ -21,8 +21,8 @@ export const tryRetryErrors: Phase = async ({ request, run }) => {
   await plays.send(sequenceTrial("clean", [name, name]), async (play) => {
     await play.send([name], 0);
     // Let the job end first. While a job runs, the retry's statements would be mistaken for background work.
-    await plays.target.drain(plays.quietMs);
-    await plays.target.settle(plays.quietMs, points.some(({ at }) => at.isLate) ? POLL_MS_MAX : 0);
+    await plays.target.waits.drain(plays.quietMs);
+    await plays.target.waits.settle(plays.quietMs, points.some(({ at }) => at.isLate) ? POLL_MS_MAX : 0);
     plays.target.gate.reset();
     await play.send([name], 0);
   });

@@ -28,7 +28,7 @@ export const tryRetryRaces: Phase = async ({ request, run }) => {
   let aged: { readonly agedMs: number } | undefined;
   await plays.send(trialOf("clean", [failing]), async (play) => {
     if (!(await failAt(play, failing)) || play.open.length === 0) return;
-    await plays.target.settle(plays.quietMs);
+    await plays.target.waits.settle(plays.quietMs);
     for (const agedMs of [0, AGES_MS.lease, AGES_MS.claim]) {
       if (agedMs > 0) await play.ageTo(agedMs, false);
       plays.target.gate.reset();

@@ -5,9 +5,9 @@
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { until } from "../../../../service/until.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import type { Sweep } from "../../../play/background/sweeps.ts";
 import { Play } from "../../../play/play.ts";
-import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";
 import { requestOfJob } from "../../../record/jobs/job-run.ts";
 import { type JourneyRoute, join } from "../../journey-route.ts";
@@ -29,11 +29,11 @@ export async function aged(route: JourneyRoute, from: Checkpoint, ms: number, wa
   const { plays } = route.run;
   const { target } = plays;
   const places = placesOfKey(route);
-  const play = new Play(plays, sequenceTrial("clean", []), await target.restore(from, plays.restoring));
+  const play = new Play(plays, sequenceTrial("clean", []), await target.state.restore(from, plays.restoring));
   // Move only the timestamps in tables that may hold the key, so that the user's session does not expire.
   // The request has finished, so a timestamp from which it derives a provider's key moves too.
   const mayMove = (_: number, site: string): boolean => places.some((place) => site.startsWith(`${place}.`));
-  if (ms > 0) await target.age(target.first, ms, false, mayMove);
+  if (ms > 0) await target.state.age(target.origin.first, ms, false, mayMove);
   for (const { job } of cleanupsOf(route)) await play.send([join(route, requestOfJob(job))], 0);
   const sweeps = waitMs > 0 ? (await sweepsOf(route)).filter(({ isOverdue }) => !isOverdue) : [];
   const since = performance.now();
@@ -44,9 +44,9 @@ export async function aged(route: JourneyRoute, from: Checkpoint, ms: number, wa
   await Promise.all(sweeps.map(untilSent));
   if (sweeps.length > 0) {
     target.gate.touch();
-    await target.settle(AFTER_SWEEP_MS);
+    await target.waits.settle(AFTER_SWEEP_MS);
   }
-  return target.checkpoint();
+  return target.state.checkpoint();
 }
 
 /**
@@ -57,8 +57,8 @@ export async function justCompleted({ run: { plays, name } }: JourneyRoute): Pro
   const hasJob = (await plays.of([name])).points.some(({ at }) => at.isLate);
   await plays.send(sequenceTrial("clean", [name]), (play) => play.send([name], 0));
   await plays.target.jobs.untilDone();
-  await plays.target.settle(plays.quietMs, hasJob ? POLL_MS_MAX : 0);
-  return plays.target.checkpoint();
+  await plays.target.waits.settle(plays.quietMs, hasJob ? POLL_MS_MAX : 0);
+  return plays.target.state.checkpoint();
 }
 
 /**

@@ -6,9 +6,9 @@
 import { spanText } from "../../../../core/span-text.ts";
 import { impossible } from "../../../../model/run/candidates.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import { AGES_MS } from "../../../play/ending/ending.ts";
 import { Play } from "../../../play/play.ts";
-import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
 import { noteCheck, noteLife, noteQuestion, promisesOf, settingsOf } from "../../experiments/life/key-life.ts";
 import { type Bounds, LONGEST_MS, narrowed } from "../../experiments/life/usual-times.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
@@ -107,7 +107,7 @@ async function runsAgainAfter(route: JourneyRoute, ms: number, waitMs: number): 
   if (isReplay || play.open.length > 0) return false;
   await plays.lookBeforeJobs(play);
   if ((await plays.of([name])).points.some(({ at }) => at.isLate))
-    await plays.target.settle(plays.quietMs, POLL_MS_MAX);
+    await plays.target.waits.settle(plays.quietMs, POLL_MS_MAX);
   const changes = await play.look();
   const { level, places } = run.judge.review(run.record(), play.record());
   const usual = plays.trials[0]?.end.changes ?? [];

@@ -7,8 +7,9 @@ import { spanText } from "../../../../core/span-text.ts";
 import type { HandlerPoint } from "../../../../model/run/trial-plan.ts";
 import { AFTER_LEASE_MS, leasePoints } from "../../../plans/lease-plans.ts";
 import { faultTrial, sequenceTrial } from "../../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import { Play } from "../../../play/play.ts";
-import { POLL_MS_MAX, type RestorableTarget } from "../../../play/service/restorable-target.ts";
+import type { RestorableTarget } from "../../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";
 import { hasClientKey, noteCheck, promisesOf } from "../../experiments/life/key-life.ts";
 import { type Bounds, LONGEST_MS, narrowed } from "../../experiments/life/usual-times.ts";
@@ -66,7 +67,7 @@ async function checkpointAt({ run: { plays, name } }: JourneyRoute, at: HandlerP
   let taken: Promise<Checkpoint | undefined> | undefined;
   const onHit = (): Promise<"go"> => {
     // The checkpoint fails if the paused request has locked a whole table. The caller then reports the lease as not checked.
-    taken = plays.target.checkpoint().catch(() => undefined);
+    taken = plays.target.state.checkpoint().catch(() => undefined);
     return taken.then(() => "go");
   };
   await plays.send(sequenceTrial("clean", [name]), (play) => {
@@ -74,7 +75,7 @@ async function checkpointAt({ run: { plays, name } }: JourneyRoute, at: HandlerP
     return play.send([name], 0).finally(disarm);
   });
   await plays.target.jobs.untilDone();
-  await plays.target.settle(plays.quietMs);
+  await plays.target.waits.settle(plays.quietMs);
   return taken;
 }
 
@@ -99,7 +100,7 @@ async function retryAfter(route: JourneyRoute, abandoned: Checkpoint, ms: number
   await play.send([name], 0);
   // A background job may have taken over the key a moment earlier, so let it finish and retry once more.
   if (play.open.length > 0 && plays.target.gate.job.worker !== undefined) {
-    await plays.target.settle(SWEEP_MS);
+    await plays.target.waits.settle(SWEEP_MS);
     await play.send([name], 0);
   }
   await plays.lookBeforeJobs(play);

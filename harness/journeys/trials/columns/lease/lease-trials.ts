@@ -4,9 +4,9 @@ import { baseNameOf } from "../../../../model/run/writes.ts";
 import { lateTakeoverTrial, leasePoints, leaseTrial, takeoverWrites } from "../../../plans/lease-plans.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import { AGES_MS } from "../../../play/ending/ending.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
-import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
 import { takeSteps } from "../../../play/steps/play-steps.ts";
 import type { Phase } from "../../journey-route.ts";
@@ -69,7 +69,7 @@ async function longestSafePause(run: RouteRun, pauses: readonly number[]): Promi
     });
     await plays.lookBeforeJobs(play);
     // The repeat may have queued a job. Wait until the job ends, to see whether it does the work a second time.
-    if (facts.queues?.length) await plays.target.settle(plays.quietMs, POLL_MS_MAX).then(() => play.look());
+    if (facts.queues?.length) await plays.target.waits.settle(plays.quietMs, POLL_MS_MAX).then(() => play.look());
     const twice = (await plays.of([name, name])).trial.end;
     const hasSameReading = play.end.responses[1]?.reading === twice.responses[1]?.reading;
     // Only extra writes show a second execution. Missing writes may come from a background job that has not finished.

@@ -80,11 +80,11 @@ function onlyCreatesFor(one: JourneyRequest, user: JourneyRequest, recording: Re
 export function conflictFactsOf(route: JourneyRoute): ConflictFacts {
   const { plays, facts, records } = route.run;
   const { keyRecords = [], caches = [], rateLimiters = [] } = facts.evidence ?? {};
-  const [{ rules }, { varying, polls }] = [route.run.record(), plays.target];
+  const [{ rules }, { noise, polls }] = [route.run.record(), plays.target];
   const sideTables = [...records, ...keyRecords, ...caches, ...rateLimiters];
   const isEffect = (table: string, column?: string): boolean => {
     const site = { table, ...(column && { column }) };
-    if (isListed(rules.ignore, site) || [table, `${table}.${column}`].some((one) => varying[one] === "write"))
+    if (isListed(rules.ignore, site) || [table, `${table}.${column}`].some((one) => noise.varying[one] === "write"))
       return false;
     return (
       !sideTables.includes(table) ||

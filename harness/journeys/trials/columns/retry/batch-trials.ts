@@ -10,8 +10,8 @@ import { bodyTextOf } from "../../../../http/actions/request/exact-request.ts";
 import type { BatchTrial } from "../../../../model/run/batch.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
-import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
 import { isSealed, NO_SIGNER } from "../../../record/identity/signers.ts";
 import { type Batch, batchIn } from "../../experiments/batches/batch-experiment.ts";
 import { batchProbe } from "../../experiments/batches/batch-probe.ts";
@@ -66,7 +66,7 @@ async function searchedLists(route: JourneyRoute): Promise<readonly ListPlans[]>
   const withIds = all.filter(({ items: [first = ""] }) => hasOwnId(request, first));
   const obstacle = obstacleOf(route);
   const hasJob =
-    !run.plays.isEqual(run.plays.target.changes(request.responded, request.settled), []) ||
+    !run.plays.isEqual(run.plays.target.state.changes(request.responded, request.settled), []) ||
     (await run.plays.of([run.name])).points.some(({ at }) => at.isLate);
   const idOf = (list: ItemList): string => `a repeated item of list ${all.indexOf(list) + 1}`;
   const bound = { situation: "retry", most: LISTS_MAX, what: "lists of a payload", idOf } as const;

@@ -12,9 +12,9 @@ import { PlayLines } from "../../../../service/trace/play-lines.ts";
 import { isSentAs, sharedSource } from "../../../../service/trace/with-lines.ts";
 import { until } from "../../../../service/until.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import { isWrong } from "../../../play/ending/ending.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
-import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
 import { takeSteps } from "../../../play/steps/play-steps.ts";
 
 const LOOK_EVERY_MS = 15;
@@ -31,9 +31,9 @@ export async function noteRepeatLines(run: RouteRun): Promise<void> {
   const play = await plays.begin(sequenceTrial("clean", [name, name]));
   using _ = lines.during(markerOf(run));
   await takeSteps(play, 0);
-  await target.settle(quietMs);
+  await target.waits.settle(quietMs);
   const isOver = (): boolean =>
-    causesOf(change, lines.sentIn(markerOf(run))).length > 0 || target.isSettled(quietMs, POLL_MS_MAX);
+    causesOf(change, lines.sentIn(markerOf(run))).length > 0 || target.waits.isSettled(quietMs, POLL_MS_MAX);
   await until(isOver, POLL_MS_MAX, LOOK_EVERY_MS);
   await target.jobs.untilDone();
 }

@@ -5,9 +5,9 @@ import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { RepeatEffect } from "../../../../model/target/journeys.ts";
 import { sameBody } from "../../../../model/target/operation.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import { type CleanPlay, callCountOf } from "../../../play/clean/clean-plays.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
-import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
 
 const REPEATS_AFTER_SURPLUS = 6;
 

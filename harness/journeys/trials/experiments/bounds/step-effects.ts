@@ -105,7 +105,7 @@ function unitsIn({ all }: JourneyRoute, changes: readonly StateChange[]): readon
 function groupOf({ run }: JourneyRoute, { name, route, changes }: JourneyRequest): RouteGroup {
   const group = run.record();
   const trials = run.plays.trials.slice(0, 1).map((one) => ({ ...one, sent: [name], end: { ...one.end, changes } }));
-  const { varying } = run.plays.target;
+  const { varying } = run.plays.target.noise;
   const own = { route, varying, onceBy: { [name]: "owner" as const }, firstCalls: [], unread: [] };
   return { ...group, name, trials, facts: { ...group.facts, ...own } };
 }

@@ -54,7 +54,7 @@ export async function readyFlows(
         problem = sources.includes(step) ? stop?.problem : undefined;
         if (problem) return;
       }
-      start = await plays.target.checkpoint();
+      start = await plays.target.state.checkpoint();
     });
   plays.checkpoints.set(story, start);
   return problem ?? withOrders({ route, flow, second, clients, story, doubts: new Set() });

@@ -56,7 +56,7 @@ export function withRaised(request: JourneyRequest, raised: RaisedAmount | undef
  */
 export async function hasUsualSize(play: Play, recorded: JourneyRequest, requests = 1): Promise<boolean> {
   const { target, quietMs } = play.setting;
-  await target.settle(quietMs);
-  const { length } = (await play.look()).filter((one) => !target.isEqual([one], []));
+  await target.waits.settle(quietMs);
+  const { length } = (await play.look()).filter((one) => !target.noise.isEqual([one], []));
   return length > 0 && length < requests * recorded.changes.length + FEW_TIMES - 1;
 }

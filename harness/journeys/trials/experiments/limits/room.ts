@@ -44,7 +44,7 @@ async function repliesOf(
     replies = (await writeEdit(plays.target, stored.numbers, positions)) ? [] : ["unknown"];
     for (const member of members)
       if ((replies.at(-1) ?? "accepted") === "accepted") replies.push(await replyOf(play, member, stored));
-    await plays.target.settle(plays.quietMs);
+    await plays.target.waits.settle(plays.quietMs);
   });
   return replies;
 }
@@ -52,18 +52,18 @@ async function repliesOf(
 /** Sends one request and classifies its result. A success that skips a usual write, such as a debit, is a refusal. */
 async function replyOf(play: Play, member: string, { checked, members, numbers }: Stored): Promise<Reply> {
   const { target, quietMs } = play.setting;
-  const before = await target.checkpoint();
+  const before = await target.state.checkpoint();
   const [response] = await play.send([member], 0);
   if (!response?.status) return "unknown";
   if (response.reading !== "success") return response.reading === "refusal" ? "refused" : "error";
   const usual = numbers.changes[member === members[0] ? "ours" : "theirs"].map(({ place }) => place);
   const places = checked.map(({ row }) => row.place).filter((place) => usual.includes(place));
   const hasMoved = async (): Promise<boolean> => {
-    const rows = changedRows(before, await target.checkpoint());
+    const rows = changedRows(before, await target.state.checkpoint());
     return places.every((place) => rows.some((row) => row.place === place));
   };
   if (await hasMoved()) return "accepted";
-  await target.drain(quietMs);
-  await target.settle(quietMs, target.jobPeriodMs);
+  await target.waits.drain(quietMs);
+  await target.waits.settle(quietMs, target.polls.jobPeriodMs);
   return (await until(hasMoved, LATE_COMMIT.waitMs, LATE_COMMIT.lookEveryMs)) ? "accepted" : "refused";
 }

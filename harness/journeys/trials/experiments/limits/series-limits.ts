@@ -103,6 +103,6 @@ async function roomOf(route: JourneyRoute, kind: SeriesKind, first: number): Pro
     const reading = await send(first + 2);
     room = reading === "success" ? "both" : reading === "refusal" && !play.hasMetRateLimit ? "one" : "none";
   });
-  await plays.target.settle(plays.quietMs);
+  await plays.target.waits.settle(plays.quietMs);
   return room;
 }

@@ -62,7 +62,7 @@ export async function raceAfter(
   }
   const { responses, changes } = (await plays.of([one, other], start)).trial.end;
   const { reading } = responses.at(-1) ?? {};
-  const takesEffect = reading === "success" && !plays.target.isEqual(changes, alone.trial.end.changes);
+  const takesEffect = reading === "success" && !plays.target.noise.isEqual(changes, alone.trial.end.changes);
   // If the second request takes effect too, there is no limit here, so skip the race. But keep the race if the search
   // reached this limit by editing rows, because a background job may still reject the second request.
   if (!limit.hasRoom && !limit.edit && takesEffect) return;
@@ -132,7 +132,7 @@ export async function acceptedOf(
   await plays.send(sequenceTrial("clean", [], series.from), async (play) => {
     accepted = await acceptedIn(route, series, play, Math.min(most, series.length), heldFor);
   });
-  await plays.target.settle(plays.quietMs);
+  await plays.target.waits.settle(plays.quietMs);
   return accepted;
 }
 
@@ -151,7 +151,7 @@ async function acceptedIn(
     if (response?.reading !== "success") return "refused";
     // An HTML page may refuse with status 200, so check that the state changed.
     // Wait briefly, since the commit may follow the response.
-    const hasChanged = async (): Promise<boolean> => !plays.target.isEqual(await play.look(), before);
+    const hasChanged = async (): Promise<boolean> => !plays.target.noise.isEqual(await play.look(), before);
     if (count > 0 && before.length > 0 && !(await until(hasChanged, LATE_COMMIT.waitMs, LATE_COMMIT.lookEveryMs)))
       return "refused";
     if (count === 0 || play.rules) await play.look();

@@ -179,8 +179,8 @@ async function isWritten(target: RestorableTarget, apply: (now: Checkpoint) => C
     added = changedRows(now, wanted).filter(({ before }) => !before);
     return wanted;
   };
-  if (!(await target.edit(change))) return false;
-  const tables = tablesIn(await target.checkpoint());
+  if (!(await target.state.edit(change))) return false;
+  const tables = tablesIn(await target.state.checkpoint());
   return added.every(({ place, table }) => (tables.get(place)?.rows.size ?? 0) >= table.rows.size);
 }
 
@@ -197,6 +197,6 @@ export async function editedState(
   const known = [OWN_ROWS, ...[...numbers.moves, ...numbers.read, ...(numbers.remainders ?? [])].map(({ id }) => id)];
   await run.plays.begin(sequenceTrial("clean", [], from));
   const isKnown = Object.keys(positions).every((id) => positions[id] === 0 || known.includes(id));
-  if (isKnown && (await writeEdit(target, numbers, positions))) return target.checkpoint();
+  if (isKnown && (await writeEdit(target, numbers, positions))) return target.state.checkpoint();
   throw new Failure("usage", `the limit of ${run.name} is no longer stored as it was: run all of it again`);
 }

@@ -76,7 +76,7 @@ async function playSetup(route: JourneyRoute, play: Play, setup: Setup): Promise
     if (problem) failed.set(step, problem);
     else if (exchange) sent.push(exchange);
   }
-  if (leftJobs.length > 0) await target.settle(quietMs, target.jobPeriodMs);
+  if (leftJobs.length > 0) await target.waits.settle(quietMs, target.polls.jobPeriodMs);
   const lack = problemOfSource(action) ?? (await writeCell(route, setup));
   if (lack) return { ...built, problem: lack };
   client.renewAction();
@@ -90,7 +90,8 @@ async function writeCell(route: JourneyRoute, { anchor, cell }: Setup): Promise<
   if (cell === undefined) return undefined;
   const row = recordingOf(route).rowAt(recordingOf(route).named(anchor), cell);
   const isWritten =
-    row && (await route.run.plays.target.edit((now) => withCells(now, row, { [cell.column]: String(cell.value) })));
+    row &&
+    (await route.run.plays.target.state.edit((now) => withCells(now, row, { [cell.column]: String(cell.value) })));
   return isWritten ? undefined : `${cell.place}.${cell.column} could not be set to ${cell.value}`;
 }
 

@@ -3,9 +3,9 @@ import type { StateChange } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { describe } from "../../../../model/target/operation.ts";
 import { asLogin } from "../../../../model/target/tokens.ts";
+import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import { detailsOf } from "../../../play/clean/play-difference.ts";
 import type { Play } from "../../../play/play.ts";
-import { POLL_MS_MAX } from "../../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";
 import { isSealed, NO_SIGNER } from "../../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
@@ -39,7 +39,7 @@ export async function sendAs(
 ): Promise<Sent> {
   if (copy !== recorded && isSealed(recorded)) return { problem: NO_SIGNER };
   const { target, requests, quietMs } = run.plays;
-  const before = await target.checkpoint();
+  const before = await target.state.checkpoint();
   requests.set(name, { ...copy, name });
   play.forget(name);
   const { length: stepCount } = target.gate.observed;
@@ -49,8 +49,8 @@ export async function sendAs(
   if (response?.kind !== "responded") return { problem: `${recorded.route} got no response` };
   const hasJob =
     recorded.steps.some(({ at }) => at.isLate) ||
-    !target.isEqual(target.changes(recorded.responded, recorded.settled), []);
-  await target.drain(quietMs);
+    !target.noise.isEqual(target.state.changes(recorded.responded, recorded.settled), []);
+  await target.waits.drain(quietMs);
   // In another state, the request may start a job that it did not start in the recording.
   const feedsPoll = target.gate.observed
     .slice(stepCount)
@@ -61,9 +61,9 @@ export async function sendAs(
     );
   const awaitsJob = hasJob && !leavesJob && read?.reading === "success";
   if (feedsPoll || (awaitsJob && !(await endsAsRecorded(play, recorded, before))))
-    await target.settle(quietMs, POLL_MS_MAX);
-  const settled = await target.checkpoint();
-  const changes = target.changes(before, settled).filter((one) => !target.isEqual([one], []));
+    await target.waits.settle(quietMs, POLL_MS_MAX);
+  const settled = await target.state.checkpoint();
+  const changes = target.state.changes(before, settled).filter((one) => !target.noise.isEqual([one], []));
   const exchange = {
     ...copy,
     name,
@@ -89,12 +89,14 @@ export async function sendAs(
  */
 async function endsAsRecorded({ setting }: Play, recorded: JourneyRequest, before: Checkpoint): Promise<boolean> {
   const { target, quietMs } = setting;
-  const { jobPeriodMs } = target;
+  const { jobPeriodMs } = target.polls;
   if (jobPeriodMs === 0) return false;
-  await target.settle(quietMs, jobPeriodMs);
-  if (target.isSettled(quietMs, POLL_MS_MAX)) return true;
+  await target.waits.settle(quietMs, jobPeriodMs);
+  if (target.waits.isSettled(quietMs, POLL_MS_MAX)) return true;
   const writesOf = (changes: readonly StateChange[]): string =>
     String(changes.map(({ kind, place, was = {} }) => `${kind} ${place} ${Object.keys(was)}`).sort());
-  const changes = target.changes(before, await target.checkpoint()).filter((one) => !target.isEqual([one], []));
+  const changes = target.state
+    .changes(before, await target.state.checkpoint())
+    .filter((one) => !target.noise.isEqual([one], []));
   return writesOf(changes) === writesOf(recorded.changes);
 }

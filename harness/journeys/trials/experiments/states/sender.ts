@@ -2,7 +2,7 @@
 
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { type Play, TOO_MANY_REQUESTS } from "../../../play/play.ts";
-import type { RestoreOptions } from "../../../play/service/restorable-target.ts";
+import type { RestoreOptions } from "../../../play/service/stored-state.ts";
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
@@ -92,8 +92,8 @@ export class Sender {
     if (edits.length === 0) return from;
     const { target } = this.route.run.plays;
     const play = await this.#playAt(from.checkpoint, {});
-    if (!(await target.edit((now) => edits.reduce((edited, edit) => edit(edited), now)))) return undefined;
-    const checkpoint = await target.checkpoint();
+    if (!(await target.state.edit((now) => edits.reduce((edited, edit) => edit(edited), now)))) return undefined;
+    const checkpoint = await target.state.checkpoint();
     this.#open = { play, checkpoint, playCount: this.#playCount };
     return { ...from, checkpoint };
   }

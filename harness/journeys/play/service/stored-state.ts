@@ -1,0 +1,177 @@
+/** Takes checkpoints of the stores, compares them, and writes them back while the service runs. */
+
+import { settleAll } from "../../../core/settle-all.ts";
+import type { StateChange } from "../../../model/run/state-changes.ts";
+import type { StoreState } from "../../../model/run/store-state.ts";
+import { ANY_TABLE } from "../background/polls.ts";
+import { hasNearJob, jobsIn } from "../background/queue-jobs.ts";
+import type { StrayWrites } from "../background/stray-writes.ts";
+import { type ChangedRow, type Checkpoint, changedRows } from "../state/checkpoint.ts";
+import type { Deadlines } from "../state/deadlines.ts";
+import { maskedChanges } from "../state/masked-changes.ts";
+import { shiftedStates, withSkippedIds } from "../state/shifted-states.ts";
+import type { TimeShift } from "../state/stored-times.ts";
+import type { Aliases, AliasLevel } from "./aliases.ts";
+import type { JobClock } from "./job-clock.ts";
+import type { OpenedStores } from "./open-stores.ts";
+import type { Origin } from "./origin.ts";
+import type { Restartable, Restarts } from "./restarts.ts";
+import { QUIET_MS } from "./waits.ts";
+
+export interface RestoreOptions {
+  /** Also restart the processes, for a service that keeps state in memory. */
+  readonly restarts?: boolean;
+  /** Give the issued tokens or ids new aliases, for a service that caches by them. */
+  readonly aliases?: AliasLevel;
+  /** Restore timestamps unchanged instead of shifting them to the present, for a service that signs or compares them. */
+  readonly keepsTimes?: boolean;
+  /** Advance all id sequences, to reveal which stored values come from them. */
+  readonly skipsIds?: boolean;
+}
+
+interface Restorable extends Restartable {
+  readonly stores: OpenedStores;
+  readonly origin: Origin;
+  readonly aliases: Aliases;
+  readonly deadlines: Deadlines;
+  readonly restarts: Restarts;
+  readonly strays: StrayWrites;
+  readonly jobClock: JobClock;
+}
+
+export class StoredState {
+  readonly #target: Restorable;
+  #isEdited = false;
+  #spread: Checkpoint["spread"];
+
+  constructor(target: Restorable) {
+    this.#target = target;
+  }
+
+  async checkpoint(): Promise<Checkpoint> {
+    const { stores, jobClock, aliases, jobs, polls } = this.#target;
+    const from = performance.now();
+    const atMs = Date.now();
+    const states = await settleAll(stores.stores.map((store) => store.read()));
+    const checkpoint = {
+      atMs,
+      ...(jobClock.held && { waitingJobs: jobClock.held }),
+      states: aliases.fromStores(states),
+      ...(this.#isEdited && { isEdited: this.#isEdited }),
+      ...(this.#spread && { spread: this.#spread }),
+    };
+    jobs.note(checkpoint);
+    polls.noteQueues(jobsIn(checkpoint) !== undefined && !hasNearJob(checkpoint), from);
+    return checkpoint;
+  }
+
+  changes(from: Checkpoint, to: Checkpoint): readonly StateChange[] {
+    return this.#changes(from, to, (row) => this.#target.origin.expiries.hasRunOut(row, to));
+  }
+
+  /**
+   * The changes of a trial, without expired keys and routine startup writes.
+   * `isOfRequests` says whether requests write a table.
+   */
+  changesOfPlay(base: Checkpoint, now: Checkpoint, isOfRequests: (place: string) => boolean): readonly StateChange[] {
+    const { origin, restarts } = this.#target;
+    return this.#changes(base, now, (row) => {
+      origin.expiries.note(row, base, now);
+      return origin.expiries.hasRunOut(row, now) || restarts.startWrites.has(row, isOfRequests(row.place));
+    });
+  }
+
+  /**
+   * Restores a checkpoint, and returns the resulting state.
+   * Timestamps shift forward, so that leases keep their remaining time.
+   */
+  async restore(checkpoint: Checkpoint, options: RestoreOptions = {}): Promise<Checkpoint> {
+    const { signIns, waits } = this.#target;
+    const restored = await this.#restore(checkpoint, options);
+    if (!(await signIns.renewUpTo(checkpoint, (before) => this.#restore(before, {})))) return restored;
+    await waits.drain(QUIET_MS);
+    return this.#restore(checkpoint, { ...options, restarts: false });
+  }
+
+  async #restore(checkpoint: Checkpoint, options: RestoreOptions): Promise<Checkpoint> {
+    const { service, strays, origin, jobClock, aliases, deadlines, polls, restarts, gate, waits } = this.#target;
+    service.signal.throwIfAborted();
+    const write = async (): Promise<Checkpoint> => {
+      await strays.beforeRestore();
+      const seconds = options.keepsTimes ? 0 : Math.floor((Date.now() - checkpoint.atMs) / 1000);
+      const states = shiftedStates(checkpoint, origin.first, seconds, origin.namedTimes);
+      jobClock.hold(checkpoint.waitingJobs);
+      aliases.renew(checkpoint, options.aliases);
+      await this.#write(options.skipsIds ? states.map(withSkippedIds) : states);
+      this.#isEdited = checkpoint.isEdited ?? false;
+      this.#spread = checkpoint.spread;
+      deadlines.forgetAges();
+      polls.forgetWrites();
+      restarts.startWrites.forgetPlay();
+      gate.reset();
+      gate.longPolls.reset(jobsIn(checkpoint) === "due");
+      return this.checkpoint();
+    };
+    await jobClock.starts.stopAll();
+    await waits.untilUp();
+    // The write fails if the service has left a transaction open, so restart and write again.
+    // Any other error is thrown then.
+    const restored = options.restarts ? null : await gate.paused(0, write).catch(() => null);
+    if (restored !== null) return restored;
+    await restarts.all(write);
+    return gate.paused(QUIET_MS, write);
+  }
+
+  get isEdited(): boolean {
+    return this.#isEdited;
+  }
+
+  /** Changes the present rows. Returns false if a store refuses that, as a constraint may. */
+  edit(change: (now: Checkpoint) => Checkpoint): Promise<boolean> {
+    this.#isEdited = true;
+    return this.rewrite(change);
+  }
+
+  /** Like `edit`, for a change that the service could make itself. */
+  rewrite(change: (now: Checkpoint) => Checkpoint): Promise<boolean> {
+    const write = async () => {
+      const { states, spread } = change(await this.checkpoint());
+      await this.#write(states);
+      this.#spread ??= spread;
+    };
+    return this.#target.gate.paused(QUIET_MS, write).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  /** Backdates by `ms` the timestamps that were stored after the checkpoint `since` and that `mayMove` accepts. */
+  async age(since: Checkpoint, ms: number, wakesQueues = true, mayMove?: TimeShift["moves"]): Promise<void> {
+    const { origin, deadlines, gate, polls, jobs, restarts } = this.#target;
+    const write = async (): Promise<void> => {
+      const now = await this.checkpoint();
+      const states = shiftedStates(now, since, -Math.ceil(ms / 1000), origin.namedTimes, mayMove);
+      await this.#write(states);
+      deadlines.noteAges(changedRows(now, { ...now, states }));
+    };
+    // Ignore a failure on a row that the service keeps locked: real elapsed time would not release that lock either.
+    await gate.paused(QUIET_MS, write).catch(() => undefined);
+    polls.wrote([ANY_TABLE]);
+    polls.disturb();
+    if (wakesQueues && gate.hasQueue && (await jobs.areNear())) {
+      await restarts.queueWorkers();
+      await jobs.untilNone();
+    }
+  }
+
+  #changes(from: Checkpoint, to: Checkpoint, isLeftOut: (row: ChangedRow) => boolean): readonly StateChange[] {
+    const { origin, service, deadlines } = this.#target;
+    const masks = { beganMs: origin.first.atMs, secrets: service.secrets, deadlines: deadlines };
+    return maskedChanges(from, to, { ...masks, isLeftOut });
+  }
+
+  async #write(states: readonly StoreState[]): Promise<void> {
+    const { aliases, stores } = this.#target;
+    await settleAll(aliases.toStores(states).map((state, at) => stores.stores[at]?.write(state)));
+  }
+}
