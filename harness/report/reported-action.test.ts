@@ -11,7 +11,7 @@ import { readHistory } from "../history/read-history.ts";
 import { invariants } from "../operations/judge/invariants/list.ts";
 import { judge } from "../operations/judge/judge.ts";
 import { withProof } from "../operations/judge/proof/proof.ts";
-import { storiesOf } from "../operations/report/failures/make-story.ts";
+import { excerptsOf } from "../operations/report/failures/make-excerpt.ts";
 import { type Report, reportSchema } from "./report.ts";
 import { shownFailure } from "./reporters/failures/shown-failure.ts";
 import { toldCauses } from "./reporters/failures/told-causes.ts";
@@ -28,7 +28,7 @@ async function judged(name: string, edit = (history: string) => history) {
   const history = await readHistory(path);
   const judgement = withProof(history, judge(history, invariants));
   const report = reportOf(judgement);
-  const options = { color: false, callerHeaders: {}, stories: storiesOf(judgement, report) };
+  const options = { color: false, callerHeaders: {}, excerpts: excerptsOf(judgement, report) };
   return { judgement, report, options, brief: briefReport(report, options) };
 }
 
@@ -105,7 +105,7 @@ test.each(Object.entries(CAUSES))("the run %s has its headlines, repairs, and ma
 
 test.each(Object.keys(CAUSES))("no format speaks of a client's key or of a contract in the run %s", async (name) => {
   const { report, options, brief } = await judged(name);
-  const page = htmlReport(report, options.stories).replace(/<(style|script)\b.*?<\/\1>/gs, "");
+  const page = htmlReport(report, options.excerpts).replace(/<(style|script)\b.*?<\/\1>/gs, "");
   const json = JSON.stringify(reportSchema.parse(report)).replace(/"\w+":/g, "");
   for (const text of [
     brief,

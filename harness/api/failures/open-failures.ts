@@ -12,7 +12,7 @@ import { z } from "zod";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import { ReportDirectory } from "../../history/report-directory.ts";
-import type { Story } from "../../report/failures/story.ts";
+import type { Excerpt } from "../../report/failures/excerpt.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
 import { shownFailure } from "../../report/reporters/failures/shown-failure.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
@@ -52,8 +52,8 @@ export interface FailureList {
  * Saves the run's failures for `idemproof again`. An error here is only a warning, because it must not change the
  * verdict.
  */
-export async function keepFailures(report: Report, reports: string, stories: readonly Story[] = []): Promise<void> {
-  await keep(report, reports, stories).catch((error: unknown) => {
+export async function keepFailures(report: Report, reports: string, excerpts: readonly Excerpt[] = []): Promise<void> {
+  await keep(report, reports, excerpts).catch((error: unknown) => {
     warn(`the failures were not kept for \`again\` (${messageOf(error)})`);
   });
 }
@@ -62,7 +62,7 @@ export async function keepFailures(report: Report, reports: string, stories: rea
  * Copies the evidence of a failed run, and adds its causes to the open failures. Replaces older entries with the same
  * cause.
  */
-async function keep(report: Report, reports: string, stories: readonly Story[]): Promise<void> {
+async function keep(report: Report, reports: string, excerpts: readonly Excerpt[]): Promise<void> {
   const causes = toldCauses(report).filter(({ isAdvice }) => !isAdvice);
   if (report.verdict !== "fail" || report.recipe === null || causes.length === 0) return;
   // Uses an absolute path. A recursive `mkdir` of a relative path never returns if the working directory was deleted.
@@ -75,7 +75,7 @@ async function keep(report: Report, reports: string, stories: readonly Story[]):
   );
   const found = causes.map((cause) => {
     const { id, invariant, message } = cause.lead;
-    const headline = headlineOf(shownFailure(cause), stories.find(({ violation }) => violation === id) ?? null);
+    const headline = headlineOf(shownFailure(cause), excerpts.find(({ violation }) => violation === id) ?? null);
     return {
       finding: cause.id,
       violation: id,

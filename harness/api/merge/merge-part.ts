@@ -6,8 +6,8 @@ import { droppedRoutes } from "../../model/run/route-deal.ts";
 import { shardText } from "../../model/run/shard.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
-import { storiesOf } from "../../operations/report/failures/make-story.ts";
-import type { Story } from "../../report/failures/story.ts";
+import { excerptsOf } from "../../operations/report/failures/make-excerpt.ts";
+import type { Excerpt } from "../../report/failures/excerpt.ts";
 import type { MergedShards } from "../../report/parts/shard-report.ts";
 import type { Report } from "../../report/report.ts";
 import { withKnown } from "../failures/known-reports.ts";
@@ -25,7 +25,7 @@ import { notesOf, withScenarios, withViolationsOfShards } from "./merged-report.
 import { droppedReasons, missingIndexes, missingReasons, shardsNotes } from "./shard-texts.ts";
 
 interface MergedRun extends FinishedRun {
-  readonly stories: readonly Story[];
+  readonly excerpts: readonly Excerpt[];
 }
 
 type Part = ShardPlan["parts"][number];
@@ -56,8 +56,8 @@ export async function mergePart(
   const notes = [...new Set([...shardsNotes(shards), ...notesOf(bestStarts(starts)), ...plain.notes])];
   const facts = judgement.history.run === null && { target: settings["target"] ?? "unknown", startedAt };
   const report = withKnownOfShards({ ...plain, ...facts, notes, shards }, starts, plan);
-  const stories = await storiesFrom(judgement, labelled, scenarios);
-  return { ...concluded(report, plan.failOnLimits), judgement, directory, stories };
+  const excerpts = await excerptsFrom(judgement, labelled, scenarios);
+  return { ...concluded(report, plan.failOnLimits), judgement, directory, excerpts };
 }
 
 function shardsOf(starts: readonly JudgedStart[], count: number): MergedShards {
@@ -141,13 +141,13 @@ function withKnownOfShards(found: Report, starts: readonly JudgedStart[], plan: 
   return isOpen ? { ...report, known: { ...known, result: "inconclusive" } } : report;
 }
 
-async function storiesFrom(judgement: Judgement, report: Report, scenarios: readonly CountedScenario[]) {
+async function excerptsFrom(judgement: Judgement, report: Report, scenarios: readonly CountedScenario[]) {
   const violations = report.invariants.flatMap((invariant) => invariant.violations);
-  const stories: Story[] = [];
-  for (const story of storiesOf(judgement, report)) {
-    const scenario = violations.find(({ id }) => id === story.violation)?.scenario;
+  const excerpts: Excerpt[] = [];
+  for (const excerpt of excerptsOf(judgement, report)) {
+    const scenario = violations.find(({ id }) => id === excerpt.violation)?.scenario;
     const directory = scenarios.find((one) => idOf(one) === scenario)?.start.directory ?? "";
-    stories.push(...(await withPlaces([story], join(directory, "history.ndjson"))));
+    excerpts.push(...(await withPlaces([excerpt], join(directory, "history.ndjson"))));
   }
-  return stories;
+  return excerpts;
 }

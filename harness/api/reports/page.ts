@@ -3,8 +3,8 @@
 import { clientPage } from "../../clients/report/client-page.tsx";
 import { recordedPlaces } from "../../history/recorded-places.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
-import { storiesOf } from "../../operations/report/failures/make-story.ts";
-import type { Story } from "../../report/failures/story.ts";
+import { excerptsOf as storiesOf } from "../../operations/report/failures/make-excerpt.ts";
+import type { Excerpt as Story } from "../../report/failures/excerpt.ts";
 import type { Report } from "../../report/report.ts";
 import { htmlReport } from "../../report/reporters/html/report-page.tsx";
 

@@ -3,8 +3,8 @@
 import type { Result } from "../../model/run/invariant.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
-import { storiesOf } from "../../operations/report/failures/make-story.ts";
-import type { Story } from "../../report/failures/story.ts";
+import { excerptsOf } from "../../operations/report/failures/make-excerpt.ts";
+import type { Excerpt } from "../../report/failures/excerpt.ts";
 import type { Report } from "../../report/report.ts";
 import { resultOf } from "../../report/reporters/failures/known-text.ts";
 import { withoutPass } from "../../report/without-pass.ts";
@@ -22,7 +22,7 @@ export interface FinishedRun {
    * The failure timelines for the HTML report. Set only by `merge`, which builds them from the histories of several
    * shards.
    */
-  readonly stories?: readonly Story[];
+  readonly excerpts?: readonly Excerpt[];
 }
 
 /** The callbacks and signal that a run passes to one of its parts. */
@@ -49,7 +49,7 @@ function asInterrupted(finished: FinishedRun): FinishedRun {
 
 async function save({ report, judgement, directory }: FinishedRun): Promise<void> {
   await saveReports(report, judgement, directory);
-  await keepFailures(report, directory, storiesOf(judgement, report));
+  await keepFailures(report, directory, excerptsOf(judgement, report));
 }
 
 /** The report and the result after `--fail-on-limits`. */

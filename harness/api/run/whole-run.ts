@@ -1,8 +1,8 @@
 /** The parts of a target as one run: one report to show, one result, and one page. */
 import { join } from "node:path";
 import { type Result, worstOf } from "../../model/run/invariant.ts";
-import { storiesOf } from "../../operations/report/failures/make-story.ts";
-import type { Story } from "../../report/failures/story.ts";
+import { excerptsOf } from "../../operations/report/failures/make-excerpt.ts";
+import type { Excerpt } from "../../report/failures/excerpt.ts";
 import { joinedReport, type PlannedPart } from "../../report/parts/join-reports.ts";
 import { idIn } from "../../report/parts/report-parts.ts";
 import type { PartFolder, PartName } from "../../report/parts/whole.ts";
@@ -47,30 +47,30 @@ function nameOf({ watched }: Report): PartName {
   return watched?.isReceiver ? "deliveries" : "operations";
 }
 
-/** The failure stories of all parts, with the violation ids of the joined report. */
-export function storiesOfWhole({ report, parts }: Pick<WholeRun, "report" | "parts">): readonly Story[] {
-  return parts.flatMap((part, index) => withIds(storiesOfPart(part), report, index));
+/** The excerpts of all parts, with the violation ids of the joined report. */
+export function excerptsOfWhole({ report, parts }: Pick<WholeRun, "report" | "parts">): readonly Excerpt[] {
+  return parts.flatMap((part, index) => withIds(excerptsOfPart(part), report, index));
 }
 
-function storiesOfPart({ stories, judgement, report }: FinishedRun): readonly Story[] {
-  return stories ?? storiesOf(judgement, report);
+function excerptsOfPart({ excerpts, judgement, report }: FinishedRun): readonly Excerpt[] {
+  return excerpts ?? excerptsOf(judgement, report);
 }
 
-function withIds(stories: readonly Story[], { whole }: Report, index: number): readonly Story[] {
+function withIds(excerpts: readonly Excerpt[], { whole }: Report, index: number): readonly Excerpt[] {
   const folder = whole?.parts[index]?.folder ?? "";
-  return stories.map((story) => ({ ...story, violation: idIn(folder, story.violation) }));
+  return excerpts.map((excerpt) => ({ ...excerpt, violation: idIn(folder, excerpt.violation) }));
 }
 
 export async function pageOfWhole({ report, parts }: WholeRun): Promise<string> {
   const { withPlaces } = await import("../reports/page.ts");
   const { htmlReport } = await import("../../report/reporters/html/report-page.tsx");
-  const stories = await Promise.all(
+  const excerpts = await Promise.all(
     parts.map(async (part, index) => {
-      const placed = part.stories ?? (await withPlaces(storiesOfPart(part), join(part.directory, "history.ndjson")));
+      const placed = part.excerpts ?? (await withPlaces(excerptsOfPart(part), join(part.directory, "history.ndjson")));
       return withIds(placed, report, index);
     }),
   );
-  return htmlReport(report, stories.flat());
+  return htmlReport(report, excerpts.flat());
 }
 
 /**

@@ -11,7 +11,7 @@ import { isVerbose } from "../../api/terminal/verbose.ts";
 import { escaped } from "../../core/escaped.ts";
 import { exitCodes } from "../../core/exit.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
-import { storiesOf } from "../../operations/report/failures/make-story.ts";
+import { excerptsOf } from "../../operations/report/failures/make-excerpt.ts";
 import { idleShardLine, isIdleShard } from "../../report/parts/shard-report.ts";
 import type { Report } from "../../report/report.ts";
 import { jsonReport } from "../../report/reporters/json.ts";
@@ -35,9 +35,9 @@ export interface Printing extends Pick<TerminalOptions, "isNarrowed" | "exitCode
 
 export function printReport(report: Report, judgement: Judgement | null, printing: Printing): void {
   if (printing.json) return void process.stdout.write(jsonReport(report));
-  const stories = judgement && { stories: storiesOf(judgement, report) };
+  const excerpts = judgement && { excerpts: excerptsOf(judgement, report) };
   process.stdout.write(
-    readableReport(report, { ...printing, ...stories, ...terminalOptions(judgement, printing.directory) }),
+    readableReport(report, { ...printing, ...excerpts, ...terminalOptions(judgement, printing.directory) }),
   );
 }
 

@@ -18,7 +18,7 @@ import { exitCodeOfWhole, verdictText } from "./verdict.ts";
 async function stored(name: string): Promise<FinishedRun> {
   const directory = join(FIXTURES, "format-1", name);
   const { report, judgement } = await storedRun(join(directory, "history.ndjson"));
-  return { report, judgement: judgement ?? expect.fail(), directory, result: report.verdict, stories: [] };
+  return { report, judgement: judgement ?? expect.fail(), directory, result: report.verdict, excerpts: [] };
 }
 
 function changed(part: FinishedRun, fields: Partial<Report>): FinishedRun {

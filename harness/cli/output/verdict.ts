@@ -3,7 +3,7 @@
  */
 import { join } from "node:path";
 import { PAGE } from "../../api/reports/save-reports.ts";
-import { jsonOfParts, storiesOfWhole, type WholeRun } from "../../api/run/whole-run.ts";
+import { excerptsOfWhole, jsonOfParts, type WholeRun } from "../../api/run/whole-run.ts";
 import { expectSignal } from "../../api/terminal/interruption.ts";
 import { exitCodeOf, exitCodes } from "../../core/exit.ts";
 import { isIdleShard } from "../../report/parts/shard-report.ts";
@@ -48,5 +48,5 @@ export function verdictText(whole: WholeRun, showing: Showing): string {
     exitCode: exitCodeOfWhole(whole),
   };
   if (showing.isExplored && !isIdleShard(report)) return exploredReport(report, options);
-  return readableReport(report, { ...showing, ...options, result, stories: storiesOfWhole(whole) });
+  return readableReport(report, { ...showing, ...options, result, excerpts: excerptsOfWhole(whole) });
 }

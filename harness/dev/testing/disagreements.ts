@@ -9,7 +9,7 @@ import { exitCodeOf } from "../../core/exit.ts";
 import { strict } from "../../model/contracts/strict.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
 import type { Judgement } from "../../operations/judge/judge.ts";
-import { storiesOf } from "../../operations/report/failures/make-story.ts";
+import { excerptsOf } from "../../operations/report/failures/make-excerpt.ts";
 import { columnOf } from "../../operations/report/matrix-column.ts";
 import { type Report, reportSchema } from "../../report/report.ts";
 import { htmlReport } from "../../report/reporters/html/report-page.tsx";
@@ -41,7 +41,7 @@ export function disagreementsIn(judgement: Judgement): readonly string[] {
     brief: briefReport(report, PLAIN),
     verbose: terminalReport(report, PLAIN),
     markdown: markdownReport(report),
-    html: htmlReport(report, storiesOf(judgement, report)),
+    html: htmlReport(report, excerptsOf(judgement, report)),
     junit: junitReport(report),
   };
   const claims = [

@@ -7,7 +7,7 @@ import { shardNote } from "../parts/shard-report.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import { counted } from "./counted.ts";
 import { adviceLines, triggerLines } from "./failures/advice-lines.ts";
-import { storyLines } from "./failures/failure-text.ts";
+import { violationLines } from "./failures/failure-text.ts";
 import { resultOf, stateOf } from "./failures/known-text.ts";
 import { commandLines, type Line, shownFailure } from "./failures/shown-failure.ts";
 import { isKnown, type ToldCause, toldCauses } from "./failures/told-causes.ts";
@@ -159,7 +159,7 @@ function textOf(violations: readonly ReportedViolation[], causes: readonly ToldC
       `expected ${shown.expected}`,
       `actual ${shown.actual}`,
       ...labelled(cause === undefined ? [] : triggerLines(cause)),
-      ...storyLines(shown),
+      ...violationLines(shown),
       ...labelled([...adviceLines(shown), ...commandLines(violation, cause?.target ?? null)]),
       `page: report.html#${violation.id}`,
     ].join("\n");

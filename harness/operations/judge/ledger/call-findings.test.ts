@@ -4,7 +4,7 @@ import { answer, effect, HistorySketch, lost } from "../../../dev/testing/histor
 import { historyOf } from "../../../history/history-builder.ts";
 import type { Event } from "../../../model/run/event.ts";
 import type { CallSite, Outbound, OutboundCall } from "../../../model/run/outbound.ts";
-import { storiesOf } from "../../report/failures/make-story.ts";
+import { excerptsOf as storiesOf } from "../../report/failures/make-excerpt.ts";
 import { watchedCalls } from "../../report/remarks/call-warnings.ts";
 import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exists.ts";
 import { invariants } from "../invariants/list.ts";

@@ -11,7 +11,7 @@ import { junitReport } from "../../../report/reporters/junit.ts";
 import { markdownReport } from "../../../report/reporters/markdown/markdown.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
-import { storiesOf } from "../failures/make-story.ts";
+import { excerptsOf } from "../failures/make-excerpt.ts";
 
 interface Setting {
   readonly writes?: readonly PlainWrite[];
@@ -25,7 +25,7 @@ function judged(sketch: HistorySketch, { writes = [], scenario = SCENARIO, facts
   for (const event of events) if (event.type === "run") Object.assign(event.run, facts);
   const judgement = judge(historyOf(events), invariants);
   const report = reportSchema.parse(reportOf(judgement));
-  return { report, stories: storiesOf(judgement, report), leads: toldCauses(report).map(({ lead }) => lead) };
+  return { report, excerpts: excerptsOf(judgement, report), leads: toldCauses(report).map(({ lead }) => lead) };
 }
 
 /** The repair of the first cause. */
@@ -198,20 +198,20 @@ test("defects with different repairs are different causes, the common one first,
 test("every format shows the two attempts of a burst that took effect, the repair, and its facts", () => {
   const sketch = new HistorySketch();
   for (let at = 0; at < 8; at += 1) sketch.attempt({}, at, 20, answer(409, {}, { "retry-after": "1" }));
-  const { report, stories, leads } = judged(
+  const { report, excerpts, leads } = judged(
     sketch.attempt({}, 8, 30, created(1)).attempt({}, 9, 31, created(2)).books(rows(2)),
   );
   expect(leads[0]?.witnesses.map(({ id }) => id)).toEqual(["a9", "a10"]);
-  expect(stories[0]?.requests.map(({ id }) => id)).toEqual(["a9", "a10"]);
-  for (const text of [htmlReport(report, stories), markdownReport(report), junitReport(report)]) {
+  expect(excerpts[0]?.requests.map(({ id }) => id)).toEqual(["a9", "a10"]);
+  for (const text of [htmlReport(report, excerpts), markdownReport(report), junitReport(report)]) {
     expect(text).toContain("let only one of several concurrent duplicates do the work");
     expect(text).toContain("were in flight together, on replica 0.");
   }
 });
 
 test("without a diagnosis, the page describes what happened and suggests no repair", () => {
-  const { report, stories } = judged(inTurn([0, 1], [1, 2]));
-  const page = htmlReport(report, stories);
+  const { report, excerpts } = judged(inTurn([0, 1], [1, 2]));
+  const page = htmlReport(report, excerpts);
   expect(page).toContain("After 2 requests, there are 2 orders in the stored data");
   expect(page).toContain("No diagnosis");
   expect(page).not.toContain("Repair:");

@@ -17,8 +17,8 @@ import {
   type Remark,
   rowsOf,
 } from "../../../report/trace/timeline.ts";
+import { effectsOf } from "../failures/excerpt-effects.ts";
 import { shownEffects } from "../failures/shown-effects.ts";
-import { effectsOf } from "../failures/story-effects.ts";
 
 /** Finds success responses that reached the client while their transaction was still open. */
 export function earlyResponses({ requests, deeds, history, violation }: Case): readonly Remark[] {

@@ -2,7 +2,7 @@
 import type { ReportedViolation } from "../../report.ts";
 import { logLines, type Paint, traceLines } from "./trace-text.ts";
 
-export function storyLines({ trace, witnesses }: ReportedViolation, paint?: Paint): readonly string[] {
+export function violationLines({ trace, witnesses }: ReportedViolation, paint?: Paint): readonly string[] {
   if (trace === undefined)
     return witnesses.map(
       ({ id, request, invokedAt, completedAt, outcome }) =>

@@ -120,7 +120,7 @@ export function partPrefix({ part }: ToldCause): string {
   return part === undefined ? "" : `[${part}] `;
 }
 
-/** Returns the headline for a cause without recorded request details (a story), as in a client test. */
+/** Returns the headline for a cause without an excerpt of the history, as in a client test. */
 export function plainHeadline({ title, lead, recipe }: ToldCause): string {
   if (lead.rule !== undefined) return `The rule ${lead.rule.name} was broken`;
   return (

@@ -1,7 +1,7 @@
 /** Shows the promised number of effects beside the number that was found. */
 
 import type { VNode } from "preact";
-import type { Story, StoryEffect } from "../../failures/story.ts";
+import type { Excerpt, ExcerptEffect } from "../../failures/excerpt.ts";
 import type { ReportedViolation } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { promisedFound } from "./failures/promised-found.ts";
@@ -11,13 +11,13 @@ import { pluralOf, storedOf } from "./nouns.ts";
 /** The maximum number of diamond symbols, so that a reader can count them at a glance. */
 const MARKS_MAX = 5;
 
-export function Counts({ violation, story }: { violation: ReportedViolation; story: Story | null }): VNode {
-  const effects = story === null || violation.action || violation.route ? [] : countedIn(violation, story);
-  if (story === null || violation.harm !== "twice" || effects.length < 2)
-    return <Words violation={violation} story={story} />;
-  const { route } = story;
-  const thing = nounOf(violation, story);
-  const place = thing === "charge" && story.charges !== null ? "At the processor" : "Found";
+export function Counts({ violation, excerpt }: { violation: ReportedViolation; excerpt: Excerpt | null }): VNode {
+  const effects = excerpt === null || violation.action || violation.route ? [] : countedIn(violation, excerpt);
+  if (excerpt === null || violation.harm !== "twice" || effects.length < 2)
+    return <Words violation={violation} excerpt={excerpt} />;
+  const { route } = excerpt;
+  const thing = nounOf(violation, excerpt);
+  const place = thing === "charge" && excerpt.charges !== null ? "At the processor" : "Found";
   return (
     <dl class="count">
       <dt>Promised</dt>
@@ -30,25 +30,25 @@ export function Counts({ violation, story }: { violation: ReportedViolation; sto
         <Diamonds count={effects.length} />
       </dd>
       <dd>
-        <strong>{`${effects === story.effects ? story.effectCount : (route?.effects ?? effects.length)} ${pluralOf(thing)}`}</strong>
+        <strong>{`${effects === excerpt.effects ? excerpt.effectCount : (route?.effects ?? effects.length)} ${pluralOf(thing)}`}</strong>
       </dd>
     </dl>
   );
 }
 
 /** The effects that this violation is about: those at a provider, or those that the service stored. */
-function countedIn({ invariant }: ReportedViolation, { charges, effects }: Story): readonly StoryEffect[] {
+function countedIn({ invariant }: ReportedViolation, { charges, effects }: Excerpt): readonly ExcerptEffect[] {
   const isCharged = /downstream|reexecution/.test(invariant) && charges !== null;
   return (isCharged ? charges : effects) ?? [];
 }
 
 /** The noun for one effect of this violation. */
-function nounOf(violation: ReportedViolation, story: Story): string {
-  return story.route?.noun ?? (countedIn(violation, story) === story.charges ? "charge" : storedOf(story));
+function nounOf(violation: ReportedViolation, excerpt: Excerpt): string {
+  return excerpt.route?.noun ?? (countedIn(violation, excerpt) === excerpt.charges ? "charge" : storedOf(excerpt));
 }
 
-function Words({ violation, story }: { violation: ReportedViolation; story: Story | null }): VNode {
-  const { promised, found } = promisedFound(violation, story);
+function Words({ violation, excerpt }: { violation: ReportedViolation; excerpt: Excerpt | null }): VNode {
+  const { promised, found } = promisedFound(violation, excerpt);
   return (
     <dl class="count plain">
       <dt>Promised</dt>

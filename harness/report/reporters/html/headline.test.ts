@@ -4,14 +4,14 @@ import { answer, effect, HistorySketch } from "../../../dev/testing/history-buil
 import { historyOf } from "../../../history/history-builder.ts";
 import { invariants } from "../../../operations/judge/invariants/list.ts";
 import { judge } from "../../../operations/judge/judge.ts";
-import { storiesOf } from "../../../operations/report/failures/make-story.ts";
+import { excerptsOf } from "../../../operations/report/failures/make-excerpt.ts";
 import { htmlReport } from "./report-page.tsx";
 
 /** The headline and the sentences below it. */
 function head(sketch: HistorySketch): { readonly headline: string; readonly lead: string } {
   const judgement = judge(historyOf(sketch.events()), invariants);
   const report = reportOf(judgement);
-  const page = htmlReport(report, storiesOf(judgement, report));
+  const page = htmlReport(report, excerptsOf(judgement, report));
   const [, headline = "", lead = ""] = /<h1[^>]*>(.*?)<\/h1><p>(.*?)<\/p>/s.exec(page) ?? [];
   return { headline, lead: lead.replace(/<[^>]+>/g, "") };
 }

@@ -2,8 +2,8 @@
 
 import { blockedText } from "../../../core/span-text.ts";
 import type { InvariantId } from "../../../model/run/invariant.ts";
+import type { Excerpt } from "../../failures/excerpt.ts";
 import { changedFields } from "../../failures/request-difference.ts";
-import type { Story } from "../../failures/story.ts";
 import { measureOf } from "../../older-report.ts";
 import type { ReportedViolation } from "../../report.ts";
 import { routeHeadline } from "../../reported-route.ts";
@@ -12,7 +12,7 @@ import { callHeadline } from "./failures/call-words.ts";
 import { chargedOf, madeOf, pluralOf, timesOf } from "./nouns.ts";
 
 /** Null means that the headline comes from the trial's symptom. */
-type Headline = string | null | ((violation: ReportedViolation, story: Story) => string);
+type Headline = string | null | ((violation: ReportedViolation, excerpt: Excerpt) => string);
 
 const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "consumed-once": (_, { effectCount }) => `One message took effect ${oftenOf(effectCount)}`,
@@ -53,10 +53,10 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
       : `One ${thing} existed without a completed key`,
   "replay-is-identical": otherResponse,
   "replay-is-marked": "The replay marker is missing or misplaced",
-  "no-replay-across-mismatch": ({ harm }, story) =>
+  "no-replay-across-mismatch": ({ harm }, excerpt) =>
     harm === undefined
       ? "A used key with another payload was not refused as promised"
-      : `${changeOf(story)} was treated as a retry`,
+      : `${changeOf(excerpt)} was treated as a retry`,
   "equal-requests-replay": "A retry that is serialized differently did not get the first response",
   "every-outcome-field-is-fingerprinted": (_, { thing }) => `A changed ${thing} with a used key was not refused`,
   "scopes-are-isolated": otherScope,
@@ -86,22 +86,22 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "owner-rules-hold": "A rule of the target file was broken",
 };
 
-export function headlineOf(violation: ReportedViolation, story: Story | null): string {
+export function headlineOf(violation: ReportedViolation, excerpt: Excerpt | null): string {
   if (violation.route) return routeHeadline(violation.route);
   if (violation.isOfJourney)
-    return `${violation.operation}: ${headlineOf({ ...violation, isOfJourney: undefined }, story)}`;
+    return `${violation.operation}: ${headlineOf({ ...violation, isOfJourney: undefined }, excerpt)}`;
   if (violation.rule !== undefined) return `The rule ${violation.rule.name} was broken`;
   const headline =
     HEADLINES[violation.invariant as InvariantId] ?? keylessWords(violation)?.headline ?? violation.message;
   if (typeof headline === "string") return headline;
-  return story === null ? violation.message : headline(violation, story);
+  return excerpt === null ? violation.message : headline(violation, excerpt);
 }
 
 function oftenOf(count: number): string {
   return count > 1 ? timesOf(count) : "more than once";
 }
 
-function wrongTotal(violation: ReportedViolation, { thing, isMessage }: Story): string {
+function wrongTotal(violation: ReportedViolation, { thing, isMessage }: Excerpt): string {
   const subject = isMessage ? "message" : thing;
   const { site: place = "a total" } = measureOf(violation);
   return violation.harm === "lost"
@@ -109,7 +109,7 @@ function wrongTotal(violation: ReportedViolation, { thing, isMessage }: Story): 
     : `One ${subject} changed ${place} too often`;
 }
 
-function duplicated(_: ReportedViolation, { thing, effectCount, requests, otherTable, isMessage }: Story): string {
+function duplicated(_: ReportedViolation, { thing, effectCount, requests, otherTable, isMessage }: Excerpt): string {
   const accepted = requests.filter(({ answer }) => (answer.status ?? 500) < 300);
   if (new Set(accepted.map(({ fingerprint }) => fingerprint)).size > 1)
     return `One key was accepted for two different ${pluralOf(thing)}`;
@@ -118,7 +118,7 @@ function duplicated(_: ReportedViolation, { thing, effectCount, requests, otherT
   return `One ${thing} ${hasRows ? `was ${madeOf(thing)}` : "took effect"} ${oftenOf(effectCount)}`;
 }
 
-function unresolved({ kind, durationMs }: ReportedViolation, { thing, requests }: Story): string {
+function unresolved({ kind, durationMs }: ReportedViolation, { thing, requests }: Excerpt): string {
   if (kind === "endless-job") return "An accepted job did not end in time";
   if (kind === "lock-outlasts-lease" || kind === "key-outlasts-lease")
     return "A frozen request blocked others for longer than the lease";
@@ -127,15 +127,15 @@ function unresolved({ kind, durationMs }: ReportedViolation, { thing, requests }
   return `The retries of one ${thing} got no final response${status ? `: the last one got ${status}` : ""}`;
 }
 
-function lost({ kind }: ReportedViolation, story: Story): string {
-  const thing = story.isMessage ? "message" : story.thing;
+function lost({ kind }: ReportedViolation, excerpt: Excerpt): string {
+  const thing = excerpt.isMessage ? "message" : excerpt.thing;
   if (kind === "missing-charge") return `A confirmed ${thing} was never charged`;
   if (kind === "missing-call") return `A confirmed ${thing} lacks a required call`;
-  const isStored = !story.isMessage && thing !== "operation" && story.otherTable === undefined;
-  return `A confirmed ${thing} ${isStored && story.effectCount === 0 ? "does not exist" : "lacks its effect"}`;
+  const isStored = !excerpt.isMessage && thing !== "operation" && excerpt.otherTable === undefined;
+  return `A confirmed ${thing} ${isStored && excerpt.effectCount === 0 ? "does not exist" : "lacks its effect"}`;
 }
 
-function ofProvider(_: ReportedViolation, { thing, charges, calls, route }: Story): string {
+function ofProvider(_: ReportedViolation, { thing, charges, calls, route }: Excerpt): string {
   if (route !== undefined) return callHeadline(route, thing);
   const paid = charges?.filter(({ columns }) => columns["status"] !== "declined").length ?? 0;
   if (paid > 1) return `One ${thing} was ${chargedOf(thing)} ${timesOf(paid)}`;
@@ -148,26 +148,26 @@ function ofProvider(_: ReportedViolation, { thing, charges, calls, route }: Stor
   return `The provider was called ${timesOf(made.length)} for one ${thing}`;
 }
 
-function otherScope({ harm }: ReportedViolation, { requests }: Story): string {
+function otherScope({ harm }: ReportedViolation, { requests }: Excerpt): string {
   const scope = new Set(requests.map(({ caller }) => caller)).size > 1 ? "user" : "URL";
   return harm === undefined
     ? `A key that another ${scope} had used was not treated as promised`
     : `A request got the response for another ${scope}`;
 }
 
-function changeOf({ requests: [first, second], thing }: Story): string {
+function changeOf({ requests: [first, second], thing }: Excerpt): string {
   const [field, ...others] = (first && second && changedFields(first, second)) ?? [];
   return field !== undefined && others.length === 0 ? `Another ${field.name}` : `A different ${thing}`;
 }
 
-function otherResponse({ kind, header }: ReportedViolation, story: Story): string {
+function otherResponse({ kind, header }: ReportedViolation, excerpt: Excerpt): string {
   if (kind === "other-job") return "A retry was sent to a second job";
   if (header !== undefined) return `A retry got ${kind === "missing-header" ? "no" : "another"} ${header} header`;
-  return isCut(story) ? "A retry got only a part of the response" : "A retry got a different response";
+  return isCut(excerpt) ? "A retry got only a part of the response" : "A retry got a different response";
 }
 
 /** Whether the second response is a truncated copy of the first. */
-export function isCut({ requests: [first, second] }: Story): boolean {
+export function isCut({ requests: [first, second] }: Excerpt): boolean {
   if (first === undefined || second === undefined || second.answer.body === "") return false;
   return second.answer.bytes < first.answer.bytes && first.answer.body.startsWith(second.answer.body);
 }

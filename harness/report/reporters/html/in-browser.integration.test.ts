@@ -12,7 +12,7 @@ import { orderStates, reportOfObjects } from "../../../dev/testing/object-sketch
 import { historyOf } from "../../../history/history-builder.ts";
 import { invariants } from "../../../operations/judge/invariants/list.ts";
 import { judge } from "../../../operations/judge/judge.ts";
-import { storiesOf } from "../../../operations/report/failures/make-story.ts";
+import { excerptsOf } from "../../../operations/report/failures/make-excerpt.ts";
 import { htmlReport } from "./report-page.tsx";
 
 const executablePath = chromiumPath();
@@ -32,7 +32,7 @@ describe("report.html in Chromium", { tags: "chromium" }, () => {
     const judgement = judge(historyOf(sketch.events()), invariants);
     const { objects } = reportOfObjects(orderStates({ mark: "failed", was: "refused" }));
     const report = { ...reportOf(judgement), objects };
-    writeFileSync(file, htmlReport(report, storiesOf(judgement, report)));
+    writeFileSync(file, htmlReport(report, excerptsOf(judgement, report)));
     browser = await chromium.launch({ ...(executablePath !== null && { executablePath }) });
   });
 

@@ -1,5 +1,5 @@
 /** Grammar for the resource that a request creates, such as `order`. */
-import type { Story } from "../../failures/story.ts";
+import type { Excerpt } from "../../failures/excerpt.ts";
 
 const PAID = /charge|payment|refund|transfer|payout|deposit/;
 
@@ -14,7 +14,7 @@ export function chargedOf(thing: string): string {
 }
 
 /** Returns the noun for one stored effect. Uses "effect" if the resource itself is not stored, as with a message. */
-export function storedOf({ thing, otherTable, isMessage }: Story): string {
+export function storedOf({ thing, otherTable, isMessage }: Excerpt): string {
   return otherTable !== undefined || isMessage || thing === "operation" ? "effect" : thing;
 }
 

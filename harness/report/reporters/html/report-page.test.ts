@@ -6,14 +6,14 @@ import { answer, effect, HistorySketch } from "../../../dev/testing/history-buil
 import { historyOf } from "../../../history/history-builder.ts";
 import { invariants } from "../../../operations/judge/invariants/list.ts";
 import { judge } from "../../../operations/judge/judge.ts";
-import { storiesOf } from "../../../operations/report/failures/make-story.ts";
+import { excerptsOf } from "../../../operations/report/failures/make-excerpt.ts";
 import { documentOf } from "./document.tsx";
 import { htmlReport } from "./report-page.tsx";
 
 function pageOf(sketch: HistorySketch): string {
   const judgement = judge(historyOf(sketch.events()), invariants);
   const report = reportOf(judgement);
-  return htmlReport(report, storiesOf(judgement, report));
+  return htmlReport(report, excerptsOf(judgement, report));
 }
 
 const twice = (body = "{}"): HistorySketch =>

@@ -1,6 +1,6 @@
 /** The whole report as one HTML file. It works without a network and without scripts. */
 
-import type { Story } from "../../failures/story.ts";
+import type { Excerpt } from "../../failures/excerpt.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { failureCounts, knownNoun } from "../failures/known-text.ts";
@@ -27,10 +27,10 @@ import { VerdictSection } from "./verdict-section.tsx";
 const TEXT_CHARACTERS_MAX = [4_000, 400, 80];
 const PAGE_BYTES_MAX = 2_000_000;
 
-export function htmlReport(report: Report, stories: readonly Story[]): string {
+export function htmlReport(report: Report, excerpts: readonly Excerpt[]): string {
   let page = "";
   for (const charactersMax of TEXT_CHARACTERS_MAX) {
-    const safe = readable({ report, stories }, charactersMax);
+    const safe = readable({ report, excerpts }, charactersMax);
     page = pageOf(safe);
     if (Buffer.byteLength(page) <= PAGE_BYTES_MAX) break;
   }
@@ -39,19 +39,19 @@ export function htmlReport(report: Report, stories: readonly Story[]): string {
 
 interface PageProps {
   readonly report: Report;
-  readonly stories: readonly Story[];
+  readonly excerpts: readonly Excerpt[];
 }
 
-function pageOf({ report, stories }: PageProps): string {
+function pageOf({ report, excerpts }: PageProps): string {
   const causes = toldCauses(report).map((cause) => {
-    const story = stories.find(({ violation }) => violation === cause.lead.id) ?? null;
-    return { cause, story, headline: headlineOf(shownFailure(cause), story) };
+    const excerpt = excerpts.find(({ violation }) => violation === cause.lead.id) ?? null;
+    return { cause, excerpt, headline: headlineOf(shownFailure(cause), excerpt) };
   });
   const { verdict, shard, known } = report;
   const title =
     (known && causes[0] ? failureCounts(report) : causes[0]?.headline) ??
     (verdict === "pass" && shard ? `shard ${shard.index} of ${shard.count}` : verdict);
-  const sections = causes.map(({ cause, story }, index) => {
+  const sections = causes.map(({ cause, excerpt }, index) => {
     const following = causes[index + 1];
     const next = following && {
       id: following.cause.lead.id,
@@ -61,7 +61,7 @@ function pageOf({ report, stories }: PageProps): string {
       <CauseSection
         key={cause.lead.id}
         cause={cause}
-        story={story}
+        excerpt={excerpt}
         report={report}
         isFirst={index === 0 && known === undefined}
         next={next ?? null}

@@ -1,6 +1,6 @@
 /** Short words for times, statuses, and responses. */
 
-import type { StoryRequest } from "../../failures/story.ts";
+import type { ExcerptRequest } from "../../failures/excerpt.ts";
 
 export function durationText(micros: number): string {
   const ms = micros / 1_000;
@@ -29,7 +29,7 @@ const STATUSES: Readonly<Record<number, string>> = {
 };
 
 /** Describes a response. A command has no HTTP status, so `words` says how it ended. */
-export function responseText({ answer: { status, words, failure } }: StoryRequest): string {
+export function responseText({ answer: { status, words, failure } }: ExcerptRequest): string {
   if (failure && failure.reason !== "killed") return failure.kind === "refused" ? "refused" : "no response";
   return status === null || words !== String(status) ? words : statusText(status);
 }
@@ -48,7 +48,7 @@ const NO_RESPONSE: Readonly<Record<string, string>> = {
 };
 
 /** The text below the response: how long it took, or why there is none. */
-export function responseDetail({ answer: { failure }, invokedAt, completedAt }: StoryRequest): string {
+export function responseDetail({ answer: { failure }, invokedAt, completedAt }: ExcerptRequest): string {
   const after = completedAt === null ? "" : `after ${durationText(completedAt - invokedAt)}`;
   if (failure === undefined || failure.reason === "killed") return after;
   // Drops the details that may follow a connection error.

@@ -1,6 +1,6 @@
 /** One cause of a failure in Markdown. */
 import { adviceLines, routeFailureLines, scriptLines, triggerLines } from "../failures/advice-lines.ts";
-import { storyLines } from "../failures/failure-text.ts";
+import { violationLines } from "../failures/failure-text.ts";
 import { type Line, mainCommandOf, requirementText, shownFailure } from "../failures/shown-failure.ts";
 import type { ToldCause } from "../failures/told-causes.ts";
 import { cell } from "./markdown-cell.ts";
@@ -23,7 +23,7 @@ export function causeMarkdown(cause: ToldCause): readonly string[] {
     ...facts.map(([name, text]) => `  - ${name}: ${cell(text)}`),
     `  - page: \`report.html#${lead.id}\``,
     "",
-    ...block("text", storyLines(shown)),
+    ...block("text", violationLines(shown)),
     ...block("sh", [`# ${label}`, command]),
   ];
 }

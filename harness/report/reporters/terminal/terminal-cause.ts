@@ -5,11 +5,11 @@
 import { escaped } from "../../../core/escaped.ts";
 import { lineText } from "../../../core/source-line.ts";
 import { variableOf } from "../../failures/curl.ts";
-import type { Story } from "../../failures/story.ts";
+import type { Excerpt } from "../../failures/excerpt.ts";
 import type { Report, ReportedViolation } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { adviceLines, routeFailureLines, scriptLines, triggerLines } from "../failures/advice-lines.ts";
-import { storyLines } from "../failures/failure-text.ts";
+import { violationLines } from "../failures/failure-text.ts";
 import { commandLines, type Line, mainCommandOf, requirementText, shownFailure } from "../failures/shown-failure.ts";
 import {
   limitText,
@@ -31,13 +31,13 @@ export interface CauseOptions {
   /** Whether to show all commands of a failure instead of only the main one. */
   readonly hasAllCommands?: boolean;
   /** Absent when a client is tested. */
-  readonly stories?: readonly Story[];
+  readonly excerpts?: readonly Excerpt[];
 }
 
 export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colors): readonly string[] {
   const { title, lead, others, scenarios, target } = cause;
   const shown = shownFailure(cause);
-  const story = storyLines(shown, { mark: colors.red, fault: colors.yellow, dim: colors.dim });
+  const shownLines = violationLines(shown, { mark: colors.red, fault: colors.yellow, dim: colors.dim });
   const commands = [
     ...(options.page === undefined ? [] : scriptLines(lead, options.page)),
     ...(options.hasAllCommands ? commandLines(lead, target) : [mainCommandOf(lead)]),
@@ -47,7 +47,7 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
       `${markOf(cause, colors)} ${colors.bold(partPrefix(cause) + title)}${standingText(cause)}`,
       ...labelled(routeFailureLines(cause, shown.route)),
       "",
-      ...story.map((line) => `  ${line}`.trimEnd()),
+      ...shownLines.map((line) => `  ${line}`.trimEnd()),
       "",
       ...labelled(shown.advice ? adviceLines(shown) : []),
       ...(permitText(shown) === "" ? [] : [`    ${permitText(shown)}`]),
@@ -60,8 +60,8 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
     `    ${shown.message}`,
     ...labelled([["expected", shown.expected], ["actual", shown.actual], ...triggerLines(cause)]),
     ...(shown.trace === undefined
-      ? [...labelled(shown.key === null ? [] : [["key", shown.key]]), ...story.map((line) => `    ${line}`)]
-      : ["", ...story.map((line) => `  ${line}`.trimEnd()), ""]),
+      ? [...labelled(shown.key === null ? [] : [["key", shown.key]]), ...shownLines.map((line) => `    ${line}`)]
+      : ["", ...shownLines.map((line) => `  ${line}`.trimEnd()), ""]),
     ...labelled(adviceLines(shown)),
     ...(permitText(shown) === "" ? [] : [`    ${permitText(shown)}`]),
     ...labelled([
@@ -106,9 +106,11 @@ export function secretLines(report: Report, { callerHeaders }: CauseOptions, col
   ];
 }
 
-function headline(cause: ToldCause, { stories }: CauseOptions): string {
-  if (stories === undefined) return plainHeadline(cause);
-  return escaped(headlineOf(shownFailure(cause), stories.find(({ violation }) => violation === cause.lead.id) ?? null));
+function headline(cause: ToldCause, { excerpts }: CauseOptions): string {
+  if (excerpts === undefined) return plainHeadline(cause);
+  return escaped(
+    headlineOf(shownFailure(cause), excerpts.find(({ violation }) => violation === cause.lead.id) ?? null),
+  );
 }
 
 function markOf({ isAdvice, isKnown }: ToldCause, colors: Colors): string {

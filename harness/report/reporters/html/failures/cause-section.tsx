@@ -3,7 +3,7 @@
  * rerun it.
  */
 import type { VNode } from "preact";
-import type { Story } from "../../../failures/story.ts";
+import type { Excerpt } from "../../../failures/excerpt.ts";
 import type { Report } from "../../../report.ts";
 import { capitalized } from "../../capitalized.ts";
 import { counted } from "../../counted.ts";
@@ -20,7 +20,7 @@ import { Logs, TraceView } from "./trace-view.tsx";
 
 export interface CauseProps {
   readonly cause: ToldCause;
-  readonly story: Story | null;
+  readonly excerpt: Excerpt | null;
   readonly report: Report;
   readonly isFirst: boolean;
   /** The next cause, which this section links to at its end. */
@@ -36,7 +36,7 @@ const COMMANDS: Readonly<Record<string, string>> = {
   rerun: "See it fail again, from the same seed",
 };
 
-export function CauseSection({ cause, story, report, isFirst, next }: CauseProps): VNode {
+export function CauseSection({ cause, excerpt, report, isFirst, next }: CauseProps): VNode {
   const { lead } = cause;
   const shown = shownFailure(cause);
   const Title = isFirst ? "h1" : "h2";
@@ -46,11 +46,11 @@ export function CauseSection({ cause, story, report, isFirst, next }: CauseProps
       <div class="head">
         <div>
           <Title id={`${lead.id}-says`} class={lead.route && "route"}>
-            {partPrefix(cause) + headlineOf(shown, story)}
+            {partPrefix(cause) + headlineOf(shown, excerpt)}
           </Title>
-          <Lead violation={shown} story={story} />
+          <Lead violation={shown} excerpt={excerpt} />
         </div>
-        <Counts violation={shown} story={story} />
+        <Counts violation={shown} excerpt={excerpt} />
       </div>
       <div class={shown.trace ? "explained" : "explained plain"}>
         {shown.trace && (
@@ -79,7 +79,7 @@ export function CauseSection({ cause, story, report, isFirst, next }: CauseProps
           </span>
         )}
       </p>
-      <Evidence violation={shown} story={story} />
+      <Evidence violation={shown} excerpt={excerpt} />
       <Consequences cause={cause} />
     </section>
   );

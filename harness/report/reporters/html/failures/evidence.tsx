@@ -1,24 +1,24 @@
 /** The evidence for a cause: whole requests and responses, and database rows. */
 import type { VNode } from "preact";
-import type { Story } from "../../../failures/story.ts";
+import type { Excerpt } from "../../../failures/excerpt.ts";
 import type { ReportedViolation } from "../../../report.ts";
 import { counted } from "../../counted.ts";
 import { Exchanges } from "./exchanges.tsx";
 import { GroundTruthReading } from "./ground-truth.tsx";
 
-export function Evidence({ violation, story }: { violation: ReportedViolation; story: Story | null }): VNode {
+export function Evidence({ violation, excerpt }: { violation: ReportedViolation; excerpt: Excerpt | null }): VNode {
   const commands = violation.trace?.curl ?? [];
   return (
     <>
-      {story !== null && (
+      {excerpt !== null && (
         <details>
           <summary>
             {violation.action
               ? "The requests and their responses"
               : "The requests, their responses, and the stored data"}
           </summary>
-          <Exchanges story={story} />
-          {!violation.action && <GroundTruthReading violation={violation} story={story} />}
+          <Exchanges excerpt={excerpt} />
+          {!violation.action && <GroundTruthReading violation={violation} excerpt={excerpt} />}
         </details>
       )}
       {commands.length > 0 && (

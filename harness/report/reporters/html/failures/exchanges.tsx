@@ -1,10 +1,10 @@
 /** Each request beside the others, with its response. What differs between two responses is marked. */
 import type { VNode } from "preact";
-import type { Story, StoryRequest } from "../../../failures/story.ts";
+import type { Excerpt, ExcerptRequest } from "../../../failures/excerpt.ts";
 import { anchorOf } from "../anchor.ts";
 import { responseDetail, responseText } from "../words.ts";
 
-export function Exchanges({ story: { requests } }: { story: Story }): VNode {
+export function Exchanges({ excerpt: { requests } }: { excerpt: Excerpt }): VNode {
   const [first] = requests;
   return (
     <div class="two">
@@ -28,20 +28,20 @@ export function Exchanges({ story: { requests } }: { story: Story }): VNode {
  * `lines` is empty if the history is very long or came from a pipe. It is then not read again for line numbers and
  * headers.
  */
-function placeText({ lines = [] }: StoryRequest): string {
+function placeText({ lines = [] }: ExcerptRequest): string {
   if (lines.length === 0) return ". Some headers of its response are left out, see history.ndjson";
   return `, ${lines.length === 1 ? "line" : "lines"} ${lines.join(" and ")} of history.ndjson`;
 }
 
-function requestText({ method, path, headers, body }: StoryRequest): string {
+function requestText({ method, path, headers, body }: ExcerptRequest): string {
   return [`${method} ${path}`, ...headerLines(headers), "", body].join("\n");
 }
 
-function headerLines(headers: StoryRequest["headers"]): readonly string[] {
+function headerLines(headers: ExcerptRequest["headers"]): readonly string[] {
   return Object.entries(headers).map(([name, value]) => `${name}: ${value}`);
 }
 
-function Response({ request, other }: { request: StoryRequest; other: StoryRequest | undefined }): VNode {
+function Response({ request, other }: { request: ExcerptRequest; other: ExcerptRequest | undefined }): VNode {
   // Highlights differing lines only if the statuses are equal. Otherwise nearly every line would differ.
   const isAlike = other?.answer.status === request.answer.status;
   const others = new Set(isAlike && other !== undefined ? linesOf(other) : linesOf(request));
@@ -58,7 +58,7 @@ function Response({ request, other }: { request: StoryRequest; other: StoryReque
   );
 }
 
-function linesOf({ answer: { headers, body } }: StoryRequest): readonly string[] {
+function linesOf({ answer: { headers, body } }: ExcerptRequest): readonly string[] {
   return [...headerLines(headers), "", ...indented(body).split("\n")];
 }
 

@@ -1,6 +1,6 @@
 /** Shows the stored effects of the operation, and the final state of its key. */
 import type { VNode } from "preact";
-import type { Story, StoryEffect } from "../../../failures/story.ts";
+import type { Excerpt, ExcerptEffect } from "../../../failures/excerpt.ts";
 import type { ReportedViolation } from "../../../report.ts";
 import { Scrollable } from "../scrollable.tsx";
 
@@ -8,12 +8,12 @@ const ROWS_MAX = 20;
 
 export function GroundTruthReading({
   violation: { key },
-  story,
+  excerpt,
 }: {
   violation: ReportedViolation;
-  story: Story;
+  excerpt: Excerpt;
 }): VNode {
-  const { effects, charges, records, more } = story;
+  const { effects, charges, records, more } = excerpt;
   return (
     <>
       <p class="after">
@@ -27,23 +27,23 @@ export function GroundTruthReading({
         {records === null ? "" : `Its record at the end: ${records.join(", ") || "none"}. `}
         {more > 0 && `${more} more requests had this key.`}
       </p>
-      {effects !== null && <Rows title="The stored effects" rows={effects} story={story} />}
+      {effects !== null && <Rows title="The stored effects" rows={effects} excerpt={excerpt} />}
       {charges !== null && (
         <Rows
-          title={story.route ? `The effects at ${story.route.dependency}` : "The charges at the processor"}
+          title={excerpt.route ? `The effects at ${excerpt.route.dependency}` : "The charges at the processor"}
           rows={charges}
-          story={story}
+          excerpt={excerpt}
         />
       )}
     </>
   );
 }
 
-function Rows({ title, rows, story }: { title: string; rows: readonly StoryEffect[]; story: Story }): VNode {
+function Rows({ title, rows, excerpt }: { title: string; rows: readonly ExcerptEffect[]; excerpt: Excerpt }): VNode {
   const columns = Object.keys(rows[0]?.columns ?? {});
   if (rows.length === 0) return <p class="soft">{`${title}: none for this operation.`}</p>;
   return (
-    <Scrollable label={`${title}, ${story.violation}`}>
+    <Scrollable label={`${title}, ${excerpt.violation}`}>
       <table class="small">
         <caption>{title}</caption>
         <thead>
@@ -62,7 +62,7 @@ function Rows({ title, rows, story }: { title: string; rows: readonly StoryEffec
                   {values[column]}
                 </td>
               ))}
-              <td>{toldBy(request, story)}</td>
+              <td>{toldBy(request, excerpt)}</td>
             </tr>
           ))}
         </tbody>
@@ -72,7 +72,7 @@ function Rows({ title, rows, story }: { title: string; rows: readonly StoryEffec
   );
 }
 
-function toldBy(request: string | null, { requests }: Story): string {
+function toldBy(request: string | null, { requests }: Excerpt): string {
   const label = requests.find(({ id }) => id === request)?.label;
   return label === undefined ? "by no response above" : `by the response to ${label}`;
 }

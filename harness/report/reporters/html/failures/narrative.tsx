@@ -2,8 +2,8 @@
 
 import type { ComponentChildren } from "preact";
 import type { InvariantId } from "../../../../model/run/invariant.ts";
+import type { Excerpt, ExcerptRequest } from "../../../failures/excerpt.ts";
 import { changedFields } from "../../../failures/request-difference.ts";
-import type { Story, StoryRequest } from "../../../failures/story.ts";
 import { totalOf } from "../../../older-report.ts";
 import type { ReportedViolation } from "../../../report.ts";
 import { capitalized } from "../../capitalized.ts";
@@ -16,7 +16,7 @@ import { nameOf, senderOf } from "./sender.tsx";
 /**
  * Builds the closing sentence after the description of the requests. Null means that the violation's message is used.
  */
-type Ending = ((violation: ReportedViolation, story: Story) => string | null) | null;
+type Ending = ((violation: ReportedViolation, excerpt: Excerpt) => string | null) | null;
 
 const ENDINGS: Readonly<Record<InvariantId, Ending>> = {
   "consumed-once": duplicated,
@@ -68,24 +68,28 @@ const ENDINGS: Readonly<Record<InvariantId, Ending>> = {
   "owner-rules-hold": null,
 };
 
-export function narrativeOf(violation: ReportedViolation, story: Story): ComponentChildren | null {
-  const ending = ENDINGS[violation.invariant as InvariantId]?.(violation, story);
-  const [first, ...others] = story.requests;
+export function narrativeOf(violation: ReportedViolation, excerpt: Excerpt): ComponentChildren | null {
+  const ending = ENDINGS[violation.invariant as InvariantId]?.(violation, excerpt);
+  const [first, ...others] = excerpt.requests;
   if (!ending || first === undefined) return null;
   const later = others.map((one) => {
     const when = durationText(one.invokedAt - first.invokedAt);
-    return `${one.label} came ${when} after ${first.label} with ${differenceOf(first, one, story)}, and got ${responseText(one)}. `;
+    return `${one.label} came ${when} after ${first.label} with ${differenceOf(first, one, excerpt)}, and got ${responseText(one)}. `;
   });
   return (
     <>
-      {senderOf(first, story)} {first.isInvalid && "invalid "}
+      {senderOf(first, excerpt)} {first.isInvalid && "invalid "}
       {nameOf(first)} ({first.label}) got {responseText(first)}. {later.join("")}
       <strong>{ending}</strong>.
     </>
   );
 }
 
-function differenceOf(first: StoryRequest, other: StoryRequest, { isMessage, hasOtherCredential }: Story): string {
+function differenceOf(
+  first: ExcerptRequest,
+  other: ExcerptRequest,
+  { isMessage, hasOtherCredential }: Excerpt,
+): string {
   const key = isMessage ? "message id" : "key";
   if (other.key !== first.key) return `another ${key}`;
   const same = `the same ${key}`;
@@ -97,14 +101,14 @@ function differenceOf(first: StoryRequest, other: StoryRequest, { isMessage, has
   return isShort ? `${same} but the ${field.name} ${field.to} instead of ${field.from}` : `${same} but another payload`;
 }
 
-function duplicated(_: ReportedViolation, story: Story): string | null {
-  const { effectCount, requests, more, otherTable = "the stored data" } = story;
+function duplicated(_: ReportedViolation, excerpt: Excerpt): string | null {
+  const { effectCount, requests, more, otherTable = "the stored data" } = excerpt;
   if (effectCount < 2) return null;
-  return `After ${counted(requests.length + more, "request")}, there are ${effectCount} ${pluralOf(storedOf(story))} in ${otherTable}`;
+  return `After ${counted(requests.length + more, "request")}, there are ${effectCount} ${pluralOf(storedOf(excerpt))} in ${otherTable}`;
 }
 
-function lost({ kind }: ReportedViolation, story: Story): string {
-  const [thing, { effectCount }] = [storedOf(story), story];
+function lost({ kind }: ReportedViolation, excerpt: Excerpt): string {
+  const [thing, { effectCount }] = [storedOf(excerpt), excerpt];
   if (kind === "missing-charge") return "The provider has no charge for it";
   if (kind === "missing-call") return "A required call to a dependency never took effect";
   return `The service stored ${effectCount === 0 ? `no ${thing} for it` : `only ${effectCount} ${effectCount === 1 ? thing : pluralOf(thing)}`}`;
@@ -115,7 +119,7 @@ function wrongTotal(violation: ReportedViolation): string | null {
   return what === undefined ? null : `At the end, ${what} is ${found} instead of ${due}`;
 }
 
-function called(_: ReportedViolation, { calls, charges, route }: Story): string | null {
+function called(_: ReportedViolation, { calls, charges, route }: Excerpt): string | null {
   if (route !== undefined) return callEnding(route);
   const made = calls?.filter(({ kind }) => kind === "charge").length ?? 0;
   const paid = charges?.filter(({ columns }) => columns["status"] !== "declined").length ?? 0;

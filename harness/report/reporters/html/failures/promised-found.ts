@@ -1,6 +1,6 @@
 /** What was promised and what was found, each in a few words. The evidence below has the whole responses. */
 import { blockedText } from "../../../../core/span-text.ts";
-import type { Story } from "../../../failures/story.ts";
+import type { Excerpt } from "../../../failures/excerpt.ts";
 import type { ReportedViolation } from "../../../report.ts";
 import { isCut } from "../headline.ts";
 import { pluralOf, storedOf } from "../nouns.ts";
@@ -11,12 +11,12 @@ export interface PromisedFound {
   readonly found: string;
 }
 
-export function promisedFound(violation: ReportedViolation, story: Story | null): PromisedFound {
+export function promisedFound(violation: ReportedViolation, excerpt: Excerpt | null): PromisedFound {
   const { kind, durationMs, expected, actual } = violation;
   const isLate = kind === "no-final-response" && durationMs !== undefined;
-  const thing = story === null ? "effect" : storedOf(story);
+  const thing = excerpt === null ? "effect" : storedOf(excerpt);
   return (
-    (story === null ? null : special(violation, story)) ??
+    (excerpt === null ? null : special(violation, excerpt)) ??
     fromFigures(violation, thing) ?? {
       promised: isLate ? `a final response within ${timeText(durationMs)}` : withoutBody(expected),
       found: withoutBody(actual),
@@ -27,9 +27,9 @@ export function promisedFound(violation: ReportedViolation, story: Story | null)
 /** Shorter texts for specific invariants. Returns null if the violation's own texts are short enough. */
 function special(
   { invariant, harm, kind, header, expected, actual }: ReportedViolation,
-  story: Story,
+  excerpt: Excerpt,
 ): PromisedFound | null {
-  const { requests, charges, thing } = story;
+  const { requests, charges, thing } = excerpt;
   const [first, second] = requests;
   const last = requests.at(-1);
   if (first === undefined || last === undefined) return null;
@@ -52,7 +52,7 @@ function special(
         return { promised: `${header}: ${expected}`, found };
       }
       if (second === undefined) return null;
-      if (isCut(story)) {
+      if (isCut(excerpt)) {
         return {
           promised: `the whole response, ${first.answer.bytes} bytes`,
           found: `only ${second.answer.bytes} bytes`,

@@ -3,7 +3,7 @@ import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
 import type { Effect } from "../../../model/run/event.ts";
 import type { Recorded } from "../../../model/run/history.ts";
 import { type OutboundCall, resultWordOf } from "../../../model/run/outbound.ts";
-import type { StoryCall, StoryEffect } from "../../../report/failures/story.ts";
+import type { ExcerptCall, ExcerptEffect } from "../../../report/failures/excerpt.ts";
 
 /** The maximum number of effects to list. The page only counts further ones. */
 export const EFFECTS_MAX = 60;
@@ -12,7 +12,7 @@ export function effectsOf(
   effects: readonly Effect[] | null,
   thing: string,
   requests: readonly Recorded[],
-): readonly StoryEffect[] | null {
+): readonly ExcerptEffect[] | null {
   if (effects === null) return null;
   const rows = effects.map(({ columns }) => columns);
   const telling = columnThatDiffers(rows);
@@ -25,7 +25,7 @@ export function effectsOf(
 export function chargesOf(
   calls: readonly OutboundCall[],
   requests: readonly Recorded[],
-): readonly StoryEffect[] | null {
+): readonly ExcerptEffect[] | null {
   const charges = calls.filter(({ result }) => result === "executed" || result === "declined");
   if (charges.length === 0) return null;
   return charges.slice(0, EFFECTS_MAX).map(({ id = "", key, amount = "", result }, index) => ({
@@ -35,7 +35,7 @@ export function chargesOf(
   }));
 }
 
-export function callsOf(calls: readonly OutboundCall[]): readonly StoryCall[] | null {
+export function callsOf(calls: readonly OutboundCall[]): readonly ExcerptCall[] | null {
   if (calls.length === 0) return null;
   return calls
     .slice(0, EFFECTS_MAX)

@@ -1,17 +1,17 @@
-/** Collects the calls to one route of a dependency, for the description (story) of a violation. */
+/** Collects the calls to one route of a dependency, for the excerpt of a violation. */
 
 import type { History, Recorded } from "../../../model/run/history.ts";
-import type { Story } from "../../../report/failures/story.ts";
+import type { Excerpt } from "../../../report/failures/excerpt.ts";
 import type { ReportedViolation } from "../../../report/report.ts";
 import { findingOf } from "../../judge/ledger/call-findings.ts";
-import { EFFECTS_MAX, namedBy } from "./story-effects.ts";
+import { EFFECTS_MAX, namedBy } from "./excerpt-effects.ts";
 
 /** Returns null if the violation is not about a dependency call. */
-export function callStoryOf(
+export function callExcerptOf(
   history: History,
   { call, attempts }: ReportedViolation,
   requests: readonly Recorded[],
-): Pick<Story, "charges" | "calls" | "route"> | null {
+): Pick<Excerpt, "charges" | "calls" | "route"> | null {
   const finding = call && findingOf(history, { call, attempts });
   if (finding === undefined) return null;
   const { kind, calls, effects, allowed } = finding;

@@ -1,32 +1,32 @@
-/** Builds the story of each cause: the requests that show it, and their effects. */
+/** Builds the excerpt of each cause: the requests that show it, and their effects. */
 
 import { mainCallsOf } from "../../../model/run/calls-of.ts";
 import type { GroundTruth, History, Recorded } from "../../../model/run/history.ts";
 import { movesMoney } from "../../../model/run/outbound.ts";
 import { describe } from "../../../model/target/operation.ts";
+import type { Excerpt, ExcerptRequest } from "../../../report/failures/excerpt.ts";
 import { resourceNameOf } from "../../../report/failures/resource-name.ts";
 import { shownAttempt } from "../../../report/failures/shown-attempt.ts";
-import type { Story, StoryRequest } from "../../../report/failures/story.ts";
 import type { Report, ReportedViolation } from "../../../report/report.ts";
 import type { Judgement } from "../../judge/judge.ts";
 import { historyNamed } from "../../judge/trials/minimised.ts";
 import { hasOtherCredential, isInvalid } from "../advice/attempts.ts";
 import { subjectOf } from "../advice/incident.ts";
+import { callExcerptOf } from "./excerpt-calls.ts";
+import { callsOf, chargesOf, effectsOf } from "./excerpt-effects.ts";
 import { shownEffects } from "./shown-effects.ts";
-import { callStoryOf } from "./story-calls.ts";
-import { callsOf, chargesOf, effectsOf } from "./story-effects.ts";
 
-/** The maximum number of causes that get a story. Further ones are only listed. */
-const STORIES_MAX = 12;
+/** The maximum number of causes that get an excerpt. Further ones are only listed. */
+const EXCERPTS_MAX = 12;
 
-/** Builds one story (the requests and effects that show a violation) for each cause, in report order. */
-export function storiesOf({ history }: Judgement, { causes = [], invariants }: Report): readonly Story[] {
+/** Builds one excerpt for each cause, in report order. */
+export function excerptsOf({ history }: Judgement, { causes = [], invariants }: Report): readonly Excerpt[] {
   const violations = new Map(invariants.flatMap((one) => one.violations).map((one) => [one.id, one]));
   const leads = causes.length > 0 ? causes.map((cause) => cause.violation) : firstOfEach(invariants);
-  return leads.slice(0, STORIES_MAX).flatMap((id) => {
+  return leads.slice(0, EXCERPTS_MAX).flatMap((id) => {
     const violation = causes.find((cause) => cause.violation === id)?.recipe?.failure ?? violations.get(id);
     const scenario = violation && historyNamed(history, violation.scenario);
-    return violation && scenario ? (storyOf(violation, scenario) ?? []) : [];
+    return violation && scenario ? (excerptOf(violation, scenario) ?? []) : [];
   });
 }
 
@@ -35,7 +35,7 @@ function firstOfEach(invariants: Report["invariants"]): readonly string[] {
   return invariants.flatMap(({ violations: [first] }) => (first === undefined ? [] : [first.id]));
 }
 
-function storyOf(violation: ReportedViolation, history: History): Story | null {
+function excerptOf(violation: ReportedViolation, history: History): Excerpt | null {
   const shown = violation.witnesses.flatMap(
     ({ id }) => history.attempts.find(({ attempt }) => attempt.id === id) ?? [],
   );
@@ -60,12 +60,12 @@ function storyOf(violation: ReportedViolation, history: History): Story | null {
     effectCount: shownEffects(history, references)?.length ?? 0,
     charges: chargesOf(mainCallsOf(history, reference).filter(movesMoney), shown),
     calls: callsOf(mainCallsOf(history, reference)),
-    ...callStoryOf(history, violation, shown),
+    ...callExcerptOf(history, violation, shown),
     records: key === null ? null : (known(history.records)?.get(key) ?? null),
   };
 }
 
-function otherTableOf({ run, footprints }: History, { attempt }: Recorded, thing: string): Pick<Story, "otherTable"> {
+function otherTableOf({ run, footprints }: History, { attempt }: Recorded, thing: string): Pick<Excerpt, "otherTable"> {
   const queried = run.endpoints[attempt.endpoint]?.writes?.find(({ isEffect }) => isEffect)?.text ?? "";
   const watched = footprints?.tallies
     .get(attempt.reference)
@@ -82,7 +82,7 @@ function known<Value>(truth: GroundTruth<Value>): Value | null {
   return truth.known ? truth.value : null;
 }
 
-function requestOf(recorded: Recorded, history: History, label: string): StoryRequest {
+function requestOf(recorded: Recorded, history: History, label: string): ExcerptRequest {
   const { attempt, invokedAt, completedAt, outcome } = recorded;
   const { caller, replica, request, key } = shownAttempt(attempt, history);
   const hasResponse = outcome.kind === "responded";
