@@ -12,7 +12,6 @@ import { progressOn } from "../api/terminal/progress.ts";
 import { isVerbose } from "../api/terminal/verbose.ts";
 import { SITUATIONS } from "../model/run/scorecard.ts";
 import { invariants } from "../operations/judge/invariants/list.ts";
-import { runAll } from "../operations/run/running-order.ts";
 import { cellsOfViolation } from "../report/failure-cells.ts";
 import type { ReportedViolation } from "../report/report.ts";
 import { routeHeadline } from "../report/reported-route.ts";
@@ -50,7 +49,7 @@ export async function recheckJourneys(
   const progress = progressOn(process.stderr);
   const judgement = await run(replay.target, await recheckScenarios(all, options.times), invariants, {
     ...runOptionsOf(replay, { options, directory, signal, progress }),
-    play: (stages, scenarios, size) => runAll(stages, scenarios, size, progress, () => true, ONLY_PROGRESS),
+    watch: ONLY_PROGRESS,
   }).finally(progress.end);
   const report = reportOf(judgement);
   await saveReports(report, judgement, directory);

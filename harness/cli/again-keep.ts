@@ -9,12 +9,12 @@ import { join, resolve } from "node:path";
 import { type Session, sessionOf } from "../api/failures/debug-session.ts";
 import type { RecordedViolation } from "../api/failures/recorded-violation.ts";
 import { run } from "../api/run/engine.ts";
+import type { JourneyEngine } from "../api/run/journey-engine.ts";
 import { progressOn } from "../api/terminal/progress.ts";
 import { escaped } from "../core/escaped.ts";
 import { messageOf } from "../core/fail.ts";
 import { shellWord } from "../core/shell-word.ts";
 import { removedAtEnd } from "../history/removed-at-end.ts";
-import type { JourneyContext } from "../journeys/journey-context.ts";
 import { TestFailure } from "../journeys/record/record-test.ts";
 import { keylessKindOf } from "../model/run/related.ts";
 import { redacted } from "../model/target/secrets.ts";
@@ -36,7 +36,7 @@ export async function debugFailure(replay: RecordedViolation, options: Repeating
   const untilStop = { ...progress, step: (text: string) => void (signal.aborted || progress.step(text)) };
   await run(replay.target, [session.scenario], invariants, {
     ...runOptionsOf(replay, { options, directory, signal, progress: untilStop }),
-    play: async ([first, ...others], ...rest) => {
+    play: async ([first, ...others], scenarios, size, shown, journeys) => {
       const played: string[] = [];
       const keep = async (playAgain?: () => Promise<void>): Promise<void> => {
         progress.end();
@@ -46,11 +46,12 @@ export async function debugFailure(replay: RecordedViolation, options: Repeating
             "usage",
             `the journey no longer has a clean play of ${replay.violation.route.name}: run all of it again`,
           );
-        await handOver(stage, { ...session, before: [...session.before, ...played] }, directory, playAgain);
+        await handOver(stage, { ...session, before: [...session.before, ...played] }, directory, journeys, playAgain);
       };
-      const stage: Stage & Pick<JourneyContext, "keep"> = { ...first, skipsRecovery: true, keep };
+      const stage: Stage = { ...first, skipsRecovery: true };
       if (session.recipe !== undefined) showNews(stage, (line) => played.push(`    ${line}`), session);
-      if (session.isPlayed) await runAll([stage, ...others], ...rest);
+      const given = [[stage, ...others], scenarios, size, shown] as const;
+      if (session.isPlayed) await (journeys ? journeys.run(...given, { keep }) : runAll(...given));
       await keep();
       // Otherwise the run would resume the scenario and retry its open keys.
       stage.state.played.clear();
@@ -62,11 +63,12 @@ async function handOver(
   stage: Stage,
   session: Session,
   directory: string,
+  journeys: JourneyEngine | undefined,
   onCheckpoint?: () => Promise<void>,
 ): Promise<void> {
   const print = (text: string): void => void process.stdout.write(`${redacted(text, stage.secrets)}\n`);
   const { lines, secrets } = await scriptOf(stage, session.scenario.id, session.manual);
-  const playAgain = playerOf(stage, session, print, onCheckpoint);
+  const playAgain = playerOf(stage, session, print, journeys, onCheckpoint);
   // Stores the secrets in a temporary folder that only the current user can read.
   const folder = await mkdtemp(join(tmpdir(), "idemproof-keep-"));
   using _ = removedAtEnd(folder);
@@ -98,6 +100,7 @@ function playerOf(
   stage: Stage,
   { recipe, scenario }: Session,
   print: (text: string) => void,
+  journeys: JourneyEngine | undefined,
   onCheckpoint?: () => Promise<void>,
 ): () => void {
   const planned = stage.state.plans.get(scenario.id);
@@ -108,7 +111,13 @@ function playerOf(
       count += 1;
       print("playing");
       await (
-        onCheckpoint?.() ?? runRecipe({ ...stage, running: planned?.running ?? stage.running }, `again-${count}`, steps)
+        onCheckpoint?.() ??
+        runRecipe(
+          { ...stage, running: planned?.running ?? stage.running },
+          `again-${count}`,
+          steps,
+          journeys?.play.bind(journeys),
+        )
       ).then(
         () => print("played"),
         (error: unknown) => stage.signal.aborted || print(escaped(`it could not be played: ${messageOf(error)}`)),

@@ -1,7 +1,7 @@
 /** All that the journeys get from the run. Their code calls it `service`. */
 
 import type { CellCount } from "../model/run/progress.ts";
-import type { RelatedGroup } from "../model/run/related.ts";
+import type { RouteGroup } from "../model/run/route-group.ts";
 import type { RouteJudge } from "../model/run/route-judge.ts";
 import type { ProgressLog } from "../model/run/saved-progress.ts";
 import type { SuiteLinker } from "../model/run/suite-requests.ts";
@@ -37,7 +37,7 @@ export interface RouteWatch {
   /** Sets the source of the cell count that later progress lines show. */
   countWith?(count: () => CellCount): void;
   /** Reports a confirmed failure. */
-  fail(group: RelatedGroup): void;
+  fail(group: RouteGroup): void;
   /** For a route that has only known failures so far: whether this failure is not among them. */
   isUnknown?(route: string, trial: TrialIdentity, wrong: readonly string[]): boolean;
   /** Whether a reported failure of this route is missing from the known failures. */

@@ -102,7 +102,7 @@ async function fuzzJourneys(target: Target, choice: RouteChoice, options: RunOpt
   return run(await withRoutesInCode(target, false), scenarios, invariants, {
     ...options,
     onEvent: watch.onEvent,
-    play: (stages, all, size, progress) => runAll(stages, all, size, progress, undefined, watch),
+    watch,
   });
 }
 

@@ -10,13 +10,12 @@ import { Failure, messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import { Journal } from "../../history/journal.ts";
 import { emptyOf, makeLogs, RUN_FILES } from "../../history/report-directory.ts";
-import { routeJudge } from "../../journeys/judge/route-judge.ts";
 import { TestFailure } from "../../journeys/record/record-test.ts";
-import { runJourneys } from "../../journeys/run-journeys.ts";
 import type { Event, StageName } from "../../model/run/event.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
+import type { Progress } from "../../model/run/progress.ts";
 import { newRunId } from "../../model/run/run-id.ts";
-import type { Resumption } from "../../model/run/saved-progress.ts";
+import type { ProgressLog, Resumption } from "../../model/run/saved-progress.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import { redacted, secretsOf } from "../../model/target/secrets.ts";
@@ -29,6 +28,7 @@ import { type End, endingOf, watchLosses } from "../../operations/run/ending.ts"
 import { type Environments, openEnvironments, proxiesOf } from "../../operations/run/environments.ts";
 import { readGroundTruth } from "../../operations/run/last-reading.ts";
 import { watchMachine } from "../../operations/run/machine-watch.ts";
+import type { RunSize } from "../../operations/run/plan-context.ts";
 import { runFactsOf } from "../../operations/run/run-facts.ts";
 import { sizeFor } from "../../operations/run/run-plan.ts";
 import { manyListeners, runAll, type Stages } from "../../operations/run/running-order.ts";
@@ -45,6 +45,7 @@ import { TooManyRows } from "../../service/stores/row-budget.ts";
 import { judgedFile } from "../judge/judged-file.ts";
 import { minimise } from "../minimise/minimise.ts";
 import { type FitOptions, fitRun } from "./fit-run.ts";
+import { JourneyEngine, type RunWatch } from "./journey-engine.ts";
 import { withoutQueries } from "./journey-queries.ts";
 import { withOverheardTraces } from "./overheard-traces.ts";
 import { type RepeatOptions, Repeats } from "./repeats.ts";
@@ -63,7 +64,17 @@ export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailur
   /** Notes to store in the history and show in the report. */
   readonly notes?: readonly string[];
   /** Replaces the default way of running the scenarios. They then only decide which servers to start. */
-  readonly play?: typeof runAll;
+  readonly play?: (
+    stages: Stages,
+    scenarios: readonly Scenario[],
+    size: RunSize,
+    progress: Progress,
+    journeys?: JourneyEngine,
+  ) => Promise<void>;
+  /** Judges the scenarios while they run, and may end the run early. */
+  readonly watch?: RunWatch;
+  /** Selects the scenarios of operations that this shard runs. Default: all. */
+  readonly isOwn?: (scenario: Scenario) => boolean;
   readonly onEvent?: (event: Event) => void;
   /** Should the failures of this judgement be minimised? Default: no. */
   readonly minimises?: (judgement: Judgement) => boolean;
@@ -154,18 +165,18 @@ async function record(
 ): Promise<Judgement> {
   const clockSetMs = watchWallClock();
   await using journal = new Journal(path, given.onEvent);
-  const stageOf = stageMaker(target, journal, secrets, given);
+  const progressLog = given.resumption?.open();
+  const stageOf = stageMaker(target, journal, secrets, given, progressLog);
   const later = environments.others.then((others) => others.map(stageOf));
-  const { openAnother } = environments;
-  const withAnother: Stage["withAnother"] =
-    openAnother &&
-    (async (signal, work) => {
-      const opened = await openAnother(target, signal);
-      await using _ = opened[1];
-      const stage = stageOf(opened);
-      await work({ ...stage, signal: manyListeners(signal), idPrefix: `${stage.idPrefix ?? ""}${opened[0]}-` });
-    });
-  const leading = { ...stageOf(environments.first), ...(withAnother && { withAnother }) };
+  const withAnother = async (signal: AbortSignal, work: (stage: Stage) => Promise<void>): Promise<void> => {
+    const opened = await environments.openAnother?.(target, signal);
+    if (opened === undefined) return;
+    await using _ = opened[1];
+    const stage = stageOf(opened);
+    await work({ ...stage, signal: manyListeners(signal), idPrefix: `${stage.idPrefix ?? ""}${opened[0]}-` });
+  };
+  const journeys = target.file.journeys && new JourneyEngine({ progressLog, started: given.started, withAnother });
+  const leading = stageOf(environments.first);
   await using found = await calibrate([leading], { ...given, scenarios, later, upAt: given.started?.upAt }).catch(
     (error: unknown) => {
       // If another environment failed to start, that also aborted the calibration, so report that failure.
@@ -197,7 +208,13 @@ async function record(
   };
   const repeats = new Repeats(stages, { ...options, size });
   const playing: Stages = [untilCrash(first), ...stages.slice(1).map(untilCrash)];
-  for (let work = () => (options.play ?? runAll)(playing, scenarios, size, options.progress); ; ) {
+  const { progress, watch } = options;
+  const play = (): Promise<void> => {
+    if (options.play) return options.play(playing, scenarios, size, progress, journeys);
+    if (journeys) return journeys.run(playing, scenarios, size, progress, { watch });
+    return runAll(playing, scenarios, size, progress, options.isOwn, watch);
+  };
+  for (let work = play; ; ) {
     await recordToTheEnd(stages, work, clockSetMs, options);
     options.progress.phase?.("judging and reports");
     options.progress.step("judging");
@@ -274,20 +291,17 @@ function stageMaker(
   target: Target,
   journal: Journal,
   secrets: readonly string[],
-  { signal, timeoutMs, started, resumption }: RunOptions,
+  { signal, timeoutMs }: RunOptions,
+  progressLog: ProgressLog | undefined,
 ) {
   const runId = newRunId();
-  const progressLog = resumption?.open();
-  const { count = 0, lastAt = 0 } = progressLog?.earlier ?? {};
+  const { count = 0, lastAt = 0, lastAttempt = 0 } = progressLog?.earlier ?? {};
   const began = performance.now() - lastAt / 1000;
   const now = (): number => Math.round((performance.now() - began) * 1000);
   return ([name, { target: running }]: Environments["first"]): Stage => ({
     ...openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs }),
-    runJourneys: (step, service) => runJourneys(step, service, started?.takeRecording()),
-    routeJudge,
-    progressLog,
     ...(count > 0 && { idPrefix: `run-${count + 1}-` }),
-    loadSuiteLinker: async () => (await import("../../journeys/recordings/suite/suite-linker.ts")).suiteLinker,
+    lastAttempt,
   });
 }
 

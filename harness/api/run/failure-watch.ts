@@ -16,14 +16,13 @@ import type { History, RunHistory } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
-import { isRouteGroup, type RouteGroup } from "../../model/run/route-group.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
 import { excerpt, type Micros } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { withFootprints } from "../../operations/judge/footprints/footprints.ts";
 import { ledgerOf } from "../../operations/judge/ledger/ledger.ts";
 import type { ScenarioVerdict } from "../../operations/judge/scenario-verdict.ts";
 import { readInterim } from "../../operations/run/interim-reading.ts";
-import type { ScenarioWatch } from "../../operations/run/running-order.ts";
 import type { Stage, TrialWatch } from "../../operations/run/stage.ts";
 import { isCertainlyNew } from "../../report/known.ts";
 import type { RouteViolation } from "../../report/known-defects.ts";
@@ -34,6 +33,7 @@ import { entriesOf, unknownIn } from "../../report/known-trials.ts";
 import { failedTrialText } from "../../report/reported-route.ts";
 import { followsFromRace } from "../../report/same-race.ts";
 import { type CertainFrom, certainFrom } from "./certain-violations.ts";
+import type { RunWatch } from "./journey-engine.ts";
 import { RecordSoFar } from "./record-so-far.ts";
 
 /**
@@ -63,7 +63,7 @@ interface Suspect {
   readonly from: CertainFrom;
 }
 
-export class FailureWatch implements ScenarioWatch {
+export class FailureWatch implements RunWatch {
   readonly #choices: WatchChoices;
   readonly #progress: Pick<Progress, "failure">;
   readonly #record = new RecordSoFar();
@@ -118,26 +118,31 @@ export class FailureWatch implements ScenarioWatch {
     }
   }
 
-  groupsOf(stage: Stage, id: string): Pick<TrialWatch, "harmIn" | "fail" | "isUnknown" | "hasNewFailure"> {
+  groupsOf(stage: Stage, id: string): Pick<TrialWatch, "harmIn" | "fail"> {
     return {
       harmIn: (group) => {
         const verdict = this.#judgeGroup(id, group);
         if (verdict?.findings.every((one) => one.verdict.result !== "fail")) return "none";
         return verdict && this.#suspectsIn(verdict, stage, stage.now()).some(isTwice) ? "twice" : "other";
       },
+      fail: (group) => {
+        const verdict = this.#failed.has(id) ? undefined : this.#judgeGroup(id, group);
+        const suspects = verdict ? this.#suspectsIn(verdict, stage, stage.now()) : [];
+        const worst = suspects.find(isTwice);
+        if (worst !== undefined) this.#tell(id, worst, stage);
+      },
+    };
+  }
+
+  routesOf(id: string): ReturnType<RunWatch["routesOf"]> {
+    return {
       isUnknown: (route, trial, wrong) => {
         const { known = [], hasBase } = this.#choices;
         const mayDecide = hasBase || (entriesOf(route, known).some(({ trials }) => trials) && !this.#failed.has(route));
         return mayDecide && unknownIn({ ...trial, route, wrong: [...wrong] }, known).length > 0;
       },
       hasNewFailure: (route) => this.#failed.has(route),
-      fail: (group) => {
-        if (isRouteGroup(group)) return this.#failRoute(id, group);
-        const verdict = this.#failed.has(id) ? undefined : this.#judgeGroup(id, group);
-        const suspects = verdict ? this.#suspectsIn(verdict, stage, stage.now()) : [];
-        const worst = suspects.find(isTwice);
-        if (worst !== undefined) this.#tell(id, worst, stage);
-      },
+      fail: (group) => this.#failRoute(id, group),
     };
   }
 

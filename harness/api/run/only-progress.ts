@@ -1,7 +1,8 @@
-import type { ScenarioWatch } from "../../operations/run/running-order.ts";
+import type { RunWatch } from "./journey-engine.ts";
 
-/** A `ScenarioWatch` that does nothing. It exists because a journey prints its progress only if it has a watch. */
-export const ONLY_PROGRESS: ScenarioWatch = {
+/** A `RunWatch` that does nothing. It exists because a journey prints its progress only if it has a watch. */
+export const ONLY_PROGRESS: RunWatch = {
   after: async () => undefined,
   groupsOf: () => ({ harmIn: () => "none", fail: () => undefined }),
+  routesOf: () => ({ fail: () => undefined }),
 };

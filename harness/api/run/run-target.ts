@@ -15,7 +15,6 @@ import { withFit } from "../../operations/report/with-fit.ts";
 import { type Division, divideScenarios } from "../../operations/run/division.ts";
 import { outlineOf } from "../../operations/run/outline.ts";
 import type { RunSize } from "../../operations/run/plan-context.ts";
-import { runAll } from "../../operations/run/running-order.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import { failingRoutesIn } from "../../report/known-trials.ts";
 import { knownFiles, withKnown } from "../failures/known-reports.ts";
@@ -267,9 +266,10 @@ async function runOnce(
       shard,
       resumption,
       onEvent: watch.onEvent,
+      watch,
       // Filters a shard's scenarios only here. The shard starts and calibrates as an unsharded run does, so its scenarios
       // get the same plans.
-      play: (stages, all, fitted) => runAll(stages, all, fitted, progress, ownIn(part, work, choices), watch),
+      isOwn: ownIn(part, work, choices),
       // `inspect` applies only to a target that the run started. Any other keeps running anyway.
       ...(inspect &&
         part.target.file.start !== undefined && {

@@ -7,7 +7,7 @@ import { setMaxListeners } from "node:events";
 import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { run } from "../../api/run/engine.ts";
+import { type RunOptions, run } from "../../api/run/engine.ts";
 import { type EngineChoices, engineOptionsOf } from "../../api/run/engine-options.ts";
 import { CONCURRENCY, sizeOf } from "../../api/run/run-size.ts";
 import { loadScenarios } from "../../api/scenarios.ts";
@@ -111,7 +111,7 @@ export async function judged(
       { ...choices, skipAddressCheck: true, timeoutMs: TIMEOUT_MS.most },
       setting,
     );
-    const play: typeof runAll = (stages, all, size) => runAll(stages, all, size, progress, undefined, watch);
+    const play: RunOptions["play"] = (stages, all, size) => runAll(stages, all, size, progress, undefined, watch);
     return await run(target, scenarios, invariants, { ...options, isPlain: true, ...(watch && { play }) });
   } finally {
     progress.end();

@@ -6,9 +6,7 @@
 import type { HttpRequest } from "../../model/target/operation.ts";
 import type { Values } from "../../model/target/payload-format.ts";
 import type { GroupOutline } from "../../model/target/related.ts";
-import type { ScenarioContext } from "../../service/run-context.ts";
 import type { Member, RelatedObject } from "../../service/sending/member.ts";
-import type { Stage } from "../run/stage.ts";
 
 export interface Group extends GroupOutline {
   /** The members, in the declared order. */
@@ -46,9 +44,4 @@ export interface Read {
   /** JSON pointers of the fields that must not differ. */
   readonly count: readonly string[];
   request(object: RelatedObject): HttpRequest;
-}
-
-/** The environment and the helpers that a scenario provides to its trials. */
-export interface TrialTools extends ScenarioContext {
-  readonly stage: Stage;
 }

@@ -16,8 +16,7 @@ import {
   shortName,
   type WatchHooks,
 } from "../../service/store-proxy/statement-watch.ts";
-import type { Stage } from "../run/stage.ts";
-import type { TrialTools } from "./group.ts";
+import type { ScenarioStage, Stage } from "../run/stage.ts";
 
 type Statement = NonNullable<HandlerPoint["statement"]>;
 type Decide = (statement: Statement, ...heard: Parameters<WatchHooks["decide"]>) => ReturnType<WatchHooks["decide"]>;
@@ -69,8 +68,8 @@ interface Failing {
 }
 
 /** Sends the message with the fault injected into its handler. Resolves to true if the fault fired. */
-export async function underFault(tools: TrialTools, failing: Failing): Promise<boolean> {
-  const { stage, faults } = tools;
+export async function underFault(stage: ScenarioStage, failing: Failing): Promise<boolean> {
+  const { faults } = stage;
   const { trial, member, send, meanwhile } = failing;
   const { id, at, isAfter } = failing.fault;
   const { statement: due, place, verb } = at;
@@ -79,7 +78,7 @@ export async function underFault(tools: TrialTools, failing: Failing): Promise<b
     await stage.running.controls.sqlite?.chooseWrite({ table: place, verb });
     return faults.around({ fault: "write-refused", moment: 1 }, names, send);
   }
-  if (due === undefined) return id === "kill" ? underKillAtCall(tools, failing) : underFailedCall(tools, failing);
+  if (due === undefined) return id === "kill" ? underKillAtCall(stage, failing) : underFailedCall(stage, failing);
   const kill = member.command === undefined ? "kill-replica" : "kill-command";
   const fault: FaultStep = id === "kill" ? { fault: kill } : { fault: "write-refused" };
   const arm: Arm = (strike) =>
@@ -101,10 +100,10 @@ export async function underFault(tools: TrialTools, failing: Failing): Promise<b
  * Starts the outage only when the chosen call is held at the mock, so that it hits no earlier call and no call of a
  * duplicate.
  */
-async function underFailedCall({ stage, faults }: TrialTools, failing: Failing): Promise<boolean> {
+async function underFailedCall({ running, faults }: ScenarioStage, failing: Failing): Promise<boolean> {
   const { trial, member, fault, send, meanwhile } = failing;
   const { place: call, nth = 1 } = fault.at;
-  const calls = stage.running.dependencies?.faults;
+  const calls = running.dependencies?.faults;
   if (calls === undefined) return false;
   let release = (): void => undefined;
   let count = 0;
@@ -134,9 +133,12 @@ async function underFailedCall({ stage, faults }: TrialTools, failing: Failing):
 }
 
 /** Kills a command during a call. The call takes effect, but the command does not get the response. */
-function underKillAtCall({ stage, faults }: TrialTools, { trial, member, fault, send }: Failing): Promise<boolean> {
+function underKillAtCall(
+  { running, faults }: ScenarioStage,
+  { trial, member, fault, send }: Failing,
+): Promise<boolean> {
   const { place, nth = 1 } = fault.at;
-  const calls = stage.running.dependencies?.faults;
+  const calls = running.dependencies?.faults;
   if (calls === undefined) return Promise.resolve(false);
   const arm: Arm = (strike) => {
     let count = 0;

@@ -62,14 +62,8 @@ export class FaultyQueue {
     // Ignore a failed fetch here, because `open` throws the error.
     lateLinks.fetching.ended.then(stop, stop);
     yield* this.#take(stage, ({ usesLinks }) => isFetching && !usesLinks, role);
-    if (!this.#waiting.some((scenario) => this.#needsToxiproxy({ stage, scenario }))) return stage;
-    const hurryAt = performance.now() + LAST_SCENARIOS_MS;
-    while (isFetching && !stage.signal.aborted) {
-      progress.waiting?.(`network faults wait for Toxiproxy: ${lateLinks.fetching.state()}`);
-      if (performance.now() > hurryAt) lateLinks.fetching.hurry();
-      await sleep(LOOK_EVERY_MS);
-    }
-    return stage.signal.aborted ? stage : { ...stage, running: await lateLinks.open() };
+    const isNeeded = this.#waiting.some((scenario) => this.#needsToxiproxy({ stage, scenario }));
+    return isNeeded ? await withLinks(stage, progress) : stage;
   }
 
   *#take(stage: Stage, canRun: Choice, { prefers, leaves }: Role): Iterable<Turn> {
@@ -81,6 +75,20 @@ export class FaultyQueue {
       yield { stage, scenario };
     }
   }
+}
+
+/** Waits until Toxiproxy is fetched, and returns the environment connected through it. */
+export async function withLinks(stage: Stage, progress: Progress): Promise<Stage> {
+  const { lateLinks } = stage.running;
+  if (lateLinks === undefined) return stage;
+  // Ignore a failed fetch here, because `open` throws the error.
+  const ended = Promise.allSettled([lateLinks.fetching.ended]);
+  const hurryAt = performance.now() + LAST_SCENARIOS_MS;
+  while (!stage.signal.aborted && !(await Promise.race([ended, sleep(LOOK_EVERY_MS, false)]))) {
+    progress.waiting?.(`network faults wait for Toxiproxy: ${lateLinks.fetching.state()}`);
+    if (performance.now() > hurryAt) lateLinks.fetching.hurry();
+  }
+  return stage.signal.aborted ? stage : { ...stage, running: await lateLinks.open() };
 }
 
 /**

@@ -51,11 +51,7 @@ export function exercisesOf({ exercises }: Scenario, { holdsDuplicates }: RunSiz
 
 /** Whether the plan may inject a network fault, which needs Toxiproxy. */
 export function hasNetworkFault(plan: Plan): boolean {
-  if (!Array.isArray(plan)) return false;
-  return (
-    faultsIn(plan).some((fault) => "link" in fault) ||
-    plan.some((step) => step.do === "related" && step.kind === "journey")
-  );
+  return Array.isArray(plan) && faultsIn(plan).some((fault) => "link" in fault);
 }
 
 export function faultsIn(steps: readonly Step[]): readonly FaultStep[] {

@@ -18,7 +18,6 @@ import { untilRefundsAreDue } from "./record-calls.ts";
 import { Spent } from "./remote/meter.ts";
 import { RACE, spendingRankOf, withinAllowance } from "./remote/within-cap.ts";
 import { exercisesOf, hasNetworkFault, planOf, sizeFor } from "./run-plan.ts";
-import { progressOf } from "./scenario-progress.ts";
 import { play } from "./scenario-runner.ts";
 import type { Stage, TrialWatch } from "./stage.ts";
 import { overhear } from "./trace/overheard.ts";
@@ -39,7 +38,7 @@ export interface ScenarioWatch {
   /** Called when a scenario has ended. The next scenario in its lane waits for this call. */
   after(stage: Stage): Promise<void>;
   /** Returns functions that judge groups of related requests while their scenario is still running. */
-  groupsOf?(stage: Stage, scenario: string): Pick<TrialWatch, "harmIn" | "fail" | "isUnknown" | "hasNewFailure">;
+  groupsOf?(stage: Stage, scenario: string): Pick<TrialWatch, "harmIn" | "fail">;
 }
 
 interface Setting {
@@ -55,7 +54,7 @@ interface Setting {
  */
 const OPENING_YIELD = 10;
 
-const ENDED_EARLY = "left out, because the run ended early";
+export const ENDED_EARLY = { reason: "left out, because the run ended early", kind: "left-out" } as const;
 const FAILED_EARLY = {
   reason: "--quick left out the remaining trials of a slow group, because it had failed",
   kind: "quick",
@@ -81,7 +80,7 @@ export async function runAll(
   try {
     await runWaiting(stages, waiting, { size, budget, progress, watch });
   } finally {
-    for (const scenario of waiting) skip(stages[0], scenario, { reason: ENDED_EARLY, kind: "left-out" });
+    for (const scenario of waiting) skip(stages[0], scenario, ENDED_EARLY);
   }
 }
 
@@ -113,15 +112,17 @@ async function runWaiting(
       const isSkipped = "skip" in planned && !(scenario.usesWork && on.running.workers?.patterns === null);
       const plan = budget.signal.aborted && !isSkipped ? budget.skip : planned;
       const number = scenarios.length - waiting.size;
-      const { begin, ...teller } = progressOf(scenario, number, scenarios.length, progress);
-      if (Array.isArray(plan)) begin();
+      const show = (text: string) => progress.scenario(number, scenarios.length, text);
+      if (Array.isArray(plan)) {
+        progress.phase?.("scenarios");
+        show(scenario.title);
+      }
       let hasEndedEarly = false;
       const ofGroups = watch?.groupsOf?.(on, scenario.id);
       const trialWatch: TrialWatch | undefined = ofGroups && {
         ...ofGroups,
         bails: watch?.bail !== undefined,
-        endsAt: size.scenariosUntil,
-        ...teller,
+        tell: (text) => show(`${scenario.title}: ${text}`),
         endEarly: () => {
           hasEndedEarly = true;
         },
@@ -172,14 +173,21 @@ async function runWaiting(
   await allOrNone(stop, disturbed);
 }
 
-async function runOne(stage: Stage, scenario: Scenario, plan: Plan, budget: Budget): Promise<void> {
+/** Plays the plan. Records the scenario as skipped if it has none, or if the budget cuts it short. */
+export async function runOne(
+  stage: Stage,
+  scenario: Scenario,
+  plan: Plan,
+  budget: Budget,
+  playSteps = play,
+): Promise<void> {
   if ("skip" in plan) return skip(stage, scenario, { reason: plan.skip, kind: plan.kind ?? "other" });
   if ("lacking" in plan) return skip(stage, scenario, { reason: plan.lacking, kind: "other", isLacking: true });
   stage.state.plans.set(scenario.id, { steps: plan, running: stage.running });
   try {
     if (STORE_LOSSES.includes(scenario.id)) await untilRefundsAreDue(stage);
     using _ = overhear(stage, scenario.id, plan);
-    stage.state.played.set(scenario.id, await play(stage, scenario, plan));
+    stage.state.played.set(scenario.id, await playSteps(stage, scenario, plan));
     // The budget may have aborted requests of the scenario's last step.
     budget.signal.throwIfAborted();
   } catch (error) {
@@ -198,7 +206,7 @@ async function runOne(stage: Stage, scenario: Scenario, plan: Plan, budget: Budg
   }
 }
 
-function skip(
+export function skip(
   { journal, now }: Stage,
   { id, title }: Scenario,
   why: { readonly reason: string; readonly kind: SkipKind; readonly isLacking?: boolean; readonly isCutShort?: true },
@@ -210,7 +218,7 @@ function skip(
  * Runs several sequences of scenarios ("lanes") concurrently. If one fails, stops the others and throws the first
  * error.
  */
-async function allOrNone(
+export async function allOrNone(
   outer: readonly AbortSignal[],
   lanes: (signal: AbortSignal) => readonly Promise<void>[],
 ): Promise<void> {

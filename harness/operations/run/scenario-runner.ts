@@ -5,7 +5,7 @@ import { settleAll } from "../../core/settle-all.ts";
 import type { Scenario, Step } from "../../model/run/scenario.ts";
 import { isWorkFault } from "../../model/run/work.ts";
 import type { Watch } from "../../service/process/supervision.ts";
-import type { TrialTools } from "../groups/group.ts";
+import type { ScenarioContext } from "../../service/run-context.ts";
 import { runGroups } from "../groups/related/run-groups.ts";
 import { runFlows } from "../groups/stripe/run-flows.ts";
 import { FaultRunner } from "./faults/fault-runner.ts";
@@ -16,10 +16,19 @@ import { recordRulesAfter } from "./rules/record-rules.ts";
 import { AttemptBuilder } from "./sending/attempt-builder.ts";
 import { AttemptSteps } from "./sending/attempt-steps.ts";
 import { Sender } from "./sending/sender.ts";
-import type { Again, Stage } from "./stage.ts";
+import type { Again, ScenarioStage, Stage } from "./stage.ts";
 import { settle, withTheirJobs } from "./work/settle.ts";
 
-export async function play(stage: Stage, scenario: Scenario, steps: readonly Step[]): Promise<Again> {
+export function play(stage: Stage, scenario: Scenario, steps: readonly Step[]): Promise<Again> {
+  return playAs(stage, scenario, (runner) => runner.runAll(steps));
+}
+
+/** Records `work` in the history as this scenario. A repeat of the scenario calls it again, with a new runner. */
+export async function playAs(
+  stage: Stage,
+  scenario: Scenario,
+  work: (runner: Runner) => Promise<void>,
+): Promise<Again> {
   const { journal, now } = stage;
   let runner = new Runner(stage, scenario.id);
   const { id, title, requirement, exercises } = scenario;
@@ -33,7 +42,7 @@ export async function play(stage: Stage, scenario: Scenario, steps: readonly Ste
   } as const;
   const finish = (): void => journal.record({ type: "scenario", at: now(), id, state: "finished" });
   journal.record({ type: "scenario", at: now(), state: "started", ...started });
-  await runner.runAll(steps);
+  await work(runner);
   await stage.state.tables?.checkRestarts();
   await recordRulesAfter(stage, id);
   finish();
@@ -42,7 +51,7 @@ export async function play(stage: Stage, scenario: Scenario, steps: readonly Ste
     // Keep the first try's running target, because its Toxiproxy links may have been opened for that try.
     runner = new Runner({ ...patient, running: stage.running }, id, runner);
     await runner.attempts.retry(operations);
-    if (remedy === "run-again") await runner.runAll(steps);
+    if (remedy === "run-again") await work(runner);
     await recordRulesAfter(patient, id);
     finish();
   };
@@ -58,13 +67,13 @@ class Runner {
   readonly #faults: FaultRunner;
   readonly #placedFaults: PlacedFaults;
   readonly #sender: Sender;
-  readonly #isRepeat: boolean;
+  readonly isRepeat: boolean;
 
   /** `earlier` is the runner of the previous try. The operations of this try get fresh names. */
   constructor(stage: Stage, scenario: string, earlier?: Runner, builder = new AttemptBuilder(stage, scenario)) {
     this.#stage = stage;
     this.#scenario = scenario;
-    this.#isRepeat = earlier !== undefined;
+    this.isRepeat = earlier !== undefined;
     this.#builder = earlier === undefined ? builder : earlier.#builder;
     if (earlier !== undefined) this.#builder.startAnew();
     this.#placedFaults = new PlacedFaults(stage.now);
@@ -101,25 +110,40 @@ class Runner {
 
   async run(steps: readonly Step[]): Promise<void> {
     for (const step of steps) {
-      this.#stage.signal.throwIfAborted();
-      // Wait for restarts only while no fault is active, because a fault may prevent a replica from starting.
-      if (!this.#placedFaults.areAtWork) await this.#stage.running.supervision?.settled();
-      this.#sender.checkTarget();
+      await this.#untilReady();
       await this.#step(step);
     }
   }
 
-  #trialTools(): TrialTools {
-    const [stage, scenario, builder] = [this.#stage, this.#scenario, this.#builder];
-    const inAnotherEnvironment = async (signal: AbortSignal, work: (tools: TrialTools) => Promise<void>) =>
-      stage.withAnother?.(signal, (other) => {
-        const watch = stage.trialWatch && { trialWatch: { ...stage.trialWatch, tell() {} } };
-        const runner = new Runner({ ...other, ...watch }, scenario, undefined, builder);
-        const endWatch = other.running.supervision?.follow(runner.#watch);
-        return work(runner.#trialTools()).finally(endWatch);
-      });
-    const tools = { stage, scenario, builder, sender: this.#sender, faults: this.#faults, inAnotherEnvironment };
-    return { ...stage, ...tools };
+  /** Runs work that has no steps, and sends its own requests and injects its own faults. */
+  async runOwn(work: (context: ScenarioContext) => Promise<void>): Promise<void> {
+    this.#stage.running.supervision?.follow(this.#watch);
+    await this.#untilReady();
+    await work(this.#context());
+  }
+
+  /** Runs more work of the same scenario in another environment. */
+  runIn(other: Stage, work: (context: ScenarioContext) => Promise<void>): Promise<void> {
+    const runner = new Runner(other, this.#scenario, undefined, this.#builder);
+    const endWatch = other.running.supervision?.follow(runner.#watch);
+    return work(runner.#context()).finally(endWatch);
+  }
+
+  async #untilReady(): Promise<void> {
+    this.#stage.signal.throwIfAborted();
+    // Wait for restarts only while no fault is active, because a fault may prevent a replica from starting.
+    if (!this.#placedFaults.areAtWork) await this.#stage.running.supervision?.settled();
+    this.#sender.checkTarget();
+  }
+
+  #context(): ScenarioStage {
+    return {
+      ...this.#stage,
+      scenario: this.#scenario,
+      builder: this.#builder,
+      sender: this.#sender,
+      faults: this.#faults,
+    };
   }
 
   async #step(step: Step): Promise<void> {
@@ -135,15 +159,9 @@ class Runner {
         return;
       case "interleavings":
         return this.#interleavings(step);
-      case "related": {
-        const tools = this.#trialTools();
-        if (step.kind === "journey") {
-          if (this.#stage.runJourneys === undefined) throw new Error("this stage was opened without journeys");
-          return this.#stage.runJourneys(step, tools);
-        }
-        await runGroups(step, tools);
-        return step.kind === "inOrder" ? runFlows(step, tools) : undefined;
-      }
+      case "related":
+        await runGroups(step, this.#context());
+        return step.kind === "inOrder" ? runFlows(step, this.#context()) : undefined;
       case "burst":
         return this.attempts.burst(step);
       case "persist":
@@ -159,7 +177,7 @@ class Runner {
       case "until-fired":
         return this.#placedFaults.untilFired();
       case "settle":
-        return settle(this.#stage, step, this.#isRepeat);
+        return settle(this.#stage, step, this.isRepeat);
       case "observe":
         return this.#observe();
     }

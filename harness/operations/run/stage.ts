@@ -3,14 +3,9 @@
  * history writer.
  */
 
-import type { CellCount } from "../../model/run/progress.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
 import type { Repeat } from "../../model/run/repeat.ts";
-import type { RouteJudge } from "../../model/run/route-judge.ts";
-import type { ProgressLog } from "../../model/run/saved-progress.ts";
 import type { Step } from "../../model/run/scenario.ts";
-import type { SuiteLinker } from "../../model/run/suite-requests.ts";
-import type { TrialIdentity } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { Refusals } from "../../model/target/refusals/refusals.ts";
@@ -46,41 +41,26 @@ export interface Stage extends RunContext, StageParts {
   readonly skipsRecovery?: true;
   /** Judges groups of related requests while their trials run. Absent if groups are judged only at the end. */
   readonly trialWatch?: TrialWatch;
-  /** Runs the journeys. Absent in commands that test none. */
-  runJourneys?(step: Extract<Step, { do: "related" }>, service: ScenarioContext): Promise<void>;
-  /** The questions that the trials of a journey may ask the judge. */
-  readonly routeJudge?: RouteJudge;
-  /** Loads the code in `journeys/recordings/` that links ids between requests when a test suite is replayed. */
-  readonly loadSuiteLinker?: () => Promise<SuiteLinker>;
-  /**
-   * Starts an extra environment, runs `work` in it, and stops it. Absent if two environments would share a resource.
-   */
-  readonly withAnother?: (signal: AbortSignal, work: (stage: Stage) => Promise<void>) => Promise<void>;
-  /** The file to which journeys save their progress, and from which `--resume` reads it. Only `run` has such a file. */
-  readonly progressLog?: ProgressLog | undefined;
+  /** The number of the last attempt of the earlier runs that `--resume` continues. */
+  readonly lastAttempt?: number;
 }
+
+/** A stage while a scenario runs in it. */
+export type ScenarioStage = Stage & ScenarioContext;
 
 /** Reports progress and early failures while a scenario runs trials on groups of related requests. */
 export interface TrialWatch {
   /** True with `--bail`, where the first failure ends the run. */
   readonly bails: boolean;
-  /** The end of `--budget`, by the clock of `performance.now`. */
-  readonly endsAt?: number | undefined;
-  /** Reports progress. If `phase` is given, the time from now on is attributed to it. */
-  tell(progress: string, phase?: string): void;
-  /** Sets the source of the cell count that later progress lines show. */
-  countWith?(count: () => CellCount): void;
+  /** Reports progress. */
+  tell(progress: string): void;
   /**
    * The harm that the judge finds in a group. `other` means that it found no new duplicate effect, or could not judge
    * the group.
    */
   harmIn(group: RelatedGroup): "none" | "twice" | "other";
-  /** Reports a confirmed duplicate effect in this group. For a journey, it reports any confirmed failure. */
+  /** Reports a confirmed duplicate effect in this group. */
   fail(group: RelatedGroup): void;
-  /** For a journey route that has only known failures so far: whether this failure is not among them. */
-  isUnknown?(route: string, trial: TrialIdentity, wrong: readonly string[]): boolean;
-  /** Whether a reported failure of this journey route is missing from the known failures. */
-  hasNewFailure?(route: string): boolean;
   /** Reports that a quick run skipped the remaining trials of a failed group. */
   endEarly(): void;
 }

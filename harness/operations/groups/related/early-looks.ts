@@ -6,8 +6,7 @@
 import { addAbortListener } from "node:events";
 import { counted } from "../../../core/counted.ts";
 import type { RelatedGroup } from "../../../model/run/related.ts";
-import type { TrialWatch } from "../../run/stage.ts";
-import type { TrialTools } from "../group.ts";
+import type { ScenarioStage, TrialWatch } from "../../run/stage.ts";
 import type { Course } from "./course.ts";
 import { dropIfLocked } from "./due-items.ts";
 import type { Lateness } from "./late-work.ts";
@@ -34,7 +33,7 @@ export class TrialsLeft extends Error {
 }
 
 interface Setting {
-  readonly tools: TrialTools;
+  readonly stage: ScenarioStage;
   readonly watch: TrialWatch;
   readonly isQuick: boolean;
   readonly beganMs: number;
@@ -56,7 +55,8 @@ export class EarlyLooks implements Disposable {
 
   constructor(setting: Setting) {
     this.#setting = setting;
-    const { stage, scenario } = setting.tools;
+    const { stage } = setting;
+    const { scenario } = stage;
     this.#listener = addAbortListener(stage.signal, () => {
       if (this.#kept) stage.journal.record({ type: "related", at: stage.now(), scenario, group: this.#kept });
     });
@@ -82,7 +82,7 @@ export class EarlyLooks implements Disposable {
 
   /** Confirms a failure as the end of a group does: it repeats the clean trials and waits for late work. */
   async #confirm(course: Course): Promise<void> {
-    const { tools, watch, isQuick, settle } = this.#setting;
+    const { stage, watch, isQuick, settle } = this.#setting;
     const { runner, plan } = course;
     this.#state = "looking";
     await runner.play(plan.twins);
@@ -92,14 +92,14 @@ export class EarlyLooks implements Disposable {
       throw new TrialsLeft();
     }
     const trials = [...runner.trials];
-    const obstacles = await dropIfLocked(runner, tools.stage.target.file.work?.comesBackMs !== undefined);
+    const obstacles = await dropIfLocked(runner, stage.target.file.work?.comesBackMs !== undefined);
     const group = this.#partial(await recordOf(runner, { ...this.#played(course), obstacles, isQuiet: late.isQuiet }));
     runner.trials.splice(0, Infinity, ...trials);
     this.#state = watch.harmIn(group) === "twice" ? "failed" : "over";
     if (this.#state === "over") return;
     this.#kept = group;
     watch.fail(group);
-    tools.stage.signal.throwIfAborted();
+    stage.signal.throwIfAborted();
     if (!isQuick || performance.now() - this.#from < QUICK_END_MS) return;
     watch.endEarly();
     throw new TrialsLeft(group);

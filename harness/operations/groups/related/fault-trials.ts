@@ -21,7 +21,7 @@ export async function playFaults(
   isQuick = false,
 ): Promise<readonly string[]> {
   if (all.every(({ events }) => events.length === 0)) return [];
-  const { running, target } = runner.tools.stage;
+  const { running, target } = runner.stage;
   const { name, kind } = runner.group;
   const plans: TrialPlan[] = [];
   for (const one of all) plans.push(...(await faultTrialsOf(runner, one)));
@@ -69,7 +69,7 @@ async function faultTrialsOf(runner: ObjectRunner, faulted: Faulted): Promise<re
     for (const step of sequence.steps) {
       const [member = ""] = membersIn(step);
       const hear = async (send: () => Promise<unknown>) => {
-        points.set(member, await pointsDuring(runner.tools.stage, send));
+        points.set(member, await pointsDuring(runner.stage, send));
       };
       await runner.step(trial, step, events.includes(member) ? hear : undefined);
     }

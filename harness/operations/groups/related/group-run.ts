@@ -13,7 +13,7 @@ import type { Disturbable } from "../../../model/run/trial-steps.ts";
 import { faultOf } from "../../../model/run/trial-steps.ts";
 import { isKeyless } from "../../../model/target/related.ts";
 import { randomTrial } from "../../plan/trials/random-trials.ts";
-import type { TrialTools } from "../group.ts";
+import type { ScenarioStage } from "../../run/stage.ts";
 import { Bookings } from "./bookings.ts";
 import type { Course } from "./course.ts";
 import { dropIfLocked } from "./due-items.ts";
@@ -32,17 +32,17 @@ const KEYLESS_KILLS = 8;
 /** `complete` adds the caller's own facts to the recorded group. */
 export async function runGroup(
   step: RelatedStep,
-  tools: TrialTools,
+  stage: ScenarioStage,
   begin: (bookings: Bookings) => Promise<Course>,
   complete = (group: RelatedGroup) => group,
 ): Promise<RelatedGroup> {
   const beganMs = Date.now();
-  const bookings = await Bookings.begin(tools.stage);
+  const bookings = await Bookings.begin(stage);
   const first = await begin(bookings);
   const respondedAt = performance.now();
   const settled = () => settle(bookings, respondedAt);
-  const { trialWatch: watch } = tools.stage;
-  const setting = { tools, isQuick: step.isQuick ?? false, beganMs, complete, settle: settled };
+  const { trialWatch: watch } = stage;
+  const setting = { stage, isQuick: step.isQuick ?? false, beganMs, complete, settle: settled };
   using looks = watch && !step.only && !step.search ? new EarlyLooks({ ...setting, watch }) : undefined;
   try {
     const isDone = await playOrders(first, step, true, looks).catch((error: unknown) =>
@@ -55,7 +55,7 @@ export async function runGroup(
     const omitted = [...course.omitted, ...(await playLast(course, step))];
     course.runner.afterTrial = undefined;
     await course.runner.play(course.plan.twins);
-    const obstacles = await dropIfLocked(course.runner, tools.stage.target.file.work?.comesBackMs !== undefined);
+    const obstacles = await dropIfLocked(course.runner, stage.target.file.work?.comesBackMs !== undefined);
     const group = complete(await recordOf(course.runner, { beganMs, omitted, obstacles, isQuiet: late.isQuiet }));
     return step.search?.do === "fuzz" ? { ...group, hasRandomTrials: true } : group;
   } catch (error) {

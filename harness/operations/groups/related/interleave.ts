@@ -7,7 +7,7 @@ import type { Trial } from "../../../service/sending/trial.ts";
 import { schedulerPartsOf } from "../../run/interleavings/interleavings.ts";
 import { recordInterleaving } from "../../run/interleavings/record-interleaving.ts";
 import { runInterleaving, type SchedulerOptions } from "../../run/interleavings/scheduler.ts";
-import type { TrialTools } from "../group.ts";
+import type { ScenarioStage } from "../../run/stage.ts";
 
 /** Limit for holding requests. Some database clients abort a transaction after as little as 5 s. */
 const HELD_MS = 4_000;
@@ -23,8 +23,12 @@ export interface Interleaved {
   readonly number: number;
 }
 
-export async function interleave(tools: TrialTools, { trial, pair, step, number }: Interleaved, parts: SchedulerParts) {
-  const { running, signal, now, habits } = tools.stage;
+export async function interleave(
+  stage: ScenarioStage,
+  { trial, pair, step, number }: Interleaved,
+  parts: SchedulerParts,
+) {
+  const { running, signal, now, habits } = stage;
   const built = [trial.build(pair[0], 0), trial.build(pair[1], 1)] as const;
   const requestOf = (side: 0 | 1) => {
     const proxy = running.storeProxies[side];
@@ -38,14 +42,19 @@ export async function interleave(tools: TrialTools, { trial, pair, step, number 
   const options = { ...parts, habits, now, signal, until, ...(awayMs && { awayMs }) };
   const scheduled = await runInterleaving([requestOf(0), requestOf(1)], { moves: step.moves }, options);
   if (scheduled.followed !== "exactly") habits.startsTogether = false;
-  recordInterleaving(tools, { start: "fresh", endpoint: pairInWords(step.members) }, built, { ...scheduled, number });
+  recordInterleaving(
+    { stage, scenario: stage.scenario },
+    { start: "fresh", endpoint: pairInWords(step.members) },
+    built,
+    { ...scheduled, number },
+  );
   return scheduled;
 }
 
 /** Runs a given interleaving outside a search. */
-export async function interleaveAgain(tools: TrialTools, interleaved: Interleaved): Promise<void> {
-  await using waits = await tools.stage.running.lockWaits(tools.stage.signal);
-  await interleave(tools, interleaved, { ...(await schedulerPartsOf(waits)), isHarmless: () => false });
+export async function interleaveAgain(stage: ScenarioStage, interleaved: Interleaved): Promise<void> {
+  await using waits = await stage.running.lockWaits(stage.signal);
+  await interleave(stage, interleaved, { ...(await schedulerPartsOf(waits)), isHarmless: () => false });
 }
 
 export function pairInWords([one, other]: readonly string[]): string {

@@ -39,7 +39,7 @@ export async function playInterleavings(
   { ms = 0, isQuick = false }: Limits,
 ): Promise<void> {
   if (races.length === 0) return;
-  const { running, signal } = runner.tools.stage;
+  const { running, signal } = runner.stage;
   await using waits = await running.lockWaits(signal);
   const parts = await schedulerPartsOf(waits);
   const endsAt = performance.now() + ms;
@@ -53,8 +53,8 @@ async function playRace(
   parts: Parts,
   { ms, isQuick }: Required<Limits>,
 ): Promise<void> {
-  const { tools } = runner;
-  const { now, journal } = tools.stage;
+  const { stage } = runner;
+  const { now, journal } = stage;
   const index = race.steps.findIndex((step) => step.do === "deliver" && step.members.length === 2);
   const burst = race.steps[index];
   if (burst?.do !== "deliver") throw new Error(`${race.words} has no race`);
@@ -78,7 +78,7 @@ async function playRace(
       played += 1;
       const isHarmless: SchedulerParts["isHarmless"] = (move) => search.isHarmless(move);
       const scheduled = await interleave(
-        tools,
+        stage,
         { trial, pair: [one, other], step, number: played },
         { ...parts, isHarmless },
       );
@@ -96,7 +96,7 @@ async function playRace(
   journal.record({
     type: "explored",
     at: now(),
-    scenario: tools.scenario,
+    scenario: stage.scenario,
     endpoint: pairInWords(members),
     start: "fresh",
     played,

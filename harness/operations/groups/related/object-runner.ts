@@ -8,7 +8,8 @@ import type { ObjectStep, TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../model/run/trial-steps.ts";
 import type { Member } from "../../../service/sending/member.ts";
 import { Trial } from "../../../service/sending/trial.ts";
-import type { Group, TrialTools } from "../group.ts";
+import type { ScenarioStage } from "../../run/stage.ts";
+import type { Group } from "../group.ts";
 import type { Bookings } from "./bookings.ts";
 import { takeDueItems } from "./due-items.ts";
 import { ObjectSteps, REDELIVERY_MS } from "./object-steps.ts";
@@ -28,7 +29,7 @@ export const AT_ONCE: Pace = { afterSetupMs: 0, afterOpeningMs: 0, afterMessageM
 export class ObjectRunner {
   /** The trials that will be judged. */
   readonly trials: Trial[] = [];
-  readonly tools: TrialTools;
+  readonly stage: ScenarioStage;
   readonly group: Group;
   readonly bookings: Bookings;
   pace: Pace;
@@ -36,13 +37,13 @@ export class ObjectRunner {
   afterTrial: (() => Promise<void>) | undefined;
   readonly #steps: ObjectSteps;
 
-  constructor(tools: TrialTools, group: Group, bookings: Bookings, pace: Pace) {
-    this.tools = tools;
+  constructor(stage: ScenarioStage, group: Group, bookings: Bookings, pace: Pace) {
+    this.stage = stage;
     this.group = group;
     this.bookings = bookings;
     this.pace = pace;
     this.#steps = new ObjectSteps(
-      tools,
+      stage,
       group,
       (pause) => this.pause(pause),
       () => this.pace.afterMessageMs,
@@ -117,7 +118,7 @@ export class ObjectRunner {
     for (const ms of pausesMs) {
       const open = trials.filter((trial) => trial.open.length > 0);
       if (open.length === 0) break;
-      await sleep(ms, undefined, { signal: this.tools.stage.signal });
+      await sleep(ms, undefined, { signal: this.stage.signal });
       for (const trial of open) {
         for (const member of trial.open)
           await this.bookings.during(trial, () => trial.sendAgain(member, this.#steps.nextReplica()));
@@ -129,16 +130,16 @@ export class ObjectRunner {
 
   /** Creates a trial whose object is not set up yet. */
   newTrial(plan: TrialPlan): Trial {
-    const names = this.tools.builder.namesOf(`${this.group.name}-${this.bookings.objectCount + 1}`);
-    const trial = new Trial(this.tools, names, plan);
-    this.tools.stage.state.trialPlans.set(trial.marker, plan);
+    const names = this.stage.builder.namesOf(`${this.group.name}-${this.bookings.objectCount + 1}`);
+    const trial = new Trial(this.stage, names, plan);
+    this.stage.state.trialPlans.set(trial.marker, plan);
     this.bookings.add(trial);
     return trial;
   }
 
   async #setUp(plan: TrialPlan): Promise<Trial> {
     // Check the rules now, so that a row that names no object is attributed to the previous object.
-    await this.tools.stage.state.rules?.look(this.tools.stage.signal);
+    await this.stage.state.rules?.look(this.stage.signal);
     const trial = this.newTrial(plan);
     trial.values = await this.bookings.during(trial, () => this.group.setUp(trial), "setup");
     return trial;

@@ -9,7 +9,8 @@ import type { ObjectStep } from "../../../model/run/trial-plan.ts";
 import type { Outcome } from "../../../model/target/operation.ts";
 import type { Member } from "../../../service/sending/member.ts";
 import type { Trial } from "../../../service/sending/trial.ts";
-import type { Group, TrialTools } from "../group.ts";
+import type { ScenarioStage } from "../../run/stage.ts";
+import type { Group } from "../group.ts";
 import { underFault } from "../handler-fault.ts";
 import { meetingAtCall } from "./command-runs.ts";
 import { holdingCommit } from "./held-commit.ts";
@@ -24,7 +25,7 @@ type Hold = Extract<ObjectStep, { do: "hold" }>;
 type Pause = (pause: "afterOpeningMs" | "afterMessageMs") => Promise<void>;
 
 export class ObjectSteps {
-  readonly #tools: TrialTools;
+  readonly #stage: ScenarioStage;
   readonly #group: Group;
   readonly #pause: Pause;
   readonly #pauseMs: () => number;
@@ -37,8 +38,8 @@ export class ObjectSteps {
   readonly #commits = new Map<string, number>();
   #turn = 0;
 
-  constructor(tools: TrialTools, group: Group, pause: Pause, pauseMs: () => number) {
-    this.#tools = tools;
+  constructor(stage: ScenarioStage, group: Group, pause: Pause, pauseMs: () => number) {
+    this.#stage = stage;
     this.#group = group;
     this.#pause = pause;
     this.#pauseMs = pauseMs;
@@ -65,7 +66,7 @@ export class ObjectSteps {
     if (step.do === "hold") await this.#hold(trial, member, step);
     else if (step.do === "fail") await this.#fail(trial, member, step);
     else if (step.do === "interleave")
-      await interleaveAgain(this.#tools, { trial, pair: [member, other ?? member], step, number: this.#turn++ });
+      await interleaveAgain(this.#stage, { trial, pair: [member, other ?? member], step, number: this.#turn++ });
     else
       await this.#send(
         trial,
@@ -94,7 +95,7 @@ export class ObjectSteps {
     member: Member,
     { fault, hasDuplicate }: Extract<ObjectStep, { do: "fail" }>,
   ): Promise<void> {
-    const { signal, target } = this.#tools.stage;
+    const { signal, target } = this.#stage;
     const { responses } = member;
     const replica = this.nextReplica();
     const told: Outcome[] = [];
@@ -108,7 +109,7 @@ export class ObjectSteps {
       return untilEndedOrBlocked(duplicate, 2 * (this.#tookMs.get(member) ?? 0));
     };
     const send = async () => told.push(...(await trial.send([member], () => replica)));
-    trial.isMoot = !(await underFault(this.#tools, { trial, member, fault, send, ...(hasDuplicate && { meanwhile }) }));
+    trial.isMoot = !(await underFault(this.#stage, { trial, member, fault, send, ...(hasDuplicate && { meanwhile }) }));
     await duplicate;
     const isScheduled = this.#group.kind === "scheduled";
     // Always run a scheduled job again, because it may report success although an item failed.
@@ -139,7 +140,7 @@ export class ObjectSteps {
       await untilEndedOrBlocked(ended, workMs);
     };
     const send = () => this.#send(trial, [held], 0);
-    const [proxy] = this.#tools.stage.running.storeProxies;
+    const [proxy] = this.#stage.running.storeProxies;
     if (at === "call") await this.#group.flow?.duringCalls(arrive, send);
     else if (proxy !== undefined) {
       const hold = { ...at, isDue: () => ends.length > 0 || due().length > 0, meanwhile: arrive };
@@ -162,10 +163,9 @@ export class ObjectSteps {
 
   async #send(trial: Trial, members: readonly Member[], replica: number, isOneReplica = false): Promise<void> {
     const from = performance.now();
-    const { stage } = this.#tools;
     const send = () => trial.send(members, (index) => replica + (isOneReplica ? 0 : index));
-    const needsMeeting = members[1]?.command !== undefined && stage.running.storeProxies.length < 2;
-    await (needsMeeting ? meetingAtCall(stage, send) : send());
+    const needsMeeting = members[1]?.command !== undefined && this.#stage.running.storeProxies.length < 2;
+    await (needsMeeting ? meetingAtCall(this.#stage, send) : send());
     for (const member of members) if (!this.#tookMs.has(member)) this.#tookMs.set(member, performance.now() - from);
   }
 

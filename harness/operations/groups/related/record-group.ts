@@ -20,9 +20,9 @@ interface Played extends Pick<RelatedGroup, "omitted" | "obstacles" | "isQuiet">
 }
 
 export async function recordOf(runner: ObjectRunner, played: Played): Promise<RelatedGroup> {
-  const { bookings, pace, tools } = runner;
+  const { bookings, pace, stage } = runner;
   // Wait for retries, because the job of an early or failed event may run again.
-  const { comesBackMs } = tools.stage.target.file.work ?? {};
+  const { comesBackMs } = stage.target.file.work ?? {};
   const lastMs = Math.max(pace.afterMessageMs, EFFECT_WITHIN_MS, comesBackMs ?? 0);
   const waits = pace.afterMessageMs > 0 || comesBackMs !== undefined;
   return recordSoFar(runner, { ...played, isQuiet: waits ? await bookings.untilQuiet(lastMs) : played.isQuiet });
@@ -30,12 +30,7 @@ export async function recordOf(runner: ObjectRunner, played: Played): Promise<Re
 
 /** Like `recordOf`, but without waiting for late work. */
 export async function recordSoFar(runner: ObjectRunner, played: Played): Promise<RelatedGroup> {
-  const {
-    bookings,
-    trials,
-    pace,
-    tools: { stage },
-  } = runner;
+  const { bookings, trials, pace, stage } = runner;
   const { name, kind, members, read, winners } = runner.group;
   const repeat = members[0]?.responses?.repeat;
   const { beganMs, isQuiet } = played;

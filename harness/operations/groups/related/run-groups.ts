@@ -10,7 +10,8 @@ import type { Member } from "../../../service/sending/member.ts";
 import type { Trial } from "../../../service/sending/trial.ts";
 import { groupPlan } from "../../plan/trials/group-trials.ts";
 import { learnSecret } from "../../run/calibration/signing-secret.ts";
-import type { Group, TrialTools } from "../group.ts";
+import type { ScenarioStage } from "../../run/stage.ts";
+import type { Group } from "../group.ts";
 import type { Bookings } from "./bookings.ts";
 import { checkCommand } from "./command-runs.ts";
 import type { Course } from "./course.ts";
@@ -19,34 +20,34 @@ import { runGroup } from "./group-run.ts";
 import { groupsOf } from "./groups.ts";
 import { AT_ONCE, ObjectRunner } from "./object-runner.ts";
 
-export async function runGroups(step: RelatedStep, tools: TrialTools): Promise<void> {
-  const { stage, scenario } = tools;
+export async function runGroups(step: RelatedStep, stage: ScenarioStage): Promise<void> {
+  const { scenario } = stage;
   for (const group of groupsOf(stage, step.isQuick && !step.only)) {
     if (group.kind !== step.kind || group.name !== (step.only?.group ?? group.name)) continue;
-    const found = await runGroup(step, tools, (bookings) => courseOf(group, step.rounds, tools, bookings));
+    const found = await runGroup(step, stage, (bookings) => courseOf(group, step.rounds, stage, bookings));
     stage.journal.record({ type: "related", at: stage.now(), scenario, group: found });
   }
 }
 
-async function courseOf(group: Group, rounds: number, tools: TrialTools, bookings: Bookings): Promise<Course> {
+async function courseOf(group: Group, rounds: number, stage: ScenarioStage, bookings: Bookings): Promise<Course> {
   const { kind, members } = group;
   bookings.takesAll = kind === "scheduled";
-  const first = await warmUp(new ObjectRunner(tools, group, bookings, AT_ONCE));
-  bookings.takesAll ||= await takesOtherObjects(new ObjectRunner(tools, group, bookings, AT_ONCE));
+  const first = await warmUp(new ObjectRunner(stage, group, bookings, AT_ONCE));
+  bookings.takesAll ||= await takesOtherObjects(new ObjectRunner(stage, group, bookings, AT_ONCE));
   const namesOf = (some: readonly Member[]) => some.map(({ name }) => name);
   const events = namesOf(members.filter(({ way }) => way !== "request"));
   // A command with interleavings gets one round of bursts. Each run starts a process, and interleavings find the same
   // races.
-  const isExplored = members[0]?.command !== undefined && tools.stage.running.storeProxies.length > 1;
+  const isExplored = members[0]?.command !== undefined && stage.running.storeProxies.length > 1;
   const all = groupPlan({ kind, members: namesOf(members), events }, isExplored ? 1 : rounds);
   const others = all.others.filter(({ steps, variant = "plain" }) =>
     members.some((one) => steps.flatMap(membersIn).includes(one.name) && one.message(first, variant)),
   );
-  const runner = new ObjectRunner(tools, group, bookings, AT_ONCE);
+  const runner = new ObjectRunner(stage, group, bookings, AT_ONCE);
   const course: Course = {
     runner,
     plan: { ...all, others },
-    omitted: isKeyless(kind) || bookings.takesAll ? unseenIn(group) : untestedAlone(group, tools),
+    omitted: isKeyless(kind) || bookings.takesAll ? unseenIn(group) : untestedAlone(group, stage),
     async slowedBy({ quietMs, isUnnamed, isOfSetup }) {
       // Use pauses from now on even if the earlier trials stay valid, so that a fault cannot hit another object's job.
       runner.pace = {
@@ -61,14 +62,14 @@ async function courseOf(group: Group, rounds: number, tools: TrialTools, booking
         isUnnamed ||
         isOfSetup ||
         runner.trials.some(({ open }) => open.length > 0);
-      return needsPauses ? { ...course, runner: new ObjectRunner(tools, group, bookings, runner.pace) } : course;
+      return needsPauses ? { ...course, runner: new ObjectRunner(stage, group, bookings, runner.pace) } : course;
     },
   };
   return course;
 }
 
 /** Notes the members that no other scenario tests. GET requests are not listed, because they have no key to test. */
-function untestedAlone({ name, members }: Group, { stage: { target } }: TrialTools): readonly string[] {
+function untestedAlone({ name, members }: Group, { target }: ScenarioStage): readonly string[] {
   const alone = members
     .map((member) => member.name)
     .filter((one) => target.onlyMembers?.includes(one) && target.file.operations[one]?.request.method !== "GET");
@@ -109,7 +110,7 @@ async function learnWins(runner: ObjectRunner, member: Member): Promise<void> {
 
 /** Sends first requests that fill caches and create shared rows. They also show how the signing secret is encoded. */
 async function warmUp(runner: ObjectRunner): Promise<Trial> {
-  const { target, running } = runner.tools.stage;
+  const { target, running } = runner.stage;
   const { kind, members } = runner.group;
   const [firsts, repeats]: [Outcome[], Outcome[]] = [[], []];
   const play = (replica: number) =>
@@ -123,7 +124,7 @@ async function warmUp(runner: ObjectRunner): Promise<Trial> {
         };
         if (sign !== undefined) await learnSecret(sign, isAccepted);
         if (member.command === undefined) firsts.push(...(await send(member)));
-        else await checkCommand(runner.tools.stage, member, () => send(member));
+        else await checkCommand(runner.stage, member, () => send(member));
         if (kind === "once") repeats.push(...(await send(member)));
       }
     });

@@ -12,7 +12,7 @@ import type { Member } from "../../../service/sending/member.ts";
 import { Trial } from "../../../service/sending/trial.ts";
 import { RETURN } from "../../plan/trials/stripe-facts.ts";
 import { EVENTS_MAX } from "../../run/sending/setup-events.ts";
-import type { TrialTools } from "../group.ts";
+import type { ScenarioStage } from "../../run/stage.ts";
 import { mayHaveWorkers } from "../related/late-work.ts";
 import type { Flow } from "./flow.ts";
 import { SETUP } from "./mailbox.ts";
@@ -47,15 +47,15 @@ interface Refusal {
   readonly words: string;
 }
 
-export async function firstFlow(flow: Flow, tools: TrialTools): Promise<FirstFlow> {
-  const first = await play(flow, tools, 0);
+export async function firstFlow(flow: Flow, stage: ScenarioStage): Promise<FirstFlow> {
+  const first = await play(flow, stage, 0);
   const isRefused = first.refused.some(({ member }) => member === flow.request);
-  return isRefused && first.ofSetup.length > 0 ? play(flow, tools, EFFECT_WITHIN_MS / 2) : first;
+  return isRefused && first.ofSetup.length > 0 ? play(flow, stage, EFFECT_WITHIN_MS / 2) : first;
 }
 
-async function play(flow: Flow, tools: TrialTools, afterSetupMs: number): Promise<FirstFlow> {
-  const { signal, target } = tools.stage;
-  const trial = new Trial(tools, tools.builder.namesOf(`${flow.name}-first-${afterSetupMs}`), trialOf("clean", []));
+async function play(flow: Flow, stage: ScenarioStage, afterSetupMs: number): Promise<FirstFlow> {
+  const { signal, target } = stage;
+  const trial = new Trial(stage, stage.builder.namesOf(`${flow.name}-first-${afterSetupMs}`), trialOf("clean", []));
   trial.values = await flow.setUp(trial);
   const mailbox = flow.newest;
   await sleep(afterSetupMs, undefined, { signal });

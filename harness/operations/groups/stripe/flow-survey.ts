@@ -32,7 +32,7 @@ export async function surveyOf(flow: Flow, first: FirstFlow, runner: ObjectRunne
   const listener = new Listener(flow, runner);
   const { messages, echoes, waiting, ofSetup } = first;
   const places = new Map<string, readonly string[]>();
-  const canHoldCommits = runner.tools.stage.running.storeProxies.length > 0;
+  const canHoldCommits = runner.stage.running.storeProxies.length > 0;
   const shape = { request: flow.name, echoes, waiting, ofSetup, places, canHoldCommits, rounds };
   const opening: ObjectStep = { do: "deliver", members: [flow.name] };
   const all: Story = { opening, before: [], members: messages };

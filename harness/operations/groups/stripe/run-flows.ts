@@ -6,7 +6,7 @@ import type { RelatedStep } from "../../../model/run/scenario.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { flowPlan } from "../../plan/trials/flow-trials.ts";
 import { isSameFact, RETURN } from "../../plan/trials/stripe-facts.ts";
-import type { TrialTools } from "../group.ts";
+import type { ScenarioStage } from "../../run/stage.ts";
 import type { Bookings } from "../related/bookings.ts";
 import type { Course } from "../related/course.ts";
 import { runGroup } from "../related/group-run.ts";
@@ -26,9 +26,8 @@ interface Played {
   readonly isIgnored: boolean;
 }
 
-export async function runFlows(step: RelatedStep, tools: TrialTools): Promise<void> {
-  const { stage, scenario } = tools;
-  const { target, running, sessions, journal, now } = stage;
+export async function runFlows(step: RelatedStep, stage: ScenarioStage): Promise<void> {
+  const { scenario, target, running, sessions, journal, now } = stage;
   const feed = running.dependencies?.log.news;
   if (feed === undefined || sessions.events === undefined) return;
   const { operations, deliveries } = target.file;
@@ -39,10 +38,10 @@ export async function runFlows(step: RelatedStep, tools: TrialTools): Promise<vo
     const flow = new Flow(stage, name);
     feed.otherwise = flow.listener;
     try {
-      const first = await firstFlow(flow, tools);
+      const first = await firstFlow(flow, stage);
       checkAccepted(flow, first);
       if (first.messages.length + first.ofSetup.length === 0) continue;
-      const one = await runFlow(flow, first, step, tools);
+      const one = await runFlow(flow, first, step, stage);
       played.push(one);
       // Record each flow at once, so that an interrupted run keeps it.
       if (!one.isIgnored) record(one.group);
@@ -60,11 +59,11 @@ export async function runFlows(step: RelatedStep, tools: TrialTools): Promise<vo
     if (isIgnored) record({ ...group, obstacles: [...group.obstacles, ...unused.splice(0)] });
 }
 
-async function runFlow(flow: Flow, first: FirstFlow, step: RelatedStep, tools: TrialTools): Promise<Played> {
+async function runFlow(flow: Flow, first: FirstFlow, step: RelatedStep, stage: ScenarioStage): Promise<Played> {
   const remarks = remarksOn(flow, first);
   let hasWritten = false;
   const courseOf = async (bookings: Bookings, isLate = false): Promise<Course> => {
-    const runner = new ObjectRunner(tools, flow, bookings, { ...AT_ONCE, afterSetupMs: first.afterSetupMs });
+    const runner = new ObjectRunner(stage, flow, bookings, { ...AT_ONCE, afterSetupMs: first.afterSetupMs });
     runner.pace = await paceOf(runner, [flow.name, ...first.messages], isLate);
     const { stories, shape, omitted } = await surveyOf(flow, first, runner, step.rounds);
     const names = new Set(stories.flatMap(({ members }) => members));
@@ -78,9 +77,9 @@ async function runFlow(flow: Flow, first: FirstFlow, step: RelatedStep, tools: T
       slowedBy: () => courseOf(bookings, true),
     };
   };
-  const group = await runGroup(step, tools, courseOf, (found) => ({
+  const group = await runGroup(step, stage, courseOf, (found) => ({
     ...found,
-    obstacles: [...found.obstacles, ...remarks.obstacles.map((text) => redacted(text, tools.stage.secrets))],
+    obstacles: [...found.obstacles, ...remarks.obstacles.map((text) => redacted(text, stage.secrets))],
     sameFacts: sameFactsAmong(found.members, first),
   }));
   return { group, isIgnored: !hasWritten && group.queries.length === 0 };

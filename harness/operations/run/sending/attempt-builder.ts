@@ -32,7 +32,7 @@ export function signedNow(built: BuiltAttempt): BuiltAttempt {
 }
 
 /** The fields of `Stage` that `AttemptBuilder` needs. */
-export type BuilderStage = Pick<Stage, "runId" | "target" | "secrets" | "progressLog"> & {
+export type BuilderStage = Pick<Stage, "runId" | "target" | "secrets" | "lastAttempt"> & {
   readonly running: Pick<Stage["running"], "urls">;
   readonly keys: Pick<Stage["keys"], "add">;
   readonly sessions: Pick<Stage["sessions"], "version" | "headersOf" | "valuesOf" | "tokenFor"> & {
@@ -68,7 +68,7 @@ export class AttemptBuilder {
 
   constructor(stage: BuilderStage, scenario: string, given?: GivenNames) {
     this.#given = given;
-    this.#attempts = stage.progressLog?.earlier.lastAttempt ?? 0;
+    this.#attempts = stage.lastAttempt ?? 0;
     this.#stage = stage;
     this.#scenario = scenario;
     this.#headers = new AttemptHeaders(stage.target, stage.secrets, stage.sessions);
