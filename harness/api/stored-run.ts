@@ -4,14 +4,13 @@ import { judgeClient } from "../clients/judge/judge-client.ts";
 import { clientReportOf } from "../clients/report/make-client-report.ts";
 import { Failure, messageOf } from "../core/fail.ts";
 import { readAnyHistory } from "../history/read-history.ts";
-import { withJourneyJudge } from "../journeys/judge/journey-judge.ts";
+import type { Judgement } from "../model/judging/judgement.ts";
 import type { RunHistory } from "../model/run/history.ts";
 import type { Progress } from "../model/run/progress.ts";
 import { invariants } from "../operations/judge/invariants/list.ts";
-import { type Judgement, judge } from "../operations/judge/judge.ts";
-import { withProof } from "../operations/judge/proof/proof.ts";
 import { withFit } from "../operations/report/with-fit.ts";
 import type { Report } from "../report/report.ts";
+import { provedRun } from "./judge/judge-run.ts";
 import { reportOf } from "./reports/run-report.ts";
 
 export interface StoredRun {
@@ -32,11 +31,7 @@ export async function storedRun(
   try {
     const stored = await readAnyHistory(path, (share) => computing?.("reading the history", share));
     if ("rounds" in stored) return { report: clientReportOf(judgeClient(stored)), judgement: null };
-    const history = withJourneyJudge(edited(stored));
-    const judgement = withProof(
-      history,
-      judge(history, invariants, (share) => computing?.("judging", share)),
-    );
+    const judgement = provedRun(edited(stored), invariants, (share) => computing?.("judging", share));
     return { report: withFit(reportOf(judgement), judgement), judgement };
   } catch (error) {
     if (error instanceof Failure) throw error;

@@ -4,10 +4,10 @@ import { fuzzRun } from "../api/fuzz/fuzz-run.ts";
 import { type RunOptions, run } from "../api/run/engine.ts";
 import { type EngineChoices, engineOptionsOf } from "../api/run/engine-options.ts";
 import { progressOn } from "../api/terminal/progress.ts";
+import type { Judgement } from "../model/judging/judgement.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { invariants } from "../operations/judge/invariants/list.ts";
-import type { Judgement } from "../operations/judge/judge.ts";
 
 export interface NamedTarget {
   readonly name: string;

@@ -1,16 +1,13 @@
 /** Builds the table of route results. Reporters display this table and compute no results themselves. */
 
 import { grouped } from "../core/grouped.ts";
+import type { RunHistory } from "../model/run/history.ts";
 import type { RouteGap } from "../model/run/route-facts.ts";
 import { type RouteGroup, routeGroupsIn } from "../model/run/route-group.ts";
 import type { RouteList } from "../model/run/route-list.ts";
 import { joinedCells } from "../model/run/scorecard.ts";
-import { isUnderLoad } from "../model/run/shed-load.ts";
 import { isSafeRepeat, plainRoute } from "../model/target/journeys.ts";
 import { routesBeside } from "../model/target/untested.ts";
-import type { Judgement } from "../operations/judge/judge.ts";
-import { operationRows } from "../operations/report/scorecard/operation-rows.ts";
-import type { JourneyReport } from "./findings.ts";
 import type { Report } from "./report.ts";
 import { type ReportedRoute, testedAmong } from "./reported-route.ts";
 
@@ -30,17 +27,12 @@ const LISTS = [
 ] as const;
 const WORST_FIRST = ["fail", "inconclusive", "without-tick", "pass", "skip"];
 
+/** Adds the routes that no engine has tested to the engines' `rows`. */
 export function routesIn(
-  judgement: Judgement,
-  report: Report,
-  journeys: JourneyReport,
+  rows: readonly ReportedRoute[],
+  { run, scenarios, routeList }: RunHistory,
 ): Pick<Report, "routes" | "testedRoutes"> {
-  const { run, scenarios, routeList } = judgement.history;
-  if (scenarios.some(({ scenario }) => isUnderLoad(scenario))) return {};
   const groups = routeGroupsIn(scenarios);
-  const rows = run?.groupKinds?.includes("journey")
-    ? journeys.rows(judgement, report)
-    : withSharedTicks(operationRows(judgement, report));
   const reason = "not tested: it is in `untested` of the target file";
   const untested = (run?.untested ?? []).map(
     (route): ReportedRoute => ({ route, result: "skip", reason, operations: [] }),

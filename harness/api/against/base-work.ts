@@ -1,8 +1,8 @@
 /** Chooses what the merge base must play: the failed trials of the branch, and its undecided cells. */
 import { openCellsOf } from "../../journeys/judge/scorecard.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import { isKnownIn } from "../../report/known-routes.ts";
 import type { Report } from "../../report/report.ts";

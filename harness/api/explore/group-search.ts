@@ -2,12 +2,12 @@
  * Runs `fuzz` or `explore` on groups of related requests and on Stripe's events, by adding a search to their scenarios.
  */
 
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { GroupSearch } from "../../model/run/trial-plan.ts";
 import { groupOutlinesOf } from "../../model/target/related.ts";
 import type { Target } from "../../model/target/target.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
 import { minimisesByDefault } from "../minimise/minimise.ts";
 import { type RunOptions, run } from "../run/engine.ts";
 import { loadScenarios } from "../scenarios.ts";

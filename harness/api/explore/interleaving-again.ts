@@ -1,9 +1,9 @@
 /** Runs one interleaving again, several times in one run, and says how often the violation shows again. */
 
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
 import type { ReportedViolation } from "../../report/report.ts";
 import { orderOf } from "../../report/reported-interleaving.ts";
 import type { Repeat } from "../failures/replay.ts";

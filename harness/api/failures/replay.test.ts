@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
 import { answer, effect, HistorySketch, SCENARIO } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Event } from "../../model/run/event.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import { type Judgement, judge } from "../../operations/judge/judge.ts";
+import { judge } from "../../operations/judge/judge.ts";
 import { countOf, type Repeat, repeatIn, replayVerdict } from "./replay.ts";
 
 const violation = { invariant: "at-most-one-effect", scenario: SCENARIO };

@@ -5,13 +5,13 @@
 
 import { failedTrialOf } from "../../journeys/advice/failed-trial.ts";
 import { isWrong } from "../../journeys/judge/assessment.ts";
-import { assessmentsOf } from "../../journeys/judge/route-tallies.ts";
+import { isOfTrial, obstaclesIn, sentTrials } from "../../journeys/judge/judge-trials.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Result, Violation } from "../../model/run/invariant.ts";
-import { isRouteGroup, type RouteTrial } from "../../model/run/route-group.ts";
+import { hasRoutes } from "../../model/run/route-group.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
-import { differsAt, type RelatedEntry, relatedEntriesOf } from "../../operations/judge/ledger/related-entries.ts";
+import { differsAt, relatedEntriesOf } from "../../operations/judge/ledger/related-entries.ts";
 import type { ReportedViolation } from "../../report/report.ts";
 import { type FailedRoute, routeHeadline } from "../../report/reported-route.ts";
 import { isSameFailure } from "./recheck-outcome.ts";
@@ -54,7 +54,7 @@ export function repeatIn(
  * because it stops some other trials and may hide this defect.
  */
 function repeatOnRoute(route: FailedRoute, history: History, violations: readonly Violation[]): Repeat {
-  const all = violations.flatMap((one) => failedTrialOf(history, one)?.route ?? []);
+  const all = violations.filter(isOfTrial).map((one) => failedTrialOf(history, one).route);
   const same = all.find((one) => isSameFailure(one, route));
   const alike = all.filter(({ disturbance, identity }) =>
     route.identity ? identity?.family === route.identity.family : disturbance === route.disturbance,
@@ -65,7 +65,7 @@ function repeatOnRoute(route: FailedRoute, history: History, violations: readonl
   if (changed && !same) return { result: "failed", because: `in another way: ${routeHeadline(changed)}` };
   if (same) return { result: "failed", because: routeHeadline(same) };
   const other = alike[0] ?? all.find(({ disturbance }) => disturbance === "repeat" || disturbance === "race");
-  const because = other ? `it fails in another way: ${routeHeadline(other)}` : history.footprints?.obstacles?.[0];
+  const because = other ? `it fails in another way: ${routeHeadline(other)}` : obstaclesIn(history)[0];
   return because === undefined ? { result: "held" } : { result: "inconclusive", because };
 }
 
@@ -85,12 +85,12 @@ export function repeatWithoutRecipe(judgement: Judgement, violation: ReportedVio
 
 /** Whether a group's trial reached its situation, and now matches its baseline where the violation differed. */
 export function hasTrialHeld({ history }: Judgement, { words }: TrialPlan, violation: ReportedViolation): boolean {
-  const own = history.scenarios.flatMap(relatedEntriesOf).filter(({ trial }) => trial.words === words);
-  const differs = (entry: RelatedEntry): boolean => {
-    const found = isRouteGroup(entry.group) && assessmentsOf(entry.group).get(entry.trial as RouteTrial);
-    return found ? isWrong(found) : differsAt(entry, violation);
-  };
-  return own.length > 0 && !own.some(differs);
+  const differences = history.scenarios.flatMap((one) =>
+    hasRoutes(one)
+      ? sentTrials(one).flatMap(({ trial, assessment }) => (trial.words === words ? isWrong(assessment) : []))
+      : relatedEntriesOf(one).flatMap((entry) => (entry.trial.words === words ? differsAt(entry, violation) : [])),
+  );
+  return differences.length > 0 && !differences.includes(true);
 }
 
 export function countOf(repeats: readonly Repeat[], result: Repeat["result"]): number {

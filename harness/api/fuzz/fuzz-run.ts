@@ -2,13 +2,13 @@
 
 import { namesIn } from "../../core/placeholder.ts";
 import { HistoryBuilder } from "../../history/history-builder.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import { hasLongLease } from "../../model/run/retry-policy.ts";
 import type { RouteChoice } from "../../model/run/route-choice.ts";
 import { shardText } from "../../model/run/shard.ts";
 import type { Target } from "../../model/target/target.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
 import { batchScenario } from "../../operations/plan/sequence-batch.ts";
 import { onlyForRun } from "../../operations/run/calibration/failing-plain.ts";
 import type { RunSize } from "../../operations/run/plan-context.ts";

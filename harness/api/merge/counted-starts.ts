@@ -3,7 +3,7 @@
  * adds the failures of all others. So a rerun can complete a shard, but cannot hide a failure.
  */
 import { grouped } from "../../core/grouped.ts";
-import type { ScenarioVerdict } from "../../operations/judge/scenario-verdict.ts";
+import type { ScenarioVerdict } from "../../model/judging/judgement.ts";
 import { renamed } from "./joined-judgement.ts";
 import type { JudgedStart } from "./judged-start.ts";
 

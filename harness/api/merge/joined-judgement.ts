@@ -1,16 +1,16 @@
 /** Merges the judgements of a run's shards. Each shard was judged separately, because each observed its own effects. */
 
+import type { Judgement, ScenarioVerdict } from "../../model/judging/judgement.ts";
+import { overall } from "../../model/judging/judgement.ts";
+import { joinedQuestions } from "../../model/judging/questions.ts";
 import type { WatchedTables } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { combine, type Invariant } from "../../model/run/invariant.ts";
 import { gapsIn } from "../../model/run/watch-gaps.ts";
 import { invariantsOfRun } from "../../operations/judge/applicable.ts";
-import { type Judgement, overall } from "../../operations/judge/judge.ts";
-import { joinedQuestions } from "../../operations/judge/ledger/questions.ts";
-import { runReasons } from "../../operations/judge/run-reasons.ts";
-import type { ScenarioVerdict } from "../../operations/judge/scenario-verdict.ts";
 import { concludeSearch } from "../../operations/judge/search.ts";
 import { joinedExperiments } from "../../operations/judge/trials/minimised.ts";
+import { runReasons } from "../judge/judge-run.ts";
 import { joinedProof } from "./joined-proof.ts";
 
 export interface Joining {

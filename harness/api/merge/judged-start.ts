@@ -2,12 +2,12 @@
 
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
+import { selectsNoRoute } from "../../journeys/judge/selection-reasons.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import { isKeyCheck } from "../../model/run/contract-checks.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
-import { selectsNoRoute } from "../../operations/judge/run-reasons.ts";
 import type { Report } from "../../report/report.ts";
 import { judgedFile } from "../judge/judged-file.ts";
 import { readReport } from "../reports/report-file.ts";

@@ -1,11 +1,11 @@
 /** Merges what the shards of `run`, `explore`, or `fuzz` have found about one part of the target. */
 
 import { join } from "node:path";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import { droppedRoutes } from "../../model/run/route-deal.ts";
 import { shardText } from "../../model/run/shard.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
 import { excerptsOf } from "../../operations/report/failures/make-excerpt.ts";
 import type { Excerpt } from "../../report/failures/excerpt.ts";
 import type { MergedShards } from "../../report/parts/shard-report.ts";

@@ -4,13 +4,13 @@
  */
 
 import { messageOf } from "../../core/fail.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import { stretchedMs } from "../../model/run/load.ts";
 import type { Minimised } from "../../model/run/minimised.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import type { Found, Recipe } from "../../model/run/recipe.ts";
 import { excerpt } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
 import { hasTimedOut } from "../../operations/report/advice/attempts.ts";
 import type { Finding } from "../../operations/report/advice/finding.ts";
 import { leadsInTraffic, nextToMinimise } from "../../operations/report/failures/causes.ts";

@@ -5,8 +5,8 @@ import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { HistoryBuilder } from "../../history/history-builder.ts";
 import { Journal } from "../../history/journal.ts";
-import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
 import { weight } from "../../model/judging/check.ts";
+import type { ScenarioVerdict } from "../../model/judging/judgement.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { type BrokenInvariant, ingredientsOf } from "../../model/run/recipe.ts";
@@ -15,7 +15,6 @@ import type { Trace } from "../../model/run/trace.ts";
 import { quietMsOf } from "../../model/run/work.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
 import { judgeScenarios } from "../../operations/judge/judge.ts";
-import type { ScenarioVerdict } from "../../operations/judge/scenario-verdict.ts";
 import { withTrialFootprints } from "../../operations/judge/trials/minimised.ts";
 import { readGroundTruth } from "../../operations/run/last-reading.ts";
 import { watchMachine } from "../../operations/run/machine-watch.ts";
@@ -123,7 +122,7 @@ export class Trials implements AsyncDisposable {
   }
 
   history(): RunHistory {
-    return withTrialFootprints(this.#run, withJourneyJudge(this.#builder.build()));
+    return withTrialFootprints(this.#run, this.#builder.build());
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

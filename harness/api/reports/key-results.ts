@@ -3,13 +3,13 @@
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
 import { type Finding, weight } from "../../model/judging/check.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import { openCandidate } from "../../model/run/candidates.ts";
 import { isKeyCheck, situationOf } from "../../model/run/contract-checks.ts";
 import type { History } from "../../model/run/history.ts";
 import { isKeySituation, type KeyCheck, situationInWords } from "../../model/run/key-checks.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { joinedCells, type ScoreCell, withCandidates } from "../../model/run/scorecard.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
 import { uncheckedRoutes } from "../../operations/judge/unchecked-routes.ts";
 import type { ReportedRoute } from "../../report/reported-route.ts";
 import { columnsOfScenario } from "../../report/scenario-columns.ts";

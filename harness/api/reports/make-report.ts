@@ -1,23 +1,24 @@
 /** Makes the finished report from a judgement. */
 
+import { withAskedRepeats } from "../../journeys/advice/asked-repeats.ts";
 import type { Finding } from "../../model/judging/check.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { ScenarioFacts } from "../../model/run/history.ts";
 import { together } from "../../model/run/reconciliation.ts";
 import { routeGroupsIn } from "../../model/run/route-group.ts";
+import { isUnderLoad } from "../../model/run/shed-load.ts";
 import type { SkipKind } from "../../model/run/skip-kind.ts";
 import { joinedSelection } from "../../model/target/selection.ts";
 import { UNTESTED_ORDER } from "../../operations/judge/applicable.ts";
 import { unfollowedReasons } from "../../operations/judge/evidence/effects/jobs.ts";
 import { agedClaimNotes, endingClaimsText } from "../../operations/judge/evidence/keys/claim-words.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
 import { goneRowNotes } from "../../operations/judge/owner-rule-reasons.ts";
-import { failuresOf, reportedLimits } from "../../operations/report/failures/causes.ts";
+import { reportedLimits } from "../../operations/report/failures/causes.ts";
 import { foundIn } from "../../operations/report/failures/found.ts";
 import { searchIn, withSequence } from "../../operations/report/fuzz/make-sequence-report.ts";
 import { excusedIn } from "../../operations/report/remarks/excused-counts.ts";
 import { watchedIn } from "../../operations/report/remarks/make-watched.ts";
 import { withTraces } from "../../operations/report/trace/with-traces.ts";
-import type { JourneyReport } from "../../report/findings.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import { routesToday, withRenames } from "../../report/known-renames.ts";
 import { isKnownIn } from "../../report/known-routes.ts";
@@ -30,17 +31,18 @@ import { reportedInterleavings } from "../../report/reported-interleaving.ts";
 import { objectsIn } from "../../report/reported-objects.ts";
 import { fewNames } from "../../report/reporters/few-names.ts";
 import { routesIn } from "../../report/route-table.ts";
+import { findingsOf, questionsOf, rowsOf } from "./engine-results.ts";
 
 /** `known` is used only to keep known and new failures in separate causes. */
-export function makeReport(judgement: Judgement, journeys: JourneyReport, known?: readonly KnownFile[]): Report {
-  const report = withTraces(withoutSummary(judgement, journeys, known), judgement.history);
+export function makeReport(judgement: Judgement, known?: readonly KnownFile[]): Report {
+  const report = withTraces(withoutSummary(judgement, known), judgement.history);
   const [abandoned] = judgement.scenarios.flatMap((scenario) => scenario.abandoned);
   const endingClaims = endingClaimsText(judgement.history.scenarios);
   const blindSpot = judgement.history.watchedTables?.blindSpots[0];
   const { weakEvidence, watched } = report;
   const summed = {
     ...report,
-    ...(weakEvidence && { weakEvidence: withFewQuestions(journeys.questions(judgement, weakEvidence), watched) }),
+    ...(weakEvidence && { weakEvidence: withFewQuestions(withAskedRepeats(judgement.history, weakEvidence), watched) }),
     summary: summaryOf(report, {
       found: foundIn(judgement),
       abandoned,
@@ -52,22 +54,22 @@ export function makeReport(judgement: Judgement, journeys: JourneyReport, known?
       proof: judgement.proof,
     }),
   };
-  const whole = besideOpenCells({ ...summed, ...routesIn(judgement, summed, journeys) });
+  const isOfLoad = judgement.history.scenarios.some(({ scenario }) => isUnderLoad(scenario));
+  const whole = besideOpenCells({
+    ...summed,
+    ...(!isOfLoad && routesIn(rowsOf(judgement, summed), judgement.history)),
+  });
   const files = known && withRenames(known, routesToday(whole)).files;
-  return files === known ? whole : makeReport(judgement, journeys, files);
+  return files === known ? whole : makeReport(judgement, files);
 }
 
-function withoutSummary(
-  judgement: Judgement,
-  journeys: JourneyReport,
-  known: readonly KnownFile[] | undefined,
-): Report {
+function withoutSummary(judgement: Judgement, known: readonly KnownFile[] | undefined): Report {
   const { history } = judgement;
   const { run } = history;
   const findings = judgement.scenarios.flatMap((scenario) => scenario.findings);
   const { against } = history;
   const isKnown = (one: ReportedViolation): boolean => isKnownIn(known ?? [], one, against?.failures);
-  const { violations: listed, causes } = failuresOf(judgement, journeys, (known || against) && isKnown);
+  const { violations: listed, causes } = findingsOf(judgement, (known || against) && isKnown);
   const invariants = judgement.invariants.map(
     ({ invariant, level, result: verdict, checked, reasons, violations }) => ({
       id: invariant.id,
@@ -79,7 +81,7 @@ function withoutSummary(
       ...(verdict === "skip" && {
         skipKind: skipKindOf(
           reasons[0],
-          findings.filter((one) => one.invariant === invariant),
+          findings.filter((one) => one.invariant.id === invariant.id),
         ),
       }),
       violationCount: violations.length,
@@ -87,6 +89,7 @@ function withoutSummary(
     }),
   );
   const since = joinedSelection((history.selections ?? []).map(({ selection }) => selection));
+  const questions = questionsOf(judgement);
   const limits = reportedLimits(judgement);
   const orders = reportedInterleavings(history.scenarios);
   return {
@@ -103,6 +106,7 @@ function withoutSummary(
     attempts: history.attempts,
     books: { effects: false, records: false, downstream: false, ...run?.books },
     ...watchedIn(judgement),
+    ...(questions.length > 0 && { weakEvidence: [...questions] }),
     ...(judgement.proof?.length && { proof: [...judgement.proof] }),
     notes: [
       ...(run?.shard ? [shardNote(run.shard)] : []),

@@ -2,7 +2,7 @@
 
 import { clientPage } from "../../clients/report/client-page.tsx";
 import { recordedPlaces } from "../../history/recorded-places.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import { excerptsOf as storiesOf } from "../../operations/report/failures/make-excerpt.ts";
 import type { Excerpt as Story } from "../../report/failures/excerpt.ts";
 import type { Report } from "../../report/report.ts";

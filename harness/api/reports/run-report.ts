@@ -1,7 +1,6 @@
 /** The report of a judged run, of operations or of journeys. */
 
-import { journeyReport } from "../../journeys/advice/journey-report.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import type { Report } from "../../report/report.ts";
 import { makeReport } from "./make-report.ts";
@@ -9,5 +8,5 @@ import { withScripts } from "./with-scripts.ts";
 
 /** `known` is used only to separate the causes of known failures from those of new ones. */
 export function reportOf(judgement: Judgement, known?: readonly KnownFile[]): Report {
-  return withScripts(makeReport(judgement, journeyReport, known), judgement);
+  return withScripts(makeReport(judgement, known), judgement);
 }

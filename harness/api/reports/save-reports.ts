@@ -3,7 +3,7 @@
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Failure, messageOf } from "../../core/fail.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Report } from "../../report/report.ts";
 import { jsonReport } from "../../report/reporters/json.ts";
 import { markdownReport } from "../../report/reporters/markdown/markdown.ts";

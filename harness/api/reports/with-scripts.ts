@@ -1,9 +1,11 @@
 /** Gives each cause its script, or the reason why it has none. */
+
 import { failedTrialOf } from "../../journeys/advice/failed-trial.ts";
 import { routeDrafts } from "../../journeys/advice/route-script.ts";
+import { isOfTrial } from "../../journeys/judge/judge-trials.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { NoScript } from "../../model/run/script-plan.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
 import { operationDrafts } from "../../operations/report/scripts/operation-script.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
 import type { ReportedScript } from "../../report/reported-script.ts";
@@ -41,7 +43,7 @@ export function draftsOf(
   const [first, ...rest] = [lead, ...others].flatMap(({ id, invariant, scenario }) => {
     const { violations = [] } = invariants.find((one) => one.invariant.id === invariant) ?? {};
     const [own, found] = [histories.get(scenario), violations[Number(id.slice(invariant.length + 1)) - 1]];
-    return (own && found && failedTrialOf(own, found.violation)) ?? [];
+    return own && found && isOfTrial(found.violation) ? failedTrialOf(own, found.violation) : [];
   });
   return first ? routeDrafts([first, ...rest]) : [];
 }

@@ -8,8 +8,9 @@ import { messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import { failedTrialOf } from "../../journeys/advice/failed-trial.ts";
 import { tablesWrittenBy } from "../../journeys/advice/reported-trials.ts";
-import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
+import { judgeTrials, violationsIn } from "../../journeys/judge/judge-trials.ts";
 import { weight } from "../../model/judging/check.ts";
+import type { ScenarioVerdict } from "../../model/judging/judgement.ts";
 import type { Event, StageName } from "../../model/run/event.ts";
 import { extended } from "../../model/run/extended.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
@@ -21,7 +22,6 @@ import { excerpt, type Micros } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { withFootprints } from "../../operations/judge/footprints/footprints.ts";
 import { ledgerOf } from "../../operations/judge/ledger/ledger.ts";
-import type { ScenarioVerdict } from "../../operations/judge/scenario-verdict.ts";
 import { readInterim } from "../../operations/run/interim-reading.ts";
 import type { Stage, TrialWatch } from "../../operations/run/stage.ts";
 import { isCertainlyNew } from "../../report/known.ts";
@@ -149,13 +149,14 @@ export class FailureWatch implements RunWatch {
   /** Announces each failed route once. A confirmation run has reproduced the failure, so it is certain. */
   #failRoute(id: string, group: RouteGroup): void {
     const { known = [], bail } = this.#choices;
-    for (const finding of this.#judgeGroup(id, group)?.findings ?? []) {
-      const { invariant, verdict, history } = finding;
-      for (const violation of verdict.result === "fail" && weight(finding) === "fail" ? verdict.violations : []) {
-        const { route } = failedTrialOf(history, violation) ?? {};
-        if (route && route.disturbance !== "fault" && this.#failed.has(route.name)) this.#scripted.add(route.name);
-        if (!route || this.#failed.has(route.name)) continue;
-        const found = { invariant: invariant.id, scenario: id, route, harm: violation.harm };
+    const run = this.#record.history();
+    for (const scenario of this.#isOver ? [] : run.scenarios.filter((one) => one.scenario.id === id)) {
+      const check = judgeTrials(extended(scenario, { related: [group] }), run);
+      for (const violation of weight(check) === "fail" ? violationsIn(check) : []) {
+        const { route } = failedTrialOf(check.history, violation);
+        if (route.disturbance !== "fault" && this.#failed.has(route.name)) this.#scripted.add(route.name);
+        if (this.#failed.has(route.name)) continue;
+        const found = { invariant: check.invariant.id, scenario: id, route, harm: violation.harm };
         this.#onRoutes.set(JSON.stringify([route.name, route.trial]), found);
         const others = [...this.#onRoutes.values()];
         const isTold = others.some(
@@ -179,9 +180,9 @@ export class FailureWatch implements RunWatch {
   #judgeGroup(id: string, group: RelatedGroup): ScenarioVerdict | undefined {
     if (this.#isOver) return undefined;
     const run = this.#record.history();
-    const own = run.scenarios.flatMap((one) => (one.scenario.id === id ? extended(one, { related: [group] }) : []));
-    // Attaches the journey judge here, because the history has no journey yet while the first route is being tested.
-    const { scenarios } = withJourneyJudge({ ...run, scenarios: own });
+    const scenarios = run.scenarios.flatMap((one) =>
+      one.scenario.id === id ? extended(one, { related: [group] }) : [],
+    );
     return this.#record.judged(run, withFootprints({ ...run, scenarios }).scenarios)[0];
   }
 

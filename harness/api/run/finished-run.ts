@@ -1,8 +1,8 @@
 /** The end of one part of a run: its result for the caller, and the files that it leaves. */
 
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Result } from "../../model/run/invariant.ts";
 import type { Progress } from "../../model/run/progress.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
 import { excerptsOf } from "../../operations/report/failures/make-excerpt.ts";
 import type { Excerpt } from "../../report/failures/excerpt.ts";
 import type { Report } from "../../report/report.ts";

@@ -2,12 +2,12 @@
 
 import { grouped } from "../../core/grouped.ts";
 import { readHistory } from "../../history/read-history.ts";
-import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
-import { type Judgement, judge } from "../../operations/judge/judge.ts";
 import type { Stages } from "../../operations/run/running-order.ts";
 import { overheardTrace } from "../../operations/run/trace/overheard.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
+import { judgeRun } from "../judge/judge-run.ts";
 import { reportOf } from "../reports/run-report.ts";
 
 export async function withOverheardTraces(
@@ -28,5 +28,5 @@ export async function withOverheardTraces(
     if (trace !== undefined) journal.record({ type: "trace", at: now(), scenario, trace });
   }
   await journal.written();
-  return judge(withJourneyJudge(await readHistory(journal.path)), invariants);
+  return judgeRun(await readHistory(journal.path), invariants);
 }

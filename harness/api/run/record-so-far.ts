@@ -1,12 +1,11 @@
 /** The history of a run that has not ended. `run` and `explore` judge it to find a failure early. */
 
 import { HistoryBuilder } from "../../history/history-builder.ts";
-import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
+import type { ScenarioVerdict } from "../../model/judging/judgement.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
 import { judgeScenarios } from "../../operations/judge/judge.ts";
-import type { ScenarioVerdict } from "../../operations/judge/scenario-verdict.ts";
 
 export class RecordSoFar {
   readonly #builder = new HistoryBuilder();
@@ -27,7 +26,7 @@ export class RecordSoFar {
   }
 
   history(): RunHistory {
-    return withJourneyJudge(this.#builder.build());
+    return this.#builder.build();
   }
 
   /** `scenarios` is a subset of the scenarios in `history`. */

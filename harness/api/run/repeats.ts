@@ -3,9 +3,9 @@
  * passing run is judged only once.
  */
 
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import { REPEATS_MS } from "../../model/run/tolerances.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
 import { openWorkIn } from "../../operations/judge/late-work-notes.ts";
 import { Budget } from "../../operations/run/budget.ts";
 import type { RunSize } from "../../operations/run/plan-context.ts";

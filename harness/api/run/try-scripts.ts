@@ -3,10 +3,10 @@
  * The report offers only those that have worked. Nothing here can change the verdict.
  */
 import { openScriptService, type ScriptService, scriptMemoryOf } from "../../journeys/trials/replay/script-service.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import type { ScriptTry } from "../../model/run/script-plan.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
 import { WIND_DOWN_MS } from "../../operations/run/budget.ts";
 import type { RunSize } from "../../operations/run/plan-context.ts";
 import type { Stages } from "../../operations/run/running-order.ts";

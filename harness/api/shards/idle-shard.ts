@@ -1,10 +1,11 @@
 /** Handles a shard that has nothing to run. Its verdict is `skip`, and its exit code is 0. */
 
 import { historyOf } from "../../history/history-builder.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import type { Target } from "../../model/target/target.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import { type Judgement, judge } from "../../operations/judge/judge.ts";
+import { judge } from "../../operations/judge/judge.ts";
 import { isJourneyRun } from "../../report/parts/report-parts.ts";
 import { isIdleShard } from "../../report/parts/shard-report.ts";
 import { version } from "../package.ts";

@@ -2,14 +2,13 @@
 
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import { provedRun } from "../../api/judge/judge-run.ts";
 import { version } from "../../api/package.ts";
 import { Failure } from "../../core/fail.ts";
 import { readHistory } from "../../history/read-history.ts";
-import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import { isDescribedAsIn } from "../../model/run/replay-settings.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import { type Judgement, judge } from "../../operations/judge/judge.ts";
-import { withProof } from "../../operations/judge/proof/proof.ts";
 import type { RunSize } from "../../operations/run/plan-context.ts";
 import { type NamedRunOptions, type NamedTarget, namedRun } from "../named-run.ts";
 
@@ -46,7 +45,6 @@ async function storedRun({ target, path }: NamedTarget, options: MatrixRunOption
     [{ kind: "file", path }, size, options.timeoutMs, new Set(options.scenarios.map(({ id }) => id))],
   );
   if (!isSame || !isDescribedAsIn(replaySettings, target)) return null;
-  const recorded = withJourneyJudge(history);
-  const judgement = withProof(recorded, judge(recorded, invariants));
+  const judgement = provedRun(history, invariants);
   return judgement.result === "inconclusive" ? null : judgement;
 }

@@ -10,7 +10,7 @@ import { hasColor } from "../../api/terminal/color.ts";
 import { isVerbose } from "../../api/terminal/verbose.ts";
 import { escaped } from "../../core/escaped.ts";
 import { exitCodes } from "../../core/exit.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import { excerptsOf } from "../../operations/report/failures/make-excerpt.ts";
 import { idleShardLine, isIdleShard } from "../../report/parts/shard-report.ts";
 import type { Report } from "../../report/report.ts";

@@ -10,7 +10,6 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { randomOf } from "../../core/random.ts";
 import { readHistory } from "../../history/read-history.ts";
-import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
 import { drawn } from "../ci/part.ts";
 import { recordResult } from "../ci/results.ts";
 import { plantedInto } from "./histories.ts";
@@ -63,7 +62,7 @@ async function plantIntoHistory(path: string): Promise<void> {
   const isDrawn = (): boolean => values.seed === undefined || random.below(PART) === 0;
   const found: Planted[] = [];
   for (const history of /\.ya?ml$/.test(path) ? historiesOf(path) : [path])
-    found.push(...plantedInto(withJourneyJudge(await readHistory(history)), isDrawn));
+    found.push(...plantedInto(await readHistory(history), isDrawn));
   report(path, found);
 }
 

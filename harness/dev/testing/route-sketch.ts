@@ -3,9 +3,10 @@
  * table.
  */
 
+import { judgeRun } from "../../api/judge/judge-run.ts";
 import { reportOf } from "../../api/reports/run-report.ts";
 import { historyOf } from "../../history/history-builder.ts";
-import { withJourneyJudge } from "../../journeys/judge/journey-judge.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RouteFacts, TrialEnd } from "../../model/run/route-facts.ts";
@@ -14,7 +15,6 @@ import type { StateChange } from "../../model/run/state-changes.ts";
 import { routeEvent } from "../../model/run/stored-route.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import { type Judgement, judge } from "../../operations/judge/judge.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import type { Report } from "../../report/report.ts";
 import { groupOf } from "./group-sketch.ts";
@@ -95,7 +95,7 @@ function judgementWith(
           ? { ...event, state: "skipped", title: "Tested", reason: "no time", kind: "no-time", isCutShort: true }
           : event,
     );
-  return judge(withJourneyJudge(historyOf([...events.toSpliced(-2, 0, ...groups), ...later])), invariants);
+  return judgeRun(historyOf([...events.toSpliced(-2, 0, ...groups), ...later]), invariants);
 }
 
 function groupOfRoute(sketch: RouteSketch, index: number): RouteGroup {

@@ -1,7 +1,7 @@
 /** Adds `key` to a mock that `init` guessed, if the service's calls to that mock carried an idempotency key. */
 
 import { Failure } from "../../core/fail.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { Given, Proposal } from "../proposal/proposal.ts";

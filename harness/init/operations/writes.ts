@@ -6,7 +6,7 @@
 import { reportOf } from "../../api/reports/run-report.ts";
 import { Failure } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Proposal } from "../proposal/proposal.ts";
 
 /** `judgement` is a `Failure` if the run did not take place. */

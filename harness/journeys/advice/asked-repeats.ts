@@ -4,12 +4,11 @@
  */
 
 import { extended } from "../../model/run/extended.ts";
-import type { History } from "../../model/run/history.ts";
+import type { History, RunHistory } from "../../model/run/history.ts";
 import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference, valueInWords } from "../../model/run/state-changes.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
 import { witnessOf } from "../../report/failures/witness.ts";
 import type { ReportedViolation } from "../../report/report.ts";
 import type { Warning } from "../../report/reporters/questions.ts";
@@ -21,7 +20,7 @@ import { ignoredMarkOf, type Mark } from "../judge/roles/ignored-mark.ts";
 import { withOwnStatements } from "./own-statements.ts";
 import { markRepair } from "./repairs/marks.ts";
 
-export function withAskedRepeats({ history }: Judgement, warnings: readonly Warning[]): readonly Warning[] {
+export function withAskedRepeats(history: RunHistory, warnings: readonly Warning[]): readonly Warning[] {
   const all = history.scenarios.flatMap((one) => routeGroupsIn([one]).flatMap((group) => askedRepeats(group, one)));
   return warnings.map((warning) => {
     // All recorded requests of a route share one question. If any of them shows a likely defect, report that one.

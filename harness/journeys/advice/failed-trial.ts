@@ -8,13 +8,13 @@ import { type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
 import { olderMemberFacts } from "../../model/run/older-files.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { TrialKind } from "../../model/run/related.ts";
-import { hasRoutes, isRouteGroup, type RouteGroup } from "../../model/run/route-group.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { placeOfRule, RESPONSE } from "../../model/run/wrong-place.ts";
-import { entryOf } from "../../operations/report/failures/keyless-symptom.ts";
 import type { Trigger } from "../../report/failures/trigger.ts";
 import type { FailedRoute } from "../../report/reported-route.ts";
-import { assessmentsOf, wordsOf } from "../judge/route-tallies.ts";
+import type { TrialViolation } from "../judge/judge-trials.ts";
+import { wordsOf } from "../judge/route-tallies.ts";
 import { factsOfFailure, regressionIn } from "../judge/route-violation.ts";
 import { damageOfTrial } from "./outcome.ts";
 import { withOwnStatements } from "./own-statements.ts";
@@ -43,14 +43,10 @@ const DISTURBANCES: Partial<Record<TrialKind, FailedRoute["disturbance"]>> = {
   variation: "other-request",
 };
 
-/** Finds the failed trial behind a violation. Undefined if the violation does not come from a recorded test. */
-export function failedTrialOf(history: History, violation: Violation): FailedTrial | undefined {
-  const entry = hasRoutes(history) ? entryOf(history, violation) : undefined;
-  if (entry === undefined || !isRouteGroup(entry.group) || violation.harm === undefined) return undefined;
-  const { group, use } = entry;
-  const trial = entry.trial as ConfirmedTrial;
-  const assessment = assessmentsOf(group).get(trial);
-  if (assessment === undefined) return undefined;
+export function failedTrialOf(history: History, violation: TrialViolation): FailedTrial {
+  const { group, assessment } = violation.failed;
+  const trial: ConfirmedTrial = violation.failed.trial;
+  const attempts = history.attempts.filter(({ attempt }) => attempt.reference === trial.reference);
   const { wrong, kept, state, got, details } = factsOfFailure(group, trial, assessment);
   const bounded = trial.end.bound?.effects.map(({ place }) => place) ?? [];
   const places = assessment.response?.ownerRules?.map(placeOfRule) ?? [
@@ -85,12 +81,12 @@ export function failedTrialOf(history: History, violation: Violation): FailedTri
       : violation.expected,
     details: [...regression, ...(trial.end.bound?.advice ? [trial.end.bound.advice] : []), ...details],
   };
-  const operations = new Set<unknown>(use.attempts.map(({ attempt }) => attempt.operation));
+  const operations = new Set<unknown>(attempts.map(({ attempt }) => attempt.operation));
   const faults = history.faults
     .filter(({ operation }) => operations.has(operation))
     .slice(0, isGenerated(trial.plan) ? undefined : 1);
-  const trace = trial.trace && withOwnStatements(trial.trace, use.attempts);
-  const own = extended(history, { attempts: use.attempts, faults, trace });
+  const trace = trial.trace && withOwnStatements(trial.trace, attempts);
+  const own = extended(history, { attempts, faults, trace });
   return { group, trial, violation, keyUse, wrong, route, trigger: triggerOf(trial, route), history: own };
 }
 

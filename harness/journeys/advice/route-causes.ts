@@ -1,20 +1,33 @@
-/** Groups the failed trials by root cause. Every violation is still listed, because `--known` matches each one separately. */
+/**
+ * This folder turns judged trials into findings, and into one row of the scorecard for each route.
+ *
+ * For example, five races of `POST /orders` have each created a second order.
+ *
+ * 1. failed-trial.ts extracts what each trial did, and route-problem.ts writes its headline.
+ * 2. route-advice.ts matches the traced statements against the rules in repairs/, to suggest a fix. Here both requests
+ *    read the idempotency key before either wrote it. route-source.ts finds the line of code.
+ * 3. This file merges the five failures, because one change fixes them all, and picks one trial to reproduce. Every
+ *    violation is still listed, because `--known` matches each one separately.
+ * 4. route-table.ts gives the route the result `fail`, with the headline as its reason.
+ */
 
 import { grouped } from "../../core/grouped.ts";
 import { shellWord } from "../../core/shell-word.ts";
+import type { Finding } from "../../model/judging/check.ts";
 import { isGenerated } from "../../model/run/generated-plan.ts";
+import { JOURNEY_INVARIANT } from "../../model/run/invariant.ts";
 import { ingredientsOf } from "../../model/run/recipe.ts";
 import { routeGroupsIn } from "../../model/run/route-group.ts";
 import type { Step } from "../../model/run/scenario.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
 import { TRIGGERS } from "../../report/failures/trigger.ts";
 import { witnessOf } from "../../report/failures/witness.ts";
-import type { IsKnown } from "../../report/findings.ts";
+import type { Findings, IsKnown } from "../../report/findings.ts";
 import type { Report, ReportedRecipe, ReportedViolation } from "../../report/report.ts";
 import { severityOf } from "../../report/reported-route.ts";
 import { type Case, caseOf } from "../../report/trace/case.ts";
 import { traceOf } from "../../report/trace/make-trace.ts";
 import { isWrong } from "../judge/assessment.ts";
+import { violationsIn } from "../judge/judge-trials.ts";
 import { assessmentsOf } from "../judge/route-tallies.ts";
 import { adviceOf, ledByWorst } from "./cause-lead.ts";
 import { type FailedTrial, failedTrialOf } from "./failed-trial.ts";
@@ -31,21 +44,11 @@ type Cause = NonNullable<Report["causes"]>[number];
  * Lists the violations and their causes.
  * Known and new failures are never merged, so that the report shows each new one in full.
  */
-export function routeFailuresOf(
-  { invariants, history }: Judgement,
-  isKnown?: IsKnown,
-): {
-  violations: readonly ReportedViolation[];
-  causes: Cause[];
-} {
-  const writers = routeGroupsIn(history.scenarios).map(({ facts }) => facts.route);
-  const all = invariants.flatMap(({ invariant: { id }, violations }) =>
-    violations.flatMap(({ scenario, violation }, index): Listed | [] => {
-      const own = history.scenarios.find((one) => one.scenario.id === scenario);
-      const failed = own && failedTrialOf(own, violation);
-      return failed ? listed(failed, id, index + 1, writers) : [];
-    }),
-  );
+export function routeFindings(checks: readonly Finding[], isKnown?: IsKnown): Findings {
+  const writers = routeGroupsIn(checks.map(({ history }) => history)).map(({ facts }) => facts.route);
+  const all = checks
+    .flatMap((check) => violationsIn(check).map((violation) => failedTrialOf(check.history, violation)))
+    .map((failed, index) => listed(failed, JOURNEY_INVARIANT.id, index + 1, writers));
   const kinds = [...grouped(all, ({ reported }) => isKnown?.(reported)).values()];
   const found = kinds.flatMap(causesOf).sort((one, other) => severityOf(one.lead.route) - severityOf(other.lead.route));
   // The trace normally belongs to the reproduction steps (`recipe`). If the history has none, attach it to the violation.

@@ -1,13 +1,11 @@
 /** Builds the report's table of routes, with the result of each route and the reason for it. */
 
-import { withKeyChecks } from "../../api/reports/key-results.ts";
 import { openCandidate, RANKS } from "../../model/run/candidates.ts";
 import type { RouteGap } from "../../model/run/route-facts.ts";
 import { repeatOf } from "../../model/run/route-facts.ts";
-import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
 import { type ScoreCell, SITUATION_IDS, withCandidates } from "../../model/run/scorecard.ts";
 import { isSafeRepeat } from "../../model/target/journeys.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
 import type { Report } from "../../report/report.ts";
 import { type FailedRoute, type ReportedRoute, worstOf } from "../../report/reported-route.ts";
 import { followsFromRace } from "../../report/same-race.ts";
@@ -18,12 +16,9 @@ import { cellsOf, racesWith, routeObstacles, snapshotObstacles } from "../judge/
 import { withPartners } from "./race-partners.ts";
 import { doubtsOf, reportedTrialsOf, tablesWrittenBy } from "./reported-trials.ts";
 
-export function routeRows(judgement: Judgement, report: Report): readonly ReportedRoute[] {
-  const groups = routeGroupsIn(judgement.history.scenarios);
-  return [
-    ...groups.map((group) => withKeyChecks(rowOf(group, groups, report), group, judgement)),
-    ...groups.flatMap(({ facts }) => facts.lostRoutes ?? []).map(lostRowOf),
-  ];
+/** The rows of the routes that the snapshot has, or a test sent, but that the run could not test. */
+export function lostRows({ facts }: RouteGroup): readonly ReportedRoute[] {
+  return (facts.lostRoutes ?? []).map(lostRowOf);
 }
 
 function lostRowOf({ route, reason, isOfSnapshot }: RouteGap): ReportedRoute {

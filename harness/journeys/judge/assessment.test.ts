@@ -10,7 +10,7 @@ import type { StateChange } from "../../model/run/state-changes.ts";
 import { recoveryQuestions } from "./recovery-question.ts";
 import { isProved } from "./route-defects.ts";
 import { reviewTrial } from "./route-judge.ts";
-import { routeTallies } from "./route-tallies.ts";
+import { countedTrials } from "./route-tallies.ts";
 import { routeObstacles } from "./scorecard.ts";
 
 const order = () => row("orders", { total: "30" });
@@ -151,14 +151,14 @@ test("a late event must not undo the request before it", () => {
 test("only a second play reaches the ledger, and one that waits for a slow poll prevents a pass instead", () => {
   const lost = (end: object) => group({ A201: [order(), mail()] }, KEYED, [played("A201", [order()], FAULT, end)]);
   const slow = lost({ isSecondPlay: true, slowPoll: "the sweep" });
-  expect([lost({}), lost({ isSecondPlay: true }), slow].map((one) => routeTallies(one).length)).toEqual([0, 1, 0]);
+  expect([lost({}), lost({ isSecondPlay: true }), slow].map((one) => countedTrials(one).length)).toEqual([0, 1, 0]);
   expect(routeObstacles(slow).join()).toContain("was not tested, because the sweep runs too seldom");
 });
 
 test("work that is stored and unfinished is a question that names its setting, and no failure", () => {
   const trial = played("A201", [order()], FAULT, { isSecondPlay: true, storedIn: "orders" });
   const route = group({ A201: [order(), mail()] }, KEYED, [trial]);
-  expect(routeTallies(route)).toEqual([]);
+  expect(countedTrials(route)).toEqual([]);
   expect(routeObstacles(route).join()).toContain("stays unfinished in orders");
   expect(recoveryQuestions([route, route]).map(({ choices }) => choices.at(-1)?.line)).toEqual([
     "work: { comesBackMs: 0 }",

@@ -14,7 +14,7 @@ import { isProved } from "./route-defects.ts";
 import { reviewTrial } from "./route-judge.ts";
 import { routeNotes } from "./route-notes.ts";
 import { rolesIn } from "./route-roles.ts";
-import { routeTallies } from "./route-tallies.ts";
+import { weighedTrials } from "./weighed-trials.ts";
 
 type Changes = readonly StateChange[];
 
@@ -240,7 +240,7 @@ describe("a status that a kill leaves", () => {
   const withStatus = (status: string, unread: string[] = []) => {
     const trial = played("A500 A201", [state(), run(status), run("done")], KILL, { isSecondPlay: true });
     const judged = route([state(), run("done")], { ...listing("sync_history"), unread }, undefined, [trial]);
-    return `${ruling(judged, trial)} ${JSON.stringify([routeTallies(judged), routeNotes(judged)])}`;
+    return `${ruling(judged, trial)} ${JSON.stringify([weighedTrials(judged).map(({ tallies }) => tallies), routeNotes(judged)])}`;
   };
 
   test.each(["running", "releasing_lost_items"])("is asked about as %s, also in a log that is read", (status) => {

@@ -5,6 +5,7 @@ import type { WatchedTables } from "../../model/run/footprint.ts";
 import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { differenceInWords, siteOfDifference } from "../../model/run/state-changes.ts";
+import { gapsIn } from "../../model/run/watch-gaps.ts";
 import { isWrong } from "./assessment.ts";
 import { isExtraRow, isListedIn } from "./differences.ts";
 import { cleanOf, writesOfRepeat, writesOfRequest } from "./right-ends.ts";
@@ -101,4 +102,17 @@ function halfDone(group: RouteGroup): readonly string[] {
   return [
     `after ${trial.words}, the client gets an error, but ${rowsIn(trial.end.beforeRetry)} of ${expected} rows are deleted or changed. The work stays half done until a retry`,
   ];
+}
+
+/** The tables that the routes watched, and what one request to each route writes. */
+export function watchedBy(groups: readonly RouteGroup[]): WatchedTables {
+  const footprints = grouped(groups.flatMap(routeFootprints), ({ operation, name }) => `${operation} ${name}`);
+  return {
+    tables: [...new Set(groups.flatMap(({ tables }) => tables))],
+    footprints: [...footprints.values()].map(([first]) => first),
+    omitted: [...new Set(groups.flatMap(({ omitted }) => omitted))],
+    gaps: gapsIn([]),
+    warnings: [],
+    blindSpots: [],
+  };
 }

@@ -47,11 +47,6 @@ export function countedTrials(group: RouteGroup): readonly (readonly [RouteTrial
   });
 }
 
-/** Returns the tallies of extra and missing effects for each counted trial, keyed by the trial's unique reference. */
-export function routeTallies(group: RouteGroup): readonly (readonly [string, readonly Tally[]])[] {
-  return countedTrials(group).map(([trial, assessment]) => [trial.reference, talliesOf(group, trial, assessment)]);
-}
-
 /**
  * Downgrades a finding in an old history to a question,
  * if that release tolerated it and so never confirmed it with a rerun.
@@ -102,7 +97,8 @@ export function choicesAt(group: RouteGroup, difference: StateDifference, isAfte
   return [...choices, other];
 }
 
-function talliesOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment): readonly Tally[] {
+/** The extra and missing effects of a trial, by place. */
+export function talliesOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment): readonly Tally[] {
   const { response, differences } = assessment;
   const serious = differences.filter(({ level }) => level !== "note");
   const bySite = grouped(serious, ({ difference, level }) => `${level} ${siteOfDifference(difference)}`);

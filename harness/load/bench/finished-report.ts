@@ -1,6 +1,6 @@
 /** Builds the report from everything that a bench has measured and judged. */
 
-import type { Judgement } from "../../operations/judge/judge.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import { machineFacts } from "../machine-facts.ts";
 import type { BenchOptions } from "./bench-options.ts";
 import { benchTimelineOf } from "./bench-timeline.ts";

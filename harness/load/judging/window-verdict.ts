@@ -2,6 +2,7 @@
 
 import { readHistory } from "../../history/read-history.ts";
 import { type Finding, weight } from "../../model/judging/check.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Share } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
@@ -9,9 +10,10 @@ import { describe } from "../../model/target/operation.ts";
 import { callShares } from "../../operations/judge/evidence/calls/untied-calls.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
 import { oncePerObject } from "../../operations/judge/invariants/once-per-object.ts";
-import { type Judgement, judge, judgeQuietly } from "../../operations/judge/judge.ts";
+import { judge, judgeQuietly } from "../../operations/judge/judge.ts";
 import { undeclaredCallReasons } from "../../operations/judge/undeclared-calls.ts";
-import { watchedIn } from "../../operations/report/remarks/make-watched.ts";
+import { operationQuestions, watchedIn } from "../../operations/report/remarks/make-watched.ts";
+import { reportedQuestion } from "../../report/findings.ts";
 import type { LoadViolation } from "../report/load-report.ts";
 import { NOTHING_WATCHED } from "../report/load-watched.ts";
 import { type Findings, rankOf } from "./findings.ts";
@@ -55,7 +57,8 @@ export function verdictOf(judgement: Judgement, history: string): WindowVerdict 
   // window.
   const isDoubtful = scenario.result === "fail" && judgement.result !== "fail";
   const reasons = isDoubtful || judgement.history.damage.length > 0 ? judgement.reasons : [];
-  const { watched = NOTHING_WATCHED, weakEvidence = [] } = watchedIn(judgement);
+  const { watched = NOTHING_WATCHED } = watchedIn(judgement);
+  const weakEvidence = operationQuestions(judgement).map(reportedQuestion);
   const { blindSpots = [] } = judgement.history.watchedTables ?? {};
   const gaps = [
     ...reasons,

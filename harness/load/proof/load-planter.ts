@@ -3,14 +3,14 @@
  * no operation. A write that is missing from a window is expected in those totals, so both are judged.
  */
 
-import type { Defect, Place, Victim } from "../../model/judging/place.ts";
+import type { Defect, Outcome, Place, Victim } from "../../model/judging/place.ts";
 import type { Share } from "../../model/run/footprint.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { siteOf } from "../../model/run/outbound.ts";
 import { withFootprints } from "../../operations/judge/footprints/footprints.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
 import { judge } from "../../operations/judge/judge.ts";
-import { type Outcome, Planter } from "../../operations/judge/proof/planter.ts";
+import { Planter } from "../../operations/judge/proof/planter.ts";
 import type { Findings } from "../judging/findings.ts";
 import { sharesIn } from "../judging/window-verdict.ts";
 import type { Conservation, StepKind } from "../watching/conservation.ts";

@@ -14,8 +14,8 @@ import { loadScenarios } from "../../api/scenarios.ts";
 import { Failure } from "../../core/fail.ts";
 import { isSuccess, type Page, publishedServer, type Response } from "../../dev/testing/published-server.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import type { Judgement } from "../../operations/judge/judge.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
+import type { Judgement } from "../judging/judgement.ts";
 import { contracts } from "./list.ts";
 
 const SCENARIOS = [

@@ -1,8 +1,10 @@
 /** The verdict of one invariant on one scenario, and how it affects the result of the run. */
 
-import type { History } from "../run/history.ts";
+import type { History, RunHistory } from "../run/history.ts";
 import { type Invariant, type Level, type Result, type Verdict, type Violation, verdictOf } from "../run/invariant.ts";
+import type { Reason } from "../run/repeat.ts";
 import type { Limit } from "../target/harm.ts";
+import { despiteFailedRestart } from "./failed-restart.ts";
 import { situationsOf } from "./situation.ts";
 
 /** One invariant's verdict on one scenario. */
@@ -22,6 +24,27 @@ export interface Limited {
 }
 
 /**
+ * Replaces a failure if the environment lost a component. For example, even a correct service fails without its
+ * database.
+ */
+const ENVIRONMENT_LOST: Verdict = {
+  result: "inconclusive",
+  reason:
+    "the test environment lost one of its components during this scenario, which may " +
+    "have caused what looks like a violation",
+};
+
+/** Keeps of the verdict `found` what neither the test environment may have caused, nor a documented limit covers. */
+export function standingCheck(invariant: Invariant, history: History, found: Verdict, run: RunHistory): Finding {
+  const { lostAt, failedRestarts = [] } = run;
+  const level = history.contract.levels[invariant.id] ?? invariant.level;
+  if (found.result === "fail" && lostAt !== null && history.operations.some(({ lastAt }) => lastAt >= lostAt))
+    return { invariant, history, level, verdict: ENVIRONMENT_LOST, limited: [] };
+  const standing = despiteFailedRestart(history, failedRestarts, unlessUnmodelled(history, found));
+  return { invariant, history, level, ...withoutLimits(history, standing) };
+}
+
+/**
  * Returns how a finding counts towards the run's result. A violated `must` fails the run, and a violated `should` is
  * only reported. A violation that harms a client counts as `must`, unless the contract sets the invariant's level
  * explicitly.
@@ -32,8 +55,33 @@ export function weight({ verdict, level, invariant, history }: Finding): Result 
   return !isLowered && verdict.violations.some(({ harm }) => harm !== undefined) ? "fail" : "pass";
 }
 
+export function inconclusiveReasons(findings: readonly Finding[]): Reason[] {
+  return findings.flatMap(({ invariant, verdict }) =>
+    verdict.result === "inconclusive" ? [{ text: `${invariant.id}: ${verdict.reason}`, remedy: verdict.remedy }] : [],
+  );
+}
+
+/** Why a scenario is inconclusive if the check that it should exercise had nothing to examine. */
+export function unrunCheckReason({ id }: Invariant, verdict: Extract<Verdict, { result: "skip" }>): Reason {
+  return {
+    text: `the check ${id} could not run: ${verdict.reason}`,
+    remedy: verdict.isLasting ? undefined : "run-again",
+  };
+}
+
+/**
+ * Makes a failure inconclusive if a mock refused a parameter that the real dependency accepts. Even a refused read
+ * could cause any violation.
+ */
+export function unlessUnmodelled({ outbound }: History, verdict: Verdict): Verdict {
+  const call = verdict.result === "fail" ? outbound?.calls.find(({ parameter }) => parameter !== undefined) : undefined;
+  if (call === undefined) return verdict;
+  const reason = `the mock ${call.result === "undeclared" ? "refused" : "does not know"} the parameter ${call.parameter}, which may have caused what looks like a violation`;
+  return { result: "inconclusive", reason };
+}
+
 /** Removes the violations that a documented limit covers. Each limit applies only in its own situation. */
-export function withoutLimits(history: History, verdict: Verdict): Pick<Finding, "verdict" | "limited"> {
+function withoutLimits(history: History, verdict: Verdict): Pick<Finding, "verdict" | "limited"> {
   const { limits = [] } = history.run;
   if (verdict.result !== "fail" || limits.length === 0) return { verdict, limited: [] };
   const limited: Limited[] = [];

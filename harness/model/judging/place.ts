@@ -1,7 +1,7 @@
 /** A table, column, query, or route in a run's history at which the self-check can plant defects. */
 import type { Question } from "../run/footprint.ts";
 import type { RunHistory } from "../run/history.ts";
-import type { PlaceProof } from "../run/proof.ts";
+import type { PlaceProof, Reaction } from "../run/proof.ts";
 import { WRONG_AMOUNT_FACTOR } from "../run/tolerances.ts";
 
 export type Defect = "second" | "missing" | "wrong-amount";
@@ -37,6 +37,16 @@ export interface Place extends Pick<PlaceProof, "operation" | "name" | "amount">
   foresee?(defect: Defect, victims: readonly Victim[]): "fails" | "asks" | undefined;
   /** Returns a copy of the history in which each victim has the defect, or null if the defect does not apply here. */
   plant(defect: Defect, victims: readonly Victim[]): RunHistory | null;
+}
+
+/** `allowed`: the judge found the defect, but the target file permits it. */
+export type Outcome = Reaction | "allowed";
+
+/** What the self-check needs of a judge. */
+export interface AnyPlanter {
+  readonly places: readonly Place[];
+  /** Plants the defect and returns how the judge reacts. Null if the defect does not apply to this place. */
+  outcomeOf(place: Place, defect: Defect, victims: readonly Victim[]): Outcome | null;
 }
 
 /** Finds the places of one source. `recorded` is the raw history, and `tallied` is the result of `withFootprints`. */

@@ -63,6 +63,13 @@ export const INVARIANT_IDS = [
 
 export type InvariantId = (typeof INVARIANT_IDS)[number];
 
+/** The rule for a recorded request: repeats, races, and faults must not change the final result. */
+export const JOURNEY_INVARIANT = {
+  id: "ends-as-clean-sequence",
+  level: "must",
+  statement: "The state, the calls, and the responses are those of a clean sequence of the same requests",
+} as const;
+
 export interface Invariant<Evidence = History> {
   readonly id: string;
   readonly level: Level;

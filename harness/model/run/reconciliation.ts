@@ -1,5 +1,7 @@
 /** The final outcome of all keys of a scenario or a run. Each key is in exactly one class. */
 
+import type { Harm } from "../target/harm.ts";
+
 const CLASSES = [
   /** Acknowledged, and in the database once. */
   "exactly-once",
@@ -30,6 +32,13 @@ type RareClass =
 export type UsualClass = (typeof CLASSES)[number];
 
 export type KeyClass = UsualClass | RareClass;
+
+export const OF_HARMS: Readonly<Partial<Record<Harm, KeyClass>>> = {
+  twice: "duplicated",
+  lost: "lost",
+  "wrong-answer": "ghost",
+  "fails-for-good": "failed-for-good",
+};
 
 type Counts = Record<UsualClass, number> & { [Name in RareClass]?: number | undefined };
 

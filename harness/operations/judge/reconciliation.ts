@@ -6,7 +6,13 @@
 import { mainCallsOf } from "../../model/run/calls-of.ts";
 import type { History, KeyGroup } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
-import { type KeyClass, noCounts, type Reconciliation, type UnresolvedKey } from "../../model/run/reconciliation.ts";
+import {
+  type KeyClass,
+  noCounts,
+  OF_HARMS,
+  type Reconciliation,
+  type UnresolvedKey,
+} from "../../model/run/reconciliation.ts";
 import { endpointOf, isConflict, isServerError, isSuccess } from "../../model/run/responses.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
@@ -19,13 +25,6 @@ import { isVariation } from "./evidence/keys/told-apart.ts";
 import { type Entry, ledgerOf } from "./ledger/ledger.ts";
 import { doubtsOf } from "./ledger/questions.ts";
 import { CHARGES } from "./ledger/words.ts";
-
-const OF_HARMS: Readonly<Partial<Record<Harm, KeyClass>>> = {
-  twice: "duplicated",
-  lost: "lost",
-  "wrong-answer": "ghost",
-  "fails-for-good": "failed-for-good",
-};
 
 /** An empty reconciliation, with the reason why nothing was compared. */
 export function notReconciled(reason: string): Reconciliation {

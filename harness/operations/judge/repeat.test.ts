@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { answer, effect, HistorySketch } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
+import type { ScenarioVerdict } from "../../model/judging/judgement.ts";
 import type { Remedy } from "../../model/run/repeat.ts";
 import { REPEATS_MAX } from "../../model/run/tolerances.ts";
 import type { Outcome } from "../../model/target/operation.ts";
@@ -8,7 +9,6 @@ import { atMostOneEffect } from "./invariants/at-most-one-effect.ts";
 import { duplicatesCauseNoServerError } from "./invariants/duplicates-cause-no-server-error.ts";
 import { everyKeyResolves } from "./invariants/every-key-resolves.ts";
 import { judge } from "./judge.ts";
-import type { ScenarioVerdict } from "./scenario-verdict.ts";
 
 const TIMEOUT: Outcome = { kind: "indeterminate", reason: "timeout" };
 const scenario = new HistorySketch().build().scenario.id;

@@ -1,17 +1,20 @@
 /** Checks every invariant on the history of one scenario, and explains any result other than a pass. */
 
 import { counted } from "../../core/counted.ts";
-import { type Finding, weight, withoutLimits } from "../../model/judging/check.ts";
-import { despiteFailedRestart } from "../../model/judging/failed-restart.ts";
+import {
+  type Finding,
+  inconclusiveReasons,
+  standingCheck,
+  unrunCheckReason,
+  weight,
+} from "../../model/judging/check.ts";
+import type { ScenarioVerdict } from "../../model/judging/judgement.ts";
 import { isKeyCheck } from "../../model/run/contract-checks.ts";
-import type { Excuse } from "../../model/run/excuse.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
-import { checkSafely, combine, type Invariant, type Result, type Verdict } from "../../model/run/invariant.ts";
-import type { Route } from "../../model/run/outbound.ts";
+import { checkSafely, combine, type Invariant } from "../../model/run/invariant.ts";
 import type { Reconciliation } from "../../model/run/reconciliation.ts";
-import type { Reason, Repeat } from "../../model/run/repeat.ts";
+import type { Reason } from "../../model/run/repeat.ts";
 import { isAccepted } from "../../model/run/responses.ts";
-import { hasRoutes } from "../../model/run/route-group.ts";
 import { isWorkFault } from "../../model/run/work.ts";
 import { invariantsOfScenario, untestedOrder } from "./applicable.ts";
 import { hasFailedRead } from "./evidence/calls/failed-read.ts";
@@ -24,7 +27,7 @@ import { type Exhaustion, exhaustionReasons, withoutExhaustion } from "./exhaust
 import { refundNotes } from "./invariants/failure-is-refunded.ts";
 import { awaitedWorkIn, lateWorkNotes, lateWorkReasons } from "./late-work-notes.ts";
 import { lockAdvice } from "./ledger/outlasted-lease.ts";
-import { type Doubt, doubtsIn } from "./ledger/questions.ts";
+import { doubtsIn } from "./ledger/questions.ts";
 import { withoutConsequences } from "./limit-consequences.ts";
 import { absentFaultNotes, impossibility, nothingTestedReasons } from "./nothing-tested.ts";
 import { invariantsFor, withoutLateExecutions, withoutUnsentKeys } from "./overload.ts";
@@ -33,84 +36,46 @@ import { notReconciled, reconcile } from "./reconciliation.ts";
 import { reasonTexts, repeatFor } from "./repeat.ts";
 import { scenarioReasons, unresolvedReasons } from "./scenario-reasons.ts";
 import { uncheckedRoutes } from "./unchecked-routes.ts";
-import { unlessUnmodelled } from "./undeclared-calls.ts";
 import { openRepeatsIn } from "./work-questions.ts";
 
-export interface ScenarioVerdict {
-  readonly history: History;
-  readonly result: Result;
-  /** Why the scenario does not pass, apart from its violations. */
-  readonly reasons: readonly string[];
-  /** The repeat that could decide the scenario. Set only if it is inconclusive and each reason has a remedy. */
-  readonly repeat?: Repeat | undefined;
-  /**
-   * Set if the target file's settings left none of the scenario's own invariants to check: the reason for that.
-   * Otherwise null.
-   */
-  readonly excuse: string | null;
-  /** Facts for the reader that do not change the verdict. */
-  readonly notes: readonly string[];
-  /** The notes about keys that were still in progress when their clients stopped. */
-  readonly abandoned: readonly string[];
-  /** How many server errors and timeouts each explanation excused. */
-  readonly excused: ReadonlyMap<Excuse, number>;
-  readonly findings: readonly Finding[];
-  /** Possible harm in writes that are not proved to be effects. */
-  readonly doubts: readonly Doubt[];
-  /** The number of operations with missing background work that a job may still retry. */
-  readonly awaitedWork?: number;
-  /** The calls that a job repeated after a fault, where only the user knows whether that is allowed. */
-  readonly openRepeats?: readonly Route[];
-  /** Null if the scenario was skipped. */
-  readonly reconciliation: Reconciliation | null;
-  /**
-   * Whether responses distinguish a replay from a second execution. Null if unknown, or if observed effects do that.
-   */
-  readonly tellsReplays: boolean | null;
-  /** One request got several ids, and no source counts the scenario's effects. */
-  readonly hasSeveralIds?: boolean;
-}
-
 export type OnShare = (share: number) => void;
-
-/**
- * Replaces a failure if the environment lost a component. For example, even a correct service fails without its
- * database.
- */
-const ENVIRONMENT_LOST: Verdict = {
-  result: "inconclusive",
-  reason:
-    "the test environment lost one of its components during this scenario, which may " +
-    "have caused what looks like a violation",
-};
 
 export function judgeScenario(
   history: History,
   invariants: readonly Invariant[],
-  { lostAt, failedRestarts = [] }: RunHistory,
+  run: RunHistory,
   exhaustion: Exhaustion,
   onShare: OnShare,
 ): ScenarioVerdict {
   const { scenario } = history;
-  if (scenario.skipped !== null && history.attemptCount === 0) return skipped(history, scenario.skipped);
-  const isOutlived = lostAt !== null && history.operations.some(({ lastAt }) => lastAt >= lostAt);
+  if (scenario.skipped !== null && history.attemptCount === 0) return skipped(history);
   const checked = invariantsFor(history, invariantsOfScenario(history, invariants)).map(
     (invariant, index, all): Finding => {
       onShare(index / all.length);
-      const level = history.contract.levels[invariant.id] ?? invariant.level;
       const found = withoutExhaustion(
         history,
         exhaustion,
         withoutLateExecutions(history, withoutUnsentKeys(history, invariant, checkSafely(invariant, history))),
       );
-      if (isOutlived && found.result === "fail")
-        return { invariant, history, level, verdict: ENVIRONMENT_LOST, limited: [] };
-      const standing = despiteFailedRestart(history, failedRestarts, unlessUnmodelled(history, found));
-      return { invariant, history, level, ...withoutLimits(history, standing) };
+      return standingCheck(invariant, history, found, run);
     },
   );
   const findings = withoutConsequences(scenario.isCutShort ? checked.filter(holdsWithoutTheEnd) : checked);
-  if (scenario.isCutShort && !findings.some((one) => weight(one) === "fail")) return cutShort(history);
+  if (scenario.isCutShort && !findings.some((one) => weight(one) === "fail")) return skipped(history);
+  return scenarioVerdict(history, findings, exhaustion);
+}
+
+/**
+ * Adds what the requests show to the results of the checks, such as that a fault never fired. The `given` reasons come from a
+ * check of the other engine.
+ */
+export function scenarioVerdict(
+  history: History,
+  findings: readonly Finding[],
+  exhaustion: Exhaustion,
+  given: readonly Reason[] = [],
+): ScenarioVerdict {
+  const { scenario } = history;
   const abandoned = abandonedNotes(history);
   const reconciled = reconcileSafely(history, findings);
   const reconciliation = reconciled instanceof Error ? notReconciled(reconciled.message) : reconciled;
@@ -120,6 +85,7 @@ export function judgeScenario(
     ...scenarioReasons(history),
     ...(impossible === null || history.impossibleFault !== undefined ? notExercised(history, findings) : []),
     ...inconclusiveReasons(findings),
+    ...given,
     ...(reconciled instanceof Error ? [{ text: `the reconciliation itself failed: ${reconciled.message}` }] : []),
     ...unresolvedReasons(history, reconciliation),
     ...(reconciled instanceof Error ? [] : lateWorkReasons(history)),
@@ -155,11 +121,12 @@ export function judgeScenario(
   };
 }
 
-function skipped(history: History, reason: string): ScenarioVerdict {
+/** A scenario that was left out, or that ended early, cannot pass. */
+export function skipped(history: History): ScenarioVerdict {
   return {
     history,
     result: history.scenario.isLacking ? "inconclusive" : "skip",
-    reasons: [reason],
+    reasons: [history.scenario.skipped ?? ""],
     excuse: null,
     notes: [],
     abandoned: [],
@@ -171,24 +138,14 @@ function skipped(history: History, reason: string): ScenarioVerdict {
   };
 }
 
-/** A scenario that ended early cannot pass. A journey's trials are complete, so their questions and counts remain. */
-function cutShort(history: History): ScenarioVerdict {
-  const verdict = skipped(history, history.scenario.skipped ?? "");
-  const reconciliation = hasRoutes(history) ? reconcileSafely(history, []) : null;
-  if (reconciliation === null || reconciliation instanceof Error) return verdict;
-  return { ...verdict, reconciliation, doubts: doubtsIn(history) };
-}
-
 /**
  * Whether a failure counts although its scenario was cut short. After a fault, the missing retries could have repaired
- * anything but a duplicate. With `--bail`, which already has a failure, only duplicates count even without a fault. A
- * journey's trials always count, because they are recorded only when complete.
+ * anything but a duplicate. With `--bail`, which already has a failure, only duplicates count even without a fault.
  */
 function holdsWithoutTheEnd({ history, verdict }: Finding): boolean {
   return (
     verdict.result === "fail" &&
-    (hasRoutes(history) ||
-      (history.faults.length === 0 && history.scenario.skipKind !== "bail") ||
+    ((history.faults.length === 0 && history.scenario.skipKind !== "bail") ||
       verdict.violations.some(({ harm }) => harm === "twice"))
   );
 }
@@ -234,12 +191,7 @@ function notExercised(history: History, findings: readonly Finding[]): Reason[] 
     exercises.includes(invariant.id) &&
     !verdict.excused &&
     !(NEED_A_REJECTION.includes(invariant.id) && acceptedAll(history))
-      ? [
-          {
-            text: `the check ${invariant.id} could not run: ${verdict.reason}`,
-            remedy: verdict.isLasting ? undefined : "run-again",
-          },
-        ]
+      ? [unrunCheckReason(invariant, verdict)]
       : [],
   );
 }
@@ -261,10 +213,4 @@ function excuseOf({ scenario }: History, findings: readonly Finding[]): string |
     verdict.result === "skip" && verdict.excused ? [verdict.reason] : [],
   );
   return excuses.length === exercised.length ? (excuses[0] ?? null) : null;
-}
-
-function inconclusiveReasons(findings: readonly Finding[]): Reason[] {
-  return findings.flatMap(({ invariant, verdict }) =>
-    verdict.result === "inconclusive" ? [{ text: `${invariant.id}: ${verdict.reason}`, remedy: verdict.remedy }] : [],
-  );
 }

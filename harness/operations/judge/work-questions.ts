@@ -5,23 +5,16 @@
 
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
+import type { ScenarioVerdict } from "../../model/judging/judgement.ts";
 import { newQuestions } from "../../model/run/base-comparison.ts";
 import { STORE_LOSSES } from "../../model/run/fault-nature.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
-import type { Verdict } from "../../model/run/invariant.ts";
 import { dependencyLine, keyOf, type Route, siteOf } from "../../model/run/outbound.ts";
-import { routeGroupsIn } from "../../model/run/route-group.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
-import { journeyJudgeOf } from "./journey-judge.ts";
 import { callFindings } from "./ledger/call-findings.ts";
 
-export interface JudgedWork {
-  readonly history: History;
-  readonly awaitedWork?: number;
-  readonly openRepeats?: readonly Route[];
-  readonly findings?: readonly { readonly verdict: Verdict }[];
-}
+type JudgedWork = Pick<ScenarioVerdict, "history"> & Partial<ScenarioVerdict>;
 
 const SHORTENED = {
   when: "only if you have shortened its lease, and it is back within 30 s",
@@ -44,19 +37,13 @@ const LEASES = [
 ];
 
 export function workQuestions(history: RunHistory, scenarios: readonly JudgedWork[]): readonly Question[] {
-  const ofKeys = journeyJudgeOf(history.scenarios)?.keyLifeQuestions(routeGroupsIn(history.scenarios)) ?? [];
-  return [...jobQuestions(history, scenarios), ...ofKeys];
-}
-
-function jobQuestions(history: RunHistory, scenarios: readonly JudgedWork[]): readonly Question[] {
-  const ofRoutes = journeyJudgeOf(history.scenarios)?.recoveryQuestions(routeGroupsIn(history.scenarios)) ?? [];
-  return [...missingWork(history, scenarios), ...ofRoutes, ...repeatedCalls(scenarios)];
+  return [...missingWork(history, scenarios), ...repeatedCalls(scenarios)];
 }
 
 /** With `tables.undecided: inconclusive`, each open question about jobs prevents a pass. */
 export function workReasons(history: RunHistory, scenarios: readonly JudgedWork[]): readonly string[] {
   if (history.run?.undecided === undefined) return [];
-  return newQuestions(jobQuestions(history, scenarios), history).map(({ name, harms }) => {
+  return newQuestions(workQuestions(history, scenarios), history).map(({ name, harms }) => {
     const subject = harms.includes("lost") ? "missing work comes back" : `a job may repeat ${name}`;
     return `Idemproof cannot tell whether ${subject}: answer the question with one of its lines`;
   });

@@ -1,11 +1,11 @@
 /** Adds the best fitting contract to the report of a run whose user named none. */
 
+import type { Judgement } from "../../model/judging/judgement.ts";
 import { hasDefaultContract } from "../../model/run/replay-settings.ts";
 import { FIT_ATTEMPTS_MAX } from "../../model/run/tolerances.ts";
 import type { Report } from "../../report/report.ts";
 import type { ReportedDifference, ReportedStanding } from "../../report/reported-fit.ts";
 import { contractFit, type Difference, type Standing } from "../judge/fit/contract-fit.ts";
-import type { Judgement } from "../judge/judge.ts";
 
 /**
  * Leaves the report unchanged if the run is partial or its evidence is unreliable, because the next run could

@@ -8,11 +8,12 @@ import { ietf07 } from "../../../model/contracts/ietf-07.ts";
 import { contracts } from "../../../model/contracts/list.ts";
 import { neutral } from "../../../model/contracts/neutral.ts";
 import { weight } from "../../../model/judging/check.ts";
+import type { Judgement } from "../../../model/judging/judgement.ts";
 import type { Result, Violation } from "../../../model/run/invariant.ts";
 import { FIT_CHECKS_MIN, FIT_DIFFERENCE_WEIGHT } from "../../../model/run/tolerances.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import { HARM_IDS, type Harm } from "../../../model/target/harm.ts";
-import { type Judgement, judgeQuietly } from "../judge.ts";
+import { judgeQuietly } from "../judge.ts";
 import { underContract } from "./under-contract.ts";
 
 /** A violated check that does not harm a client. */

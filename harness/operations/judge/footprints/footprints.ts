@@ -16,7 +16,6 @@ import {
   type TableRules,
   type Write,
 } from "../../../model/run/writes.ts";
-import { journeyJudgeOf } from "../journey-judge.ts";
 import { relatedFootprints, relatedTables } from "../trials/related/related-footprints.ts";
 import { factsOf } from "./facts.ts";
 import { samplesIn } from "./files.ts";
@@ -91,17 +90,11 @@ function lazily(tally: () => Footprints): Pick<History, "footprints"> {
 }
 
 function withGroups(history: RunHistory): RunHistory {
-  const journeys = journeyJudgeOf(history.scenarios);
-  const scenarios = history.scenarios.map((one) =>
-    extended(one, { footprints: relatedFootprints(one.related ?? [], journeys) }),
-  );
+  const scenarios = history.scenarios.map((one) => extended(one, { footprints: relatedFootprints(one.related ?? []) }));
   return {
     ...history,
     scenarios,
-    watchedTables: relatedTables(
-      scenarios.flatMap(({ related = [] }) => related),
-      journeys,
-    ),
+    watchedTables: relatedTables(scenarios.flatMap(({ related = [] }) => related)),
   };
 }
 

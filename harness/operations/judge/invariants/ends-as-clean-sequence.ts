@@ -1,11 +1,13 @@
-/** The rule for a recorded request: repeats, races, and faults must not change the final result. */
+/** Keeps the invariant of journeys in the list. `journeys/judge/` checks it, so this only sees a journey without routes. */
 import type { History } from "../../../model/run/history.ts";
-import type { Invariant } from "../../../model/run/invariant.ts";
+import { type Invariant, JOURNEY_INVARIANT } from "../../../model/run/invariant.ts";
+import { hasRoutes } from "../../../model/run/route-group.ts";
 import { relatedVerdict } from "../ledger/related-verdict.ts";
 
 export const endsAsCleanSequence = {
-  id: "ends-as-clean-sequence",
-  level: "must",
-  statement: "The state, the calls, and the responses are those of a clean sequence of the same requests",
-  check: (history: History) => relatedVerdict(history, "journey"),
+  ...JOURNEY_INVARIANT,
+  check(history: History) {
+    if (hasRoutes(history)) throw new Error("the routes of a journey need `judgeRun`");
+    return relatedVerdict(history, "journey");
+  },
 } as const satisfies Invariant;

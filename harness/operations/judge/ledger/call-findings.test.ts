@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { reportOf } from "../../../api/reports/run-report.ts";
 import { answer, effect, HistorySketch, lost } from "../../../dev/testing/history-builder.ts";
 import { historyOf } from "../../../history/history-builder.ts";
+import { unlessUnmodelled } from "../../../model/judging/check.ts";
 import type { Event } from "../../../model/run/event.ts";
 import type { CallSite, Outbound, OutboundCall } from "../../../model/run/outbound.ts";
 import { excerptsOf as storiesOf } from "../../report/failures/make-excerpt.ts";
@@ -13,7 +14,7 @@ import { oneDownstreamOperation } from "../invariants/one-downstream-operation.t
 import { refusalIsTrue } from "../invariants/refusal-is-true.ts";
 import { judge } from "../judge.ts";
 import { reconcile } from "../reconciliation.ts";
-import { undeclaredCallReasons, unlessUnmodelled } from "../undeclared-calls.ts";
+import { undeclaredCallReasons } from "../undeclared-calls.ts";
 import { callFindings } from "./call-findings.ts";
 import { callQuestions } from "./call-questions.ts";
 import { ledgerOf } from "./ledger.ts";

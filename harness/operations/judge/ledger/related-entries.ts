@@ -8,11 +8,9 @@ import type { History } from "../../../model/run/history.ts";
 import type { Violation } from "../../../model/run/invariant.ts";
 import { olderMeasure } from "../../../model/run/older-files.ts";
 import { type RelatedGroup, type RelatedTrial, storyOf } from "../../../model/run/related.ts";
-import { isRouteGroup, type RouteTrial } from "../../../model/run/route-group.ts";
 import type { Harm } from "../../../model/target/harm.ts";
 import { type ReferenceUse, referenceUses } from "../evidence/effects/reference-use.ts";
 import { oncePerHistory } from "../evidence/once.ts";
-import { journeyJudgeOf } from "../journey-judge.ts";
 
 export interface RelatedEntry extends Account {
   readonly use: ReferenceUse;
@@ -28,15 +26,12 @@ export const ONCE: Account = { told: "success", must: 1, may: 1, accepted: 0, ta
 
 export const relatedEntriesOf = oncePerHistory((history: History): readonly RelatedEntry[] => {
   const uses = new Map(referenceUses(history).map((use) => [use.reference, use]));
-  const journeys = journeyJudgeOf([history]);
   return (history.related ?? []).flatMap((group) =>
     group.trials.flatMap((trial) => {
       const [use, tallies] = [uses.get(trial.reference), history.footprints?.tallies.get(trial.reference)];
       if (use === undefined || tallies === undefined) return [];
-      const told = journeys && isRouteGroup(group) ? journeys.told(group, trial as RouteTrial) : "success";
-      const must = Number(told !== "refusal-after-failure");
       // With equal timestamps the order is undefined, so no final state counts as harm.
-      const account = { ...ONCE, told, must, ...(trial.kind === "equal-times" && { must: 0, may: Infinity }), tallies };
+      const account = { ...ONCE, ...(trial.kind === "equal-times" && { must: 0, may: Infinity }), tallies };
       const awaited = tallies.some(({ most }) => most === Infinity) ? "no-limit" : undefined;
       return { ...account, use, group, trial, awaited, harms: harmsOf(account) };
     }),

@@ -4,10 +4,8 @@ import { isLost, isTwice } from "../../../model/judging/harm.ts";
 import type { History } from "../../../model/run/history.ts";
 import { type Verdict, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
 import { winnersOf } from "../../../model/run/related.ts";
-import { isRouteGroup, type RouteTrial, routeGroupsIn } from "../../../model/run/route-group.ts";
 import type { Tally } from "../../../model/run/tally.ts";
 import type { GroupKind } from "../../../model/target/related.ts";
-import { journeyJudgeOf } from "../journey-judge.ts";
 import { ONCE, oldStateOf, type RelatedEntry, relatedEntriesOf } from "./related-entries.ts";
 
 const OTHERS_NAMED_MAX = 3;
@@ -25,34 +23,15 @@ export function relatedVerdict(history: History, kind: GroupKind, hasEqualTimes 
       kind: "no-timestamps",
       reason: "the events have no timestamps that differ",
     };
-  const violations = entries.flatMap((entry) => accuse(history, entry) ?? []);
+  const violations = entries.flatMap((entry) => accuse(entry) ?? []);
   const reason = history.footprints?.obstacles?.join("; ");
   if (violations.length === 0 && reason) return { result: "inconclusive", reason };
-  const lasting = kind === "journey" && entries.length === 0 ? onlyAllowedRepeats(history) : undefined;
-  return lasting ?? verdictOf(entries.length, violations, "no trial was run");
+  return verdictOf(entries.length, violations, "no trial was run");
 }
 
-/**
- * Returns a `skip` verdict for a journey that has no trials because all its routes are allowed to execute a repeated
- * request again. The verdict is final (`isLasting`), because running the journey again would give no trials either.
- */
-function onlyAllowedRepeats(history: History): Verdict | undefined {
-  const routes = routeGroupsIn([history]).filter(({ facts }) => facts.answer !== "untested");
-  const mayRunAgain = routes.every(({ name, facts }) => facts.repeat?.effect === "runs-again" && !facts.onceBy[name]);
-  if (routes[0] === undefined || !mayRunAgain) return undefined;
-  const { route } = routes[0].facts;
-  const subject = routes.every(({ facts }) => facts.route === route) ? route : "each route";
-  const reason = `no trial was run, because a repeat of ${subject} may run again, so a retry has nothing to check. Choose other trials with --only, or another route with --route`;
-  return { result: "skip", excused: false, isLasting: true, reason };
-}
-
-function accuse(history: History, entry: RelatedEntry): Violation | null {
+function accuse(entry: RelatedEntry): Violation | null {
   const { group, trial, tallies, use } = entry;
   const [harm] = entry.harms;
-  if (isRouteGroup(group)) {
-    const proof = harm && journeyJudgeOf([history])?.proof(group, trial as RouteTrial, harm);
-    return proof ? { ...violation(use.attempts, proof), key: null } : null;
-  }
   const isWrong = (tally: Tally): boolean => tally.isProof && (harm === "twice" ? isTwice : isLost)(tally, ONCE);
   // Ranks what to report: a state before a count, except for duplicates, and then the user's own sources before tables.
   const rankOf = ({ site, source }: Tally): number => {

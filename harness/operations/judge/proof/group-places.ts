@@ -6,7 +6,6 @@ import { allExcused, type Defect, FACTORS, type Place, type Victim } from "../..
 import { extended } from "../../../model/run/extended.ts";
 import type { RunHistory } from "../../../model/run/history.ts";
 import type { RelatedGroup, RelatedTrial } from "../../../model/run/related.ts";
-import { isRouteGroup } from "../../../model/run/route-group.ts";
 import { isFile, rowWordsOf } from "../../../model/run/writes.ts";
 import { isKeyless } from "../../../model/target/related.ts";
 import { evidenceOf, type GroupEvidence } from "../trials/related/related-evidence.ts";
@@ -21,7 +20,6 @@ const NOUNS = { call: "call", read: "item", table: "row", query: "row", total: "
 export function groupPlaces(recorded: RunHistory): readonly Place[] {
   return recorded.scenarios.flatMap(({ related = [] }, scenario) =>
     related.flatMap((group) => {
-      if (isRouteGroup(group)) return [];
       const sites = evidenceOf(group).flatMap((evidence) => evidence.changed.map((measure) => ({ evidence, measure })));
       const places = sites.flatMap(({ evidence, measure }): Place | [] => {
         const unit = unitOf(evidence, measure);

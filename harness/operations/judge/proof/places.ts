@@ -3,7 +3,6 @@
 import type { Place, PlaceFinder } from "../../../model/judging/place.ts";
 import type { RunHistory } from "../../../model/run/history.ts";
 import type { Memory } from "../footprints/memory.ts";
-import { journeyJudgeOf } from "../journey-judge.ts";
 import { callPlaces } from "./call-places.ts";
 import { groupPlaces } from "./group-places.ts";
 import { queryPlaces } from "./query-places.ts";
@@ -17,7 +16,6 @@ export function placesOf(recorded: RunHistory, tallied: RunHistory, memory: Memo
     refundPlaces,
     (history) => tablePlaces(history, memory),
     groupPlaces,
-    (history) => journeyJudgeOf(history.scenarios)?.places(history) ?? [],
   ];
   return finders.flatMap((find) => find(recorded, tallied));
 }

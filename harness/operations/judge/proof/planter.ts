@@ -1,32 +1,23 @@
 /** Plants a defect into the history of a judged run, and judges the affected scenarios again. */
 
 import { weight } from "../../../model/judging/check.ts";
-import type { Defect, Place, Victim } from "../../../model/judging/place.ts";
+import type { Judgement, ScenarioVerdict } from "../../../model/judging/judgement.ts";
+import type { Defect, Outcome, Place, Victim } from "../../../model/judging/place.ts";
 import type { RunHistory } from "../../../model/run/history.ts";
-import type { Reaction } from "../../../model/run/proof.ts";
 import { missingCalls } from "../evidence/calls/missing-calls.ts";
 import { missingLateCalls } from "../evidence/calls/missing-late-calls.ts";
 import { withFootprints } from "../footprints/footprints.ts";
 import { Memory } from "../footprints/memory.ts";
-import { type Judgement, judgeScenarios } from "../judge.ts";
+import { judgeScenarios } from "../judge.ts";
 import { callFindings } from "../ledger/call-findings.ts";
 import { callQuestions } from "../ledger/call-questions.ts";
 import { withQuestions } from "../ledger/questions.ts";
-import type { ScenarioVerdict } from "../scenario-verdict.ts";
 import { placesOf } from "./places.ts";
-
-/** `allowed`: the judge found the defect, but the target file permits it. */
-export type Outcome = Reaction | "allowed";
-
-/** The interface that the planters of runs and of load tests share. */
-export type AnyPlanter = Pick<Planter, "places" | "outcomeOf">;
 
 export class Planter {
   readonly places: readonly Place[];
   readonly #judgement: Judgement;
   readonly #memory = new Memory();
-  /** The pairs of defect and predicted outcome that the full judge has confirmed once. */
-  readonly #confirmed = new Set<string>();
 
   constructor(recorded: RunHistory, judgement: Judgement) {
     this.#judgement = judgement;
@@ -35,13 +26,10 @@ export class Planter {
 
   /** Plants the defect and returns how the judge reacts. Null if the defect does not apply to this place. */
   outcomeOf(place: Place, defect: Defect, victims: readonly Victim[]): Outcome | null {
-    const foreseen = place.foresee?.(defect, victims);
-    if (foreseen && this.#confirmed.has(`${defect} ${foreseen}`)) return foreseen;
     const planted = place.plant(defect, victims);
     if (planted === null) return null;
     const tallied = withFootprints(planted, this.#memory);
     const outcome = this.#outcomeIn(tallied, place, victims, place.isShared ?? false);
-    if (outcome === foreseen) this.#confirmed.add(`${defect} ${foreseen}`);
     return outcome === "passes" && place.isBookedByTime ? this.#outcomeIn(tallied, place, victims, true) : outcome;
   }
 

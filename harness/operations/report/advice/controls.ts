@@ -4,11 +4,11 @@
  */
 
 import { grouped } from "../../../core/grouped.ts";
+import type { Judgement } from "../../../model/judging/judgement.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import type { InvariantId } from "../../../model/run/invariant.ts";
 import { isSuccess, withinRetention } from "../../../model/run/responses.ts";
 import { effectCounter, likelyEffectCounter } from "../../judge/evidence/effects/effect-counts.ts";
-import type { Judgement } from "../../judge/judge.ts";
 import { falseRefusals } from "../../judge/ledger/false-refusals.ts";
 import { keysAlike } from "../failures/keys-alike.ts";
 import { CREDENTIAL_SCENARIO, isBefore, isInvalid, isSameRequest, isSameResponse, overlap } from "./attempts.ts";

@@ -1,12 +1,12 @@
 /** What the history proves about a violation: its attempts, its trigger, and perhaps its repair. */
 
+import type { Judgement } from "../../../model/judging/judgement.ts";
 import type { FaultWindow, History, Recorded } from "../../../model/run/history.ts";
 import type { BrokenInvariant, Ingredient, Recipe } from "../../../model/run/recipe.ts";
 import { faultsAround, triggerOfFault } from "../../../report/failures/active-faults.ts";
 import type { Trigger } from "../../../report/failures/trigger.ts";
 import { fittedToStatements } from "../../../report/failures/without-sql.ts";
 import { orderOf } from "../../../report/reported-interleaving.ts";
-import type { Judgement } from "../../judge/judge.ts";
 import { controlsOf } from "./controls.ts";
 import { fits } from "./experiment.ts";
 import { type Incident, type IncidentReader, incidentReader, inOrder } from "./incident.ts";

@@ -1,11 +1,11 @@
 /** The violations that a report lists, and their causes. */
 
 import { grouped } from "../../../core/grouped.ts";
+import type { Judgement } from "../../../model/judging/judgement.ts";
 import type { History } from "../../../model/run/history.ts";
-import type { Failures, IsKnown, JourneyReport } from "../../../report/findings.ts";
+import type { Findings } from "../../../report/findings.ts";
 import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "../../../report/report.ts";
 import { orderOf } from "../../../report/reported-interleaving.ts";
-import type { Judgement } from "../../judge/judge.ts";
 import { candidatesOf } from "../advice/candidates.ts";
 import { diagnoser } from "../advice/diagnosis.ts";
 import type { Finding } from "../advice/finding.ts";
@@ -26,30 +26,7 @@ type Found = Judgement["invariants"][number]["violations"][number];
  */
 const KEYS_DIAGNOSED_MAX = 50;
 
-export function failuresOf(judgement: Judgement, journeys: JourneyReport, isKnown?: IsKnown): Failures {
-  if (!judgement.history.run?.groupKinds?.includes("journey")) return operationFailuresOf(judgement);
-  const invariants = judgement.invariants.filter(({ invariant }) => invariant.id !== "ends-as-clean-sequence");
-  // Lists all violations, because `--known` compares them individually.
-  const promises = operationFailuresOf({ ...judgement, invariants }, Infinity);
-  const harms = journeys.failures(judgement, isKnown);
-  return {
-    violations: [...harms.violations, ...promises.violations],
-    causes: [...harms.causes, ...promises.causes.flatMap((cause) => byKnown(cause, promises.violations, isKnown))],
-  };
-}
-
-/** Splits a cause into known and new violations, so that a known one cannot hide a new one. */
-function byKnown(cause: ReportedCause, all: readonly ReportedViolation[], isKnown?: IsKnown): ReportedCause[] {
-  const members = [cause.violation, ...cause.consequences].flatMap((id) => all.filter((one) => one.id === id));
-  return [...grouped(members, (one) => isKnown?.(one)).values()].map(([lead, ...others]) => ({
-    ...(lead.id === cause.violation ? cause : lead.harm && { harm: lead.harm }),
-    violation: lead.id,
-    consequences: others.map(({ id }) => id),
-    scenarios: [...new Set([lead, ...others].map(({ scenario }) => scenario))],
-  }));
-}
-
-function operationFailuresOf(judgement: Judgement, listedMax = VIOLATIONS_LISTED_MAX): Failures {
+export function operationFindings(judgement: Judgement, listedMax = VIOLATIONS_LISTED_MAX): Findings {
   const histories = new Map(judgement.history.scenarios.map((one) => [one.scenario.id, one]));
   const findings = findingsOf(judgement, histories);
   const causes = causesOf(findings);

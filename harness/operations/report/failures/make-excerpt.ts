@@ -1,5 +1,6 @@
 /** Builds the excerpt of each cause: the requests that show it, and their effects. */
 
+import type { Judgement } from "../../../model/judging/judgement.ts";
 import { mainCallsOf } from "../../../model/run/calls-of.ts";
 import type { GroundTruth, History, Recorded } from "../../../model/run/history.ts";
 import { movesMoney } from "../../../model/run/outbound.ts";
@@ -8,7 +9,6 @@ import type { Excerpt, ExcerptRequest } from "../../../report/failures/excerpt.t
 import { resourceNameOf } from "../../../report/failures/resource-name.ts";
 import { shownAttempt } from "../../../report/failures/shown-attempt.ts";
 import type { Report, ReportedViolation } from "../../../report/report.ts";
-import type { Judgement } from "../../judge/judge.ts";
 import { historyNamed } from "../../judge/trials/minimised.ts";
 import { hasOtherCredential, isInvalid } from "../advice/attempts.ts";
 import { subjectOf } from "../advice/incident.ts";

@@ -1,7 +1,7 @@
 /** Adds `fuzz` results to a report: the size of the search, and the generated sequence behind each violation. */
 
+import type { Judgement } from "../../../model/judging/judgement.ts";
 import type { Report, ReportedViolation } from "../../../report/report.ts";
-import type { Judgement } from "../../judge/judge.ts";
 import { searchedIn, sequencesBehind, sequencesIn, sequencesText } from "../../judge/search.ts";
 import { sequenceWords } from "./sequence-words.ts";
 

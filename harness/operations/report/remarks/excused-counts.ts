@@ -1,6 +1,7 @@
 /** Counts the server errors and timeouts that did not fail the run, by explanation, such as an injected fault. */
+
+import type { Judgement } from "../../../model/judging/judgement.ts";
 import type { Report } from "../../../report/report.ts";
-import type { Judgement } from "../../judge/judge.ts";
 
 /** Returns the counts, most frequent first. */
 export function excusedIn({ scenarios }: Judgement): Pick<Report, "excused"> {

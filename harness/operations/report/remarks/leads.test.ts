@@ -3,10 +3,11 @@ import { reportOf } from "../../../api/reports/run-report.ts";
 import { disagreementsIn } from "../../../dev/testing/disagreements.ts";
 import { answer, effect, HistorySketch } from "../../../dev/testing/history-builder.ts";
 import { historyOf } from "../../../history/history-builder.ts";
+import type { Judgement } from "../../../model/judging/judgement.ts";
 import type { Outcome } from "../../../model/target/operation.ts";
 import { nextSteps } from "../../../report/reporters/gaps/next-steps.ts";
 import { invariants } from "../../judge/invariants/list.ts";
-import { type Judgement, judge } from "../../judge/judge.ts";
+import { judge } from "../../judge/judge.ts";
 
 const FIRST = answer(201, { id: 1 });
 const judged = (sketch: HistorySketch): Judgement => judge(historyOf(sketch.events()), invariants);

@@ -3,6 +3,7 @@
  * that would decide it.
  */
 import { counted } from "../../../core/counted.ts";
+import type { Judgement } from "../../../model/judging/judgement.ts";
 import type { History } from "../../../model/run/history.ts";
 import { hasResponse, isSuccess, withinRetention } from "../../../model/run/responses.ts";
 import { describe } from "../../../model/target/operation.ts";
@@ -11,7 +12,6 @@ import { abandonedIn } from "../../judge/evidence/keys/abandoned-keys.ts";
 import { hasOrdinaryKey, isAfter, ownerOf } from "../../judge/evidence/keys/key-group.ts";
 import { isVariation } from "../../judge/evidence/keys/told-apart.ts";
 import { saySame } from "../../judge/evidence/responses/response-difference.ts";
-import type { Judgement } from "../../judge/judge.ts";
 
 type Watched = NonNullable<Report["watched"]>;
 type Lead = NonNullable<Watched["leads"]>[number];

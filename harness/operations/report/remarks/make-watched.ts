@@ -1,38 +1,24 @@
 /** Builds the report fields that list the watched tables and dependencies, and the warnings about weak evidence. */
 
-import { unrunQuestions } from "../../../journeys/advice/unrun-questions.ts";
-import { newRouteQuestions } from "../../../journeys/judge/new-routes.ts";
-import { newQuestions } from "../../../model/run/base-comparison.ts";
-import { plainPlaces } from "../../../model/run/plain-places.ts";
+import type { Judgement } from "../../../model/judging/judgement.ts";
 import type { RelatedGroup } from "../../../model/run/related.ts";
 import { isRouteGroup } from "../../../model/run/route-group.ts";
 import { untestedTexts } from "../../../report/remarks/untested.ts";
 import type { Report } from "../../../report/report.ts";
-import type { Judgement } from "../../judge/judge.ts";
 import { claimQuestions } from "../../judge/ledger/claim-questions.ts";
 import { workQuestions } from "../../judge/work-questions.ts";
 import { watchedCalls } from "./call-warnings.ts";
 import { firstOperationOnly } from "./first-operation-only.ts";
 import { leadsIn } from "./leads.ts";
 
-export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakEvidence"> {
+export function watchedIn(judgement: Judgement): Pick<Report, "watched"> {
   const { history } = judgement;
   const { run, watchedTables } = history;
   if (run === null) return {};
-  const { tables = [], omitted = [], footprints = [], warnings: ofTables = [] } = watchedTables ?? {};
+  const { tables = [], omitted = [], footprints = [] } = watchedTables ?? {};
   const calls = watchedCalls(history);
   const groups = history.scenarios.flatMap(({ related = [] }) => related);
   const missed = new Set(groups.filter(isRouteGroup).flatMap(({ facts }) => facts.missedTrials ?? []));
-  const all = [
-    ...newRouteQuestions(history),
-    ...ofTables,
-    ...calls.warnings,
-    ...workQuestions(history, judgement.scenarios),
-    ...claimQuestions(history),
-    ...(judgement.unproved ?? []),
-    ...unrunQuestions(history),
-  ];
-  const warnings = newQuestions(all, history);
   return {
     watched: {
       tables: [...tables],
@@ -52,10 +38,16 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched" | "weakE
       ...leadsIn(judgement),
       ...(footprints.length > 0 && { footprints: [...footprints] }),
     },
-    ...(warnings.length > 0 && {
-      weakEvidence: warnings.map((one) => ({ ...one, message: plainPlaces(one.message), choices: [...one.choices] })),
-    }),
   };
+}
+
+export function operationQuestions({ history, scenarios }: Judgement) {
+  return [
+    ...(history.watchedTables?.warnings ?? []),
+    ...watchedCalls(history).warnings,
+    ...workQuestions(history, scenarios),
+    ...claimQuestions(history),
+  ];
 }
 
 function watchedGroup({ name, kind, trials, ignoredFields }: RelatedGroup) {

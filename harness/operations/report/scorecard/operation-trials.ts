@@ -1,6 +1,7 @@
 /** Splits the results of one scenario by operation and by scorecard column. */
 
 import { grouped } from "../../../core/grouped.ts";
+import type { ScenarioVerdict } from "../../../model/judging/judgement.ts";
 import type { History, OperationRecord } from "../../../model/run/history.ts";
 import type { RelatedGroup } from "../../../model/run/related.ts";
 import { SITUATION_IDS, type SituationId } from "../../../model/run/scorecard.ts";
@@ -12,7 +13,6 @@ import {
   scenariosThatEarn,
 } from "../../../report/scenario-columns.ts";
 import { throttledOperations } from "../../judge/rate-limit.ts";
-import type { ScenarioVerdict } from "../../judge/scenario-verdict.ts";
 import { groupObstacles } from "../../judge/trials/related/related-footprints.ts";
 import type { Found } from "../failures/found.ts";
 

@@ -5,11 +5,9 @@
 import { grouped } from "../../../../core/grouped.ts";
 import type { Footprints, Question, WatchedTables } from "../../../../model/run/footprint.ts";
 import { echoesSetup, isScheduledPair, type RelatedGroup } from "../../../../model/run/related.ts";
-import { isRouteGroup } from "../../../../model/run/route-group.ts";
 import { gapsIn } from "../../../../model/run/watch-gaps.ts";
 import { isKeyless } from "../../../../model/target/related.ts";
 import { keyQuestion } from "../../evidence/calls/key-question.ts";
-import type { JourneyJudge } from "../../journey-judge.ts";
 import { notesOn, openIn } from "./keyless-open.ts";
 import { evidenceOf, type GroupEvidence } from "./related-evidence.ts";
 import type { Measure } from "./related-measure.ts";
@@ -19,22 +17,12 @@ import { comparedIn, isJudged, sentIn, talliesOf } from "./related-tallies.ts";
 /** The maximum number of names in one sentence. */
 const NAMED_MAX = 8;
 
-export function relatedFootprints(groups: readonly RelatedGroup[], journeys?: JourneyJudge): Footprints {
-  const all = groups.filter((group) => !isRouteGroup(group)).map(evidenceOf);
-  const routes = groups.filter(isRouteGroup);
-  const tallies = new Map([
-    ...all.flat().flatMap((evidence) => [...talliesOf(evidence)]),
-    ...routes.flatMap((route) => [...(journeys?.tallies(route) ?? [])]),
-  ]);
-  const obstacles = [
-    ...all.flatMap(obstaclesOf),
-    ...new Set(routes.flatMap((route) => journeys?.obstacles(route) ?? [])),
-  ];
-  return { tallies, executions: null, isNamed: false, obstacles };
+export function relatedFootprints(groups: readonly RelatedGroup[]): Footprints {
+  const tallies = new Map(groups.flatMap(evidenceOf).flatMap((evidence) => [...talliesOf(evidence)]));
+  return { tallies, executions: null, isNamed: false, obstacles: groups.flatMap(groupObstacles) };
 }
 
-export function relatedTables(given: readonly RelatedGroup[], journeys?: JourneyJudge): WatchedTables {
-  const [routes, groups] = [given.filter(isRouteGroup), given.filter((group) => !isRouteGroup(group))];
+export function relatedTables(groups: readonly RelatedGroup[]): WatchedTables {
   const all = groups.flatMap(evidenceOf);
   const footprints = all.flatMap((evidence) =>
     evidence.measures.flatMap((measure) => {
@@ -43,23 +31,14 @@ export function relatedTables(given: readonly RelatedGroup[], journeys?: Journey
       return { operation: evidence.group.name, name: evidence.siteOf(measure).name, role, seen };
     }),
   );
-  const tables = [...new Set(given.flatMap((group) => group.tables))];
+  const tables = [...new Set(groups.flatMap((group) => group.tables))];
   const undecided = all.flatMap(undecidedOf);
-  const omitted = [...new Set([...all.flatMap(omittedOf), ...undecided, ...routes.flatMap((one) => one.omitted)])];
+  const omitted = [...new Set([...all.flatMap(omittedOf), ...undecided])];
   // If tables were watched but showed no effect, the obstacles explain why.
   const isEmpty = footprints.length === 0 && tables.length > 0;
-  const blindSpots = [...undecided, ...(isEmpty ? groups.map(evidenceOf).flatMap(obstaclesOf) : [])];
-  const distinct = [
-    ...grouped(
-      [...footprints, ...routes.flatMap((route) => journeys?.footprints(route) ?? [])],
-      ({ operation, name }) => `${operation} ${name}`,
-    ).values(),
-  ];
-  const warnings = [
-    ...groups.flatMap(keyQuestions),
-    ...routes.flatMap((route) => journeys?.repeatQuestions(route) ?? []),
-    ...routes.flatMap((route) => journeys?.callQuestions(route) ?? []),
-  ];
+  const blindSpots = [...undecided, ...(isEmpty ? groups.flatMap(groupObstacles) : [])];
+  const distinct = [...grouped(footprints, ({ operation, name }) => `${operation} ${name}`).values()];
+  const warnings = groups.flatMap(keyQuestions);
   return { tables, footprints: distinct.map(([first]) => first), omitted, gaps: gapsIn(groups), warnings, blindSpots };
 }
 
@@ -67,12 +46,9 @@ function keyQuestions({ name, resentCalls = [] }: RelatedGroup): readonly Questi
   return resentCalls.map((call) => keyQuestion(name, call));
 }
 
-export function groupObstacles(group: RelatedGroup): readonly string[] {
-  return isRouteGroup(group) ? [] : obstaclesOf(evidenceOf(group));
-}
-
 /** Lists the reasons that prevent a group's trials from passing. */
-function obstaclesOf(stories: ReturnType<typeof evidenceOf>): readonly string[] {
+export function groupObstacles(group: RelatedGroup): readonly string[] {
+  const stories = evidenceOf(group);
   const [main] = stories;
   const { kind, obstacles, isQuiet, tables } = main.group;
   const refused = [...new Set(stories.flatMap(neverAccepted))];

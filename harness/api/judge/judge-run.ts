@@ -1,0 +1,80 @@
+/**
+ * Judges a history with both engines, and joins their verdicts. Journeys judge the trials of routes. Operations judge
+ * all other scenarios, which include the checks of a route's key against its contract.
+ */
+
+import { judgeTrials, trialCounts } from "../../journeys/judge/judge-trials.ts";
+import { withoutOldObstacles } from "../../journeys/judge/old-findings.ts";
+import { watchedBy } from "../../journeys/judge/route-notes.ts";
+import { routePlanter } from "../../journeys/judge/route-planter.ts";
+import { questionReasons } from "../../journeys/judge/route-questions.ts";
+import { selectionReasons, selectsNoRoute } from "../../journeys/judge/selection-reasons.ts";
+import { inconclusiveReasons, unrunCheckReason, weight } from "../../model/judging/check.ts";
+import { incompleteReasons } from "../../model/judging/incomplete-run.ts";
+import { announced, type Judgement, judgementOf, type ScenarioVerdict } from "../../model/judging/judgement.ts";
+import type { History, RunHistory } from "../../model/run/history.ts";
+import { combine, type Invariant } from "../../model/run/invariant.ts";
+import { hasRoutes, routeGroupsIn } from "../../model/run/route-group.ts";
+import { invariantsOfRun } from "../../operations/judge/applicable.ts";
+import { judgeOperations } from "../../operations/judge/judge.ts";
+import { withProof } from "../../operations/judge/proof/proof.ts";
+import { operationReasons } from "../../operations/judge/run-reasons.ts";
+import { type OnShare, scenarioVerdict, skipped } from "../../operations/judge/scenario-verdict.ts";
+
+/** Also runs the self-check with planted defects. `onShare` receives the progress, from 0 to 1. */
+export function provedRun(recorded: RunHistory, invariants: readonly Invariant[], onShare?: OnShare): Judgement {
+  const judgement = judgeRun(recorded, invariants, onShare);
+  return withProof(
+    recorded,
+    judgement,
+    recorded.scenarios.some(hasRoutes) ? () => routePlanter(judgement.history) : undefined,
+  );
+}
+
+export function judgeRun(recorded: RunHistory, invariants: readonly Invariant[], onShare?: OnShare): Judgement {
+  const all = selectsNoRoute(recorded) ? [] : recorded.scenarios;
+  const operations = judgeOperations(
+    { ...recorded, scenarios: all.filter((one) => !hasRoutes(one)) },
+    invariants,
+    onShare,
+  );
+  const ofOperations = operations.scenarios.values();
+  const scenarios = all.flatMap((one) =>
+    hasRoutes(one) ? journeyVerdict(one, recorded) : (ofOperations.next().value ?? []),
+  );
+  const groups = routeGroupsIn(scenarios.map((one) => one.history));
+  const history = {
+    ...operations.history,
+    scenarios: scenarios.map((one) => one.history),
+    ...(groups.length > 0 && { watchedTables: watchedBy(groups) }),
+  };
+  const reasons = [...runReasons(history, scenarios), ...operations.reasons];
+  return announced(judgementOf(history, scenarios, reasons, invariantsOfRun(history.run, invariants)));
+}
+
+/** Why a run is inconclusive, apart from its scenarios. */
+export function runReasons(history: RunHistory, scenarios: readonly ScenarioVerdict[]): readonly string[] {
+  if (selectsNoRoute(history)) return selectionReasons(history);
+  return [
+    ...selectionReasons(history),
+    ...incompleteReasons(history, scenarios),
+    ...operationReasons(history, scenarios),
+    ...questionReasons(history),
+  ];
+}
+
+function journeyVerdict(recorded: History, run: RunHistory): ScenarioVerdict {
+  const history = withoutOldObstacles(recorded, run);
+  if (history.scenario.skipped !== null && history.attemptCount === 0) return skipped(history);
+  const check = judgeTrials(history, run);
+  const { invariant, verdict } = check;
+  const reconciliation = trialCounts(check);
+  // A journey that ended early cannot pass. Its failures count, because a trial is recorded only when complete.
+  if (history.scenario.isCutShort && verdict.result !== "fail") return { ...skipped(history), reconciliation };
+  const reasons = verdict.result === "skip" ? [unrunCheckReason(invariant, verdict)] : inconclusiveReasons([check]);
+  // Its requests must be sound too, as in any scenario. For example, most of them must get a response.
+  const ofRequests = scenarioVerdict(history, [], new Set(), reasons);
+  const result = combine([weight(check), ofRequests.result]);
+  const repeat = result === "inconclusive" ? ofRequests.repeat : undefined;
+  return { ...ofRequests, result, repeat, findings: [check], reconciliation };
+}
