@@ -9,3 +9,8 @@ export function grouped<Item, Name>(items: Iterable<Item>, nameOf: (item: Item) 
   }
   return groups;
 }
+
+/** Keeps the first item of each kind. */
+export function firstOfEach<Item>(items: Iterable<Item>, kindOf: (item: Item) => unknown): Item[] {
+  return [...grouped(items, kindOf).values()].map(([first]) => first);
+}

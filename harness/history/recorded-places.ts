@@ -3,6 +3,7 @@
  * numbers, so that users can look them up.
  */
 import { stat } from "node:fs/promises";
+import { orElse } from "../core/or-else.ts";
 import type { Event } from "../model/run/event.ts";
 import type { Headers } from "../model/target/operation.ts";
 import { linesOf, textOf } from "./lines.ts";
@@ -47,9 +48,5 @@ export async function recordedPlaces(
 
 /** Returns null for a damaged line, which the judge has already reported. */
 function eventIn(text: string): Event | null {
-  try {
-    return JSON.parse(text) as Event;
-  } catch {
-    return null;
-  }
+  return orElse(() => JSON.parse(text) as Event, null);
 }

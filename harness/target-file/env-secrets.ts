@@ -4,6 +4,7 @@
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
+import { orElse } from "../core/or-else.ts";
 import { snakeCased } from "../core/snake-cased.ts";
 import { secretsInMessage } from "../model/target/message-secrets.ts";
 import { isLongEnough } from "../model/target/secrets.ts";
@@ -82,12 +83,8 @@ function isRandom(text: string): boolean {
 }
 
 function namesIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder);
-  } catch {
-    // The path is a file, or a folder that the service cannot read either.
-    return [];
-  }
+  // The path is a file, or a folder that the service cannot read either.
+  return orElse(() => readdirSync(folder), []);
 }
 
 function textAt(path: string): string {

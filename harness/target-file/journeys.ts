@@ -3,6 +3,7 @@ import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { isMap } from "../core/json.ts";
+import { orElse } from "../core/or-else.ts";
 import { shellWord } from "../core/shell-word.ts";
 import { SAVED_JOURNEY } from "../model/target/journeys.ts";
 import type { TargetFile } from "../model/target/target.ts";
@@ -59,12 +60,8 @@ function suiteProblems(other: unknown, { compose, sandbox }: Json): readonly str
 }
 
 function isFile(path: string): boolean {
-  try {
-    return statSync(path).isFile();
-  } catch {
-    // The caller reports the path as missing.
-    return false;
-  }
+  // The caller reports the path as missing.
+  return orElse(() => statSync(path).isFile(), false);
 }
 
 export function withPlayers(file: TargetFile, directory: string): TargetFile {

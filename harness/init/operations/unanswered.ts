@@ -4,6 +4,7 @@
  */
 
 import { Failure, gotServerError, withGuess } from "../../core/fail.ts";
+import { siteOf } from "../../model/run/outbound.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { GUESSED_BODY } from "../../model/target/target-dependencies.ts";
 import { likelyEmptyList } from "../../service/mocks/lookups/likely-shapes.ts";
@@ -63,7 +64,7 @@ export function callLeads(failure: Failure, given: Given, files: ProjectFiles): 
   const found = unansweredOf(failure);
   const calls = found?.calls.filter((call) => isGuessed(given, call) && !isNoted(given, call)) ?? [];
   if (calls.length === 0) return [];
-  const subject = calls.map(nameOf).join(", ");
+  const subject = calls.map(siteOf).join(", ");
   const answer = {
     title: withoutEnvironment(`a response to ${subject}`),
     given: calls.reduce((one, call) => withRoute(one, call, files), given),
@@ -94,13 +95,13 @@ function explained(failure: Failure, given: Given, log: readonly Call[]): Failur
   const calls = unansweredIn(log);
   if (calls.length > 0) return new Unanswered(calls, failure);
   if (failure instanceof FailedTest && failure.hasAdvice) return failure;
-  const guessed = log.find((call) => given.calls?.[nameOf(call)] === "guessed");
+  const guessed = log.find((call) => given.calls?.[siteOf(call)] === "guessed");
   return guessed !== undefined && gotServerError(failure) ? withAdvice(failure, guessNote(guessed)) : failure;
 }
 
 function withRoute(given: Given, call: Call, files: ProjectFiles): Given {
   const documented = documentedResponse(files, call.route);
-  const note = documented ? `the service calls ${nameOf(call)}, which responds as the README says` : guessNote(call);
+  const note = documented ? `the service calls ${siteOf(call)}, which responds as the README says` : guessNote(call);
   return noted(
     withResponse(given, call, documented ?? likelyEmptyList(files.texts, call.route) ?? GUESSED_BODY),
     call,
@@ -110,12 +111,12 @@ function withRoute(given: Given, call: Call, files: ProjectFiles): Given {
 }
 
 function noted(given: Given, call: Call, how: NonNullable<Given["calls"]>[string], note: string): Given {
-  return { ...given, calls: { ...given.calls, [nameOf(call)]: how }, notes: [...(given.notes ?? []), note] };
+  return { ...given, calls: { ...given.calls, [siteOf(call)]: how }, notes: [...(given.notes ?? []), note] };
 }
 
 function unansweredIn(log: readonly Call[]): readonly Call[] {
   const calls = log.filter(({ result }) => result === "undeclared");
-  return [...new Map(calls.map((call) => [nameOf(call), call])).values()];
+  return [...new Map(calls.map((call) => [siteOf(call), call])).values()];
 }
 
 export function unansweredOf(failure: Failure): Unanswered | undefined {
@@ -129,20 +130,16 @@ function isGuessed({ place, own }: Given, { dependency }: Call): boolean {
 }
 
 function isNoted({ calls = {} }: Given, call: Call): boolean {
-  return nameOf(call) in calls;
-}
-
-function nameOf({ route, dependency }: Call): string {
-  return `${route} at ${dependency}`;
+  return siteOf(call) in calls;
 }
 
 function adviceOn(calls: readonly Call[]): string {
   const places = [...new Set(calls.map(({ dependency }) => `dependencies.${dependency}.respond`))].join(" and ");
-  return `the service calls ${calls.map(nameOf).join(" and ")}, and the mock has no such route: write its response into ${places}`;
+  return `the service calls ${calls.map(siteOf).join(" and ")}, and the mock has no such route: write its response into ${places}`;
 }
 
 function guessNote(call: Call): string {
-  return `the service calls ${nameOf(call)}, whose response is a guess: write the real one into dependencies.${call.dependency}.respond`;
+  return `the service calls ${siteOf(call)}, whose response is a guess: write the real one into dependencies.${call.dependency}.respond`;
 }
 
 /**

@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Document, isMap, isScalar, type Pair, parseDocument, type YAMLMap } from "yaml";
 import { valueIn } from "../../target-file/file-value.ts";
+import { nameOf } from "../../target-file/text/yaml-source.ts";
 
 /**
  * Matches the paths of the YAML maps that are merged key by key. Every other value comes entirely from the user or
@@ -78,8 +79,4 @@ function isChanged(path: readonly string[], value: unknown): boolean {
 /** The short form `contract: strict` cannot hold the key's location, so it is replaced. */
 function isShortContract(path: readonly string[], value: unknown): boolean {
   return path.join() === "contract" && typeof value === "string";
-}
-
-function nameOf({ key }: Pair): string {
-  return String(isScalar(key) ? key.value : key);
 }

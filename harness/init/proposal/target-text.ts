@@ -1,7 +1,7 @@
 /** Writes a proposal as a target file. Each line that `init` observed, and the user did not give, gets a comment. */
-import { hash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { parse } from "yaml";
+import { shortHash } from "../../core/short-hash.ts";
 import type { KeyPlace } from "../../http/samples/key-place.ts";
 import { ranked, type Written, writtenRequest } from "../../http/samples/sample.ts";
 import { UNSEEN } from "../../operations/detect/promises/observation.ts";
@@ -65,7 +65,7 @@ export function draftText(
     key === null ? [] : below("contract", entries({ extends: profileOf(given), key: { placement: key } }));
   const text = `${lined(notes.map(comment))}\n${completed(own, [...requestLines(given, operations, !given.journeys), ...contract])}${footText(leftOutLines(leftOut))}`;
   // Omit the checksum if the file has lines from the user, so that it is never overwritten as an unedited draft.
-  return `# Draft${own === "" ? ` ${checksum(text)}` : ""} of \`idemproof init\`. Give this file to \`idemproof init\` to complete it.\n${text}`;
+  return `# Draft${own === "" ? ` ${shortHash(text)}` : ""} of \`idemproof init\`. Give this file to \`idemproof init\` to complete it.\n${text}`;
 }
 
 /** A target file for webhooks. `deliveries` has the YAML lines of the deliveries. */
@@ -119,11 +119,7 @@ export function isDraft(text: string): boolean {
 
 /** Whether the draft still matches its checksum, and so contains no work of the user. */
 export function isUneditedDraft(text: string): boolean {
-  return DRAFT.exec(text)?.[1] === checksum(text.replace(DRAFT, ""));
-}
-
-function checksum(text: string): string {
-  return hash("sha256", text, "hex").slice(0, 8);
+  return DRAFT.exec(text)?.[1] === shortHash(text.replace(DRAFT, ""));
 }
 
 function footText(lines: readonly string[]): string {

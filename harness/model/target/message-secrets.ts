@@ -3,6 +3,7 @@
  * Values are searched recursively, because a value may itself be JSON, a URL, or a connection string.
  */
 import { isMap, parseJson } from "../../core/json.ts";
+import { orElse } from "../../core/or-else.ts";
 import { snakeCased } from "../../core/snake-cased.ts";
 import { isUuid } from "../text/ids.ts";
 import {
@@ -255,10 +256,6 @@ function noted(name: string, secret: string, { short }: Search): readonly string
 }
 
 function decoded(text: string): string {
-  try {
-    return decodeURIComponent(text);
-  } catch {
-    // A lone percent sign cannot be decoded, so the text is taken literally.
-    return text;
-  }
+  // A lone percent sign cannot be decoded, so the text is taken literally.
+  return orElse(() => decodeURIComponent(text), text);
 }

@@ -6,6 +6,7 @@
 
 import { hideInBugs } from "../../core/bug.ts";
 import { parseJson } from "../../core/json.ts";
+import { orElse } from "../../core/or-else.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import { isSecretName, LOGIN_COOKIE, LOGIN_SECRET, PUBLIC_HEADER, SECRET_HEADER } from "../text/secret-names.ts";
 import type { Login } from "./caller.ts";
@@ -188,12 +189,8 @@ function spellings(text: string): readonly string[] {
 /** The password in a URL, as written there and decoded. */
 export function passwordIn(url: string): string[] {
   const password = URL.canParse(url) ? new URL(url).password : "";
-  try {
-    return [password, decodeURIComponent(password)];
-  } catch {
-    // A lone percent sign cannot be decoded, so the password is taken literally.
-    return [password];
-  }
+  // A lone percent sign cannot be decoded, so the password is taken literally.
+  return orElse(() => [password, decodeURIComponent(password)], [password]);
 }
 
 /** The text with every secret replaced. */

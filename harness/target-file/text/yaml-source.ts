@@ -170,7 +170,7 @@ export class YamlSource {
   }
 }
 
-function nameOf({ key }: Pair): string {
+export function nameOf({ key }: Pair): string {
   return String(isScalar(key) ? key.value : key);
 }
 

@@ -2,10 +2,10 @@
 
 import { randomInt, randomUUID } from "node:crypto";
 import { grouped } from "../../../core/grouped.ts";
-import { UUID } from "../../../http/actions/fresh-values.ts";
 import { AMOUNT, isId } from "../../../http/actions/origins.ts";
 import { type Slot, slotsOf, withSlots } from "../../../http/actions/slots.ts";
 import { leavesIn, type Sample } from "../../../http/samples/sample.ts";
+import { isUuid } from "../../../model/text/ids.ts";
 import { isSecretSlot } from "./secrets.ts";
 
 /** Maps each value to its replacement. */
@@ -69,7 +69,7 @@ export function mayName({ kind, name, value }: Slot): boolean {
 }
 
 function variantOf(value: string): string {
-  if (UUID.test(value)) return randomUUID();
+  if (isUuid(value)) return randomUUID();
   if (SHORT.test(value)) return String(randomInt(100_000, 1_000_000));
   if (/\d{4}$/.test(value)) return value.slice(0, -4) + randomInt(1000, 10_000);
   const letters = Array.from({ length: 4 }, () => String.fromCharCode(randomInt(97, 123))).join("");

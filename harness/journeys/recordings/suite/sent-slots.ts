@@ -3,8 +3,9 @@ import { isUtf8 } from "node:buffer";
 import { type Change, COOKIE_VALUE, type Slot, withWireSlots } from "../../../http/actions/slots.ts";
 import type { Sample } from "../../../http/samples/sample.ts";
 import type { SentRequest } from "../../../model/run/suite-requests.ts";
+import { JWT } from "../../../model/text/jwt.ts";
 
-const JWT_CLAIMS = /(?<=^eyJ[\w-]+\.)eyJ[\w-]+(?=\.)/;
+const LEADING_JWT = new RegExp(`^${JWT.source}`);
 
 export function sampleOf({ method, path, headers, body }: SentRequest): Sample {
   return { method, path, headers: Object.fromEntries(headers), body: Buffer.from(body, "base64").toString() };
@@ -33,7 +34,7 @@ export function withSentSlots(request: SentRequest, ofSlot: Change): SentRequest
  * a new signature.
  */
 function withClaims(token: string, change: Change): string | undefined {
-  const [encoded] = JWT_CLAIMS.exec(token) ?? [];
+  const [, , encoded] = LEADING_JWT.exec(token) ?? [];
   if (encoded === undefined) return undefined;
   const body = Buffer.from(encoded, "base64url").toString();
   const named: Change = (slot) => change(/^(sub|id)$/.test(slot.name) ? { ...slot, name: "user_id" } : slot);
