@@ -6,17 +6,17 @@
 import { siteOf } from "../../model/run/outbound.ts";
 import { CallFaults } from "../../service/mocks/call-faults.ts";
 import { CallLog } from "../../service/mocks/call-log.ts";
-import { StandIn } from "../../service/mocks/stand-in.ts";
+import { Mock } from "../../service/mocks/mock.ts";
 import type { Incoming } from "../../service/processor/processor-server.ts";
 import type { LivePlace } from "./live-plant.ts";
 import type { Planter } from "./live-planter.ts";
 
 /** A shadow is a copy of a mock whose log the run never reads. It gets every call, and responds to dropped calls. */
-const shadows = new WeakMap<StandIn, StandIn>();
+const shadows = new WeakMap<Mock, Mock>();
 
-export function plantAtStandIns(planter: Planter): void {
-  const { serve } = StandIn.prototype;
-  StandIn.prototype.serve = async function (request, ...rest) {
+export function plantAtMocks(planter: Planter): void {
+  const { serve } = Mock.prototype;
+  Mock.prototype.serve = async function (request, ...rest) {
     if (!hasShadow(this)) return serve.call(this, request, ...rest);
     const faked = await serve.call(shadowOf(this), request, null);
     const place: LivePlace = { verb: "call", name: siteOf(faked.call) };
@@ -43,18 +43,17 @@ export function plantAtStandIns(planter: Planter): void {
  * A forwarding mock gets no shadow, which would forward each call twice. The legacy `${processor}` gets none either,
  * because its preset and its account are outside the mock.
  */
-function hasShadow({ file }: StandIn): boolean {
+function hasShadow({ file }: Mock): boolean {
   return file.forward === undefined && (file.preset ?? file.respond ?? file.openapi) !== undefined;
 }
 
-function shadowOf(standIn: StandIn): StandIn {
-  const shadow =
-    shadows.get(standIn) ?? new StandIn(standIn.name, standIn.file, new CallLog(false, () => false), new CallFaults());
-  shadows.set(standIn, shadow);
+function shadowOf(mock: Mock): Mock {
+  const shadow = shadows.get(mock) ?? new Mock(mock.name, mock.file, new CallLog(false, () => false), new CallFaults());
+  shadows.set(mock, shadow);
   return shadow;
 }
 
-function withoutKey({ keyPlace }: StandIn, request: Incoming): Incoming {
+function withoutKey({ keyPlace }: Mock, request: Incoming): Incoming {
   if (keyPlace === null || !("header" in keyPlace)) return request;
   const { [keyPlace.header.toLowerCase()]: _, ...headers } = request.headers;
   return { ...request, headers };

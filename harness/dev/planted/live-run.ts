@@ -10,7 +10,7 @@ import { Journal } from "../../history/journal.ts";
 import { addressOf, atAddress } from "../../service/network/address.ts";
 import { PostgresSession } from "../../service/stores/postgres/session.ts";
 import { postgres } from "../../service/stores/postgres/store.ts";
-import { plantAtStandIns } from "./live-calls.ts";
+import { plantAtMocks } from "./live-calls.ts";
 import { Planter } from "./live-planter.ts";
 import { PlantingSession } from "./live-session.ts";
 
@@ -19,7 +19,7 @@ const planter = new Planter(JSON.parse(plant));
 
 hearEvents();
 plantAtPostgres();
-plantAtStandIns(planter);
+plantAtMocks(planter);
 process.once("exit", () => writeFileSync(evidenceFile, JSON.stringify(planter.evidence)));
 await import("../../cli/main.ts");
 

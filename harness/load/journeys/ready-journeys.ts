@@ -24,7 +24,7 @@ import { directTransport, type Transport } from "../traffic/transport.ts";
 import { CleanPlays, type Stop } from "./clean-plays.ts";
 import { isRead, type Journey, lacksSecret } from "./journey.ts";
 import { type RecordedJourney, recordTwice } from "./record-twice.ts";
-import { SumReader, withoutStandIns } from "./sum-reader.ts";
+import { SumReader, withoutMocks } from "./sum-reader.ts";
 import { SumRoles } from "./sum-roles.ts";
 import { summedColumns } from "./summed-columns.ts";
 
@@ -108,7 +108,7 @@ export function now(): number {
 }
 
 async function recordAll(stage: Stage, progress: Progress) {
-  await using target = await RestorableTarget.open(withoutStandIns(stage));
+  await using target = await RestorableTarget.open(withoutMocks(stage));
   await observeIdle(target);
   const recorded: RecordedJourney[] = [];
   for (const one of Object.entries(stage.target.file.journeys ?? {})) {

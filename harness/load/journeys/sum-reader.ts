@@ -19,7 +19,7 @@ const LOOK_MS = 100;
 /**
  * Hides the mocks and the broker from checkpoints. To be restorable, they would have to keep every call and message.
  */
-export function withoutStandIns(stage: Stage): Stage {
+export function withoutMocks(stage: Stage): Stage {
   const { dependencies: _, ...running } = stage.running;
   return { ...stage, running: { ...running, processor: null, broker: null } };
 }
@@ -41,7 +41,7 @@ export class SumReader implements AsyncDisposable {
   readonly #timer: NodeJS.Timeout;
 
   static async open(stage: Stage, kindOf: KindOfColumn): Promise<SumReader> {
-    const { running } = withoutStandIns(stage);
+    const { running } = withoutMocks(stage);
     const databases = Object.fromEntries(Object.entries(running.databases).filter((one) => !isPostgres(one)));
     const others = await openStores({ ...stage, running: { ...running, databases } }, undefined, false);
     return new SumReader(stage, others, kindOf);

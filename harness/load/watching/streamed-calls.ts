@@ -9,10 +9,10 @@ import { type Outbound, type OutboundCall, routeAt, siteOf } from "../../model/r
 import { THREAD_CLOCK_MICROS } from "../../model/run/tolerances.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 import { outboundCallOf } from "../../operations/run/record-calls.ts";
+import type { CallBatch, EndedCall } from "../../service/mocks/mock-thread.ts";
 import { Owners } from "../../service/mocks/owners.ts";
 import type { SeenCall, Tie } from "../../service/mocks/seen-call.ts";
 import { CALLS_OF_ONE_ID_MAX } from "../../service/mocks/settled-calls.ts";
-import type { CallBatch, EndedCall } from "../../service/mocks/stand-in-thread.ts";
 import { Ties } from "../../service/mocks/ties.ts";
 import type { AttemptListener } from "./sent-operations.ts";
 import type { WatchParts } from "./watch-parts.ts";

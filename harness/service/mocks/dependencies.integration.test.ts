@@ -8,7 +8,7 @@ import Stripe from "stripe";
 import { expect, test } from "vitest";
 import { readClient } from "../../clients/client-file.ts";
 import { PROJECT } from "../../dev/testing/command.ts";
-import { openStandIns } from "../../dev/testing/stand-ins.ts";
+import { openMocks } from "../../dev/testing/mocks.ts";
 import type { Attempt } from "../../model/target/operation.ts";
 import { ownEnvironment, Reaper } from "../process/reaper.ts";
 import { listen } from "../processor/addresses.ts";
@@ -56,9 +56,9 @@ async function payAndRefund(stripe: Stripe): Promise<void> {
 }
 
 test("Stripe's SDK takes a payment through its life at the preset", async () => {
-  await using standIns = await openStandIns({ stripe: { preset: "stripe", searchLagMs: 0 } });
-  await payAndRefund(sdkAt(standIns.urlOf("stripe")));
-  expect(standIns.results().slice(1, 4)).toEqual(["executed", "replayed", "mismatch"]);
+  await using mocks = await openMocks({ stripe: { preset: "stripe", searchLagMs: 0 } });
+  await payAndRefund(sdkAt(mocks.urlOf("stripe")));
+  expect(mocks.results().slice(1, 4)).toEqual(["executed", "replayed", "mismatch"]);
 });
 
 test("it does the same at `serve`", async () => {
@@ -69,40 +69,40 @@ test("it does the same at `serve`", async () => {
 });
 
 test("an SDK that ignores HTTPS_PROXY reaches its mock, and an undeclared host is refused", async () => {
-  await using standIns = await openStandIns({ stripe: { preset: "stripe", host: "api.stripe.invalid" } });
+  await using mocks = await openMocks({ stripe: { preset: "stripe", host: "api.stripe.invalid" } });
   const program = `
     require("dns").lookup = (host) => { throw new Error("looked up " + host); };
     const sdk = (host) => require("stripe")("sk_test_local", { host, telemetry: false, maxNetworkRetries: 0 });
     sdk("api.stripe.invalid").customers.create({}).then(({ id }) => console.log(id))
       .then(() => sdk("other.invalid").customers.create({})).catch(({ type }) => console.log(type));`;
-  const env = withProxy(ownEnvironment(), {}, standIns.dependencies.namesOf(1));
+  const env = withProxy(ownEnvironment(), {}, mocks.dependencies.namesOf(1));
   const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=commonjs", "-e", program], {
     env,
     cwd: PROJECT,
   });
   expect(stdout).toMatch(/^cus_\w+\nStripeConnectionError\n$/);
-  expect(standIns.dependencies.log.calls).toMatchObject([{ route: "POST /v1/customers", replica: 1 }]);
-  expect([...standIns.dependencies.log.refusedHosts]).toEqual(["other.invalid"]);
+  expect(mocks.dependencies.log.calls).toMatchObject([{ route: "POST /v1/customers", replica: 1 }]);
+  expect([...mocks.dependencies.log.refusedHosts]).toEqual(["other.invalid"]);
 });
 
 test("a client of Node.js reaches a declared host at any port", async () => {
-  await using standIns = await openStandIns({ stripe: { preset: "stripe", host: "api.stripe.invalid" } });
+  await using mocks = await openMocks({ stripe: { preset: "stripe", host: "api.stripe.invalid" } });
   const program = `
     require("dns").lookup = (host) => { throw new Error("looked up " + host); };
     (async () => {
       for (const origin of ["http://api.stripe.invalid", "https://api.stripe.invalid:8443"])
         console.log((await fetch(origin + "/v1/customers", { method: "POST" })).status);
     })();`;
-  const env = withProxy(ownEnvironment(), {}, standIns.dependencies.namesOf(0));
+  const env = withProxy(ownEnvironment(), {}, mocks.dependencies.namesOf(0));
   const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=commonjs", "-e", program], { env });
   expect(stdout).toMatch(/200\S*\n\S*200/);
-  expect(standIns.results()).toEqual(["executed", "executed"]);
+  expect(mocks.results()).toEqual(["executed", "executed"]);
 });
 
 test("with `starttls`, a process of the service trusts the mail server, and gets no proxy", async () => {
-  await using standIns = await openStandIns({ smtp: { preset: "smtp", starttls: true } });
+  await using mocks = await openMocks({ smtp: { preset: "smtp", starttls: true } });
   const program = `
-    const socket = require("net").connect(${standIns.urlOf("smtp").port}, "127.0.0.1");
+    const socket = require("net").connect(${mocks.urlOf("smtp").port}, "127.0.0.1");
     const reply = () => require("events").once(socket, "data").then(String);
     (async () => {
       await reply();
@@ -113,14 +113,14 @@ test("with `starttls`, a process of the service trusts the mail server, and gets
       const secure = require("tls").connect({ socket, host: "127.0.0.1" }, () => secure.end(console.log("trusted")));
       secure.resume();
     })();`;
-  const env = withProxy({}, {}, standIns.dependencies.namesOf(0));
+  const env = withProxy({}, {}, mocks.dependencies.namesOf(0));
   const { stdout } = await promisify(execFile)(process.execPath, ["--input-type=commonjs", "-e", program], { env });
   expect([stdout, env["HTTPS_PROXY"]]).toEqual(["trusted\n", undefined]);
 });
 
 test("the proxy opens a tunnel only to a declared host", async () => {
-  await using standIns = await openStandIns({ stripe: { preset: "stripe", host: "api.stripe.invalid" } });
-  const { port } = new URL(standIns.dependencies.namesOf(0)["proxy"] ?? "");
+  await using mocks = await openMocks({ stripe: { preset: "stripe", host: "api.stripe.invalid" } });
+  const { port } = new URL(mocks.dependencies.namesOf(0)["proxy"] ?? "");
   const statusFor = async (host: string): Promise<string> => {
     const socket = connect(Number(port), "127.0.0.1");
     socket.write(`CONNECT ${host}:443 HTTP/1.1\r\nhost: ${host}\r\n\r\n`);
@@ -131,8 +131,8 @@ test("the proxy opens a tunnel only to a declared host", async () => {
 
 test("fixed responses get a new id for each effect, and only declared routes are served", async () => {
   const respond = { "POST /send": { status: 202, body: { id: "${id}" } }, "POST /search": {}, "PUT /users/*": {} };
-  await using standIns = await openStandIns({ mail: { respond, safe: ["POST /search"] } });
-  const call = (method: string, path: string) => fetch(new URL(path, standIns.urlOf("mail")), { method, body: "{}" });
+  await using mocks = await openMocks({ mail: { respond, safe: ["POST /search"] } });
+  const call = (method: string, path: string) => fetch(new URL(path, mocks.urlOf("mail")), { method, body: "{}" });
   expect(await (await call("POST", "/send")).text()).not.toBe(await (await call("POST", "/send")).text());
   for (const [method, path] of [
     ["POST", "/search"],
@@ -141,8 +141,8 @@ test("fixed responses get a new id for each effect, and only declared routes are
   ] as const)
     await call(method, path);
   expect((await call("POST", "/v3/top-secret/42")).status).toBe(404);
-  expect(standIns.results()).toEqual(["executed", "executed", "read", "executed", "replayed", "undeclared"]);
-  expect(standIns.dependencies.log.calls.at(-1)?.route).toBe("POST /v3/[redacted]/*");
+  expect(mocks.results()).toEqual(["executed", "executed", "read", "executed", "replayed", "undeclared"]);
+  expect(mocks.dependencies.log.calls.at(-1)?.route).toBe("POST /v3/[redacted]/*");
 });
 
 test("every call is forwarded, and those with one key are one effect", async () => {
@@ -150,14 +150,14 @@ test("every call is forwarded, and those with one key are one effect", async () 
   const server = createServer((request, response) => response.end(`${got.push(`${request.method} ${request.url}`)}`));
   await once(server.listen(0, "127.0.0.1").unref(), "listening");
   const forward = `http://127.0.0.1:${(server.address() as AddressInfo).port}/base/`;
-  await using standIns = await openStandIns({ stock: { forward, key: { body: "/key" } } });
+  await using mocks = await openMocks({ stock: { forward, key: { body: "/key" } } });
   const call = (key: string) =>
-    fetch(new URL("/hold?a=1", standIns.urlOf("stock")), { method: "POST", body: JSON.stringify({ key }) });
+    fetch(new URL("/hold?a=1", mocks.urlOf("stock")), { method: "POST", body: JSON.stringify({ key }) });
   for (const key of ["a", "a", "b"]) await call(key);
   expect(got).toEqual(Array(3).fill("POST /base/hold?a=1"));
   await once(server.close(), "close");
   expect((await call("c")).status).toBe(502);
-  expect(standIns.results()).toEqual(["executed", "replayed", "executed", "failed"]);
+  expect(mocks.results()).toEqual(["executed", "replayed", "executed", "failed"]);
 });
 
 const MARKER = "ip01234567-0123456789abcdef";
@@ -176,16 +176,16 @@ async function mailTo({ port }: URL, headers = ""): Promise<readonly string[]> {
 }
 
 test("a mail is an effect, and its names are found inside base64", async () => {
-  await using standIns = await openStandIns({ smtp: { preset: "smtp" } });
-  expect(await mailTo(standIns.urlOf("smtp"))).toEqual(["220", "250", "250", "250", "354", "250", "221"]);
-  expect(standIns.dependencies.log.calls).toMatchObject([{ result: "executed", noun: "mail", names: [MARKER] }]);
+  await using mocks = await openMocks({ smtp: { preset: "smtp" } });
+  expect(await mailTo(mocks.urlOf("smtp"))).toEqual(["220", "250", "250", "250", "354", "250", "221"]);
+  expect(mocks.dependencies.log.calls).toMatchObject([{ result: "executed", noun: "mail", names: [MARKER] }]);
 });
 
 test("two copies of a mail are identical, although each has its own Message-ID", async () => {
-  await using standIns = await openStandIns({ smtp: { preset: "smtp" } });
+  await using mocks = await openMocks({ smtp: { preset: "smtp" } });
   for (const header of ["Message-ID: <1@a>", "Message-ID: <2@a>", "Subject: other"])
-    await mailTo(standIns.urlOf("smtp"), `${header}\r\n`);
-  const [first, ...others] = standIns.dependencies.log.calls.map(({ digest }) => digest);
+    await mailTo(mocks.urlOf("smtp"), `${header}\r\n`);
+  const [first, ...others] = mocks.dependencies.log.calls.map(({ digest }) => digest);
   expect(others.map((digest) => digest === first)).toEqual([true, false]);
 });
 
@@ -194,23 +194,23 @@ test.each([
   ["fail-after", "executed", []],
   ["close-after", "executed", []],
 ] as const)("a mail gets an error code only if it was not accepted: %s", async (behaviour, result, codes) => {
-  await using standIns = await openStandIns({ smtp: { preset: "smtp" } });
-  const { log, faults } = standIns.dependencies;
+  await using mocks = await openMocks({ smtp: { preset: "smtp" } });
+  const { log, faults } = mocks.dependencies;
   const attempt = { reference: MARKER, key: null, endpoint: "pay", request: {}, payload: { kind: "original" } };
   log.owners.request(attempt as Attempt, 0);
   await faults.instruct(MARKER, [{ do: behaviour }], "DATA at smtp");
-  expect((await mailTo(standIns.urlOf("smtp"))).slice(5)).toEqual(codes);
-  expect(standIns.results()).toEqual([result]);
+  expect((await mailTo(mocks.urlOf("smtp"))).slice(5)).toEqual(codes);
+  expect(mocks.results()).toEqual([result]);
 });
 
 test("a script ends after Stripe's SDK has retried an error", async () => {
-  await using standIns = await openStandIns({
+  await using mocks = await openMocks({
     stripe: { preset: "stripe", respond: { "POST /v1/customers": { status: 500, body: { error: {} } } } },
   });
-  const { hostname: host, port } = standIns.urlOf("stripe");
+  const { hostname: host, port } = mocks.urlOf("stripe");
   const options = JSON.stringify({ host, port, protocol: "http", telemetry: false, maxNetworkRetries: 1 });
   const program = `require("stripe")("sk_test_local", ${options}).customers.create({}).catch((e) => console.log(e.statusCode))`;
   // If a connection stayed open, it would keep the process alive for two minutes, beyond this timeout.
   const { stdout } = await promisify(execFile)(process.execPath, ["-e", program], { cwd: PROJECT, timeout: 30_000 });
-  expect([stdout.trim(), standIns.results().length]).toEqual(["500", 2]);
+  expect([stdout.trim(), mocks.results().length]).toEqual(["500", 2]);
 });

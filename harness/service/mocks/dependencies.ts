@@ -17,10 +17,10 @@ import { CallLog } from "./call-log.ts";
 import type { CallPlans } from "./call-plans.ts";
 import { CallTap } from "./call-tap.ts";
 import { LateCalls } from "./late-calls.ts";
+import { Mock } from "./mock.ts";
+import { MockThread } from "./mock-thread.ts";
 import { type ProxyOptions, proxyServer } from "./proxy.ts";
 import { writeProxyFiles } from "./proxy-settings.ts";
-import { StandIn } from "./stand-in.ts";
-import { StandInThread } from "./stand-in-thread.ts";
 
 const HOST = "127.0.0.1";
 
@@ -41,8 +41,8 @@ export class Dependencies implements Disposable {
    */
   storeProxies: readonly StoreProxy[] = [];
   /** Set only for a load, whose mocks run in this separate thread. */
-  thread: StandInThread | undefined;
-  readonly standIns: readonly StandIn[];
+  thread: MockThread | undefined;
+  readonly standIns: readonly Mock[];
   readonly #servers: Server[] = [];
   readonly #sockets = new Set<Socket>();
   readonly #names = new Map<Caller, Names>();
@@ -55,7 +55,7 @@ export class Dependencies implements Disposable {
     this.log = new CallLog(!isBench || isLoad === true, (site) => this.plans.isLate(site), secrets);
     this.late = new LateCalls(this.log, this.plans, signal);
     faults.late = this.late;
-    this.standIns = Object.entries(dependencies).map(([name, one]) => new StandIn(name, one, this.log, this.faults));
+    this.standIns = Object.entries(dependencies).map(([name, one]) => new Mock(name, one, this.log, this.faults));
   }
 
   static async open(
@@ -67,7 +67,7 @@ export class Dependencies implements Disposable {
     const opened = new Dependencies(file, faults, options);
     if (options.isLoad) {
       const directory = await reaper.makeDirectory("idemproof-proxy-");
-      opened.thread = new StandInThread({ file, options: { secrets: options.secrets }, directory }, opened);
+      opened.thread = new MockThread({ file, options: { secrets: options.secrets }, directory }, opened);
       for (const [caller, names] of await opened.thread.names) opened.#names.set(caller, names);
       return opened;
     }
@@ -97,7 +97,7 @@ export class Dependencies implements Disposable {
     const hasHosts = this.standIns.some(({ file }) => file.host !== undefined);
     const proxy = certificates && hasHosts && { proxy: await this.#openProxy(certificates, caller) };
     const names = {
-      ...(await this.#openStandIns(caller, certificates)),
+      ...(await this.#openMocks(caller, certificates)),
       ...proxy,
       ...(bundle && { "proxy.ca": bundle }),
     };
@@ -120,7 +120,7 @@ export class Dependencies implements Disposable {
   }
 
   forgetBefore(time: number): void {
-    for (const standIn of this.standIns) standIn.forgetBefore(time);
+    for (const mock of this.standIns) mock.forgetBefore(time);
   }
 
   [Symbol.dispose](): void {
@@ -129,22 +129,22 @@ export class Dependencies implements Disposable {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  #apiOf(standIn: StandIn, caller: Caller): Api {
+  #apiOf(mock: Mock, caller: Caller): Api {
     return async (request) => {
       const proxy = typeof caller === "number" ? this.storeProxies[caller] : undefined;
-      return (await this.tap.pass(request, standIn.serve(request, caller, proxy))).reaction;
+      return (await this.tap.pass(request, mock.serve(request, caller, proxy))).reaction;
     };
   }
 
-  async #openStandIns(caller: Caller, tls?: Tls): Promise<Names> {
+  async #openMocks(caller: Caller, tls?: Tls): Promise<Names> {
     const names: Record<string, string> = {};
-    for (const standIn of this.standIns) {
-      const api = this.#apiOf(standIn, caller);
-      names[`dependency.${standIn.name}`] =
-        standIn.file.preset === "smtp"
+    for (const mock of this.standIns) {
+      const api = this.#apiOf(mock, caller);
+      names[`dependency.${mock.name}`] =
+        mock.file.preset === "smtp"
           ? await this.#listen(
               "smtp",
-              (await import("./smtp-listener.ts")).smtpServer(api, standIn.file.starttls ? tls : undefined),
+              (await import("./smtp-listener.ts")).smtpServer(api, mock.file.starttls ? tls : undefined),
             )
           : await this.#listen("http", processorServer(api));
     }
@@ -153,8 +153,8 @@ export class Dependencies implements Disposable {
 
   #openProxy(tls: Tls, caller: Caller): Promise<string> {
     const apiOf = (host: string): Api | undefined => {
-      const standIn = this.standIns.find(({ file }) => file.host === host);
-      return standIn && this.#apiOf(standIn, caller);
+      const mock = this.standIns.find(({ file }) => file.host === host);
+      return mock && this.#apiOf(mock, caller);
     };
     return this.#listen("http", proxyServer({ tls, apiOf, onRefused: (host) => this.log.refuse(host) }));
   }

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { openStandIns } from "../../dev/testing/stand-ins.ts";
+import { openMocks } from "../../dev/testing/mocks.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { peerDocument } from "../../init/project/peer-documents.ts";
 import { ProjectFiles } from "../source/project-files.ts";
@@ -26,17 +26,17 @@ components:
 
 async function stock(document: string, more: object = {}) {
   const openapi = join(await temporaryFiles({ "stock.yaml": document }), "stock.yaml");
-  const standIns = await openStandIns({ stock: { openapi, ...more } });
+  const mocks = await openMocks({ stock: { openapi, ...more } });
   const call = async (method: string, path: string, key = "") => {
     const body = method === "POST" ? '{"quantity":3}' : null;
-    const response = await fetch(new URL(path, standIns.urlOf("stock")), {
+    const response = await fetch(new URL(path, mocks.urlOf("stock")), {
       method,
       body,
       headers: { "idempotency-key": key },
     });
     return { status: response.status, ...JSON.parse((await response.text()) || "{}") };
   };
-  return { ...standIns, call };
+  return { ...mocks, call };
 }
 
 test("a dependency responds from its document, with a new id for each effect, and honours the key that it declares", async () => {

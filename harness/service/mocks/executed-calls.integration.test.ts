@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { openStandIns } from "../../dev/testing/stand-ins.ts";
+import { openMocks } from "../../dev/testing/mocks.ts";
 import { rowsOf } from "../../model/run/table-state.ts";
 
 const respond = { "POST /*": { status: 201, body: { id: "${id}" } }, "PUT /*": { status: 200, body: {} } };
 
 async function provider(declared: object) {
-  const standIns = await openStandIns({ bank: declared });
-  const store = standIns.dependencies.standIns[0]?.restorable() ?? expect.unreachable();
+  const mocks = await openMocks({ bank: declared });
+  const store = mocks.dependencies.standIns[0]?.restorable() ?? expect.unreachable();
   const call = async (line: string, key?: string) => {
     const [method = "", path = "", form] = line.split(" ");
     const request = {
@@ -14,10 +14,10 @@ async function provider(declared: object) {
       headers: key ? { "idempotency-key": key } : {},
       body: form ? new URLSearchParams(form) : null,
     };
-    return (await (await fetch(new URL(path, standIns.urlOf("bank")), request)).json()) as Record<string, unknown>;
+    return (await (await fetch(new URL(path, mocks.urlOf("bank")), request)).json()) as Record<string, unknown>;
   };
   const rows = async (route: string) => rowsOf((await store.read()).tables.get(`${route} at bank`));
-  return { ...standIns, store, call, rows };
+  return { ...mocks, store, call, rows };
 }
 
 test("a call on a restored state gets the same id, even after a call to another route", async () => {

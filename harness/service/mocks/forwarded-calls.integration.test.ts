@@ -4,7 +4,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text } from "node:stream/consumers";
 import { expect, onTestFinished, test } from "vitest";
-import { openStandIns } from "../../dev/testing/stand-ins.ts";
+import { openMocks } from "../../dev/testing/mocks.ts";
 
 type Body = Record<string, string | number>;
 type Answer = readonly [status: number, body: Body];
@@ -38,16 +38,16 @@ async function teamsBank({ honoursKeys = true, settings = {} } = {}) {
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   const forward = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const standIns = await openStandIns({ bank: { forward, ...settings } });
-  const store = standIns.dependencies.standIns[0]?.restorable() ?? expect.unreachable();
+  const mocks = await openMocks({ bank: { forward, ...settings } });
+  const store = mocks.dependencies.standIns[0]?.restorable() ?? expect.unreachable();
   onTestFinished(async () => {
-    for (const one of [store, standIns]) await one[Symbol.asyncDispose]();
+    for (const one of [store, mocks]) await one[Symbol.asyncDispose]();
     server.close();
   });
   const call = async (path: string, body?: Body, key?: string): Promise<Body> => {
     const headers = { "content-type": "application/json", ...(key && { "idempotency-key": key }) };
     const request = body ? { method: "POST", headers, body: JSON.stringify(body) } : {};
-    const response = await fetch(new URL(path, standIns.urlOf("bank")), request);
+    const response = await fetch(new URL(path, mocks.urlOf("bank")), request);
     return { status: response.status, ...((await response.json()) as Body) };
   };
   const doubts = async () => ((await store.read()).doubts ?? []).map(({ text }) => text);

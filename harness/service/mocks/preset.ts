@@ -82,7 +82,7 @@ export interface Preset {
   /** `text` is the body. Returns null if the preset has no such route. */
   handlerFor(request: Incoming, text: string): Handler | null;
   errorReply(problem: Problem, noun: string | null, message?: string): Reply;
-  /** Deletes stored objects older than `time`. See `StandIn.forgetBefore`. */
+  /** Deletes stored objects older than `time`. See `Mock.forgetBefore`. */
   forgetBefore?(time: number): void;
   /** The state of a preset that keeps objects. */
   readonly state?: Saveable;

@@ -8,23 +8,23 @@ import { type Api, jsonReply, type Reaction } from "../processor/processor-serve
 import type { CallFaults } from "./call-faults.ts";
 import { CallLog } from "./call-log.ts";
 import { CallTap } from "./call-tap.ts";
+import { Mock } from "./mock.ts";
 import { processorPreset } from "./presets/processor.ts";
 import type { SeenCall } from "./seen-call.ts";
-import { StandIn } from "./stand-in.ts";
 
-export function processorStandIn(honoursKeys: boolean, faults: CallFaults): StandIn {
+export function processorMock(honoursKeys: boolean, faults: CallFaults): Mock {
   const preset = { ...processorPreset({ needsMarker: true }), ignoresKeys: !honoursKeys, reactions: REACTIONS };
   const log = new CallLog(false, () => false);
-  return new StandIn("processor", { safe: [], atMostOnce: false }, log, faults, preset);
+  return new Mock("processor", { safe: [], atMostOnce: false }, log, faults, preset);
 }
 
-export function processorApi(standIn: StandIn, tap = new CallTap()): Api {
+export function processorApi(mock: Mock, tap = new CallTap()): Api {
   const account = new AccountBook();
   return async (request) => {
     const route = `${request.method} ${request.path}`;
     if (route === "GET /lab/account") return jsonReply(200, { calls: account.calls, charges: account.charges });
     if (route === "GET /health") return jsonReply(200, { ok: true });
-    const { call, reaction } = await tap.pass(request, standIn.serve(request, null));
+    const { call, reaction } = await tap.pass(request, mock.serve(request, null));
     if (route === "POST /charges") account.addCharge(call);
     if (route === "GET /charges") account.addQuery(new URLSearchParams(request.query).get("key") ?? "", reaction);
     return reaction;

@@ -11,8 +11,8 @@ import type { ServerOptions } from "../server-options.ts";
 import { startOnFreePort } from "../start/start-on-free-port.ts";
 import type { CallFaults } from "./call-faults.ts";
 import { CallTap } from "./call-tap.ts";
-import { processorApi, processorStandIn } from "./processor-api.ts";
-import type { StandIn } from "./stand-in.ts";
+import type { Mock } from "./mock.ts";
+import { processorApi, processorMock } from "./processor-api.ts";
 
 const HOST = "127.0.0.1";
 const READY_MS = 10_000;
@@ -27,19 +27,19 @@ export interface Processor extends Disposable {
   readonly ended: () => string | null;
   /** The next three members are absent if the processor runs in another process. */
   readonly tap?: CallTap;
-  readonly standIn?: StandIn;
+  readonly standIn?: Mock;
   readonly faults?: CallFaults;
   account(): Promise<Account>;
 }
 
 export async function openProcessor(honoursKeys: boolean, faults: CallFaults): Promise<Processor> {
   const tap = new CallTap();
-  const standIn = processorStandIn(honoursKeys, faults);
-  const server = processorServer(processorApi(standIn, tap));
+  const mock = processorMock(honoursKeys, faults);
+  const server = processorServer(processorApi(mock, tap));
   await listenLocally(server);
   const url = `http://${HOST}:${portOf(server)}`;
   const close = (): void => server.close().closeAllConnections();
-  return { url, tap, standIn, faults, ended: () => null, account: () => accountAt(url), [Symbol.dispose]: close };
+  return { url, tap, standIn: mock, faults, ended: () => null, account: () => accountAt(url), [Symbol.dispose]: close };
 }
 
 /** Starts the processor in its own process, because `bench` and `load` keep theirs busy. The reaper stops it. */

@@ -17,7 +17,7 @@ interface Opened {
 }
 
 /** A temporary link that connects directly to the server until Toxiproxy is available. */
-interface StandIn {
+interface DirectLink {
   readonly name: LinkName;
   readonly replica: number;
   readonly address: Address;
@@ -29,7 +29,7 @@ type Entrance = Pick<Link, "host" | "port">;
 export class Links implements AsyncDisposable {
   #toxiproxy: Toxiproxy | null;
   readonly #links = new Map<string, Opened>();
-  readonly #standIns = new Map<string, StandIn>();
+  readonly #directLinks = new Map<string, DirectLink>();
 
   /** Pass null if Toxiproxy is added later with `attach`. */
   constructor(toxiproxy: Toxiproxy | null) {
@@ -39,7 +39,7 @@ export class Links implements AsyncDisposable {
   /** Reroutes the links that replicas already use through a Toxiproxy on this machine. */
   async attach(toxiproxy: Toxiproxy): Promise<void> {
     this.#toxiproxy = toxiproxy;
-    for (const { name, replica, address, relay } of this.#standIns.values()) {
+    for (const { name, replica, address, relay } of this.#directLinks.values()) {
       const exit = await LinkRelay.open(address);
       const { host, port } = await this.#open(name, replica, entranceOf(exit), exit);
       await relay.leadThrough({ host, port }, exit);
@@ -60,7 +60,7 @@ export class Links implements AsyncDisposable {
     if (this.#toxiproxy?.isHere === false) return this.#open(name, replica, address, null);
     const relay = await LinkRelay.open(address);
     if (this.#toxiproxy !== null) return this.#open(name, replica, entranceOf(relay), relay);
-    this.#standIns.set(idOf(name, replica), { name, replica, address, relay });
+    this.#directLinks.set(idOf(name, replica), { name, replica, address, relay });
     return entranceOf(relay);
   }
 
@@ -68,7 +68,7 @@ export class Links implements AsyncDisposable {
     const opened = this.#links.get(idOf(name, replica));
     if (opened === undefined) return null;
     const { link } = opened;
-    const { relay } = this.#standIns.get(idOf(name, replica)) ?? opened;
+    const { relay } = this.#directLinks.get(idOf(name, replica)) ?? opened;
     return { add: link.add, cut: link.cut, hasCarried: () => relay === null || relay.connections > 0 };
   }
 
@@ -84,7 +84,7 @@ export class Links implements AsyncDisposable {
 
   /** Closes only the relays. Toxiproxy closes its own links. */
   async [Symbol.asyncDispose](): Promise<void> {
-    const all = [...this.#standIns.values(), ...this.#links.values()];
+    const all = [...this.#directLinks.values(), ...this.#links.values()];
     await settleAll(all.map(async ({ relay }) => relay?.[Symbol.asyncDispose]()));
   }
 }

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { redirectWarnings } from "../../core/warning.ts";
-import { fileWithDependencies } from "../../dev/testing/stand-ins.ts";
+import { fileWithDependencies } from "../../dev/testing/mocks.ts";
 import type { Target } from "../../model/target/target.ts";
 import { warnOfLiveKeys } from "./live-keys.ts";
 

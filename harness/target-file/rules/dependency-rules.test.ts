@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { checkHosts } from "../../api/target/hosts.ts";
-import { fileWithDependencies } from "../../dev/testing/stand-ins.ts";
+import { fileWithDependencies } from "../../dev/testing/mocks.ts";
 import { withForwardPorts } from "../../service/start/start-names.ts";
 
 const stripe = { preset: "stripe" };

@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { fileWithDependencies } from "../../../dev/testing/mocks.ts";
 import { sqliteSession } from "../../../dev/testing/sqlite-session.ts";
-import { fileWithDependencies } from "../../../dev/testing/stand-ins.ts";
 import type { Target } from "../../../model/target/target.ts";
 import { Reaper } from "../../../service/process/reaper.ts";
 import { alreadyRunning, type RunningTarget } from "../../../service/running-target.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { openStandIns } from "../../../dev/testing/stand-ins.ts";
+import { openMocks } from "../../../dev/testing/mocks.ts";
 import { responseLine } from "../../../model/run/outbound.ts";
 import { withDottedKeys } from "../../../target-file/schema/dotted-keys.ts";
 
@@ -9,16 +9,16 @@ const CHARGE = { amount: 5, customer: "cus_1", metadata: { reference: "ann:k-1" 
 const finds = "POST /charges";
 
 async function provider(respond: object, settings = {}) {
-  const standIns = await openStandIns({ bank: { respond: { ...respond, ...GUESS, ...respond }, ...settings } });
-  const store = standIns.dependencies.standIns[0]?.restorable() ?? expect.unreachable();
+  const mocks = await openMocks({ bank: { respond: { ...respond, ...GUESS, ...respond }, ...settings } });
+  const store = mocks.dependencies.standIns[0]?.restorable() ?? expect.unreachable();
   const call = async (path: string, body?: object, method = body ? "POST" : "GET") => {
-    const response = await fetch(new URL(path, standIns.urlOf("bank")), {
+    const response = await fetch(new URL(path, mocks.urlOf("bank")), {
       method,
       body: body ? JSON.stringify(body) : null,
     });
     return (response.ok ? await response.json() : { status: response.status }) as Record<string, unknown>;
   };
-  return { ...standIns, store, call };
+  return { ...mocks, store, call };
 }
 
 test.each([
@@ -87,7 +87,7 @@ test.each([
 });
 
 test("without a journey, the call itself has the parameter that hid an object", async () => {
-  await using at = await openStandIns({ bank: { respond: { "GET /charges": { finds, body: [] }, ...GUESS } } });
+  await using at = await openMocks({ bank: { respond: { "GET /charges": { finds, body: [] }, ...GUESS } } });
   await fetch(new URL("/charges", at.urlOf("bank")), { method: "POST", body: JSON.stringify(CHARGE) });
   await fetch(new URL("/charges?customer=cus_1&skip=0", at.urlOf("bank")));
   expect(at.dependencies.log.calls.map(({ made }) => made.parameter)).toEqual([undefined, "skip"]);

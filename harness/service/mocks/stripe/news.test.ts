@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { fileWithDependencies } from "../../../dev/testing/stand-ins.ts";
+import { fileWithDependencies } from "../../../dev/testing/mocks.ts";
 import type { Sequel, StripeEvent } from "../news-feed.ts";
 import { stripePreset } from "../presets/stripe.ts";
 

@@ -1,17 +1,17 @@
 import Stripe from "stripe";
 import { expect, test } from "vitest";
-import { openStandIns } from "../../../dev/testing/stand-ins.ts";
+import { openMocks } from "../../../dev/testing/mocks.ts";
 
 const CARD = { amount: 500, currency: "usd", payment_method: "pm_card_visa" };
 const PAID = { ...CARD, confirm: true };
 const HELD = { ...PAID, capture_method: "manual" } as const;
 
 async function opened(settings: object = {}) {
-  const standIns = await openStandIns({ stripe: { preset: "stripe", ...settings } });
-  const { hostname: host, port, origin } = standIns.urlOf("stripe");
+  const mocks = await openMocks({ stripe: { preset: "stripe", ...settings } });
+  const { hostname: host, port, origin } = mocks.urlOf("stripe");
   const sdkOf = (key: string) =>
     new Stripe(key, { host, port, protocol: "http", telemetry: false, maxNetworkRetries: 0 });
-  return { ...standIns, origin, sdkOf, stripe: sdkOf("sk_test_shop") };
+  return { ...mocks, origin, sdkOf, stripe: sdkOf("sk_test_shop") };
 }
 
 const errorOf = (call: Promise<unknown>) =>

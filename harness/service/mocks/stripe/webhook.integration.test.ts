@@ -1,6 +1,6 @@
 import Stripe from "stripe";
 import { expect, test } from "vitest";
-import { fileWithDependencies, openStandIns } from "../../../dev/testing/stand-ins.ts";
+import { fileWithDependencies, openMocks } from "../../../dev/testing/mocks.ts";
 import { STRIPE_EVENTS } from "../../../model/target/target-dependencies.ts";
 import type { News, StripeEvent } from "../news-feed.ts";
 
@@ -9,8 +9,8 @@ const PAID = { amount: 500, currency: "usd", payment_method: "pm_card_visa", con
 const BOOK = { quantity: 2, price_data: { currency: "EUR", unit_amount: 700, product_data: { name: "Book" } } };
 
 async function opened(settings: object = {}) {
-  const standIns = await openStandIns({ stripe: { preset: "stripe", webhook: { ...WEBHOOK, ...settings } } });
-  const { hostname: host, port } = standIns.urlOf("stripe");
+  const mocks = await openMocks({ stripe: { preset: "stripe", webhook: { ...WEBHOOK, ...settings } } });
+  const { hostname: host, port } = mocks.urlOf("stripe");
   const stripe = new Stripe("sk_test_shop", { host, port, protocol: "http", telemetry: false, maxNetworkRetries: 0 });
   /** Verifies and parses the events with Stripe's official SDK. */
   const read = (events: readonly StripeEvent[]) =>
@@ -20,11 +20,11 @@ async function opened(settings: object = {}) {
     });
   async function newsOf<Value>(work: () => Promise<Value>) {
     const news: News[] = [];
-    const value = await standIns.dependencies.log.news.during((one) => void news.push(one), work);
+    const value = await mocks.dependencies.log.news.during((one) => void news.push(one), work);
     const events = read(news.flatMap((one) => one.events));
     return { value, events, payments: news.flatMap((one) => one.payments) };
   }
-  return { ...standIns, stripe, read, newsOf };
+  return { ...mocks, stripe, read, newsOf };
 }
 
 const typesOf = (events: readonly { type: string }[] = []) => events.map(({ type }) => type).join(" ");

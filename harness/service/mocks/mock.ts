@@ -42,7 +42,7 @@ interface Served {
   readonly reaction: Reaction;
 }
 
-export class StandIn {
+export class Mock {
   readonly name: string;
   file: DependencyFile;
   keyPlace: KeyPlace | null;

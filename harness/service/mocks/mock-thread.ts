@@ -14,7 +14,7 @@ import type { CallLog } from "./call-log.ts";
 import type { Claim, PlainNews, PlainPaid, Unclaimed } from "./held-news.ts";
 import type { Arrival, SeenCall } from "./seen-call.ts";
 
-export interface StandInSettings {
+export interface MockSettings {
   readonly file: TargetFile;
   readonly options: Pick<ServerOptions, "secrets">;
   /** The folder for the proxy's files. */
@@ -25,7 +25,7 @@ type CallEnd = Pick<SeenCall, "result" | "made" | "isGuarded" | "cut">;
 type AllNames = readonly (readonly [caller: number | string | null, names: Names])[];
 
 /** The functions that the main thread can call in the mock thread. */
-export interface StandInControls {
+export interface MockControls {
   take(claim: Claim): PlainNews;
   pay(number: number): PlainPaid | null;
   unclaimed(_: null): Unclaimed;
@@ -36,14 +36,14 @@ export interface StandInControls {
   release(_: null): void;
 }
 
-type Control = keyof StandInControls;
+type Control = keyof MockControls;
 
-export type ToStandIns =
+export type ToMocks =
   | { readonly type: "ask"; readonly id: number; readonly control: Control; readonly value: unknown }
   | { readonly type: "go"; readonly id: number }
   | { readonly type: "hand-over"; readonly port: MessagePort | null };
 
-export type FromStandIns =
+export type FromMocks =
   | { readonly type: "answer"; readonly id: number; readonly value: unknown }
   | { readonly type: "listening"; readonly names: AllNames }
   | { readonly type: "added"; readonly id: number; readonly arrival: Arrival }
@@ -63,7 +63,7 @@ export interface CallBatch {
 /** Limits V8's young generation, so that short and long load tests use a similar amount of memory. */
 const YOUNG_GENERATION_MIB = 8;
 
-export class StandInThread implements Disposable {
+export class MockThread implements Disposable {
   /** The mock addresses for each calling process. Resolves once the mocks are listening. */
   readonly names: Promise<AllNames>;
   readonly #worker: Worker;
@@ -74,15 +74,15 @@ export class StandInThread implements Disposable {
   #questions = 0;
   #failure: string | null = null;
 
-  constructor(settings: StandInSettings, { log, faults }: { readonly log: CallLog; readonly faults: CallFaults }) {
+  constructor(settings: MockSettings, { log, faults }: { readonly log: CallLog; readonly faults: CallFaults }) {
     this.#log = log;
     this.#faults = faults;
-    this.#worker = new Worker(new URL("./stand-in-worker.js", import.meta.url), {
+    this.#worker = new Worker(new URL("./mock-worker.js", import.meta.url), {
       workerData: settings,
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_GENERATION_MIB },
     });
     this.names = new Promise((resolve, reject) => {
-      this.#worker.on("message", (message: FromStandIns) => {
+      this.#worker.on("message", (message: FromMocks) => {
         if (message.type !== "listening") return void this.#mirror(message);
         // Unref the thread, so that it cannot keep the process alive if the start fails later.
         this.#worker.unref();
@@ -102,21 +102,21 @@ export class StandInThread implements Disposable {
   /** Ends the calibration. Further calls are sent to `port`, or are not recorded if it is null. */
   handOver(port: MessagePort | null): void {
     this.#log.owners.isClosed = true;
-    this.#worker.postMessage({ type: "hand-over", port } satisfies ToStandIns, port === null ? [] : [port]);
+    this.#worker.postMessage({ type: "hand-over", port } satisfies ToMocks, port === null ? [] : [port]);
   }
 
   /** Calls a function in the mock thread. Rejects if the thread has failed. */
   ask<Name extends Control>(
     control: Name,
-    value: Parameters<StandInControls[Name]>[0],
-  ): Promise<Awaited<ReturnType<StandInControls[Name]>>> {
+    value: Parameters<MockControls[Name]>[0],
+  ): Promise<Awaited<ReturnType<MockControls[Name]>>> {
     if (this.#failure !== null) return Promise.reject(new Error(this.#failure));
     const id = ++this.#questions;
-    this.#worker.postMessage({ type: "ask", id, control, value } satisfies ToStandIns);
+    this.#worker.postMessage({ type: "ask", id, control, value } satisfies ToMocks);
     return new Promise((resolve, reject) => this.#asked.set(id, { resolve, reject }));
   }
 
-  async #mirror(message: Exclude<FromStandIns, { type: "listening" }>): Promise<void> {
+  async #mirror(message: Exclude<FromMocks, { type: "listening" }>): Promise<void> {
     if (message.type === "answer") {
       this.#asked.get(message.id)?.resolve(message.value as never);
       return void this.#asked.delete(message.id);
@@ -129,7 +129,7 @@ export class StandInThread implements Disposable {
     if (message.type === "pass") {
       await this.#faults.pass(call, message.position);
       call.isAwaited = call.flights.some(({ isOver }) => !isOver);
-      return this.#worker.postMessage({ type: "go", id } satisfies ToStandIns);
+      return this.#worker.postMessage({ type: "go", id } satisfies ToMocks);
     }
     // Keep the earlier value of `isAwaited`, because the request's response may have overtaken this message.
     const { isAwaited } = call;

@@ -1,4 +1,4 @@
-/** The thread that serves the mocks of a load. `stand-in-thread.ts` starts it. */
+/** The thread that serves the mocks of a load. `mock-thread.ts` starts it. */
 import { type MessagePort, parentPort, workerData } from "node:worker_threads";
 import type { CallPosition } from "../../model/run/outbound.ts";
 import { besideNamesOf } from "../replicas/worker.ts";
@@ -6,23 +6,16 @@ import { CallCuts } from "./call-cuts.ts";
 import { CallFaults } from "./call-faults.ts";
 import { Dependencies } from "./dependencies.ts";
 import { HeldNews } from "./held-news.ts";
+import type { CallBatch, EndedCall, FromMocks, MockControls, MockSettings, ToMocks } from "./mock-thread.ts";
 import type { Arrival, SeenCall } from "./seen-call.ts";
-import type {
-  CallBatch,
-  EndedCall,
-  FromStandIns,
-  StandInControls,
-  StandInSettings,
-  ToStandIns,
-} from "./stand-in-thread.ts";
 
 const SEND_EVERY_MS = 200;
 /** A key or an object is kept after its last use until both this much time and this many calls have passed. */
 const KEPT = { ms: 120_000, calls: 10_000 };
 const FORGET_EVERY_MS = 5_000;
 
-const { file, options, directory } = workerData as StandInSettings;
-const tell = (message: FromStandIns): void => parentPort?.postMessage(message);
+const { file, options, directory } = workerData as MockSettings;
+const tell = (message: FromMocks): void => parentPort?.postMessage(message);
 /** The ids by which the main thread knows calls. Only calls that began during calibration have one. */
 const ids = new WeakMap<SeenCall, number>();
 const cuts = new CallCuts();
@@ -71,7 +64,7 @@ dependencies.log.observer = {
 };
 const news = new HeldNews();
 dependencies.log.news.otherwise = (one, call) => news.add(one, call);
-const controls: StandInControls = {
+const controls: MockControls = {
   take: (claim) => news.take(claim),
   pay: (number) => news.pay(number),
   unclaimed: () => news.unclaimed(),
@@ -79,7 +72,7 @@ const controls: StandInControls = {
   cut: (cut) => cuts.arm(cut),
   release: () => cuts.release(),
 };
-parentPort?.on("message", async (message: ToStandIns) => {
+parentPort?.on("message", async (message: ToMocks) => {
   if (message.type === "hand-over") port = message.port;
   else if (message.type === "ask")
     tell({ type: "answer", id: message.id, value: await controls[message.control](message.value as never) });

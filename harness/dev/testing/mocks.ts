@@ -19,7 +19,7 @@ export function fileWithDependencies(dependencies: object, env?: object): Target
   return parseTarget(written, import.meta.dirname, (all) => new Failure("usage", JSON.stringify(all))).file;
 }
 
-export async function openStandIns(declared: object) {
+export async function openMocks(declared: object) {
   const reaper = new Reaper();
   const dependencies = await Dependencies.open(
     reaper,

@@ -5,43 +5,43 @@ import { dependencies } from "../../model/target/target-dependencies.ts";
 import type { Reply } from "../processor/processor-server.ts";
 import { CallFaults } from "./call-faults.ts";
 import { CallLog } from "./call-log.ts";
-import { StandIn } from "./stand-in.ts";
+import { Mock } from "./mock.ts";
 
 const PAYMENT = "amount=500&currency=usd&payment_method=pm_card_visa&confirm=true";
 
-function standInOf(file: unknown, faults = new CallFaults(), log = new CallLog(false, () => false)) {
+function mockOf(file: unknown, faults = new CallFaults(), log = new CallLog(false, () => false)) {
   const { one } = dependencies.parse({ one: file });
   if (one === undefined) throw new Error("no dependency");
-  const standIn = new StandIn("one", one, log, faults);
+  const mock = new Mock("one", one, log, faults);
   const send = async (route: string, text = "", key?: string) => {
     const [method = "", path = ""] = route.split(" ");
     const headers = { "content-type": "application/x-www-form-urlencoded", "idempotency-key": key };
     const request = { method, path, query: "", headers, body: Buffer.from(text), left: new AbortController().signal };
-    const { call, reaction } = await standIn.serve(request, null);
+    const { call, reaction } = await mock.serve(request, null);
     return { result: call.result, reaction, body: JSON.parse(String((reaction as Reply).body)) };
   };
-  return { standIn, send };
+  return { mock, send };
 }
 
 test("a key is forgotten by its last use, and not by its first", async () => {
-  const { standIn, send } = standInOf({ preset: "stripe" });
+  const { mock, send } = mockOf({ preset: "stripe" });
   const pay = async (key: string) => (await send("POST /v1/payment_intents", PAYMENT, key)).result;
   for (const key of ["old", "retried"]) await pay(key);
   const time = performance.now();
   await pay("retried");
-  standIn.forgetBefore(time);
+  mock.forgetBefore(time);
   expect([await pay("old"), await pay("retried")]).toEqual(["executed", "replayed"]);
 });
 
 test("old objects are forgotten, except those from seed data and those that a remaining object names", async () => {
-  const { standIn, send } = standInOf({ preset: "stripe" });
+  const { mock, send } = mockOf({ preset: "stripe" });
   const customer = (await send("POST /v1/customers")).body.id;
   await send("POST /v1/payment_intents", PAYMENT);
   const used = (await send("POST /v1/payment_intents", `${PAYMENT}&customer=${customer}`)).body;
   await send("POST /v1/customers/cus_seeded", "name=Ada");
   const time = performance.now();
   await send(`GET /v1/payment_intents/${used.id}`);
-  standIn.forgetBefore(time);
+  mock.forgetBefore(time);
   const ids = async (path: string) => (await send(`GET /v1/${path}`)).body.data.map(({ id }: { id: string }) => id);
   expect(await ids("payment_intents")).toEqual([used.id]);
   expect(await ids("charges")).toEqual([used.latest_charge]);
@@ -49,10 +49,10 @@ test("old objects are forgotten, except those from seed data and those that a re
 });
 
 test("the last PUT of a URL is forgotten", async () => {
-  const { standIn, send } = standInOf({ respond: { "PUT /users/*": { body: {} } } });
+  const { mock, send } = mockOf({ respond: { "PUT /users/*": { body: {} } } });
   const put = async () => (await send("PUT /users/1")).result;
   expect([await put(), await put()]).toEqual(["executed", "replayed"]);
-  standIn.forgetBefore(Infinity);
+  mock.forgetBefore(Infinity);
   expect(await put()).toBe("executed");
 });
 
@@ -71,7 +71,7 @@ async function stripeThatWill(behaviour: ProcessorBehaviour) {
     request,
   };
   log.owners.request(attempt as Attempt, null);
-  const { send } = standInOf({ preset: "stripe" }, faults, log);
+  const { send } = mockOf({ preset: "stripe" }, faults, log);
   await faults.instruct("op", [behaviour], "POST /v1/payment_intents at one");
   return send;
 }
