@@ -109,7 +109,7 @@ export async function runJourneys(step: RelatedStep, service: JourneyContext, fi
         orBareRecord(route.run, () =>
           withQuestionedLines(
             traces.addedTo(recordOf(journey, route, !only && !again && !chosen?.isSurvey && !chosen?.fuzz)),
-            route.run,
+            route,
           ),
         ),
       );
@@ -182,7 +182,7 @@ async function survey(journey: JourneyRun, census: RouteCensus): Promise<void> {
   await census.add(journey.name, routes[0]?.recorded ?? [], journey.gaps?.reached);
   compareWithSnapshot(routes, journey.file);
   const endsAt = performance.now() + SEARCH_MS_MAX;
-  const tested = routes.filter(({ run, request }) => !request.job && !run.facts.notTested && !run.plays.losesMemory);
+  const tested = routes.filter(({ run, request, plays }) => !request.job && !run.facts.notTested && !plays.losesMemory);
   for (const route of tested) {
     const slice = { title: "the states of objects", isOver: () => performance.now() > endsAt };
     journey.service.trialWatch?.tell(`${slice.title}: ${route.run.name}`, slice.title);

@@ -15,13 +15,13 @@ test.for([
 ] as const)(
   "optional-step decides about a request that succeeds without %s",
   async ([, index, sent, differences, result]) => {
-    const plays = {
+    const setting = {
       target: { gate: { observed: sketchedHandler(sent).points } },
-      of: () => ({ points, trial: { end: {} } }),
-      differences: () => differences,
+      baselines: { of: () => ({ points, trial: { end: {} } }) },
+      comparison: { differences: () => differences },
     };
     const player = {
-      route: { gaps: [], plays },
+      route: { gaps: [], setting },
       play: () => null,
       control() {},
       missedPlay: { open: [], look: () => [] },

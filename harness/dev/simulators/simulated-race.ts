@@ -45,14 +45,21 @@ export async function simulateRace(
     const rivalCommits = theirs.slice(0, at).flatMap(({ commits = [] }) => commits);
     return { play: { trial: { plan }, wasBlocked: at < theirs.length, rivalCommits } };
   };
-  const plays = {
-    of: (sent: readonly string[]) => ({ ...cleanPlayOf(pair, sent), points: sent.flatMap((one) => steps[whoIs(one)]) }),
-    requestOf: (name: string) => ({ route: name, response: name }),
-    differences: (one: readonly StateChange[], other: readonly StateChange[]) => differencesBetween(one, other, {}),
+  const setting = {
+    baselines: {
+      of: (sent: readonly string[]) => ({
+        ...cleanPlayOf(pair, sent),
+        points: sent.flatMap((one) => steps[whoIs(one)]),
+      }),
+    },
+    requests: { named: (name: string) => ({ route: name, response: name }) },
+    comparison: {
+      differences: (one: readonly StateChange[], other: readonly StateChange[]) => differencesBetween(one, other, {}),
+    },
     target: { noise: { varying: {} } },
   };
   const run = {
-    plays,
+    setting,
     candidates,
     candidateOf,
     try: play,
@@ -61,7 +68,7 @@ export async function simulateRace(
     record: () => ({ rules: { ignore: [] } }),
     findings: { hasFailedWith: () => result.isFound },
   };
-  await race({ run, all: [] } as unknown as JourneyRoute, { anchor: "A", rival: "B", start: {} }, {
+  await race({ ...setting, run, all: [] } as unknown as JourneyRoute, { anchor: "A", rival: "B", start: {} }, {
     isQuick,
   } as Extent);
   return result;

@@ -2,20 +2,19 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { isGenerated } from "../../model/run/generated-plan.ts";
-import type { MemberFacts, OnceBy, ReadResponse, TrialEnd } from "../../model/run/route-facts.ts";
+import type { ReadResponse, TrialEnd } from "../../model/run/route-facts.ts";
 import type { RouteTrial } from "../../model/run/route-group.ts";
-import type { TimedJob } from "../../model/run/timed-job.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
-import type { Attempt, HttpRequest, Outcome, Responded } from "../../model/target/operation.ts";
+import type { HttpRequest, Outcome, Responded } from "../../model/target/operation.ts";
 import type { Member } from "../../service/sending/member.ts";
 import { Trial } from "../../service/sending/trial.ts";
 import type { JourneyContext } from "../journey-context.ts";
 import type { JobClaims } from "./background/job-claims.ts";
-import type { Caller } from "./responses/doubts.ts";
+import type { Advance, Learnt } from "./learnt.ts";
 import type { Guess } from "./responses/guessed-replies.ts";
 import { readResponse, varyingFieldsOf } from "./responses/readings.ts";
-import type { ResultFields } from "./responses/result-fields.ts";
 import { signalsOf } from "./responses/signals.ts";
+import type { FixedRequest, RouteRequests } from "./route-requests.ts";
 import type { RestorableTarget } from "./service/restorable-target.ts";
 import type { ChangedRow, Checkpoint } from "./state/checkpoint.ts";
 import { changedRows } from "./state/checkpoint.ts";
@@ -27,38 +26,6 @@ const GIVES_UP = { ms: 6_000, times: 5 };
 
 export const TOO_MANY_REQUESTS = 429;
 
-/** A request that is sent in the same way in each trial. */
-export interface FixedRequest extends MemberFacts, Caller {
-  readonly name: string;
-  readonly request: HttpRequest;
-  /** The response that the request got during the recording. */
-  readonly response: Responded;
-  readonly tookMs: number;
-  readonly onceBy: OnceBy | undefined;
-  readonly key: string | undefined;
-  /** The response fields with amounts, which a replayed response must repeat. */
-  readonly amountFields?: readonly string[];
-  /** The response fields that hold the ids of the rows that the request created. */
-  readonly idFields?: readonly string[];
-  /** From the target file: the response fields that may differ in a replay. */
-  readonly volatile?: readonly string[] | undefined;
-  /** For a copy that reuses the key of an earlier request: the name of that request. */
-  readonly keyOwner?: string | undefined;
-  /** Signs a changed copy of the request. Absent if it has no signature, or if the secret is unknown. */
-  readonly sign?: (copy: HttpRequest) => HttpRequest;
-  /** For a request about an object that another member creates: makes it from that member's response in this play. */
-  readonly follows?: { readonly member: string; after(response: Responded): HttpRequest };
-  /** Set if this is one run of a timed job, and not an HTTP request. */
-  readonly job?: TimedJob;
-  /**
-   * Other timed jobs that use this job's tables, but have no work after this job has succeeded. If this job fails, they
-   * may repair its unfinished work. So they run whenever a trial simulates elapsed time.
-   */
-  readonly rescuers?: readonly TimedJob[];
-  /** Extra fields to store in the history with each attempt. Used only by the checks of an idempotency contract. */
-  readonly attempt?: Partial<Attempt>;
-}
-
 interface SendOptions {
   readonly isOneReplica?: boolean | undefined;
   readonly isThroughLink?: boolean;
@@ -69,42 +36,20 @@ interface SendOptions {
   readonly hangsUp?: Promise<void>;
 }
 
-/** Moves some columns of `keptTimes` forward before the others are backdated. kept-times.ts says why. */
-export interface Advance {
-  readonly sites: readonly string[];
-  readonly ms: number;
-  /** The real time to wait after that. */
-  readonly waitMs: number;
-}
-
 export interface PlaySetting {
+  /** The name of the request under test. */
+  readonly name: string;
   readonly service: JourneyContext;
   readonly target: RestorableTarget;
-  readonly main: FixedRequest;
-  /** The number of replicas over which the requests are spread. */
-  readonly replicas: number;
-  /** How long the service must be idle before the work after a response counts as finished. */
-  readonly quietMs: number;
-  /** The response fields that have varied without a fault. Every run adds to this set. */
-  readonly varyingFields: Set<string>;
-  readonly results: ResultFields;
-  /** The timestamp columns that must not be backdated, because the service derives keys or signatures from them. */
-  readonly keptTimes: ReadonlySet<string>;
-  readonly advance?: Advance | undefined;
-  /**
-   * True if the service still responded with 429 after a restart, in a trial for which Idemproof had edited rows.
-   * A restart resets a rate limit in memory, so a 429 in such trials means that a quota in the database is used up.
-   */
-  readonly hasQuota?: boolean;
-  requestOf(member: string): FixedRequest;
-  /** How long the request takes without a fault, at the present load of the machine. */
-  cleanMsOf(member: string): number;
-  /** Whether a baseline run of this route writes to the table. */
-  writes(place: string): boolean;
+  readonly requests: RouteRequests;
+  readonly learnt: Learnt;
+  readonly baselines: { writes(place: string): boolean };
+  readonly controlRuns: { cleanMsOf(member: string): number };
 }
 
 export class Play {
   readonly setting: PlaySetting;
+  readonly target: RestorableTarget;
   readonly trial: Trial;
   readonly base: Checkpoint;
   readonly rules: PlayRules | undefined;
@@ -160,6 +105,7 @@ export class Play {
     const { service } = setting;
     const { trialPlans } = service.state;
     this.setting = setting;
+    this.target = setting.target;
     this.base = base;
     this.rules = rules;
     this.trial = new Trial(
@@ -177,7 +123,7 @@ export class Play {
   get open(): readonly string[] {
     // In a fuzz trial, two payloads may share an idempotency key.
     // Once one succeeds, the other must not retry until the key expires.
-    const workOf = (name: string) => (isGenerated(this.trial.plan) && this.setting.requestOf(name).key) || name;
+    const workOf = (name: string) => (isGenerated(this.trial.plan) && this.setting.requests.named(name).key) || name;
     const isDone = (name: string) =>
       this.end.responses.some(({ member, reading }) => workOf(member) === workOf(name) && reading === "success");
     return [...this.#members.keys()].filter((name) => !isDone(name) && name !== this.trial.plan.cleanup);
@@ -195,14 +141,14 @@ export class Play {
   }
 
   get hasMetRateLimit(): boolean {
-    if (this.setting.hasQuota && this.setting.target.state.isEdited) return false;
+    if (this.setting.learnt.hasQuota && this.target.state.isEdited) return false;
     // A service may pass on the 429 of its provider.
     if (this.trial.plan.steps.some((step) => step.do === "fail" && step.fault.form === "throttle")) return false;
     return this.end.responses.some(({ status }) => status === TOO_MANY_REQUESTS);
   }
 
   memberOf(name: string): Member {
-    const fixed = this.setting.requestOf(name);
+    const fixed = this.setting.requests.named(name);
     const message = () => ({ request: this.#toSend(fixed), id: fixed.key ?? null });
     const member = this.#members.get(name) ?? { name, way: "request", message };
     this.#members.set(name, member);
@@ -217,22 +163,22 @@ export class Play {
   #toSend({ request, follows, sign }: FixedRequest): HttpRequest {
     const response = follows && this.#successes.get(follows.member);
     const own = response ? follows.after(response) : request;
-    const { aliases, signIns } = this.setting.target;
+    const { aliases, signIns } = this.target;
     const sent = aliases.toService(signIns.toService(own));
     return sent === own ? own : (sign?.(sent) ?? sent);
   }
 
   /** Sends the named requests simultaneously, spread over the replicas from `replica` onwards. */
   async send(names: readonly string[], replica: number, options: SendOptions = {}): Promise<readonly ReadResponse[]> {
-    const { target, service } = this.setting;
-    await target.signIns.renewFor(names.map((name) => this.setting.requestOf(name).request));
-    const replicas = this.trial.plan.crossesReplicas ? service.running.urls.length : this.setting.replicas;
+    const { target, service, requests, learnt, controlRuns } = this.setting;
+    await target.signIns.renewFor(names.map((name) => requests.named(name).request));
+    const replicas = this.trial.plan.crossesReplicas ? service.running.urls.length : learnt.replicas;
     const { isOneReplica, isThroughLink = false, isFaulted = false, delayMs = 0, hangsUp } = options;
     await target.waits.untilUp();
     const members = names.map((name) => this.memberOf(name));
     const built = members.map((member, at) => {
       const one = this.trial.build(member, (replica + (isOneReplica ? 0 : at)) % replicas);
-      const [{ attempt, job }, tookMs] = [this.setting.requestOf(member.name), this.setting.cleanMsOf(member.name)];
+      const [{ attempt, job }, tookMs] = [requests.named(member.name), controlRuns.cleanMsOf(member.name)];
       const abortAfterMs = GIVES_UP.ms + GIVES_UP.times * tookMs + delayMs + 2 * this.rivalPatienceMs;
       const abort = hangsUp ? { abortAfterMs: 0, abortSince: hangsUp } : { abortAfterMs };
       const open = job && (() => target.jobClock.exchange(job, one.attempt.replica, abortAfterMs));
@@ -241,7 +187,7 @@ export class Play {
     const [from, follows] = [performance.now(), this.end.responses.length];
     const received = await target.gate.asking(() => this.trial.sendBuilt(members, built));
     const outcomes = received.map((one) => target.signIns.fromService(target.aliases.fromService(one)));
-    this.setting.service.signal.throwIfAborted();
+    service.signal.throwIfAborted();
     const read = names.flatMap((name, at) => (outcomes[at] ? this.#read(name, outcomes[at], isFaulted, follows) : []));
     for (const { member, reading } of read) {
       const step = target.origin.lastLateSteps.get(member);
@@ -273,17 +219,17 @@ export class Play {
   async ageTo(ms: number, wakesQueues = true): Promise<void> {
     const at = this.setting.service.now();
     const mayMove = (epochMs: number, site: string): boolean => {
-      if (this.setting.keptTimes.has(site)) return false;
+      if (this.setting.learnt.keptTimes.has(site)) return false;
       if (!this.agedTimes.has(site)) this.agedTimes.set(site, epochMs <= Date.now());
       return true;
     };
     const backdate = async () => {
-      if (this.setting.advance && !this.end.agedMs) await this.#advanceTimes(this.setting.advance);
-      await this.setting.target.state.age(this.base, ms - (this.end.agedMs ?? 0), wakesQueues, mayMove);
+      if (this.setting.learnt.advance && !this.end.agedMs) await this.#advanceTimes(this.setting.learnt.advance);
+      await this.target.state.age(this.base, ms - (this.end.agedMs ?? 0), wakesQueues, mayMove);
       return [...this.agedTimes.keys()];
     };
     await (this.rules ? this.rules.across(backdate) : backdate());
-    for (const job of this.setting.main.rescuers ?? []) await this.setting.target.jobClock.runAside(job);
+    for (const job of this.setting.requests.main.rescuers ?? []) await this.target.jobClock.runAside(job);
     this.end.agedMs = ms;
     this.hasAgedSuccess ||= ms > this.retentionMs && this.end.responses.some(({ reading }) => reading === "success");
     if (this.end.isSecondPlay) this.end.ageings = [...(this.end.ageings ?? []), { at, ms }];
@@ -297,11 +243,11 @@ export class Play {
 
   /** Reads the stores, and returns what has changed since the checkpoint. */
   async look(): Promise<TrialEnd["changes"]> {
-    const { target, main } = this.setting;
+    const { target, requests, learnt, baselines } = this.setting;
     const [startedAt, now] = [performance.now(), await target.state.checkpoint()];
     this.onLook?.(startedAt, now);
-    const members = [...this.#members.keys()].map((name) => this.setting.requestOf(name));
-    this.isDoubtful = target.noise.doubts.note(this.base, now, main, members) || this.#hasMissedJob;
+    const members = [...this.#members.keys()].map((name) => requests.named(name));
+    this.isDoubtful = target.noise.doubts.note(this.base, now, requests.main, members) || this.#hasMissedJob;
     this.guesses = target.noise.guesses.between(this.base, now);
     for (const kind of ["mergedCalls", "mismatchedCalls"] as const) {
       const calls = now.states.flatMap((state, at) => state[kind]?.slice(this.base.states[at]?.[kind]?.length) ?? []);
@@ -310,10 +256,10 @@ export class Play {
     if (this.end.mergedCalls) this.end.mergedFields = Object.assign({}, ...now.states.map((one) => one.mergedFields));
     this.rows = changedRows(this.base, now);
     for (const [response, outcome] of this.#unverified) {
-      response.unstored = this.setting.results.unstoredIn(outcome, now);
+      response.unstored = learnt.results.unstoredIn(outcome, now);
       if (response.unstored.length === 0 && this.#unverified.delete(response)) delete response.unstored;
     }
-    this.end.changes = target.state.changesOfPlay(this.base, now, (place) => this.setting.writes(place));
+    this.end.changes = target.state.changesOfPlay(this.base, now, (place) => baselines.writes(place));
     await this.rules?.look(now);
     this.noteRules();
     return this.end.changes;
@@ -333,21 +279,21 @@ export class Play {
 
   /** Reads the response that a request got during the recording. */
   recordedResponseOf(member: string): ReadResponse {
-    const response = this.#read(member, this.setting.requestOf(member).response, false, 0);
+    const response = this.#read(member, this.setting.requests.named(member).response, false, 0);
     this.#unverified.delete(response);
     return response;
   }
 
   #read(member: string, outcome: Outcome, isFaulted: boolean, follows: number): ReadResponse {
-    const { varyingFields, results, main, service } = this.setting;
-    const recorded = this.setting.requestOf(member);
+    const { learnt, requests, service } = this.setting;
+    const recorded = requests.named(member);
     if (outcome.kind !== "responded") return { ...readResponse(recorded, outcome, isFaulted), follows };
-    if (!isFaulted) for (const field of varyingFieldsOf(outcome, recorded.response)) varyingFields.add(field);
-    const isOwn = recorded.route === main.route;
-    const idFields = [...(recorded.idFields ?? []), ...(isOwn ? results.watched : [])];
-    const volatile = [...(main.volatile ?? []), ...(isOwn ? results.traces : [])];
+    if (!isFaulted) for (const field of varyingFieldsOf(outcome, recorded.response)) learnt.varyingFields.add(field);
+    const isOwn = recorded.route === requests.main.route;
+    const idFields = [...(recorded.idFields ?? []), ...(isOwn ? learnt.results.watched : [])];
+    const volatile = [...(requests.main.volatile ?? []), ...(isOwn ? learnt.results.traces : [])];
     const response = {
-      ...readResponse({ ...recorded, varyingFields, idFields, volatile }, outcome, isFaulted),
+      ...readResponse({ ...recorded, varyingFields: learnt.varyingFields, idFields, volatile }, outcome, isFaulted),
       ...signalsOf(outcome, recorded.response, service.target.contract, volatile),
       follows,
     };

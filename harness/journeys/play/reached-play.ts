@@ -34,20 +34,20 @@ export async function reachedPlay(
  * Whether the request that has just missed its breakpoint did all its work without that statement,
  * and without another write in its place. The statement is then optional, such as one that fills a cache.
  */
-async function worksWithoutPoint({ route: { plays }, missedPlay }: TrialPlayer, plan: TrialPlan): Promise<boolean> {
+async function worksWithoutPoint({ route: { setting }, missedPlay }: TrialPlayer, plan: TrialPlan): Promise<boolean> {
   const step = plan.steps.at(-1);
   if (missedPlay?.open.length !== 0 || (step?.do !== "fail" && step?.do !== "overtake")) return false;
   const [member = "", at] = step.do === "fail" ? [step.member, step.fault.at] : [step.members[0], step.at];
   if (at.isLate || at.statement === undefined) return false;
   if (at.kind === "read" || at.kind === "lookup") return true;
-  const writes = plays.target.gate.observed.filter((one) => one.at.kind === "write" || one.at.kind === "call");
+  const writes = setting.target.gate.observed.filter((one) => one.at.kind === "write" || one.at.kind === "call");
   const changes = await missedPlay.look();
-  const { points, trial } = await plays.of([member], plan);
+  const { points, trial } = await setting.baselines.of([member], plan);
   const isUsual = (one: ObservedStep) => points.some((usual) => usual.at.statement?.name === one.at.statement?.name);
   const ends = [trial.end.changes, trial.end.beforeJobs ?? trial.end.changes];
   return (
     writes.length > 0 &&
     writes.every(isUsual) &&
-    ends.some((end) => plays.differences(changes, end, [member]).length === 0)
+    ends.some((end) => setting.comparison.differences(changes, end, [member]).length === 0)
   );
 }

@@ -6,7 +6,7 @@ import { type CellGap, SITUATION_IDS } from "../../model/run/scorecard.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { rulesOf } from "../../service/stores/changes/table-rules.ts";
-import type { CleanPlays } from "./clean/clean-plays.ts";
+import type { RouteSetting } from "./route-setting.ts";
 
 type FixedFacts = Omit<RouteFacts, "onceBy" | "varying" | "varyingWith">;
 /** The facts that trials update. `groupOf` takes the remaining facts from the baselines. */
@@ -14,7 +14,7 @@ export type Facts = { -readonly [Key in keyof FixedFacts]: FixedFacts[Key] };
 
 export interface RouteSoFar {
   readonly name: string;
-  readonly plays: CleanPlays;
+  readonly setting: RouteSetting;
   readonly facts: Facts;
   /** The trials so far, without the baseline runs. */
   readonly trials: readonly RouteTrial[];
@@ -22,8 +22,8 @@ export interface RouteSoFar {
   readonly gaps: readonly CellGap[];
 }
 
-export function groupOf({ name, plays, facts, trials, omitted, gaps }: RouteSoFar): RouteGroup {
-  const { requests, target, service } = plays;
+export function groupOf({ name, setting, facts, trials, omitted, gaps }: RouteSoFar): RouteGroup {
+  const { requests, target, service, learnt, comparison, baselines } = setting;
   const { file } = service.target;
   const onceBy = [...requests.values()].flatMap((one) => (one.onceBy ? [[one.name, one.onceBy] as const] : []));
   const members = [...requests.values()].map(
@@ -41,19 +41,19 @@ export function groupOf({ name, plays, facts, trials, omitted, gaps }: RouteSoFa
       missedTrials: [...new Set(gaps.flatMap(({ trial }) => trial ?? []))],
       gaps: [...gaps],
       situations: SITUATION_IDS,
-      results: plays.results.all,
-      varying: plays.varying,
-      varyingWith: plays.varyingWith,
-      ...(facts.evidence && { evidence: { ...facts.evidence, polled: polledPlacesOf(plays) } }),
+      results: learnt.results.all,
+      varying: comparison.varying,
+      varyingWith: comparison.varyingWith,
+      ...(facts.evidence && { evidence: { ...facts.evidence, polled: polledPlacesOf(setting) } }),
     },
     measures: {},
-    trials: [...plays.trials, ...trials],
+    trials: [...baselines.trials, ...trials],
     rules: rulesOf(file),
     tables: [],
     dependencies: Object.keys(file.dependencies ?? {}),
     queries: [],
     ignoredFields: null,
-    omitted: [...omitted, ...uncheckedRulesOf(plays)].map((one) => redacted(one, service.secrets)),
+    omitted: [...omitted, ...uncheckedRulesOf(setting)].map((one) => redacted(one, service.secrets)),
     obstacles: [],
     isQuiet: true,
     hasBackgroundWork: target.polls.size > 0,
@@ -73,14 +73,14 @@ export function trialsApart({ trials }: RouteGroup): readonly RouteTrial[] {
   }));
 }
 
-function uncheckedRulesOf({ breaches }: CleanPlays): readonly string[] {
+function uncheckedRulesOf({ breaches }: RouteSetting): readonly string[] {
   return [...breaches.unchecked].map(
     (rule) => `some trials did not check the rule ${rule}, because it returned rows before they began`,
   );
 }
 
-function polledPlacesOf(plays: CleanPlays): readonly string[] {
+function polledPlacesOf({ baselines, target }: RouteSetting): readonly string[] {
   const places = new Set<string>();
-  for (const { end } of plays.trials) for (const { place } of end.changes) places.add(place);
-  return [...places].filter((place) => plays.target.polls.reads(baseNameOf(place)));
+  for (const { end } of baselines.trials) for (const { place } of end.changes) places.add(place);
+  return [...places].filter((place) => target.polls.reads(baseNameOf(place)));
 }

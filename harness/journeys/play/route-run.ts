@@ -25,7 +25,6 @@ import { isExtra } from "../../model/run/wrong-place.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { candidateIdOf, type PlannedTrial } from "../plans/planned-trial.ts";
 import { CandidateLog, type CandidateName } from "./candidate-log.ts";
-import type { CleanPlays } from "./clean/clean-plays.ts";
 import { probeCalls } from "./clean/doubled-calls.ts";
 import { learnKeptTimes } from "./clean/kept-times.ts";
 import { isWrong } from "./ending/ending.ts";
@@ -38,6 +37,7 @@ import { hasRecovered, secondPlay } from "./follow-up/second-play.ts";
 import type { Play } from "./play.ts";
 import { OPTIONAL_STEP, reachedPlay } from "./reached-play.ts";
 import { type Facts, groupOf, trialsApart } from "./recorded-group.ts";
+import type { RouteSetting } from "./route-setting.ts";
 import { type Played, TrialPlayer } from "./trial-player.ts";
 import { Turn } from "./turn.ts";
 
@@ -51,13 +51,13 @@ interface Controlling {
 }
 
 export class RouteRun {
-  readonly plays: CleanPlays;
+  readonly setting: RouteSetting;
   readonly facts: Facts;
   /** The trials so far, without the baseline runs. */
   trials: RouteTrial[] = [];
   readonly omitted = new Set<string>();
   readonly gaps: CellGap[] = [];
-  readonly candidates = new CandidateLog(this.gaps, (text) => redacted(text, this.plays.service.secrets));
+  readonly candidates = new CandidateLog(this.gaps, (text) => redacted(text, this.setting.service.secrets));
   /** The later requests of the recorded test that may repair the state after a fault. */
   later: readonly Healer[] = [];
   readonly findings: Findings;
@@ -71,14 +71,14 @@ export class RouteRun {
   #hasProbedCalls = false;
   readonly player = new TrialPlayer(this);
 
-  constructor(plays: CleanPlays, facts: Facts, findings: Findings) {
+  constructor(setting: RouteSetting, facts: Facts, findings: Findings) {
     this.findings = findings;
-    this.plays = plays;
+    this.setting = setting;
     this.facts = { ...facts };
   }
 
   get name(): string {
-    return this.plays.main.name;
+    return this.setting.name;
   }
 
   record(): RouteGroup {
@@ -99,7 +99,7 @@ export class RouteRun {
   }
 
   get judge(): RouteJudge {
-    const { routeJudge } = this.plays.service;
+    const { routeJudge } = this.setting.service;
     if (routeJudge === undefined) throw new Error("a trial on a checkpoint needs the judge");
     return routeJudge;
   }
@@ -107,7 +107,7 @@ export class RouteRun {
   /** Whether the request writes only logs, caches, or idempotency keys, and so has no business effect. */
   get writesOnlyRecords(): boolean {
     const { records } = this;
-    return this.plays.trials[0]?.end.changes.every(({ place }) => records.includes(place)) ?? false;
+    return this.setting.baselines.trials[0]?.end.changes.every(({ place }) => records.includes(place)) ?? false;
   }
 
   /** The logs, caches, and tables of idempotency keys that the request writes. */
@@ -122,7 +122,7 @@ export class RouteRun {
 
   noteMissed(plan: TrialPlan): void {
     const { player } = this;
-    const { secrets } = this.plays.service;
+    const { secrets } = this.setting.service;
     const facts = {
       candidate: redacted(candidateIdOf(plan), secrets),
       identity: player.named(plan).identity,
@@ -144,9 +144,9 @@ export class RouteRun {
 
   /** Whether the latest play has shown that the recorded request still works. */
   get hasJustWorked(): boolean {
-    const { latest, target, service } = this.plays;
+    const { plays, target, service } = this.setting;
     if (this.#provenIn === service.state.trialPlans.size) return true;
-    return !target.hasMemory && latest !== undefined && latest.hasTakenEffect(this.name);
+    return !target.hasMemory && plays.latest !== undefined && plays.latest.hasTakenEffect(this.name);
   }
 
   /** Checks that the request still behaves as recorded without a fault. Throws `ControlLost` otherwise. */
@@ -163,10 +163,9 @@ export class RouteRun {
    * If `mayWait` says so, the check is left to the caller, who reads `needsControl`.
    */
   async controlled(work: () => Promise<void>, { hasTrials = true, isLast, mayWait }: Controlling = {}): Promise<void> {
-    const { plays, name } = this;
-    const { service, target, restoring } = plays;
+    const { name, service, target, plays } = this.setting;
     const { trialPlans } = service.state;
-    if (hasTrials && target.hasMemory && target.lastPlayed !== name && !restoring.restarts) await this.control();
+    if (hasTrials && target.hasMemory && target.lastPlayed !== name && !plays.restoring.restarts) await this.control();
     const before = trialPlans.size;
     if (hasTrials) await this.tryCleanBreaches();
     await work();
@@ -183,16 +182,16 @@ export class RouteRun {
    * target file's `rules`. This repeats each such run as a trial, to confirm the defect.
    */
   async tryCleanBreaches(): Promise<void> {
-    const { plays } = this;
+    const { breaches, target, requests } = this.setting;
     await this.#judgeDoubledCalls();
-    for (const plan of plays.breaches.plans((sequence) => plays.rulesBrokenBy(sequence))) {
+    for (const plan of breaches.plans()) {
       const { play } = (await this.#try(plan)) ?? {};
       if (!play?.end.isSecondPlay) continue;
-      for (const { rule } of play.end.brokenRules ?? []) plays.breaches.confirmed.add(rule);
+      for (const { rule } of play.end.brokenRules ?? []) breaches.confirmed.add(rule);
       // This includes the rules that a later request repairs, because each trial would break those too.
       const rules = [...(play.end.brokenRules ?? []).map(({ rule }) => rule), ...(play.rules?.healed ?? [])];
-      if (!plays.isPlainRuleCheck(plan)) continue;
-      plays.target.noise.brokenRules.set(plays.main.route, [...plays.rulesBrokenBy([this.name]), ...rules]);
+      if (!breaches.isPlainCheck(plan)) continue;
+      target.noise.brokenRules.set(requests.main.route, [...breaches.brokenBy([this.name]), ...rules]);
     }
   }
 
@@ -209,7 +208,7 @@ export class RouteRun {
   }
 
   async #try(plan: TrialPlan, isGuess = false): Promise<Played | null> {
-    for (const sequence of plan.expects ?? []) await this.plays.of(sequence, plan);
+    for (const sequence of plan.expects ?? []) await this.setting.baselines.of(sequence, plan);
     const first = await reachedPlay(this.player, plan, isGuess);
     if (first === "missed") this.noteMissed(plan);
     if (first === "absent") this.candidates.settle(this.candidateOf(plan), OPTIONAL_STEP);
@@ -224,7 +223,7 @@ export class RouteRun {
   #postpones(plan: TrialPlan, first: Played): boolean {
     const { postponed } = this.turn;
     if (postponed === undefined || !isWrong(first.review)) return false;
-    const clean = this.plays.trials[0]?.end.changes ?? [];
+    const clean = this.setting.baselines.trials[0]?.end.changes ?? [];
     if (!isMinorLoss(first.review, clean, this.judge.bookingsIn(this.record(), clean))) return false;
     const note = `after an error, ${this.facts.route} seemed to lose ${first.review.places.join(", ")}. The run ended before the restart that decides this`;
     this.omitted.add(note);
@@ -250,7 +249,7 @@ export class RouteRun {
 
   async #conclude(plan: TrialPlan, first: Played): Promise<Played | null> {
     const { findings } = this;
-    const { service } = this.plays;
+    const { service } = this.setting;
     const hasWorked = first.review.level === "right" && first.play.open.length === 0 && plan.story === undefined;
     if (hasWorked && first.review.nearest.includes(this.name)) this.#provenIn = service.state.trialPlans.size;
     if (first.play.stoppedAfter !== undefined) findings.stops.add(first.play.stoppedAfter);
@@ -267,7 +266,7 @@ export class RouteRun {
    * Extra rows in only its first run may be such a write from another trial.
    */
   #noteForLateWrites(plan: TrialPlan, { play }: Played, last: Played, atMs: number): void {
-    const [route, { strays }] = [this.name, this.plays.target];
+    const [route, { strays }] = [this.name, this.setting.target];
     if (last.play !== play && !play.end.isExplained) {
       const wrong = this.player.wrongWritesOf(play).filter(isExtra);
       strays.noteObservation({ route, wrong, atMs, victim: play.trial.marker }, play.base.atMs);
@@ -300,11 +299,11 @@ export class RouteRun {
     const stillFails = (): boolean => this.player.review(play).level === "failure";
     const situation = this.player.situationOf(trial.plan);
     this.findings.addFailure({ ...trial, situation, wrong: review.wrong, isSlow: play.isHanging, stillFails });
-    this.plays.service.trialWatch?.fail(this.record());
+    this.setting.service.trialWatch?.fail(this.record());
   }
 
   async #judgeDoubledCalls(): Promise<void> {
-    for (const doubled of this.plays.target.noise.doubledCallsOf(this.name).values()) {
+    for (const doubled of this.setting.target.noise.doubledCallsOf(this.name).values()) {
       if (!doubled.isOpen) continue;
       const found = await judgeDoubledCall(this.player, doubled);
       doubled.isOpen = false;
@@ -326,11 +325,11 @@ export class RouteRun {
    * providers that were called. The check runs at most once for this route.
    */
   async probeCalls(places: readonly string[]): Promise<void> {
-    const { changes } = (await this.plays.of([this.name])).trial.end;
+    const { changes } = (await this.setting.baselines.of([this.name])).trial.end;
     const isAboutCall = changes.some(({ kind, place }) => kind === "call" && places.includes(place));
-    if (!isAboutCall || this.#hasProbedCalls || this.plays.restoring.restarts) return;
+    if (!isAboutCall || this.#hasProbedCalls || this.setting.plays.restoring.restarts) return;
     this.#hasProbedCalls = true;
-    await probeCalls(this.plays, changes);
+    await probeCalls(this.setting, changes);
   }
 
   /** Whether earlier trials have already shown this result, so that confirming it would add nothing. */
@@ -352,7 +351,7 @@ export class RouteRun {
    * base may.
    */
   #failsGate(trial: NamedPlan, review: TrialReview): boolean {
-    const { trialWatch } = this.plays.service;
+    const { trialWatch } = this.setting.service;
     if (!this.#isBesideFailure(trial, review) || this.findings.hasFailedAs(trial, review.wrong)) return false;
     return trialWatch?.isUnknown?.(this.facts.route, trial.identity, review.wrong) ?? false;
   }
@@ -383,7 +382,7 @@ export class RouteRun {
   /** Whether the trial failed only because a timestamp was backdated. If so, that column is no longer backdated. */
   async #isCausedByAge(plan: TrialPlan, wrong: Played): Promise<boolean> {
     if (plan.kind !== "fault") return false;
-    const kept = await learnKeptTimes(this.plays, wrong, async () => {
+    const kept = await learnKeptTimes(this.setting, wrong, async () => {
       const played = await this.player.play(plan, false);
       return played && { ...played, review: await this.player.reviewInFull(played) };
     });

@@ -10,7 +10,7 @@ import { withoutIds } from "../../model/target/operation.ts";
 import type { JourneyContext } from "../journey-context.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../play/background/polls.ts";
-import { CleanPlays } from "../play/clean/clean-plays.ts";
+import { RouteSetting } from "../play/route-setting.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import { type Checkpoint, tablesIn } from "../play/state/checkpoint.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
@@ -46,20 +46,25 @@ export async function cachesIn(
     const later = usable.slice(usable.indexOf(filler) + 1).slice(0, LATER_MAX);
     const results: Result[] = [];
     for (const one of [filler, ...later]) {
-      const plays = new CleanPlays(service, target, one, one === filler ? one.settled : one.before);
+      const setting = new RouteSetting(service, target, one, one === filler ? one.settled : one.before);
       if (results.includes("changed")) break;
-      const result = await playWithout(plays, one, place, 0);
+      const result = await playWithout(setting, one, place, 0);
       // A background job may have run in only one of the two replays, so try again and wait for polling.
       const mayBeEarly = result === "changed" && target.polls.size > 0;
-      results.push(mayBeEarly ? await playWithout(plays, one, place, POLL_MS_MAX) : result);
+      results.push(mayBeEarly ? await playWithout(setting, one, place, POLL_MS_MAX) : result);
     }
     if (results.includes("filled") && !results.includes("changed")) caches.push(place);
   }
   return caches;
 }
 
-async function playWithout(plays: CleanPlays, request: JourneyRequest, place: string, pollMs: number): Promise<Result> {
-  const { target, checkpoints } = plays;
+async function playWithout(
+  setting: RouteSetting,
+  request: JourneyRequest,
+  place: string,
+  pollMs: number,
+): Promise<Result> {
+  const { target, checkpoints, plays } = setting;
   const start = checkpoints.get(undefined) ?? request.before;
   checkpoints.set(place, without(start, place));
   const playFrom = async (story: { story?: string }) => {

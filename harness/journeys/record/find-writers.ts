@@ -4,8 +4,8 @@
  */
 
 import type { JourneyContext } from "../journey-context.ts";
-import { CleanPlays } from "../play/clean/clean-plays.ts";
 import { type FirstPlays, playFirst, type Recording } from "../play/clean/first-plays.ts";
+import { RouteSetting } from "../play/route-setting.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import type { RestoreOptions } from "../play/service/stored-state.ts";
 import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
@@ -20,7 +20,7 @@ export type Stretch = readonly JourneyRequest[];
 
 export interface Writer {
   readonly request: JourneyRequest;
-  readonly plays: CleanPlays;
+  readonly setting: RouteSetting;
   /** Why replaying the request does not reproduce its recording. */
   readonly problem?: string;
   /** Whether every replay of the request was rejected. */
@@ -75,7 +75,7 @@ export async function findWriters(
     if (answer === "untested") {
       writers.push({
         request,
-        plays: new CleanPlays(service, target, request, before),
+        setting: new RouteSetting(service, target, request, before),
         problem: "the target file leaves it out",
       });
       if (changes.length > 0) open = undefined;
@@ -114,27 +114,27 @@ export async function playWriter(
     lateMs: Math.min(end.atMs - responded.atMs + LATE_MS.more, LATE_MS.most),
   };
   const playWith = async (options: RestoreOptions) => {
-    const plays = new CleanPlays(service, target, request, before);
-    plays.restoring = { ...restoring, ...options };
-    return { plays, first: await playFirst(plays, recording) };
+    const setting = new RouteSetting(service, target, request, before);
+    setting.plays.restoring = { ...restoring, ...options };
+    return { setting, first: await playFirst(setting, recording) };
   };
   const levels = () => (restoring.restarts ? [] : target.aliases.levelsFor(request.request));
   // Once the service is known to cache its sessions, a play without an alias may look right by chance.
   const fresh =
     target.aliases.needed && levels().includes("customers") ? await playWith({ aliases: "customers" }) : undefined;
-  const { plays, first: shifted } = fresh?.first.result === "equal" ? fresh : await playWith({});
-  if (shifted.result === "differs") plays.restoring = { ...restoring, keepsTimes: true };
-  const first = shifted.result === "differs" ? await playFirst(plays, recording) : shifted;
+  const { setting, first: shifted } = fresh?.first.result === "equal" ? fresh : await playWith({});
+  if (shifted.result === "differs") setting.plays.restoring = { ...restoring, keepsTimes: true };
+  const first = shifted.result === "differs" ? await playFirst(setting, recording) : shifted;
   for (const aliases of (first.result !== "equal" && request.way !== "") || first.result === "differs"
     ? levels()
     : []) {
     const other = await playWith({ aliases });
     if (other.first.result !== "equal") continue;
     target.aliases.noteHelp(aliases);
-    return { writer: { request, plays: other.plays }, first: other.first };
+    return { writer: { request, setting: other.setting }, first: other.first };
   }
   const isRefused = [shifted, first].every((one) => one.result !== "equal" && one.isRefused);
-  const writer: Writer = { request, plays, ...(first.result !== "equal" && { problem: first.reason, isRefused }) };
+  const writer: Writer = { request, setting, ...(first.result !== "equal" && { problem: first.reason, isRefused }) };
   return { writer, first };
 }
 

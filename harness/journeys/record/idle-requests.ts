@@ -10,9 +10,9 @@ import { type Cause, filledIn, type Idle, isOk } from "../../model/target/refusa
 import { keepSecretsOf } from "../../service/recorded-secrets.ts";
 import { until } from "../../service/until.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
-import { CleanPlays } from "../play/clean/clean-plays.ts";
 import type { Action } from "../play/gate/breakpoints.ts";
 import type { Play } from "../play/play.ts";
+import { RouteSetting } from "../play/route-setting.ts";
 import { QUIET_MS } from "../play/service/waits.ts";
 import type { Checkpoint } from "../play/state/checkpoint.ts";
 import { isSpreadId } from "../play/state/spread-ids.ts";
@@ -163,7 +163,7 @@ export class IdleRequests {
     const [{ service, target }, recorded] = [this.#setting, this.#recorded];
     const request = copy === recorded.request ? copy : (recorded.sign?.(copy) ?? copy);
     keepSecretsOf({ url: request.path, headers: request.headers, body: bodyTextOf(request) });
-    const plays = new CleanPlays(service, target, { ...recorded, request }, from);
+    const { plays } = new RouteSetting(service, target, { ...recorded, request }, from);
     const play = await plays.begin(sequenceTrial("clean", [recorded.name]));
     await work(play);
     const changes = target.state.changes(play.base, await target.state.checkpoint());

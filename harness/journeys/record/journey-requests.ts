@@ -8,7 +8,7 @@ import { type JourneyFile, plainRoute, valueFor } from "../../model/target/journ
 import type { Responded } from "../../model/target/operation.ts";
 import type { Scope } from "../../model/target/route-answer.ts";
 import { plainAnswerOf, type RouteAnswer, scopeOf } from "../../model/target/route-answer.ts";
-import type { FixedRequest } from "../play/play.ts";
+import type { FixedRequest } from "../play/route-requests.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import type { Checkpoint } from "../play/state/checkpoint.ts";
 import { amountFieldsOf } from "./amount-fields.ts";

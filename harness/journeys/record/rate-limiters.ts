@@ -7,7 +7,7 @@ import { grouped } from "../../core/grouped.ts";
 import { exactRequest, headersOf } from "../../http/actions/request/exact-request.ts";
 import type { JourneyContext } from "../journey-context.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
-import { CleanPlays } from "../play/clean/clean-plays.ts";
+import { RouteSetting } from "../play/route-setting.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
@@ -43,7 +43,7 @@ async function countsRefusals(
   const { name, request, before } = recorded;
   const host = headersOf(request).filter(([header]) => /^host$/i.test(header));
   const empty = exactRequest(request.method, request.path.replace(/\?.*/s, ""), host, new Uint8Array());
-  const play = await new CleanPlays(service, target, { ...recorded, request: empty }, before).begin(
+  const play = await new RouteSetting(service, target, { ...recorded, request: empty }, before).plays.begin(
     sequenceTrial("clean", [name]),
   );
   // The first request creates the counter, and the second one shows whether it counts.

@@ -9,7 +9,7 @@ import { differencesBetween, type StateChange, siteOfDifference } from "../../mo
 import { isSecretHeader } from "../../model/text/secret-names.ts";
 import type { JourneyContext } from "../journey-context.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
-import { CleanPlays } from "../play/clean/clean-plays.ts";
+import { RouteSetting } from "../play/route-setting.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
@@ -33,7 +33,7 @@ export async function requestRecordsIn(
   const ofRefusals = async (requests: readonly JourneyRequest[], state: "before" | "settled") => {
     const sites: string[] = [];
     for (const request of requests.slice(-PROBES_MAX)) {
-      const play = await new CleanPlays(service, target, request, request[state]).begin(
+      const play = await new RouteSetting(service, target, request, request[state]).plays.begin(
         sequenceTrial("clean", [request.name]),
       );
       const [response] = await play.send([request.name], 0);

@@ -38,11 +38,11 @@ export async function rolesIn(
 }
 
 export async function factsOf(writer: Writer, all: readonly JourneyRequest[], journey: string, roles?: JourneyRoles) {
-  const { request, plays, problem } = writer;
+  const { request, setting, problem } = writer;
   const { route: name, answer, isScheduled, changes } = request;
-  const { dependencies = {}, journeys = {}, tables } = plays.service.target.file;
+  const { dependencies = {}, journeys = {}, tables } = setting.service.target.file;
   const file: JourneyFile | undefined = journeys[journey];
-  const { readTables } = plays.target.gate;
+  const { readTables } = setting.target.gate;
   const faultMay = [...tablesIn(all.at(-1)?.after ?? request.after)].flatMap(([place, { dependency = "" }]) => {
     const { atMostOnce, preset, ignoresKeys } = dependencies[dependency] ?? {};
     return atMostOnce === undefined && preset !== "smtp" && !ignoresKeys
@@ -55,7 +55,7 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
       const mock = kind === "call" ? dependencies[routeAt(place).dependency] : undefined;
       return mock && !mock.preset && !declaredKeyOf(mock) ? [[place, { atMostOnce: mock.atMostOnce }] as const] : [];
     });
-  const { points = [], trial } = problem === undefined ? await plays.of([request.name]) : {};
+  const { points = [], trial } = problem === undefined ? await setting.baselines.of([request.name]) : {};
   const calls = new Set(points.flatMap(({ at }) => (at.kind === "call" || at.kind === "lookup" ? at.place : [])));
   const callsListedAs = (rule: "optional" | "required"): readonly string[] =>
     [...calls].filter((place) =>
@@ -122,18 +122,18 @@ function mayRace({ way, reads, changes }: JourneyRequest): boolean {
   return !onlyInserts || reads.length > 0 || changes.some(({ kind }) => kind !== "insert");
 }
 
-async function transientOf({ request, plays, problem }: Writer): Promise<readonly string[]> {
+async function transientOf({ request, setting, problem }: Writer): Promise<readonly string[]> {
   if (problem !== undefined) return [];
-  const { points, trial } = await plays.of([request.name]);
+  const { points, trial } = await setting.baselines.of([request.name]);
   const written = points.flatMap(({ commits = [] }) => commits);
   return [...tablesIn(request.settled).keys()].filter(
     (place) => written.includes(baseNameOf(place)) && trial.end.changes.every((one) => one.place !== place),
   );
 }
 
-async function firstCallsOf({ request, plays, problem }: Writer): Promise<readonly string[]> {
+async function firstCallsOf({ request, setting, problem }: Writer): Promise<readonly string[]> {
   if (problem !== undefined) return [];
-  const { points, trial } = await plays.of([request.name]);
+  const { points, trial } = await setting.baselines.of([request.name]);
   const steps = points.map(({ at, tables }) => (at.kind === "call" ? { call: at.place } : { tables }));
   return firstCallsIn(steps, trial.end.changes);
 }

@@ -3,14 +3,15 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Contract } from "../../model/target/contract.ts";
 import { isSecretHeader } from "../../model/text/secret-names.ts";
-import type { Start } from "../play/clean/clean-plays.ts";
-import type { FixedRequest } from "../play/play.ts";
+import type { Start } from "../play/clean/baselines.ts";
+import type { FixedRequest } from "../play/route-requests.ts";
 import type { RouteRun } from "../play/route-run.ts";
+import type { RouteSetting } from "../play/route-setting.ts";
 import { isSealed } from "../record/identity/signers.ts";
 import type { FoundJobs } from "../record/jobs/timed-jobs.ts";
 import type { JourneyRequest } from "../record/journey-requests.ts";
 
-export interface JourneyRoute {
+export interface JourneyRoute extends RouteSetting {
   readonly request: JourneyRequest;
   readonly run: RouteRun;
   /** All requests of the same recording, in order. */
@@ -74,9 +75,9 @@ export function laterThan({ request, all }: JourneyRoute): readonly JourneyReque
 }
 
 /** Registers the state after a recorded request, so that the route's trials can start there. */
-export function startAfterRequest({ run }: JourneyRoute, { name, after }: JourneyRequest): Start {
+export function startAfterRequest({ checkpoints }: JourneyRoute, { name, after }: JourneyRequest): Start {
   const story = `after ${name}`;
-  run.plays.checkpoints.set(story, after);
+  checkpoints.set(story, after);
   return { story, start: { after: name } };
 }
 
@@ -84,25 +85,12 @@ export function startAfterRequest({ run }: JourneyRoute, { name, after }: Journe
  * Registers a request so that the route's trials can send it, and returns its name.
  * If another request has that name, this one gets a number. Otherwise its trials would send the other one.
  */
-export function join({ run, all }: JourneyRoute, request: FixedRequest): string {
-  const { requests } = run.plays;
-  const name = firstName(request.name, (known) => isDeepStrictEqual(known.request, request.request), requests);
+export function join({ all, requests }: JourneyRoute, request: FixedRequest): string {
+  const name = requests.freeName(request.name, (known) => isDeepStrictEqual(known.request, request.request));
   const named = name === request.name ? request : { ...request, name };
   for (const one of [named, ...all.filter((other) => other.name === request.keyOwner)])
     if (!requests.has(one.name)) requests.set(one.name, one);
   return name;
-}
-
-export function unusedName({ run }: JourneyRoute, wanted: string): string {
-  return firstName(wanted, () => false, run.plays.requests);
-}
-
-function firstName(wanted: string, fits: (known: FixedRequest) => boolean, used: ReadonlyMap<string, FixedRequest>) {
-  for (let number = 1; ; number += 1) {
-    const name = number === 1 ? wanted : `${wanted} (${number})`;
-    const known = used.get(name);
-    if (known === undefined || fits(known)) return name;
-  }
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import type { JourneyContext } from "../../journeys/journey-context.ts";
 import { sequenceTrial } from "../../journeys/plans/route-plans.ts";
-import { CleanPlays } from "../../journeys/play/clean/clean-plays.ts";
+import { RouteSetting } from "../../journeys/play/route-setting.ts";
 import type { RestorableTarget } from "../../journeys/play/service/restorable-target.ts";
 import type { JourneyRequest } from "../../journeys/record/journey-requests.ts";
 import { isPage } from "../../journeys/record/journey-requests.ts";
@@ -59,7 +59,7 @@ export async function evidenceOf(
       unread: [],
       faultMay: {},
     };
-    const ofRepeat = one.answer === "untested" ? [] : await repeat(new CleanPlays(service, target, one, until));
+    const ofRepeat = one.answer === "untested" ? [] : await repeat(new RouteSetting(service, target, one, until));
     const inBoth = (sitesIn: typeof movedIn) => sitesIn(one).filter((site) => sitesIn(one.other).includes(site));
     found.push({ facts, changes, ofRepeat, moved: inBoth(movedIn), states: inBoth(statesIn) });
   }
@@ -70,10 +70,10 @@ export async function evidenceOf(
   return found;
 }
 
-async function repeat(plays: CleanPlays): Promise<readonly StateChange[]> {
-  const play = await plays.begin(sequenceTrial("clean", [plays.main.name]));
-  await play.send([plays.main.name], 0);
-  await plays.target.waits.settle(LATE_MS);
+async function repeat({ plays, name, target }: RouteSetting): Promise<readonly StateChange[]> {
+  const play = await plays.begin(sequenceTrial("clean", [name]));
+  await play.send([name], 0);
+  await target.waits.settle(LATE_MS);
   return play.look();
 }
 

@@ -12,17 +12,15 @@ test.for<[string, string[], string[], string?]>([
     changes: "insert a, update b, insert log",
     facts: { answer },
     target: { noise: { isIgnored: (place: string) => place === "log" } },
-    plays: {
-      unseenWrites: unseen.map((place) => ({ place })),
-      differences: (all: object[]) => all.map((change) => ({ change })),
-    },
+    learnt: { unseenWrites: unseen.map((place) => ({ place })) },
+    comparison: { differences: (all: object[]) => all.map((change) => ({ change })) },
   });
   expect(blindObstacles(route.run).map((one) => one.split(" ")[0])).toEqual(named);
 });
 
 test("the kill of an unknown worker stays open", () => {
   const gaps = [true, false].map((hasUnknownWorker) =>
-    blindGaps(standInRoute({ plays: { hasUnknownWorker } }).route.run),
+    blindGaps(standInRoute({ learnt: { hasUnknownWorker } }).route.run),
   );
   expect(gaps).toMatchObject([[{ situation: "crash", kind: "limit" }], []]);
 });

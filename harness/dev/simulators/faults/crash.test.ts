@@ -81,5 +81,5 @@ describe("crashes of the database", () => {
 
 test("the retry begins in the state that the crash has left", async () => {
   const { run } = await playPhase("crashes of the database", MAY_CRASH);
-  expect([...run.plays.checkpoints.values()]).toMatchObject([{ crash: "database-crash" }]);
+  expect([...run.setting.checkpoints.values()]).toMatchObject([{ crash: "database-crash" }]);
 });

@@ -10,7 +10,7 @@ describe("old keys", () => {
   const ASKED = "undecided: keys last only 30 s";
   const source = "delete from keys where created_at < $1";
   const points = stepsOf(steps).map((one) => ({ ...one, commits: one.tables }));
-  const PAUSED = { plays: { of: async () => ({ points }) } };
+  const PAUSED = { baselines: { of: async () => ({ points }) } };
   const repeat = (ms = 600_000) => `A after=A agedMs=${ms} expects=[]`;
   const forgets = (ms: number, again = steps): Sketch => ({
     serve: ({ ageMs }) => (ageMs < ms ? "201 select keys" : `201 select keys, ${again}`),
@@ -95,5 +95,5 @@ test.for([
   [{ keptMs: HOUR, withinMs: 2 * HOUR }, 584_000],
 ] as const)("with the bounds %j, the retry finds a key of %d ms and a young session", async ([forgotten, ageMs]) => {
   const { run } = await playPhase("old keys", { steps, facts: { keyLife: { forgotten } } });
-  expect([...run.plays.checkpoints.values()]).toMatchObject([{ ageMs, isSignedOut: false }]);
+  expect([...run.setting.checkpoints.values()]).toMatchObject([{ ageMs, isSignedOut: false }]);
 });

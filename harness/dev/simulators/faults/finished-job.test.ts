@@ -42,7 +42,7 @@ async function trialsAfter(once: Changes, later: Changes, { triesJob = true, isC
     trial: { end: { changes: agedMs > 0 ? later : once } },
   });
   const isEqual = (one: Changes, other: Changes) => differences(one, other).length === 0;
-  const { route, played } = standInRoute({ plays: { of, differences, isEqual } });
+  const { route, played } = standInRoute({ baselines: { of }, comparison: { differences, isEqual } });
   await tryFinishedJob(route, { ...extentOf(true), triesJob }, [route]);
   return played;
 }

@@ -6,6 +6,7 @@
 import type { PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
 import { CandidateLog } from "../../../journeys/play/candidate-log.ts";
 import { Play, type PlaySetting } from "../../../journeys/play/play.ts";
+import { RouteRequests } from "../../../journeys/play/route-requests.ts";
 import { PHASES } from "../../../journeys/trials/columns/list.ts";
 import type { Extent, JourneyRoute } from "../../../journeys/trials/journey-route.ts";
 import type { RouteTrial } from "../../../model/run/route-group.ts";
@@ -16,14 +17,17 @@ import { VirtualTime } from "../schedule/virtual-time.ts";
 import { changesOf, responseOf, type Serve, scriptedService, stepsOf } from "./scripted-service.ts";
 
 /**
- * The objects of the simulated route whose properties a test can override. For example, `{ plays: { replicas: 2 } }`
- * sets `route.run.plays.replicas`. `play` and `review` override the result that each simulated trial returns.
+ * The objects of the simulated route whose properties a test can override. For example, `{ learnt: { replicas: 2 } }`
+ * sets `route.learnt.replicas`. `play` and `review` override the result that each simulated trial returns.
  */
 type Part =
   | "request"
   | "run"
   | "facts"
   | "plays"
+  | "baselines"
+  | "comparison"
+  | "learnt"
   | "target"
   | "state"
   | "waits"
@@ -105,32 +109,40 @@ export function standInRoute(sketch: Sketch, situation = "") {
     { changes: changesOf(changes), responses: Array(2).fill({ reading: "success" }) },
   ];
   const begin = async (plan: PlannedTrial): Promise<Play> =>
-    new Play(plays as unknown as PlaySetting, plan, (await target.state.restore()) as never);
-  const plays = {
+    new Play(setting as unknown as PlaySetting, plan, (await target.state.restore()) as never);
+  const setting = {
+    name: (sketch.run as { name?: string } | undefined)?.name ?? "A",
     target,
-    begin,
     service: { ...service, ...context },
-    main: request,
-    replicas: 1,
-    quietMs: 0,
-    restoring: {},
-    trials: [{ end }],
     checkpoints: new Map(),
-    requests: new Map(),
-    keptTimes: new Set(),
-    varyingFields: new Set(),
-    results: { watched: [], traces: [], unstoredIn: () => [] },
-    cleanMsOf: () => 0,
-    requestOf: (name: string) => ({ ...request, name }),
-    of: async () => ({ points, trial: { end }, play: { base: await target.state.checkpoint() }, tookMs: 0 }),
-    lookBeforeJobs: (play: Play) => play.look(),
-    send: async (plan: PlannedTrial, work: (play: Play) => Promise<unknown>) => {
-      const play = await begin(plan);
-      if (plan.steps[0]?.do === "overtake") target.gate.observed.push(...stepsOf(sketch.takeover ?? ""));
-      else await work(play);
-      return play;
+    requests: Object.assign(new RouteRequests(request as never), { named: (name: string) => ({ ...request, name }) }),
+    learnt: {
+      replicas: 1,
+      quietMs: 0,
+      keptTimes: new Set(),
+      varyingFields: new Set(),
+      results: { watched: [], traces: [], unstoredIn: () => [] },
+      ...sketch.learnt,
     },
-    ...sketch.plays,
+    baselines: {
+      trials: [{ end }],
+      of: async () => ({ points, trial: { end }, play: { base: await target.state.checkpoint() }, tookMs: 0 }),
+      ...sketch.baselines,
+    },
+    comparison: sketch.comparison,
+    controlRuns: { cleanMsOf: () => 0 },
+    plays: {
+      begin,
+      restoring: {},
+      lookBeforeJobs: (play: Play) => play.look(),
+      send: async (plan: PlannedTrial, work: (play: Play) => Promise<unknown>) => {
+        const play = await begin(plan);
+        if (plan.steps[0]?.do === "overtake") target.gate.observed.push(...stepsOf(sketch.takeover ?? ""));
+        else await work(play);
+        return play;
+      },
+      ...sketch.plays,
+    },
   };
   const review = { level: "right", ...sketch.review };
   const resultOf = (plan: PlannedTrial) => ({ play: { trial: { plan }, end, ...sketch.play }, review });
@@ -139,7 +151,7 @@ export function standInRoute(sketch: Sketch, situation = "") {
   const hasEffect = (_: unknown, trial: RouteTrial) => trial.end.changes.some(({ place }) => place === "orders");
   const run = {
     name: "A",
-    plays,
+    setting,
     gaps,
     trials,
     candidates,
@@ -168,7 +180,11 @@ export function standInRoute(sketch: Sketch, situation = "") {
     ...sketch.run,
   };
   const contract = sketch.contract && { stored: {}, levels: {}, scope: {}, ...sketch.contract };
-  return { route: { request, run, contract, all: [request, other] } as unknown as JourneyRoute, played, gaps };
+  return {
+    route: { ...setting, request, run, contract, all: [request, other] } as unknown as JourneyRoute,
+    played,
+    gaps,
+  };
 }
 
 /**

@@ -29,7 +29,7 @@ test("a repeated row is first shown to its own user, and further readers stay op
       trial: { end: { changes: sent.flatMap(() => structuredClone(request.changes)), responses: [{ status }] } },
     };
   };
-  const { route } = shopRoute({ request, facts: { repeat: { effect: "runs-again" } }, plays: { of } });
+  const { route } = shopRoute({ request, facts: { repeat: { effect: "runs-again" } }, baselines: { of } });
   Object.assign(route.run.judge, { questionedChange() {} });
   await noteUniqueRow({ ...route, all, request });
   expect(route.run.facts.uniqueRow?.because).toBe("POST /read then gets 500");
@@ -44,6 +44,6 @@ test.for([
 ] as const)("of %i refused requests of another route, only the untried ones stay open", async ([length, gaps]) => {
   const { route } = standInRoute({ plays: { send() {} } });
   const all = sketchedRequests(Array.from({ length }, () => ({ path: "/b", key: "k", token: "ann" })));
-  await otherRoute.play({ ...route, all } as unknown as KeyedRoute, route.run.plays.service.target.contract);
+  await otherRoute.play({ ...route, all } as unknown as KeyedRoute, route.service.target.contract);
   expect(gapsOf(route)).toEqual(gaps);
 });

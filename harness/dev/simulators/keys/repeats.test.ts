@@ -2,14 +2,12 @@ import { expect, test } from "vitest";
 import { tryLateRepeats } from "../../../journeys/trials/columns/retry/late-repeats.ts";
 import { tryOtherReplica } from "../../../journeys/trials/columns/retry/other-replica.ts";
 import { learnRepeat, tryRepeat } from "../../../journeys/trials/columns/retry/repeats.ts";
-import type { Phase } from "../../../journeys/trials/journey-route.ts";
 import { sketchedHandler } from "../../testing/handler-sketch.ts";
 import { type Case, candidatesOf, PAY, type Setting, shopRoute } from "./shop-route.ts";
 
 const KEYLESS = { test: [{ path: "/pay", body: { amount: 5 } }] };
 const repeat = { effect: "runs-again" };
 const TWICE = "repeat A, A → 1";
-const tryPlainRepeat: Phase = ({ run }) => tryRepeat(run);
 
 test.for<[string, Setting, string]>([
   ["a replay under a key", {}, "same-response 200"],
@@ -18,8 +16,9 @@ test.for<[string, Setting, string]>([
   ["a refusal", { ...KEYLESS, pay: ({ has }) => (has("payments") ? 409 : {}) }, "refused 409"],
   ["a second effect under a key", { identify: () => "" }, "runs-again 200"],
 ])("the baseline of a repeat recognises %s", async ([, setting, expected]) => {
-  const { run } = shopRoute(setting).route;
-  await learnRepeat(run);
+  const { route } = shopRoute(setting);
+  const { run } = route;
+  await learnRepeat(route);
   expect(`${run.facts.repeat?.effect} ${run.facts.repeat?.status}`).toBe(expected);
 });
 
@@ -29,14 +28,14 @@ test.for<[string, Setting, string | undefined]>([
   ["a request with a new call may repeat", { callsBank: true }, undefined],
   ["the owner's answer holds", { facts: { answer: "allowed" } }, undefined],
 ])("beside a call that the provider replays, %s", async ([, setting, onceBy]) => {
-  const { run } = shopRoute({ ...KEYLESS, ...setting }).route;
-  const { of } = run.plays;
-  run.plays.of = async (sent) => ({
+  const { route } = shopRoute({ ...KEYLESS, ...setting });
+  const { of } = route.baselines;
+  route.baselines.of = async (sent) => ({
     ...(await of(sent)),
     points: sent.flatMap(() => sketchedHandler("call bank").points),
   });
-  await learnRepeat(run);
-  expect(run.plays.requestOf(run.name).onceBy).toBe(onceBy);
+  await learnRepeat(route);
+  expect(route.requests.named(route.name).onceBy).toBe(onceBy);
 });
 
 test.for<Case>([
@@ -48,7 +47,7 @@ test.for<Case>([
     { ...KEYLESS, facts: { repeat, wasSafe: true }, review: { level: "failure" } },
     [TWICE],
   ],
-])("%s", async ([, setting, lines]) => expect(await candidatesOf(tryPlainRepeat, setting)).toEqual(lines));
+])("%s", async ([, setting, lines]) => expect(await candidatesOf(tryRepeat, setting)).toEqual(lines));
 
 const LATER = { test: [PAY, { path: "/carts" }, { path: "/signup" }] };
 const after = (...numbers: number[]) => numbers.map((one) => `repeat A (after #${one}) → 0`);
@@ -80,7 +79,7 @@ test("a cut of the late repeats keeps the end of the test, and leaves the rest o
   expect((await candidatesOf(tryLateRepeats, setting)).slice(38)).toEqual(after(39, 40, 41));
 });
 
-const LEFT_OUT = { plays: { replicas: 1 } };
+const LEFT_OUT = { learnt: { replicas: 1 } };
 
 test.for<Case>([
   ["replicas that all take part need no further retry", {}, []],

@@ -7,7 +7,8 @@ import { isDeepStrictEqual } from "node:util";
 import { fieldsOf } from "../../../http/actions/request/exact-request.ts";
 import { candidateIdOf, type PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
 import { CandidateLog } from "../../../journeys/play/candidate-log.ts";
-import type { Start } from "../../../journeys/play/clean/clean-plays.ts";
+import type { Start } from "../../../journeys/play/clean/baselines.ts";
+import { RouteRequests } from "../../../journeys/play/route-requests.ts";
 import { type Checkpoint, changedRows } from "../../../journeys/play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../journeys/record/journey-requests.ts";
 import type { Extent, JourneyRoute, Phase } from "../../../journeys/trials/journey-route.ts";
@@ -27,6 +28,8 @@ export interface Setting extends Shop {
   readonly contract?: object;
   readonly facts?: object;
   readonly plays?: object;
+  readonly baselines?: object;
+  readonly learnt?: object;
   readonly journey?: object;
   readonly review?: object;
   readonly hasFailedRepeat?: boolean;
@@ -40,10 +43,9 @@ type Trial = { readonly end: { readonly changes: Changes } };
 const workIn = (changes: Changes): Changes => changes.filter(({ place }) => place !== "keys");
 const isEqual = (one: Changes, other: Changes): boolean => isDeepStrictEqual(workIn(one), workIn(other));
 
-function playsOn(setting: Setting, main: JourneyRequest) {
-  const requests = new Map([[main.name, main]]);
+function partsOn(setting: Setting, main: JourneyRequest) {
+  const requests = new RouteRequests(main);
   const checkpoints = new Map<string | undefined, Checkpoint>([[undefined, main.before]]);
-  const requestOf = (name: string) => requests.get(name) as JourneyRequest;
   const gate = { observed: [] as object[] };
   let now = main.before;
   const begin = ({ story }: Start) => {
@@ -51,7 +53,7 @@ function playsOn(setting: Setting, main: JourneyRequest) {
     const [outcomes, open] = [[] as object[], [] as string[]];
     const end = { changes: [] as StateChange[], responses: [] as object[] };
     const sendOne = (member: string) => {
-      const { response, after, changes, steps } = serve(setting, requestOf(member).request, now);
+      const { response, after, changes, steps } = serve(setting, requests.named(member).request, now);
       const { status, body } = response;
       now = after;
       outcomes.push(response);
@@ -84,23 +86,21 @@ function playsOn(setting: Setting, main: JourneyRequest) {
   const idle = { waits: { drain() {} }, aliases: { learn() {} }, polls: { reads: () => false } };
   const file = { journeys: { shop: setting.journey } };
   return {
-    main,
+    name: main.name,
     requests,
     checkpoints,
-    requestOf,
-    send,
-    of,
-    isEqual,
-    restoring: {},
-    replicas: 2,
-    trials: [{ end: main }],
     target: { ...idle, gate, noise: { varying: {}, isEqual }, state: { changes, checkpoint: () => now } },
     service: { target: { file }, secrets: [], running: { urls: ["one", "other"] } },
-    differences: (one: Changes, other: Changes) => differencesBetween(one, other, {}),
-    keepAs: (story: string) => checkpoints.set(story, now),
-    results: { learnFromRepeat() {} },
-    lookBeforeJobs() {},
-    ...setting.plays,
+    learnt: { replicas: 2, results: { learnFromRepeat() {} }, ...setting.learnt },
+    baselines: { of, trials: [{ end: main }], ...setting.baselines },
+    comparison: { isEqual, differences: (one: Changes, other: Changes) => differencesBetween(one, other, {}) },
+    plays: {
+      send,
+      restoring: {},
+      keepAs: (story: string) => checkpoints.set(story, now),
+      lookBeforeJobs() {},
+      ...setting.plays,
+    },
   };
 }
 
@@ -119,14 +119,14 @@ function wordsOf(sent: JourneyRequest, recorded: JourneyRequest): string {
 export function shopRoute(setting: Setting) {
   const all = recordingOn(setting, setting.test ?? [PAY]);
   const request = Object.assign((all.find(({ key }) => key === KEY) ?? all[0]) as JourneyRequest, setting.request);
-  const [plays, gaps, tried] = [playsOn(setting, request), [] as CellGap[], [] as PlannedTrial[]];
+  const [parts, gaps, tried] = [partsOn(setting, request), [] as CellGap[], [] as PlannedTrial[]];
   const candidates = new CandidateLog(gaps, String);
   const candidateOf = (plan: PlannedTrial) => ({ situation: "retry", id: candidateIdOf(plan) }) as const;
-  const play = (plan: PlannedTrial) => plays.of(plan.steps.flatMap(membersIn), plan);
+  const play = (plan: PlannedTrial) => parts.baselines.of(plan.steps.flatMap(membersIn), plan);
   const differs = (_: unknown, { end }: Trial): boolean => !isEqual(end.changes, request.changes);
   const review = { level: "right", sites: [], ...setting.review };
   const run = {
-    plays,
+    setting: parts,
     gaps,
     candidates,
     candidateOf,
@@ -150,7 +150,7 @@ export function shopRoute(setting: Setting) {
     },
   };
   const contract = setting.contract && { scope: {}, ...setting.contract };
-  return { route: { request, all, run, contract } as unknown as JourneyRoute, tried };
+  return { route: { ...parts, request, all, run, contract } as unknown as JourneyRoute, tried };
 }
 
 /**
@@ -164,7 +164,7 @@ export async function candidatesOf(phase: Phase, setting: Setting): Promise<read
   const trials = tried.map(({ kind, steps, story, expects = [] }) => {
     const sent = steps
       .flatMap(membersIn)
-      .map((one) => wordsOf(route.run.plays.requestOf(one) as JourneyRequest, route.request));
+      .map((one) => wordsOf(route.requests.named(one) as JourneyRequest, route.request));
     const start = story ? ` (${story.replace(/the setup of .*/, "a setup")})` : "";
     return `${kind} ${sent.join(", ")}${start} → ${expects.map(({ length }) => length).join("|")}`;
   });

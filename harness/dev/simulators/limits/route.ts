@@ -7,8 +7,9 @@ import { isDeepStrictEqual } from "node:util";
 import { bodyTextOf } from "../../../http/actions/request/exact-request.ts";
 import { candidateIdOf, type PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
 import { CandidateLog } from "../../../journeys/play/candidate-log.ts";
-import type { Start } from "../../../journeys/play/clean/clean-plays.ts";
-import type { FixedRequest } from "../../../journeys/play/play.ts";
+import type { Start } from "../../../journeys/play/clean/baselines.ts";
+import type { FixedRequest } from "../../../journeys/play/route-requests.ts";
+import { RouteRequests } from "../../../journeys/play/route-requests.ts";
 import { type Checkpoint, changedRows } from "../../../journeys/play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../journeys/record/journey-requests.ts";
 import type { Extent, JourneyRoute, Phase } from "../../../journeys/trials/journey-route.ts";
@@ -60,8 +61,8 @@ export function routeIn(world: World) {
     };
   }) as unknown as JourneyRequest[];
   const request = all.at(-1) as JourneyRequest;
-  const requests = new Map<string, FixedRequest>(all.map((one) => [one.name, one]));
-  const requestOf = (name: string) => requests.get(name) as FixedRequest;
+  const requests = new RouteRequests(request);
+  for (const one of all) requests.set(one.name, one);
   const checkpoints = new Map<string | undefined, Checkpoint>([[undefined, request.before]]);
   const [tried, gaps, breaches] = [[] as PlannedTrial[], [] as CellGap[], [] as string[]];
   const target = targetOn(store, world);
@@ -70,7 +71,8 @@ export function routeIn(world: World) {
     store.now = base;
     const play = {
       base,
-      setting: { target },
+      target,
+      setting: { target, learnt: {} },
       outcomes: [] as ReturnType<typeof serve>[],
       open: [] as string[],
       end: { changes: changesBetween(base, base) },
@@ -84,7 +86,7 @@ export function routeIn(world: World) {
       },
       send: async (names: readonly string[]) =>
         names.map((name) => {
-          const response = serve(requestOf(name));
+          const response = serve(requests.named(name));
           play.outcomes.push(response);
           play.hasMetRateLimit ||= response.status === 429;
           if (response.status !== 200) play.open.push(name);
@@ -97,24 +99,28 @@ export function routeIn(world: World) {
   const of = async (sent: readonly string[], start: Start = {}) => {
     const play = begin(start);
     const end = { responses: await play.send(sent), changes: play.look() };
-    const points = sent.flatMap((name) => stepsOf(callOf(requestOf(name)).sql));
+    const points = sent.flatMap((name) => stepsOf(callOf(requests.named(name)).sql));
     lastStory = start.story ?? "";
     return { play: { ...play, rows: changedRows(play.base, store.now) }, points, trial: { sent, end } };
   };
-  const run = {
+  const setting = {
     name: request.name,
+    target,
+    requests,
+    checkpoints,
+    learnt: {},
+    baselines: { of },
     plays: {
-      target,
-      requests,
-      requestOf,
-      checkpoints,
       begin,
-      of,
       restoring: { restarts: world.restarts },
       send: (start: Start, act: (play: object) => unknown) => act(begin(start)),
       keepAs: (story: string) => checkpoints.set(story, store.now).get(story),
-      differences: (one: object, other: object) => (isDeepStrictEqual(one, other) ? [] : [{}]),
     },
+    comparison: { differences: (one: object, other: object) => (isDeepStrictEqual(one, other) ? [] : [{}]) },
+  };
+  const run = {
+    name: request.name,
+    setting,
     facts: { route: request.route, repeat: { effect: world.runsAgain ? "runs-again" : "none" } },
     records: ["logs"],
     record: () => ({ rules: { ignore: [] } }),
@@ -137,7 +143,7 @@ export function routeIn(world: World) {
     gaps
       .filter(({ kind, rule }) => kind !== "listed" && kind !== "implied" && rule !== "never-checked")
       .map(({ rule = "open", candidate }) => `${rule}: ${candidate}`);
-  return { route: { request, all, run } as unknown as JourneyRoute, tried, gaps, unplayed, breaches };
+  return { route: { ...setting, request, all, run } as unknown as JourneyRoute, tried, gaps, unplayed, breaches };
 }
 
 function targetOn(store: Store, world: World) {

@@ -118,12 +118,12 @@ test("rows are still copied if a constraint forbids the negative row that keeps 
     edit: (wanted) =>
       rowsOf(tablesIn(wanted).get("bills")).some((row) => Number(row["amount"]) < 0) ? "refused" : "written",
   });
-  expect(await writeEdit(route.run.plays.target, stored.numbers, { [SUM]: 0, [ROWS]: 3 })).toBe(true);
+  expect(await writeEdit(route.target, stored.numbers, { [SUM]: 0, [ROWS]: 3 })).toBe(true);
 });
 
 test("an edit has failed if the store skips the rows of one of two tables", async () => {
   const { route, stored } = await probed(bill("", ["bills", "fees"]));
-  const { target } = route.run.plays;
+  const { target } = route;
   const edit = target.state.edit.bind(target);
   target.state.edit = (change) => edit((now) => change(now) && editOf(stored.numbers, { [ROWS]: 9 }).apply(now));
   expect(await writeEdit(target, stored.numbers, { [ROWS]: 9, "rows of fees": 9 })).toBe(false);

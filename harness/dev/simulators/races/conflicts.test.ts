@@ -89,7 +89,7 @@ test("only records, ignored and varying writes, and side tables of other request
   const route = standIn([script("A", "update own, insert log")]);
   Object.assign(route.run.facts, { evidence: { caches: ["own", "cache"] } });
   Object.assign(route.run, { record: () => ({ rules: { ignore: ["a.seen"] } }) });
-  Object.assign(route.run.plays.target.noise.varying, { "a.hits": "write", "a.code": "value" });
+  Object.assign(route.target.noise.varying, { "a.hits": "write", "a.code": "value" });
   const sites = ["own", "cache", "log", "a", "a.seen", "a.hits", "a.code", "a.n"];
   expect(sites.filter((site) => conflictFactsOf(route).isEffect(...(site.split(".") as [string])))).toEqual([
     "own",

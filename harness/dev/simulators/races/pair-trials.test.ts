@@ -93,7 +93,7 @@ test.for<[string, (earlier: StandIn, later: StandIn) => unknown, string[]]>([
   ["leaves a pair to the earlier route", () => {}, ["B"]],
   [
     "plays the pair if the service has memory",
-    (_, { run }) => Object.assign(run.plays.target, { hasMemory: true }),
+    (_, { target }) => Object.assign(target, { hasMemory: true }),
     ["B", "A"],
   ],
   [
@@ -101,11 +101,7 @@ test.for<[string, (earlier: StandIn, later: StandIn) => unknown, string[]]>([
     ({ run }) => Object.assign(run, { writesOnlyRecords: true }),
     ["B", "A"],
   ],
-  [
-    "plays the pair if the earlier one is costly",
-    ({ run }) => Object.assign(run.plays, { isCostly: true }),
-    ["B", "A"],
-  ],
+  ["plays the pair if the earlier one is costly", ({ plays }) => Object.assign(plays, { isCostly: true }), ["B", "A"]],
   [
     "plays the pair if the earlier one sees no conflict",
     ({ run }) => Object.assign(run, { records: ["a"] }),
@@ -148,9 +144,9 @@ test.for<[string, string[]]>([
   ["nothing", ["unbuilt", "open: another order of events"]],
 ])("an unsteady rival is tried with each kind of alias, and stays open if none helps (%s)", async ([level, lines]) => {
   const route = standIn([A, B, hook({}, "select a")]);
-  const { plays } = route.run;
-  const { of } = plays;
-  plays.of = (sent, start) => {
+  const { plays, baselines } = route;
+  const { of } = baselines;
+  baselines.of = (sent, start) => {
     if (sent.length > 1 && plays.restoring.aliases !== level)
       throw new UnsteadyRival("B", { anchor: "A", rival: "B", start: {} });
     return of(sent, start);
@@ -162,8 +158,8 @@ test.for<[string, string[]]>([
 
 test("polls wait during all races of a pair with a job, and not afterwards", async () => {
   const route = standIn([script("A", `${edit("a")}, job, select a`), B]);
-  const [{ plays }, seen] = [route.run, new Set()];
-  route.run.try = async () => seen.add(plays.delaysPolls) && null;
+  const [{ baselines }, seen] = [route, new Set()];
+  route.run.try = async () => seen.add(baselines.delaysPolls) && null;
   await tryPairs(route, extentOf(true), route.routes);
-  expect([[...seen], plays.delaysPolls]).toEqual([[true], false]);
+  expect([[...seen], baselines.delaysPolls]).toEqual([[true], false]);
 });

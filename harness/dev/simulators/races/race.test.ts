@@ -154,8 +154,8 @@ test.for<[string, string]>([
 
 test("a job that only a patient baseline sees is paused at its start, after its inputs, and after its effects", async () => {
   const route = twoOf("insert q, job, select x, select a, select y, call bank, select z", "update a");
-  const { of } = route.run.plays;
-  route.run.plays.of = async (sent, start, how) => ({
+  const { of } = route.baselines;
+  route.baselines.of = async (sent, start, how) => ({
     ...(await of(sent, start)),
     ...(!how?.isPatient && { points: [] }),
   });
@@ -164,7 +164,7 @@ test("a job that only a patient baseline sees is paused at its start, after its 
 
 test("a refused rival is no duplicate if only an unknown header names another user", async () => {
   const route = twoOf(move("a", "new", "x"));
-  const rival = route.run.plays.requestOf("B");
+  const rival = route.requests.named("B");
   const request = exactRequest(
     "POST",
     rival.request.path,

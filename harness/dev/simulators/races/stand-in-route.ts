@@ -4,7 +4,8 @@
  */
 import { candidateIdOf, type PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
 import { CandidateLog } from "../../../journeys/play/candidate-log.ts";
-import type { Start } from "../../../journeys/play/clean/clean-plays.ts";
+import type { Start } from "../../../journeys/play/clean/baselines.ts";
+import { RouteRequests } from "../../../journeys/play/route-requests.ts";
 import { type Checkpoint, changedRows } from "../../../journeys/play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../journeys/record/journey-requests.ts";
 import type { Extent, JourneyRoute } from "../../../journeys/trials/journey-route.ts";
@@ -42,7 +43,7 @@ export function standIn(scripts: readonly Script[], at = 0): StandIn {
       candidateOf,
       trials: played,
       records: ["log"],
-      plays: playsOf(service, request),
+      setting: settingOf(service, request),
       facts: { mayRace: true, route: request.route, journey: "smoke" },
       record: () => ({ rules: { ignore: [] } }),
       findings: { hasFailedWith: () => false },
@@ -54,7 +55,7 @@ export function standIn(scripts: readonly Script[], at = 0): StandIn {
         return null;
       },
     };
-    routes.push({ request, run, all: service.all, played, routes } as unknown as StandIn);
+    routes.push({ ...run.setting, request, run, all: service.all, played, routes } as unknown as StandIn);
   }
   return routes.at(at) as StandIn;
 }
@@ -78,10 +79,9 @@ export function racesOf({ played }: StandIn): readonly string[] {
   return [...new Set(lines)];
 }
 
-function playsOf(service: ScriptedService, own: JourneyRequest) {
-  const requests = new Map([[own.name, own]]);
+function settingOf(service: ScriptedService, own: JourneyRequest) {
+  const requests = new RouteRequests(own);
   const checkpoints = new Map<string | undefined, Checkpoint>([[undefined, own.before]]);
-  const requestOf = (name: string) => requests.get(name) as JourneyRequest;
   const differences = (one: readonly StateChange[], other: readonly StateChange[]) =>
     differencesBetween(one, other, {});
   const target = {
@@ -101,39 +101,45 @@ function playsOf(service: ScriptedService, own: JourneyRequest) {
     const [open, outcomes, points, responses]: [string[], unknown[], unknown[], unknown[]] = [[], [], [], []];
     const send = async (members: readonly string[]) =>
       members.map((name) => {
-        const { response, steps } = service.handle({ ...own, ...requestOf(name) });
+        const { response, steps } = service.handle({ ...own, ...requests.named(name) });
         if (response.status >= 400) open.push(name);
         outcomes.push(response);
         points.push(...steps);
         responses.push({ status: response.status, reading: response.status < 400 ? "success" : "refusal" });
         return responses.at(-1);
       });
-    return { base: service.now, open, outcomes, points, end: { responses }, send, setting: { target }, forget() {} };
+    const setting = { target, learnt: {} };
+    return { base: service.now, open, outcomes, points, end: { responses }, send, target, setting, forget() {} };
   };
   return {
     requests,
     checkpoints,
-    requestOf,
-    differences,
+    name: own.name,
     target,
-    begin,
-    restoring: {},
     service: { secrets: [] },
-    forget() {},
-    async send(start: Start, work: (play: unknown) => Promise<unknown>) {
-      const play = begin(start);
-      await work(play);
-      return play;
+    learnt: {},
+    comparison: { differences },
+    plays: {
+      begin,
+      restoring: {},
+      async send(start: Start, work: (play: unknown) => Promise<unknown>) {
+        const play = begin(start);
+        await work(play);
+        return play;
+      },
     },
-    async of(sent: readonly string[], start: Start = {}) {
-      const play = begin(start);
-      await play.send(sent);
-      const end = { ...play.end, changes: changesBetween(play.base, service.now) };
-      return {
-        play: { ...play, rows: changedRows(play.base, service.now) },
-        points: play.points,
-        trial: { sent, end },
-      };
+    baselines: {
+      forget() {},
+      async of(sent: readonly string[], start: Start = {}) {
+        const play = begin(start);
+        await play.send(sent);
+        const end = { ...play.end, changes: changesBetween(play.base, service.now) };
+        return {
+          play: { ...play, rows: changedRows(play.base, service.now) },
+          points: play.points,
+          trial: { sent, end },
+        };
+      },
     },
   };
 }

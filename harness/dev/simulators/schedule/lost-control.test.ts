@@ -32,7 +32,7 @@ test.each([true, false])("a control run is left to a later phase unless the serv
   withOneRoute(
     { deadlocks: 1 },
     async ({ route: { run } }) => {
-      Object.assign(run.plays.target, { hasMemory, lastPlayed: run.name });
+      Object.assign(run.setting.target, { hasMemory, lastPlayed: run.name });
       const plan = standIn<TrialPlan>({ kind: "at-once", words: `${run.name}: deadlocks 0`, steps: [] });
       const work = async () => void (await run.try(plan));
       const error = await run.controlled(work, { mayWait: () => true }).catch((one: unknown) => one);

@@ -9,9 +9,9 @@ function begun({ hasJustWorked = true, awaitsLateWrites = false, earlier = new M
   const [trials, observations, postponed] = [[] as object[], [] as object[], [] as object[]];
   const stop = new AbortController();
   const service = { signal: stop.signal, state: { trialPlans: new Map() } };
-  const plays = { service, restoring: {}, target: { strays: { observations } } };
+  const setting = { service, plays: { restoring: {} }, target: { strays: { observations } } };
   const run = standIn<RouteRun>({
-    plays,
+    setting,
     trials,
     gaps: [],
     facts: {},

@@ -46,14 +46,11 @@ test("a helper ends a phase that it has begun, even if the phase's estimated siz
 test("a phase knows what an earlier one has learned about timestamps and old keys in another environment", () =>
   withOneRoute({ deadlocks: 1, declines: 1 }, async ({ play, route, copy }) => {
     const forgotten = { keptMs: 1_000, withinMs: 2_000, isAsked: false };
-    route.run.plays.keptTimes = new Set(["sessions.ends_at"]);
+    route.learnt.keptTimes = new Set(["sessions.ends_at"]);
     route.run.facts.keyLife = { forgotten };
     await play("deadlocks");
     await play("declines", copy);
-    expect([[...copy.run.plays.keptTimes], copy.run.facts.keyLife?.forgotten]).toEqual([
-      ["sessions.ends_at"],
-      forgotten,
-    ]);
+    expect([[...copy.learnt.keptTimes], copy.run.facts.keyLife?.forgotten]).toEqual([["sessions.ends_at"], forgotten]);
   }));
 
 test("the first environment waits until a helper has finished its part", () =>

@@ -2,12 +2,12 @@
 
 import type { Random } from "../../../core/random.ts";
 import { LATE_WRITE_MS, StrayWrites } from "../../../journeys/play/background/stray-writes.ts";
-import type { CleanPlays } from "../../../journeys/play/clean/clean-plays.ts";
 import { ControlLost } from "../../../journeys/play/clean/control.ts";
 import { Noise } from "../../../journeys/play/clean/noise.ts";
 import type { Findings } from "../../../journeys/play/findings.ts";
 import type { Facts } from "../../../journeys/play/recorded-group.ts";
 import { RouteRun } from "../../../journeys/play/route-run.ts";
+import type { RouteSetting } from "../../../journeys/play/route-setting.ts";
 import type { JourneyRoute } from "../../../journeys/trials/journey-route.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import type { VirtualTime } from "./virtual-time.ts";
@@ -67,32 +67,33 @@ export function routeIn(stage: Stage, target: Environment, recorded: Recorded): 
     changes: [],
     request: { method: "POST", path: "/", headers: {}, body: "" },
   };
-  const plays = standIn<CleanPlays>({
+  const setting = standIn<RouteSetting>({
+    name,
     target,
     service: { state: target, secrets: [], routeJudge: { bookingsIn: () => [] } },
-    main: request,
-    trials: [
-      {
-        end: {
-          changes: [
-            { place: "orders", kind: "insert" },
-            { place: "mail", kind: "call" },
-          ],
+    requests: { main: request, named: () => request },
+    baselines: {
+      trials: [
+        {
+          end: {
+            changes: [
+              { place: "orders", kind: "insert" },
+              { place: "mail", kind: "call" },
+            ],
+          },
         },
-      },
-    ],
-    restoring: {},
-    replicas: stage.world.restartEndsSessions ? 1 : 2,
-    restartCount: 0,
-    keptTimes: [],
+      ],
+      of: async () => ({ points: [], tookMs: PLAY_MS_MAX }),
+    },
+    plays: { restoring: {}, restartCount: 0, send: () => ({ look: () => undefined }) },
+    learnt: { replicas: stage.world.restartEndsSessions ? 1 : 2, keptTimes: [] },
     breaches: { plans: () => [] },
-    requestOf: () => request,
-    of: async () => ({ points: [], tookMs: PLAY_MS_MAX }),
-    send: () => ({ look: () => undefined }),
-    control: () => stage.time.sleep(CLEAN_MS).then(works),
-    lastControl: { end: { responses: [{ status: 401 }] } },
+    controlRuns: {
+      passes: () => stage.time.sleep(CLEAN_MS).then(works),
+      latest: { end: { responses: [{ status: 401 }] } },
+    },
   });
-  const run = new RouteRun(plays, standIn<Facts>({ route: name, repeat: { effect: "same-response" } }), findings);
+  const run = new RouteRun(setting, standIn<Facts>({ route: name, repeat: { effect: "same-response" } }), findings);
   const player = playerOf(stage, target, run, works);
   const confirm = async (plan: TrialPlan) => {
     await run.control();
@@ -100,6 +101,7 @@ export function routeIn(stage: Stage, target: Environment, recorded: Recorded): 
   };
   Object.defineProperty(run, "writesOnlyRecords", { value: isMinor });
   return standIn<JourneyRoute>({
+    ...setting,
     run: Object.assign(run, { player, confirm, record: () => ({}) }),
     request,
     all: [request],
@@ -120,11 +122,11 @@ function playerOf(stage: Stage, target: Environment, run: RouteRun, works: () =>
       if (trial.phase.restarts) target.kills += 1;
       const played = resultOf(trial, isSecondPlay, works(), works() && random.below(2) === 0);
       target.trialPlans.add(played);
-      Object.assign(run.plays, { latest: played.play });
+      Object.assign(run.setting.plays, { latest: played.play });
       return isMissed ? null : played;
     },
     async control() {
-      if (!(await run.plays.control())) throw new ControlLost("the request gets 401");
+      if (!(await run.setting.controlRuns.passes())) throw new ControlLost("the request gets 401");
     },
     awaitTimers() {
       log.push({ environment: target.index });

@@ -18,6 +18,8 @@ export interface OrderSetting extends Setting, Pick<Options, "saved"> {
   readonly steps?: Options["facts"];
   /** Overrides properties of the `RouteRun` objects of the routes `cancel` and `ship`. */
   readonly otherRuns?: object;
+  /** Overrides parts of those routes, such as `plays`. */
+  readonly others?: object;
   readonly hasFailedRace?: boolean;
   readonly shipsOther?: boolean;
   /** Overrides properties of `end`, the final result of each baseline run. */
@@ -49,8 +51,14 @@ function recording({ shipsOther }: OrderSetting) {
  * the requests that lead to its starting state. Further lines list the trials that were considered, but left out.
  */
 export async function candidatesInStates(phase: Phase, setting: OrderSetting): Promise<readonly string[]> {
-  const [all, lines, { run }] = [recording(setting), new Set<string>(), shopRoute(setting).route];
-  const route = { request: Object.assign(all[2], setting.request), all, run } as unknown as JourneyRoute;
+  const [all, lines, shop] = [recording(setting), new Set<string>(), shopRoute(setting).route];
+  const { run } = shop;
+  const route = {
+    ...shop,
+    request: Object.assign(all[2], setting.request),
+    all,
+    contract: undefined,
+  } as unknown as JourneyRoute;
   const end = { changes: [], responses: [{ reading: "success" }], ...setting.end };
   const play = { open: [], rows: [], end, record: () => ({ end }) };
   const note = (verb: string, { walk, bound, kind }: Partial<PlannedTrial>) => {
@@ -62,9 +70,9 @@ export async function candidatesInStates(phase: Phase, setting: OrderSetting): P
     bookingsIn: (_: unknown, changes: readonly StateChange[]) => changes.filter(({ kind }) => kind === "call"),
   });
   Object.assign(
-    run.plays,
+    route.baselines,
     { of: (sent: readonly string[]) => ({ play, trial: { sent, end }, points: [] }) },
-    setting.plays,
+    setting.baselines,
   );
   Object.assign(run, {
     trials: [],
@@ -83,7 +91,9 @@ export async function candidatesInStates(phase: Phase, setting: OrderSetting): P
   }
   const others = all
     .slice(3)
-    .map((request) => ({ ...route, request, run: { ...run, ...setting.otherRuns } }) as JourneyRoute);
+    .map(
+      (request) => ({ ...route, ...setting.others, request, run: { ...run, ...setting.otherRuns } }) as JourneyRoute,
+    );
   await phase(route, { isQuick: setting.isQuick ?? false } as Extent, [route, ...others]);
   return [...lines, ...gapsOf(route)];
 }

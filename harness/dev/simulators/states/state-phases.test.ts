@@ -134,11 +134,11 @@ test.for([answered("secondUse", "once"), answered("afterUndo", "runs"), { reques
 
 test("the first step that breaks a rule is played as a baseline", async () => {
   const played: string[] = [];
-  const plays = { of: (sent: readonly string[]) => played.push(...sent) };
+  const baselines = { of: (sent: readonly string[]) => played.push(...sent) };
   await candidatesInStates(tryStates, {
     machine: chain(3),
     ...RUNS_AGAIN,
-    plays,
+    baselines,
     steps: (_, { path }) => ({ breaksRule: path.length > 0 }),
   });
   expect(played).toEqual([expect.stringMatching(/pay \(orders after pay\)/)]);
@@ -162,7 +162,7 @@ test.for<OrderCase>([
   ],
   [
     "a route takes over the pair of a costly route",
-    { ...CHOICE, otherRuns: { plays: { isCostly: true, trials: [], target: {} } } },
+    { ...CHOICE, others: { plays: { isCostly: true } } },
     races("cancel", "pay", "ship"),
   ],
   ["a quick run races the same pairs", { ...CHOICE, isQuick: true }, races("pay", "ship")],

@@ -7,6 +7,7 @@ import { onceFor } from "../../../core/once-for.ts";
 import { baseNameOf, isInRedis } from "../../../model/run/writes.ts";
 import type { RunningTarget } from "../../../service/running-target.ts";
 import { UNKNOWN_CATALOGUE } from "../../../service/store-proxy/catalogue.ts";
+import type { UnseenWrite } from "../learnt.ts";
 import type { PlaySetting } from "../play.ts";
 import type { RestorableTarget } from "../service/restorable-target.ts";
 import { type Checkpoint, changedRows, tablesIn } from "../state/checkpoint.ts";
@@ -15,11 +16,6 @@ export interface Reading {
   /** When this snapshot of the stores began, as a `performance.now()` value. */
   readonly at: number;
   readonly checkpoint: Checkpoint;
-}
-
-export interface UnseenWrite {
-  readonly store: string;
-  readonly place: string;
 }
 
 /** Each database's catalogue of views and triggers. The result is empty if the database user may not read it. */

@@ -5,11 +5,10 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { differencesBetween, type StateChange, type Varying } from "../../../model/run/state-changes.ts";
-import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../background/polls.ts";
 import { LATE_WRITE_MS } from "../background/stray-writes.ts";
-import type { Play, PlaySetting } from "../play.ts";
+import type { BaselineSetting } from "./baselines.ts";
 import type { DoubledCall } from "./noise.ts";
 
 /**
@@ -18,12 +17,8 @@ import type { DoubledCall } from "./noise.ts";
  */
 const SERIES = { confirming: { plays: 30, ms: 20_000 }, probing: { plays: 6, ms: 600 } };
 
+type Series = typeof SERIES.probing;
 type Changes = readonly StateChange[];
-
-interface Plays extends Pick<PlaySetting, "target" | "main" | "service" | "quietMs"> {
-  readonly varying: Varying;
-  send(plan: TrialPlan, work: (play: Play) => Promise<unknown>): Promise<Play>;
-}
 
 /**
  * Lists the outgoing calls that both plays make, but a different number of times. It ignores a call that one play does
@@ -44,10 +39,15 @@ export function doubledCallsIn(
  * Compares the changes of two baseline runs, and records each call that one run made more often than the other. Set
  * `mayBeStray` if the extra call may come from a timer that an earlier trial left in the service.
  */
-export async function learnDoubledCalls(plays: Plays, one: Changes, other: Changes, mayBeStray = false): Promise<void> {
-  const { main, target, varying } = plays;
-  const known = target.noise.doubledCallsOf(main.name);
-  for (const { call, usual } of doubledCallsIn(one, other, varying)) {
+export async function learnDoubledCalls(
+  setting: BaselineSetting,
+  one: Changes,
+  other: Changes,
+  mayBeStray = false,
+): Promise<void> {
+  const { name, requests, target, comparison } = setting;
+  const known = target.noise.doubledCallsOf(name);
+  for (const { call, usual } of doubledCallsIn(one, other, comparison.varying)) {
     const { place } = call;
     const earlier = known.get(place);
     if (target.noise.isIgnored(place) || earlier?.recurs) continue;
@@ -55,22 +55,23 @@ export async function learnDoubledCalls(plays: Plays, one: Changes, other: Chang
     // it as recurring anyway. That mode ignores all differences between baselines, so nothing else would report it.
     const recurs = earlier
       ? target.isLastResort
-      : await target.strays.keepingSuspects(() => comesAgain(plays, call, usual));
-    if (recurs) target.noise.ofRoute(main.route)[place] = "write";
+      : await target.strays.keepingSuspects(() => comesAgain(setting, call, usual));
+    if (recurs) target.noise.ofRoute(requests.main.route)[place] = "write";
     if (recurs || !earlier) known.set(place, { call, usual, recurs, isOpen: recurs || !mayBeStray });
   }
 }
 
 /** Runs a few clean plays to check whether a trial's extra call also occurs without any disturbance. */
-export async function probeCalls(plays: Plays, baseline: Changes): Promise<void> {
-  for await (const changes of seriesOf(plays, SERIES.probing)) await learnDoubledCalls(plays, changes, baseline, true);
+export async function probeCalls(setting: BaselineSetting, baseline: Changes): Promise<void> {
+  for await (const changes of seriesOf(setting, SERIES.probing))
+    await learnDoubledCalls(setting, changes, baseline, true);
 }
 
-async function comesAgain(plays: Plays, call: StateChange, usual: number): Promise<boolean> {
-  await sleep(LATE_WRITE_MS, undefined, { signal: plays.service.signal });
+async function comesAgain(setting: BaselineSetting, call: StateChange, usual: number): Promise<boolean> {
+  await sleep(LATE_WRITE_MS, undefined, { signal: setting.service.signal });
   const counts = new Set<number>();
-  for await (const changes of seriesOf(plays, SERIES.confirming, POLL_MS_MAX)) {
-    const count = countOf(call, changes, plays.varying);
+  for await (const changes of seriesOf(setting, SERIES.confirming, POLL_MS_MAX)) {
+    const count = countOf(call, changes, setting.comparison.varying);
     // Give up if a run makes fewer calls than usual.
     // The missing call may arrive late, during the next run, which would then seem to make an extra call.
     if (count < usual) return false;
@@ -79,14 +80,14 @@ async function comesAgain(plays: Plays, call: StateChange, usual: number): Promi
   return false;
 }
 
-async function* seriesOf(plays: Plays, most: typeof SERIES.probing, pollMs?: number): AsyncIterable<Changes> {
-  const { main, target, quietMs } = plays;
+async function* seriesOf(setting: BaselineSetting, most: Series, pollMs?: number): AsyncIterable<Changes> {
+  const { name, target, learnt, plays } = setting;
   const endsAt = performance.now() + most.ms;
   for (let left = most.plays; left > 0 && performance.now() < endsAt; left -= 1) {
-    const play = await plays.send(sequenceTrial("clean", [main.name]), (one) => one.send([main.name], 0));
+    const play = await plays.send(sequenceTrial("clean", [name]), (one) => one.send([name], 0));
     if (play.open.length > 0) return;
-    await target.waits.drain(quietMs);
-    await target.waits.settle(quietMs, pollMs);
+    await target.waits.drain(learnt.quietMs);
+    await target.waits.settle(learnt.quietMs, pollMs);
     yield await play.look();
   }
 }

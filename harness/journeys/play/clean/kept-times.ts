@@ -9,9 +9,9 @@
  */
 
 import { isWrong } from "../ending/ending.ts";
-import type { Advance } from "../play.ts";
+import type { Advance } from "../learnt.ts";
+import type { RouteSetting } from "../route-setting.ts";
 import type { Played } from "../trial-player.ts";
-import type { CleanPlays } from "./clean-plays.ts";
 
 /** The most columns to try one by one. Each costs another run of the trial. */
 const COLUMNS_MAX = 4;
@@ -34,7 +34,7 @@ type PlayAgain = () => Promise<Played | null>;
  * failure. `playAgain` resolves to null if the rerun misses its breakpoint.
  */
 export async function learnKeptTimes(
-  plays: CleanPlays,
+  { learnt }: RouteSetting,
   wrong: Played,
   playAgain: PlayAgain,
 ): Promise<KeptTimes | undefined> {
@@ -43,20 +43,20 @@ export async function learnKeptTimes(
   // Try only timestamps of past events. Deadlines must still be backdated, or no lease would expire.
   const stamps = [...agedTimes].flatMap(([site, isStamp]) => (isStamp ? site : []));
   const choices = [...stamps.slice(0, COLUMNS_MAX).map((one) => [one]), ...(stamps.length > 1 ? [stamps] : [])];
-  const known = plays.keptTimes;
+  const known = learnt.keptTimes;
   const failsWith = (advance: Advance): Promise<boolean> => {
-    plays.advance = advance;
+    learnt.advance = advance;
     return failsAlike(wrong, playAgain).finally(() => {
-      plays.advance = undefined;
+      learnt.advance = undefined;
     });
   };
   for (const sites of choices.filter(({ length }) => length < agedTimes.size)) {
-    plays.keptTimes = new Set([...known, ...sites]);
+    learnt.keptTimes = new Set([...known, ...sites]);
     if (!hasRecoveredByAge(await playAgain())) continue;
     if (await failsWith({ sites, ...SECOND })) return { sites, isProved: true };
     if (await failsWith({ sites, ...OVER_A_YEAR })) return { sites, isProved: false };
   }
-  plays.keptTimes = known;
+  learnt.keptTimes = known;
   return undefined;
 }
 

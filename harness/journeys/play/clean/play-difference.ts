@@ -6,7 +6,8 @@ import { differenceInWords } from "../../../model/run/state-changes.ts";
 import { describe, excerpt, type Outcome, type Responded } from "../../../model/target/operation.ts";
 import { redactedOutcome } from "../../../model/target/secrets.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
-import type { FixedRequest, Play } from "../play.ts";
+import type { Play } from "../play.ts";
+import type { FixedRequest } from "../route-requests.ts";
 import { expiredTokenIn } from "./expired-token.ts";
 import { isSlight } from "./noise.ts";
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { RouteTrial } from "../../../model/run/route-group.ts";
-import type { FixedRequest } from "../play.ts";
+import type { FixedRequest } from "../route-requests.ts";
 import { SharedBaselines } from "./shared-baselines.ts";
 
 const rival = { name: "rival" } as FixedRequest;

@@ -3,7 +3,7 @@
  * the very same requests from the very same checkpoint. Names prove nothing: each environment makes up its own rivals.
  */
 import type { RouteTrial } from "../../../model/run/route-group.ts";
-import type { FixedRequest } from "../play.ts";
+import type { FixedRequest } from "../route-requests.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
 
 /** All that the result of a baseline depends on. */

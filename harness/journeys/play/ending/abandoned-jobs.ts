@@ -40,7 +40,8 @@ export async function endAbandonedJobs(ending: Ending, last: TrialReview): Promi
     return ending.review();
   }
   if (!redelivers && !abandoned.some(({ isLease }) => isLease)) return last;
-  const isWork = (place: string): boolean => setting.writes(place) && abandoned.every((job) => job.place !== place);
+  const isWork = (place: string): boolean =>
+    setting.baselines.writes(place) && abandoned.every((job) => job.place !== place);
   const isDone = !differences.some(({ change }) => isWork(change.place));
   if (!(isDone || redelivers) || !(await putBack(play, abandoned))) {
     play.abandonedIn = abandoned[0]?.place;
@@ -69,9 +70,7 @@ async function putBack({ end, setting }: Play, jobs: readonly AbandonedJob[]): P
 /** Resets the attempt counters of abandoned jobs, so that a second attempt does not count as an effect. */
 async function forgetFurtherAttempts(play: Play, jobs: readonly AbandonedJob[]): Promise<void> {
   if (jobs.every(({ counters }) => counters.length === 0)) return;
-  await play.setting.target.state.rewrite((now) =>
-    jobs.reduce((state, job) => withCells(state, job, countsOf(job)), now),
-  );
+  await play.target.state.rewrite((now) => jobs.reduce((state, job) => withCells(state, job, countsOf(job)), now));
   await play.look();
 }
 

@@ -35,7 +35,7 @@ function mayAgeHelp({ trial: { plan } }: Play, review: TrialReview): boolean {
 
 /** Whether anything would react to backdated timestamps: a poll, a client retry, or a job queue. */
 async function isAgeNoticed({ play, scheduled }: Ending, retries: Retries): Promise<boolean> {
-  const { polls, jobs } = play.setting.target;
+  const { polls, jobs } = play.target;
   const hasPoll = polls.size > 0 || unobservedPollMsOf(play) > 0;
   const hasRetry = play.open.length > 0 || scheduled !== undefined || retries.isRepeatBlocked;
   return hasPoll || hasRetry || jobs.areOpen();

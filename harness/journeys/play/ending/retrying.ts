@@ -25,7 +25,7 @@ export class Retries {
   async atOnce(): Promise<TrialReview> {
     const { play } = this.#ending;
     if (isDisturbed(play) && play.open.length > 0) {
-      await play.setting.target.waits.settle(play.setting.quietMs);
+      await play.target.waits.settle(play.setting.learnt.quietMs);
       if ((await play.look()).some((one) => one.kind === "delete" || one.kind === "update"))
         play.end.beforeRetry = play.end.changes;
       await this.#send(play.open);
@@ -70,10 +70,10 @@ export class Retries {
     const { play } = this.#ending;
     const { end, setting, trial } = play;
     const isRefused = trial.plan.kind === "fault" && end.responses.at(-1)?.signal === "final";
-    if (!isRefused || end.afterRefusal || end.decline || !setting.main.onceBy) return;
+    if (!isRefused || end.afterRefusal || end.decline || !setting.requests.main.onceBy) return;
     // The refused request may have queued its work.
-    await setting.target.waits.drain(setting.quietMs, true);
-    await setting.target.waits.settle(setting.quietMs, POLL_MS_MAX);
+    await setting.target.waits.drain(setting.learnt.quietMs, true);
+    await setting.target.waits.settle(setting.learnt.quietMs, POLL_MS_MAX);
     if ((await play.look()).length > 0 && end.isSecondPlay) {
       await settledReview(this.#ending, Math.max(REAL_WAIT_MS.afterFault, comesBackMsOf(play)));
       if (setting.target.polls.size > 0) await play.ageTo(Math.max(end.agedMs ?? 0, patienceMsOf(play)));

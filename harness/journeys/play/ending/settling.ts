@@ -11,19 +11,19 @@ const LOOK_EVERY_MS = 15;
 
 /** Waits until the state is correct, or until every poll has run after the last write and `leastMs` have passed. */
 export async function settledReview({ play, review }: Ending, leastMs = 0): Promise<TrialReview> {
-  const { target, quietMs } = play.setting;
+  const { target, learnt } = play.setting;
   const pollMs = play.end.isSecondPlay ? Math.max(PATIENT_POLL_MS_MAX, comesBackMsOf(play)) : POLL_MS_MAX;
   const from = performance.now();
-  await target.waits.drain(quietMs, play.end.isInJob || play.trial.plan.kind === "fault");
+  await target.waits.drain(learnt.quietMs, play.end.isInJob || play.trial.plan.kind === "fault");
   let last: TrialReview | undefined;
   const isOver = async (): Promise<boolean> => {
-    if (!target.waits.isSettled(quietMs)) return false;
-    const isSettled = performance.now() - from >= leastMs && target.waits.isSettled(quietMs, pollMs);
+    if (!target.waits.isSettled(learnt.quietMs)) return false;
+    const isSettled = performance.now() - from >= leastMs && target.waits.isSettled(learnt.quietMs, pollMs);
     await play.look();
     last = review();
     return isSettled || last.level === "right";
   };
-  if ((await until(isOver, leastMs + 3 * (quietMs + pollMs), LOOK_EVERY_MS)) && last) return last;
+  if ((await until(isOver, leastMs + 3 * (learnt.quietMs + pollMs), LOOK_EVERY_MS)) && last) return last;
   await play.look();
   return review();
 }

@@ -24,15 +24,15 @@ export async function judgeDoubledCall(
   player: TrialPlayer,
   doubled: DoubledCall,
 ): Promise<Played | AskedGap | undefined> {
-  const { name, plays, facts, judge } = player.route;
-  const { target, secrets } = plays.service;
+  const { name, setting, facts, judge } = player.route;
+  const { target, secrets } = setting.service;
   const { call, recurs } = doubled;
   const answer = valueFor(facts.route, target.file.journeys?.[facts.journey]?.equalEffects);
   const group = groupOf(player.route);
   const [booking] = judge.bookingsIn({ ...group, facts: { ...group.facts, varying: {} } }, [call]);
-  if (booking === undefined && recurs) plays.target.noise.unsteady.add(call.place);
+  if (booking === undefined && recurs) setting.target.noise.unsteady.add(call.place);
   if (booking === undefined || answer === "allowed") return undefined;
-  const bound = boundOf(doubled, (column) => `${call.place}.${column}` in plays.varying);
+  const bound = boundOf(doubled, (column) => `${call.place}.${column}` in setting.comparison.varying);
   const alone = trialOf("variation", inTurn([name]), { phrases: [`${name} alone`], expects: [[]] });
   const mustFail = answer === "once" || (recurs && Object.keys(booking.cells ?? {}).length > 0);
   const failed = mustFail && (await failedPlay(player, { ...alone, bound, isIntermittent: true }));
@@ -56,7 +56,7 @@ function boundOf({ call: { place, cells }, usual }: DoubledCall, varies: (column
 }
 
 async function failedPlay(player: TrialPlayer, plan: TrialPlan): Promise<Played | undefined> {
-  await player.route.plays.of([]);
+  await player.route.setting.baselines.of([]);
   for (let left = PLAYS_MAX; left > 0; left -= 1) {
     const played = await player.play(plan, true);
     if (played?.review.level === "failure") return played;

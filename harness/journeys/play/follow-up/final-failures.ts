@@ -22,8 +22,8 @@ const STATE = /^(?!true$|null$)([\p{L}_ -]{1,32}|[a-z]?\d{1,2})$/u;
 
 /** Retries a declined payment immediately, and again after simulating the expiry of a lease. */
 export async function retryAfterDecline(play: Play, member: string): Promise<void> {
-  const { target, quietMs } = play.setting;
-  await target.waits.settle(quietMs);
+  const { target, learnt, requests } = play.setting;
+  await target.waits.settle(learnt.quietMs);
   const changes = await play.look();
   const states = statesAfterCall(play);
   await play.send([member], 1);
@@ -31,10 +31,10 @@ export async function retryAfterDecline(play: Play, member: string): Promise<voi
     const [first, last] = [play.end.responses[0], play.end.responses.at(-1)];
     if (play.open.length === 0 || (last?.reading === "refusal" && last.status === first?.status)) break;
     await play.ageTo(ms);
-    await target.waits.settle(quietMs, play.end.isSecondPlay ? POLL_MS_MAX : 0);
+    await target.waits.settle(learnt.quietMs, play.end.isSecondPlay ? POLL_MS_MAX : 0);
     await play.send([member], 0);
   }
-  const usual = valuesOf(play.setting.requestOf(member).response);
+  const usual = valuesOf(requests.named(member).response);
   const showsState = (at: number): boolean =>
     [...valuesOf(play.outcomes[at])].some(
       ([field, value]) => states.has(value) && (usual.get(field) ?? value) !== value,
@@ -58,7 +58,7 @@ function statesAfterCall({ rows, setting }: Play): ReadonlySet<string> {
 
 /** Fast-forwards a job through its retries, and then ends the outage. If the job has given up, the client retries. */
 export async function outlastJob(play: Play, member: string, place: string): Promise<void> {
-  const { target, quietMs } = play.setting;
+  const { target, learnt } = play.setting;
   const { gate } = target;
   const tries = (): number => (gate.outage?.failed ?? 0) + gate.observed.filter(({ at }) => at.place === place).length;
   let isAlive = true;
@@ -68,22 +68,22 @@ export async function outlastJob(play: Play, member: string, place: string): Pro
   await play.send([member], 1);
   play.end.deadJob = { isTold: admitsFailure(play, member) };
   await target.jobs.untilDone(true);
-  await target.waits.settle(quietMs, POLL_MS_MAX);
+  await target.waits.settle(learnt.quietMs, POLL_MS_MAX);
   if (!play.end.deadJob.isTold) await until(() => tries() > 0, BACKOFF_MS);
 }
 
 /** Simulates elapsed time in growing steps until the job retries. Returns false if it never does. */
 async function triesAgain(play: Play, tries: () => number): Promise<boolean> {
-  const { target, quietMs } = play.setting;
+  const { target, learnt } = play.setting;
   const before = tries();
   const hasTried = (): boolean => tries() > before;
   // Wait in real time first, because restarting the queue's workers takes longer than their first backoffs.
   if (target.gate.hasQueue && (await until(hasTried, BACKOFF_MS))) return true;
   for (const stepMs of [AGES_MS.lease, HOUR_MS, AGES_MS.job]) {
-    await target.waits.settle(quietMs);
+    await target.waits.settle(learnt.quietMs);
     play.hasAgedSuccess = true;
     await play.ageTo(Math.min((play.end.agedMs ?? 0) + stepMs, AGE_MS_MAX));
-    await until(() => hasTried() || target.waits.isSettled(quietMs, POLL_MS_MAX), 3 * POLL_MS_MAX);
+    await until(() => hasTried() || target.waits.isSettled(learnt.quietMs, POLL_MS_MAX), 3 * POLL_MS_MAX);
     if (hasTried()) return true;
   }
   return !target.gate.hasQueue && until(hasTried, BACKOFF_MS);
@@ -96,5 +96,5 @@ async function triesAgain(play: Play, tries: () => number): Promise<boolean> {
 function admitsFailure({ end, outcomes, setting }: Play, member: string): boolean {
   const last = outcomes.at(-1);
   if (last?.kind !== "responded" || end.responses.at(-1)?.reading !== "success") return true;
-  return end.responses.at(-1)?.showsFailure ?? hasMoreFailureWords(last, setting.requestOf(member).response);
+  return end.responses.at(-1)?.showsFailure ?? hasMoreFailureWords(last, setting.requests.named(member).response);
 }

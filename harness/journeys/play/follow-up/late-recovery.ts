@@ -9,10 +9,11 @@ import type { StateChange } from "../../../model/run/state-changes.ts";
 import { baseNameOf, isInRedis } from "../../../model/run/writes.ts";
 import { until } from "../../../service/until.ts";
 import { ANY_TABLE } from "../background/polls.ts";
-import type { CleanPlay, CleanPlays } from "../clean/clean-plays.ts";
+import type { CleanPlay } from "../clean/baselines.ts";
 import { AGES_MS } from "../ending/ending.ts";
 import { hasKill } from "../findings.ts";
 import type { Play } from "../play.ts";
+import type { RouteSetting } from "../route-setting.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
 
 /** How long to wait, once the service is ready, for a recovery task that runs at startup. */
@@ -32,13 +33,13 @@ interface Wrong {
 }
 
 /** Finds the table that holds unfinished work which may still complete. Undefined if waiting would not help. */
-export async function placeOfStoredWork(plays: CleanPlays, wrong: Wrong): Promise<string | undefined> {
+export async function placeOfStoredWork(setting: RouteSetting, wrong: Wrong): Promise<string | undefined> {
   const { play, review } = wrong;
   const { changes, isInJob, responses } = play.end;
   const rows = changes.filter(({ kind }) => kind === "insert" || kind === "update");
   if (play.open.length > 0 || rows.length === 0 || review.places.length === 0) return undefined;
-  const clean = await plays.of(review.nearest, play.trial.plan);
-  const unfinished = unfinishedPlaces(plays, play, clean);
+  const clean = await setting.baselines.of(review.nearest, play.trial.plan);
+  const unfinished = unfinishedPlaces(setting, play, clean);
   const isOfStoredWork = (site: string): boolean =>
     site.startsWith("less ") ||
     unfinished.some((place) => site === `more ${place}`) ||
@@ -47,33 +48,33 @@ export async function placeOfStoredWork(plays: CleanPlays, wrong: Wrong): Promis
   if (play.abandonedIn) return play.abandonedIn;
   const statements = [...wrong.statements, ...clean.points.map(({ at }) => at.statement?.name)];
   const isDeferred = isInJob || responses.some(({ status }) => status === ACCEPTED);
-  const unswept = isDeferred ? unfinished.find((place) => mayBeSwept(plays, place, statements)) : undefined;
-  return unswept ?? ((await isFinishedByStart(plays, wrong)) ? (unfinished[0] ?? rows[0]?.place) : undefined);
+  const unswept = isDeferred ? unfinished.find((place) => mayBeSwept(setting, place, statements)) : undefined;
+  return unswept ?? ((await isFinishedByStart(setting, wrong)) ? (unfinished[0] ?? rows[0]?.place) : undefined);
 }
 
 /** The tables in which the trial left a row in an intermediate state, which the baseline goes on to update or delete. */
-function unfinishedPlaces(plays: CleanPlays, { end }: Play, { trial, points }: CleanPlay): readonly string[] {
+function unfinishedPlaces(setting: RouteSetting, { end }: Play, { trial, points }: CleanPlay): readonly string[] {
   const isAt = (place: string) => (one: StateChange) => one.place === place;
   const isRemoved = (place: string): boolean =>
     !trial.end.changes.some(isAt(place)) &&
     (isInRedis({ table: place }) || points.some(({ commits }) => commits?.includes(baseNameOf(place))));
-  return plays.differences(end.changes, trial.end.changes, trial.sent).flatMap(({ side, change }) => {
+  return setting.comparison.differences(end.changes, trial.end.changes, trial.sent).flatMap(({ side, change }) => {
     const isLeft = side === "extra" && change.kind === "insert" && isRemoved(change.place);
     return isLeft || (side === "other" && end.changes.includes(change)) ? change.place : [];
   });
 }
 
 /** Whether an unknown recovery task may handle this table: no known poll reads it, or a rare background statement has used it. */
-function mayBeSwept({ target: { polls } }: CleanPlays, place: string, steps: Wrong["statements"]): boolean {
+function mayBeSwept({ target: { polls } }: RouteSetting, place: string, steps: Wrong["statements"]): boolean {
   const table = isInRedis({ table: place }) ? ANY_TABLE : baseNameOf(place);
   return !polls.reads(table) || (table !== ANY_TABLE && polls.rareOn(table).some((name) => !steps.includes(name)));
 }
 
 /** Restarts a process, and returns whether that finishes the work. Most recovery tasks also run at startup. */
-async function isFinishedByStart(plays: CleanPlays, { play, ended, review, reviewWith }: Wrong): Promise<boolean> {
-  const { target } = plays;
+async function isFinishedByStart(setting: RouteSetting, { play, ended, review, reviewWith }: Wrong): Promise<boolean> {
+  const { target, learnt, plays } = setting;
   await target.state.restore(ended, { keepsTimes: true });
-  await target.state.age(play.base, AGES_MS.claim, false, (_, site) => !plays.keptTimes.has(site));
+  await target.state.age(play.base, AGES_MS.claim, false, (_, site) => !learnt.keptTimes.has(site));
   await target.restarts.spare(hasKill(play.trial.plan) || plays.restoring.restarts === true);
   const isFinished = async (): Promise<boolean> => {
     // The startup may write unrelated rows, so check only the tables that were wrong.

@@ -11,15 +11,15 @@ import { trialOf } from "../../../model/run/trial-steps.ts";
 import type { FixedResponse } from "../../../model/target/target-dependencies.ts";
 import { foundBodies, missingReplies, wordsNear } from "../../../service/mocks/lookups/likely-shapes.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
-import type { CleanPlays } from "../clean/clean-plays.ts";
 import type { Play } from "../play.ts";
 import type { Guess } from "../responses/guessed-replies.ts";
+import type { RouteSetting } from "../route-setting.ts";
 
 /** The most response formats to try. Each costs one run of a trial. */
 const SHAPES_MAX = 60;
 
 export interface Experiment {
-  readonly plays: CleanPlays;
+  readonly setting: RouteSetting;
   /** The trial during which the mock had to guess a response. */
   readonly plan: TrialPlan;
   /** Runs a trial. Resolves to null if its breakpoint was not hit. Calling `isRight` may run more baselines. */
@@ -37,11 +37,11 @@ interface Occasion {
 
 /** Searches for a mock response to a lookup, and returns whether it found one that the service understands. */
 export async function learnLookup(experiment: Experiment, guess: Guess): Promise<boolean> {
-  const { target, service, main } = experiment.plays;
+  const { target, service, requests } = experiment.setting;
   const { guesses } = target.noise;
   const learned = service.running.dependencies?.standIns.find(({ name }) => name === guess.dependency)?.lookups.learned;
   if (learned === undefined || guess.found === undefined) return false;
-  if (!guesses.learned.has(siteOf(guess)) && guesses.isFirstTry(guess, main.name)) {
+  if (!guesses.learned.has(siteOf(guess)) && guesses.isFirstTry(guess, requests.main.name)) {
     const occasion = await occasionOf(experiment, guess);
     const use = (response: FixedResponse): void => void learned.set(guess.route, response);
     const best =
@@ -54,10 +54,10 @@ export async function learnLookup(experiment: Experiment, guess: Guess): Promise
 }
 
 /** Finds the trials that make the service send the lookup. Undefined if the lookup concerns nothing that the service created. */
-async function occasionOf({ plays, plan, play }: Experiment, guess: Guess): Promise<Occasion | undefined> {
-  const member = plays.main.name;
+async function occasionOf({ setting, plan, play }: Experiment, guess: Guess): Promise<Occasion | undefined> {
+  const member = setting.name;
   const failing = (fault: HandlerFault): TrialPlan => trialOf("fault", [{ do: "fail", member, fault }]);
-  const { points } = await plays.of([member]);
+  const { points } = await setting.baselines.of([member]);
   const isWrite = ({ at }: ObservedStep): boolean =>
     at.kind === "call" && routeAt(at.place).dependency === guess.dependency && at.place !== siteOf(guess);
   let blind: Occasion | undefined;
@@ -80,7 +80,7 @@ async function search(
   use: (response: FixedResponse) => void,
 ) {
   const { finds, whenFound, whenMissing } = occasion;
-  const words = wordsNear(experiment.plays.service.target.texts?.() ?? [], guess.route);
+  const words = wordsNear(experiment.setting.service.target.texts?.() ?? [], guess.route);
   const bodies = [...(occasion.body === undefined ? [] : [occasion.body]), ...foundBodies(guess.route, words)];
   const responses = bodies
     .slice(0, SHAPES_MAX)
@@ -108,11 +108,11 @@ async function search(
  * Rates a candidate response.
  * `understood`: the request succeeds with the usual number of calls to `site`, but leaves another state.
  */
-async function resultOfPlay({ plays, play }: Experiment, plan: TrialPlan, site: string) {
+async function resultOfPlay({ setting, play }: Experiment, plan: TrialPlan, site: string) {
   const callsIn = (points: readonly ObservedStep[]): number => points.filter(({ at }) => at.place === site).length;
-  const expected = callsIn((await plays.of([plays.main.name])).points);
+  const expected = callsIn((await setting.baselines.of([setting.name])).points);
   const played = await play(plan);
-  if (played === null || played.play.open.length > 0 || callsIn(plays.target.gate.observed) !== expected)
+  if (played === null || played.play.open.length > 0 || callsIn(setting.target.gate.observed) !== expected)
     return "misread";
   return (await played.isRight()) ? "right" : "understood";
 }

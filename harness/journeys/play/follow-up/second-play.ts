@@ -52,14 +52,17 @@ export async function secondPlay(player: TrialPlayer, plan: TrialPlan, first?: P
 
 /** Whether the run that has just ended has extra data and a background write, although the route has no background work. */
 async function hasUnusualLateWrite(
-  { route: { plays, name } }: TrialPlayer,
+  { route: { setting, name } }: TrialPlayer,
   { play, review }: Played,
 ): Promise<boolean> {
-  const { observed, job } = plays.target.gate;
+  const { observed, job } = setting.target.gate;
   const isLate = ({ at, isDurable }: ObservedStep) => at.isLate && isDurable;
   const mayBeStray = isWrong(review) && review.hasSurplus && !play.trial.plan.waitsMs;
   return (
-    mayBeStray && job.worker === undefined && observed.some(isLate) && !(await plays.of([name])).points.some(isLate)
+    mayBeStray &&
+    job.worker === undefined &&
+    observed.some(isLate) &&
+    !(await setting.baselines.of([name])).points.some(isLate)
   );
 }
 

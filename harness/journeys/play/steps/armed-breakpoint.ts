@@ -25,18 +25,18 @@ export class ArmedBreakpoint {
       // If `onHit` fails, let the paused statement continue. `untilHit` rethrows the error later.
       return action.catch(() => "go");
     };
-    this.disarm = play.setting.target.gate.arm({ ...breakpoint, onHit });
+    this.disarm = play.target.gate.arm({ ...breakpoint, onHit });
   }
 
   /** Waits, after the response, until the breakpoint is hit. Returns false if the service becomes idle first. */
   async untilHit(): Promise<boolean> {
-    const { target, quietMs } = this.#play.setting;
+    const { target, learnt } = this.#play.setting;
     const dueAt = performance.now() + (this.#at.isLate && this.#play.awaitsDelayedJob ? POLL_MS_MAX : 0);
     // Always wait `LATE_MS` longer, even if the breakpoint seems to be in the request and not in background work.
     // If the machine was busy during the baseline run, we may have mistaken background work for a part of the request.
     const isOver = () =>
-      target.waits.isSettled(quietMs + LATE_MS, this.#at.isLate ? POLL_MS_MAX : 0) && performance.now() >= dueAt;
-    await until(() => this.#hit !== undefined || isOver(), 3 * (quietMs + POLL_MS_MAX));
+      target.waits.isSettled(learnt.quietMs + LATE_MS, this.#at.isLate ? POLL_MS_MAX : 0) && performance.now() >= dueAt;
+    await until(() => this.#hit !== undefined || isOver(), 3 * (learnt.quietMs + POLL_MS_MAX));
     this.disarm();
     return (await this.#hit) !== undefined;
   }

@@ -8,7 +8,7 @@ import type { Play } from "../play.ts";
 
 /** `usual` has the steps of the request's baseline. The trial ends at the first further lookup after a time skip. */
 export async function takeBoundSteps(play: Play, usual: readonly ObservedStep[]): Promise<boolean> {
-  const { target, quietMs } = play.setting;
+  const { target, learnt } = play.setting;
   const providers = usual.flatMap(({ at }) => (at.kind === "call" ? routeAt(at.place).dependency : []));
   // A job may ask a mock about an open payment for ever, so the service would never settle.
   const hasLookedUp = (): boolean =>
@@ -19,8 +19,9 @@ export async function takeBoundSteps(play: Play, usual: readonly ObservedStep[])
     if (step.agedMs === undefined) await play.send(step.members, 0);
     else await play.ageTo(step.agedMs);
     if (bound?.kind === "whileQueued" && step !== steps.at(-1)) continue;
-    await until(() => hasLookedUp() || target.waits.isSettled(quietMs, POLL_MS_MAX), 3 * (quietMs + POLL_MS_MAX));
-    if (!hasLookedUp()) await target.waits.drain(quietMs);
+    const isOver = (): boolean => hasLookedUp() || target.waits.isSettled(learnt.quietMs, POLL_MS_MAX);
+    await until(isOver, 3 * (learnt.quietMs + POLL_MS_MAX));
+    if (!hasLookedUp()) await target.waits.drain(learnt.quietMs);
   }
   if (hasLookedUp()) play.end.hasLookedUp = true;
   return true;

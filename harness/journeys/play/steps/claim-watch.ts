@@ -9,12 +9,11 @@ const RESPONSE_MS_MAX = 500;
 export function watchClaims(play: Play): Disposable | undefined {
   const { claims } = play;
   if (claims === undefined) return undefined;
-  const { target } = play.setting;
   const { length } = play.outcomes;
   const starts = new WeakMap<object, Checkpoint | undefined>();
   // An error must not leave the poll hanging. The next look of the play reports a store that cannot be read.
-  const read = () => target.state.checkpoint().catch(() => undefined);
-  target.gate.claimWatch = {
+  const read = () => play.target.state.checkpoint().catch(() => undefined);
+  play.target.gate.claimWatch = {
     async beforePoll(session) {
       await until(() => play.outcomes.length > length, RESPONSE_MS_MAX);
       starts.set(session, await read());
@@ -26,7 +25,7 @@ export function watchClaims(play: Play): Disposable | undefined {
   };
   return {
     [Symbol.dispose]() {
-      target.gate.claimWatch = undefined;
+      play.target.gate.claimWatch = undefined;
     },
   };
 }

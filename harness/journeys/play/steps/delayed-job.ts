@@ -21,11 +21,14 @@ export async function sendBeforeJob(
   members: readonly string[],
   { at, replica = 0, beforeJob }: Options,
 ): Promise<void> {
-  const { gate } = play.setting.target;
+  const { gate } = play.target;
   const { promise, resolve } = deferred();
   const timer = setTimeout(
     resolve,
-    members.reduce((ms, one) => ms + 3 * play.setting.cleanMsOf(one) + play.setting.quietMs, DELAY_MS_MAX),
+    members.reduce(
+      (ms, one) => ms + 3 * play.setting.controlRuns.cleanMsOf(one) + play.setting.learnt.quietMs,
+      DELAY_MS_MAX,
+    ),
   );
   gate.pollsWaitFor = promise;
   await until(() => gate.open.flights.size === 0, DELAY_MS_MAX / 4);
@@ -33,7 +36,7 @@ export async function sendBeforeJob(
   try {
     for (const member of members) {
       await play.send([member], replica);
-      await play.setting.target.waits.settle(play.setting.quietMs);
+      await play.target.waits.settle(play.setting.learnt.quietMs);
       // The next request may send the same statement.
       disarm?.();
     }

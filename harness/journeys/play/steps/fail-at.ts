@@ -24,7 +24,7 @@ const AFTER_DISCONNECT_MS = 50;
 
 /** Sends a request, and injects the fault. Returns false if the request never reached the step to fail. */
 export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf<"fail">): Promise<boolean> {
-  const { service, target } = play.setting;
+  const { service, target, requests } = play.setting;
   const { trial } = play;
   const { id, form, at, isAfter = id === "reply-lost", holdsMs = 0 } = fault;
   if (fault.isStrict) play.end.isStrict = true;
@@ -36,7 +36,7 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
     await service.running.controls.sqlite?.chooseWrite({ table: at.place, verb: at.verb });
     return service.faults.around({ fault: "write-refused", moment: 1 }, names, send);
   }
-  const { kind } = play.setting.requestOf(member).job ?? {};
+  const { kind } = requests.named(member).job ?? {};
   const killsCommand = id === "kill" && !at.isLate && (kind === "command" || kind === "start");
   const step = killsCommand ? ({ fault: "kill-command" } as const) : faultStepOf(fault, names.operation);
   if (id === "response-lost") return service.faults.around(step, names, send);
@@ -101,7 +101,7 @@ function noteCallsInDoubt({ end, setting, trial }: Play, id: HandlerFault["id"],
 
 /** Disconnects the client while its request is paused at `at`, sends a retry, and then resumes the first request. */
 async function disconnectAt(play: Play, member: string, at: HandlerPoint): Promise<boolean> {
-  const { target, quietMs } = play.setting;
+  const { target, learnt, requests } = play.setting;
   const { promise: hangsUp, resolve: hangUp } = deferred();
   const rival = new Rival(play, member);
   const onHit = async (): Promise<"go"> => {
@@ -126,7 +126,7 @@ async function disconnectAt(play: Play, member: string, at: HandlerPoint): Promi
     } finally {
       breakpoint.disarm();
       await rival.ended;
-      await target.waits.settle(quietMs + AFTER_DISCONNECT_MS + play.setting.requestOf(member).tookMs);
+      await target.waits.settle(learnt.quietMs + AFTER_DISCONNECT_MS + requests.named(member).tookMs);
     }
   });
 }

@@ -11,11 +11,11 @@ import type { Play, PlaySetting } from "../play.ts";
 type SendFlows = (play: Play, plan: FlowPlan) => Promise<boolean>;
 
 /** For each route: the functions that send its flows. The key is a trial's `story`, the name of its pair of flows. */
-export const flowSendersOf = onceFor((_: PlaySetting) => new Map<string | undefined, SendFlows>());
+export const flowSendersOf = onceFor((_: PlaySetting["requests"]) => new Map<string | undefined, SendFlows>());
 
 export function takeFlowSteps(play: Play, flow: FlowPlan): Promise<boolean> {
   const { story } = play.trial.plan;
-  const send = flowSendersOf(play.setting).get(story);
+  const send = flowSendersOf(play.setting.requests).get(story);
   if (send === undefined) throw new Error(`no flows are ready ${story}`);
   return send(play, flow);
 }

@@ -24,7 +24,7 @@ export async function takeGeneratedSteps(
   steps: readonly GeneratedStep[],
   watch?: () => () => void,
 ): Promise<boolean> {
-  const { target, quietMs } = play.setting;
+  const { target, learnt } = play.setting;
   await using paused = new PausedRequests(play);
   const [expired, from] = [expiredPauses(steps), performance.now()];
   if (expired.length > 0) {
@@ -32,7 +32,7 @@ export async function takeGeneratedSteps(
     play.end.callsAfterPause = expired.flatMap(({ callsAhead = [] }) => callsAhead);
   }
   for (const [index, step] of steps.entries()) {
-    if (index > 0) await target.waits.settle(quietMs);
+    if (index > 0) await target.waits.settle(learnt.quietMs);
     if (step.afterMs) {
       await paused.beside(play.ageTo(step.afterMs, false));
       // Reset the simulated time, because a later request may take a new lease that must be able to expire too.
@@ -73,7 +73,7 @@ class PausedRequests implements AsyncDisposable {
       await resumed.promise;
       return "go";
     };
-    const disarm = this.#play.setting.target.gate.arm({ at, isAfter: false, onHit });
+    const disarm = this.#play.target.gate.arm({ at, isAfter: false, onHit });
     // Avoid the first replica: it gets all other requests, and may serve only one at a time.
     const ended = this.#play.send(members, this.#all.length + 1);
     const isReached = await Promise.race([reached.promise.then(() => true), ended.then(() => false)]).finally(disarm);
@@ -105,7 +105,7 @@ class PausedRequests implements AsyncDisposable {
   }
 
   async #endsAlone(work: Promise<unknown>, withinMs: number): Promise<boolean> {
-    const { target, main } = this.#play.setting;
+    const { target, requests } = this.#play.setting;
     const from = performance.now();
     let hasEnded = false;
     void Promise.allSettled([work]).then(() => {
@@ -113,7 +113,8 @@ class PausedRequests implements AsyncDisposable {
     });
     const isBlocked = async (): Promise<boolean> => {
       const silentMs = Math.min(target.gate.silentMs, performance.now() - from);
-      return silentMs > BLOCKED_AFTER_MS + main.tookMs || (silentMs > QUIET_MS && (await target.waits.isBlocked()));
+      if (silentMs > BLOCKED_AFTER_MS + requests.main.tookMs) return true;
+      return silentMs > QUIET_MS && (await target.waits.isBlocked());
     };
     await until(() => hasEnded || isBlocked(), withinMs);
     return hasEnded;

@@ -30,7 +30,7 @@ export async function overtake(
     }
     // If the competing request needs an id from the first request's response, wait for that response. A background job
     // may hit the breakpoint before the response has arrived.
-    if (other && play.setting.requestOf(other).follows) await until(() => play.outcomes.length > 0, HOLD_MS.most);
+    if (other && play.setting.requests.named(other).follows) await until(() => play.outcomes.length > 0, HOLD_MS.most);
     const replica = replicaOfRival(process, isAfter);
     await (otherWaitsAt ? rival.runUpTo(otherWaitsAt, first.promise) : rival.run(replica, untilPassed && at));
     if (third !== undefined) await nextRival.run(replica);

@@ -8,18 +8,18 @@ import { awaitsEarlierJob, replicaOfDelivery } from "./step-choices.ts";
 
 /** Returns false if a breakpoint was missed. Between steps, waits for the polls with an interval up to `pollMsMax`. */
 export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean> {
-  const { target, quietMs } = play.setting;
+  const { target, learnt } = play.setting;
   const { steps, kind } = play.trial.plan;
   for (const [index, step] of steps.entries()) {
-    if (index > 0) await target.waits.settle(quietMs, pollMsMax);
+    if (index > 0) await target.waits.settle(learnt.quietMs, pollMsMax);
     if (awaitsEarlierJob(step, steps[index - 1])) {
-      await target.waits.drain(quietMs);
-      await target.waits.settle(quietMs, POLL_MS_MAX);
+      await target.waits.drain(learnt.quietMs);
+      await target.waits.settle(learnt.quietMs, POLL_MS_MAX);
     }
     if ("agedMs" in step) {
-      if (step.do === "deliver") await target.waits.settle(quietMs, POLL_MS_MAX);
+      if (step.do === "deliver") await target.waits.settle(learnt.quietMs, POLL_MS_MAX);
       await play.ageTo(step.agedMs, false);
-      if (step.do === "deliver") await target.waits.settle(quietMs, POLL_MS_MAX);
+      if (step.do === "deliver") await target.waits.settle(learnt.quietMs, POLL_MS_MAX);
       // Reset the simulated time, because this step takes a new lease that must be able to expire too.
       delete play.end.agedMs;
     }

@@ -12,7 +12,7 @@ import type { Play, PlaySetting } from "../play.ts";
 const COMPUTING_SHARE = 0.15;
 
 /** For each route: the loops that have gone on for a whole wait. */
-const endlessLoopsOf = onceFor((_: PlaySetting) => new Set<string>());
+const endlessLoopsOf = onceFor((_: PlaySetting["requests"]) => new Set<string>());
 
 export class RivalProgress {
   /** Whether the competing request is stuck in a loop that repeats the same statement. */
@@ -33,23 +33,23 @@ export class RivalProgress {
   constructor(play: Play, replica: number, stillMs: number, member?: string) {
     this.#member = member;
     this.#play = play;
-    this.#replica = replica % play.setting.replicas;
+    this.#replica = replica % play.setting.learnt.replicas;
     this.#stillMs = stillMs;
-    this.#from = play.setting.target.gate.timeline.length;
+    this.#from = play.target.gate.timeline.length;
   }
 
   /**
    * A string that identifies how far the competing request has come: its replica, and the kinds of statements it sent.
    */
   get place(): string {
-    const sent = this.#play.setting.target.gate.timeline.slice(this.#from);
+    const sent = this.#play.target.gate.timeline.slice(this.#from);
     return JSON.stringify([this.#replica, ...new Set(sent.flatMap((one) => (one.isHousekeeping ? [] : one.kind)))]);
   }
 
   hasStopped(): boolean {
     const { target, service } = this.#play.setting;
     const [now, sent] = [performance.now(), target.gate.timeline.slice(this.#from)];
-    const loops = endlessLoopsOf(this.#play.setting);
+    const loops = endlessLoopsOf(this.#play.setting.requests);
     const loop = this.#member === undefined ? undefined : loopOf(this.#member, sent);
     this.isInLoop = loop !== undefined && loops.has(loop) && !this.#play.end.isSecondPlay;
     if (this.isInLoop) return true;

@@ -53,13 +53,13 @@ export class Rival {
    */
   async run(replica: number, goal?: HandlerPoint): Promise<void> {
     const [play, member] = [this.#play, this.#member];
-    const { target, quietMs } = play.setting;
+    const { target, learnt, requests, controlRuns, service } = play.setting;
     let isDone = member === undefined;
     const sentAt = performance.now();
     let stall: Stall | undefined;
     const { length } = target.gate.observed;
     // The job "polls" ends at once, because it only lets the polls through. Its work is done when they have run.
-    const isPoll = member === undefined || play.setting.requestOf(member).job?.kind === "polls";
+    const isPoll = member === undefined || requests.named(member).job?.kind === "polls";
     // If the paused work is a job and the competing request has committed, wait until the workers have polled.
     // That request may have enqueued a second job, which must get the chance to race with the paused job.
     const needsPolls = (): boolean =>
@@ -73,13 +73,13 @@ export class Rival {
       // Avoid an unhandled rejection. The caller awaits `ended` later, and gets the error there.
       this.ended.catch(() => undefined);
     }
-    const tookMs = member === undefined ? 0 : play.setting.cleanMsOf(member);
+    const tookMs = member === undefined ? 0 : controlRuns.cleanMsOf(member);
     const progress = new RivalProgress(play, replica, HOLD_MS.least + 2 * tookMs, this.#isFirst ? member : undefined);
     let job: RivalJob | undefined;
     const hasJobStopped = (): boolean => {
       const { size } = new Set(target.gate.observed.slice(length).map(({ at }) => at.statement?.name));
       job ??= new RivalJob(performance.now(), needsPolls() ? target.polls.jobPeriodMs : 0);
-      return job.hasStopped(performance.now(), size, quietMs);
+      return job.hasStopped(performance.now(), size, learnt.quietMs);
     };
     const isAtGoal = ({ at }: ObservedStep): boolean => at.statement?.name === goal?.statement?.name;
     const hasArrived = (): boolean =>
@@ -88,20 +88,20 @@ export class Rival {
       progress.hasStopped() && (progress.isInLoop || performance.now() - sentAt >= play.rivalPatienceMs);
     const isOver = async (): Promise<boolean> => {
       if (hasArrived()) return true;
-      const stillMs = quietMs - QUIET_MS + (member !== undefined && needsPolls() ? OTHER_JOB_MS : 0);
+      const stillMs = learnt.quietMs - QUIET_MS + (member !== undefined && needsPolls() ? OTHER_JOB_MS : 0);
       if (isDone && target.waits.isSettled(stillMs, needsPolls() ? POLL_MS_MAX : 0)) return true;
       play.wasBlocked = target.gate.silentMs > QUIET_MS / 2 && (await target.waits.isBlocked());
       return play.wasBlocked || (isDone ? hasJobStopped() : hasStopped());
     };
     const isInTime = await until(isOver, Math.max(HOLD_MS.atWork + 4 * tookMs, play.rivalPatienceMs));
-    if (!isInTime && isDone && !(await until(isOver, HOLD_MS.atWork + quietMs))) play.end.hasSlowRival = true;
+    if (!isInTime && isDone && !(await until(isOver, HOLD_MS.atWork + learnt.quietMs))) play.end.hasSlowRival = true;
     if (member !== undefined && !(isDone || hasArrived() || play.wasBlocked || progress.isInLoop)) {
-      const place = `${play.setting.requestOf(member).route} ${progress.place}`;
+      const place = `${requests.named(member).route} ${progress.place}`;
       stall = { place, heldMs: performance.now() - sentAt, tookMs: Infinity };
       play.stalls.push(stall);
     }
     play.rivalCommits = target.gate.observed.slice(length).flatMap(({ commits = [] }) => commits);
     play.hasRivalEnded = isDone;
-    if (!play.end.isInJob) play.end.heldUntil = play.setting.service.now();
+    if (!play.end.isInJob) play.end.heldUntil = service.now();
   }
 }

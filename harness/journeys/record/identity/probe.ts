@@ -7,8 +7,8 @@ import type { HttpRequest } from "../../../model/target/operation.ts";
 import { keepSecretsOf } from "../../../service/recorded-secrets.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../play/background/polls.ts";
-import { CleanPlays } from "../../play/clean/clean-plays.ts";
 import type { PlaySetting } from "../../play/play.ts";
+import { RouteSetting } from "../../play/route-setting.ts";
 import { QUIET_MS } from "../../play/service/waits.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
@@ -83,7 +83,7 @@ export async function sendCopy(
   const request = copy === recorded.request ? copy : (recorded.sign?.(copy) ?? copy);
   keepSecretsOf({ url: request.path, headers: request.headers, body: bodyTextOf(request) });
   const name = `${recorded.name}, changed`;
-  const plays = new CleanPlays(service, target, { ...recorded, name, request }, from);
+  const { plays } = new RouteSetting(service, target, { ...recorded, name, request }, from);
   const play = await plays.send(sequenceTrial("clean", [name]), (one) => one.send([name], 0));
   // Work that follows the response without a poll would otherwise write into the next play.
   const isLate = !target.noise.isEqual(target.state.changes(recorded.responded, recorded.settled), []);

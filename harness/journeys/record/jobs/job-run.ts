@@ -4,8 +4,8 @@ import { routeOfJob, type TimedJob } from "../../../model/run/timed-job.ts";
 import { outcomeOfExit, RUN } from "../../../model/target/command.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../play/background/polls.ts";
-import { CleanPlays } from "../../play/clean/clean-plays.ts";
-import type { FixedRequest } from "../../play/play.ts";
+import type { FixedRequest } from "../../play/route-requests.ts";
+import { RouteSetting } from "../../play/route-setting.ts";
 import { QUIET_MS } from "../../play/service/waits.ts";
 import { type Checkpoint, changedRows } from "../../play/state/checkpoint.ts";
 import type { ProbeSetting } from "../identity/probe.ts";
@@ -34,7 +34,7 @@ export async function runJob(
 ): Promise<Exchanged> {
   const own = requestOfJob(job);
   const calls = service.running.dependencies?.log.calls ?? [];
-  const play = await new CleanPlays(service, target, own, from).begin(
+  const play = await new RouteSetting(service, target, own, from).plays.begin(
     sequenceTrial("clean", [own.name], { crossesReplicas: true }),
   );
   const earlierCalls = calls.length;

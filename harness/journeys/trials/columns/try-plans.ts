@@ -3,7 +3,7 @@ import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { candidateIdOf, type PlannedTrial, settled, toPlay } from "../../plans/planned-trial.ts";
 import type { Handler } from "../../plans/route-plans.ts";
 import { mayUse } from "../../plans/route-plans.ts";
-import type { Start } from "../../play/clean/clean-plays.ts";
+import type { Start } from "../../play/clean/baselines.ts";
 import { isInJob } from "../../play/findings.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import type { Extent } from "../journey-route.ts";
@@ -20,8 +20,8 @@ const STILL_BLOCKED = implied(
 
 const SHARED_JOB = implied("shared-job", "another route tests the same job with data of the same shape");
 
-export async function handlerOf({ plays }: RouteRun, member: string, start: Start = {}): Promise<Handler> {
-  return { member, points: (await plays.of([member], start)).points };
+export async function handlerOf({ setting }: RouteRun, member: string, start: Start = {}): Promise<Handler> {
+  return { member, points: (await setting.baselines.of([member], start)).points };
 }
 
 /** Registers all planned trials for the scorecard, marks those that a rule makes unnecessary, and returns the rest. */

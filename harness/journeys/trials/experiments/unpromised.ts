@@ -10,11 +10,11 @@ import type { JourneyRoute } from "../journey-route.ts";
 
 /** Returns the second play if two plays go wrong in a way that `counts`. The route keeps neither of them. */
 export async function wrongPlayOf(
-  { run }: JourneyRoute,
+  { run, baselines }: JourneyRoute,
   plan: TrialPlan,
   counts: (played: Played) => boolean = () => true,
 ): Promise<Played | undefined> {
-  for (const sequence of plan.expects ?? []) await run.plays.of(sequence, plan);
+  for (const sequence of plan.expects ?? []) await baselines.of(sequence, plan);
   const play = async (isSecond: boolean): Promise<Played | undefined> => {
     const played = await run.player.play(plan, isSecond);
     if (played === null || !counts(played)) return undefined;
@@ -28,12 +28,12 @@ export function ask(route: JourneyRoute, situation: SituationId, question: Quest
   route.run.gaps.push(gapOf(route, situation, question));
 }
 
-export function gapOf({ run }: JourneyRoute, situation: SituationId, question: Question): QuestionGap {
+export function gapOf({ run, service }: JourneyRoute, situation: SituationId, question: Question): QuestionGap {
   return {
     situation,
     kind: run.facts.acceptsQuestions ? "limit" : "undecided",
     candidate: question.name,
     reason: `answer the question about ${question.name}`,
-    question: { ...question, message: redacted(question.message, run.plays.service.secrets) },
+    question: { ...question, message: redacted(question.message, service.secrets) },
   };
 }

@@ -125,14 +125,14 @@ export class Composer {
   }
 
   async #pointsOf(before: Steps, plain: GeneratedStep): Promise<readonly ObservedStep[]> {
-    const { name, plays } = this.#run;
+    const { name, target, plays } = this.#run.setting;
     const clean = (await handlerOf(this.#run, name)).points;
     if (before.length === 0) return clean;
     const probe = { ...generatedTrial([...before, plain]), ...this.#rivals?.start };
     if (!this.#canBeJudged(probe.steps)) return [];
     const known = this.#probes.get(probe.words);
     if (known !== undefined) return known;
-    const { gate } = plays.target;
+    const { gate } = target;
     let observed: readonly ObservedStep[] = [];
     await plays.send({ ...probe, kind: "clean" }, async (play) => {
       const isReached = await takeGeneratedSteps(play, probe.steps, () => {
@@ -149,11 +149,11 @@ export class Composer {
   }
 
   #canBeJudged(steps: Steps): boolean {
-    const { facts, plays } = this.#run;
+    const { facts, setting } = this.#run;
     const faults = steps.filter((step) => step.do === "fail");
     const sent = steps.flatMap(membersIn);
     if (sent.filter((one) => one === this.#rivals?.rival).length > 1) return false;
-    if (plays.main.onceBy !== undefined || facts.repeat?.effect !== "runs-again") return true;
+    if (setting.requests.main.onceBy !== undefined || facts.repeat?.effect !== "runs-again") return true;
     // This route is not idempotent, so count every possible execution: each request, each duplicate,
     // and the retry after a fault.
     const runs = sent.length + faults.filter((one) => one.hasDuplicate).length + Number(faults.length > 0);

@@ -81,9 +81,9 @@ export async function tryLostReplies(run: RouteRun): Promise<void> {
   await tryAll(run, ofCalls);
 }
 
-async function safeAgeOf({ run, contract }: JourneyRoute): Promise<number | undefined> {
-  const { name, plays, facts } = run;
-  const { pauseMs = AGES_MS.claim } = plays.service.target.file.journeys?.[facts.journey] ?? {};
+async function safeAgeOf({ run, contract, service, plays, target, learnt }: JourneyRoute): Promise<number | undefined> {
+  const { name, facts } = run;
+  const { pauseMs = AGES_MS.claim } = service.target.file.journeys?.[facts.journey] ?? {};
   const promised = typeof contract?.leaseMs === "number" ? [contract.leaseMs + AFTER_LEASE_MS] : [];
   const ages = [...promised, pauseMs / AGEINGS_MAX, AGES_MS.lease].filter((ms) => ms > 0 && ms <= pauseMs);
   if (facts.repeat?.effect === "runs-again") return undefined;
@@ -94,7 +94,7 @@ async function safeAgeOf({ run, contract }: JourneyRoute): Promise<number | unde
       // unless the contract lets the key expire sooner.
       await one.ageTo(AGEINGS_MAX * ms + (one.retentionMs < AGES_MS.lease ? 0 : AGES_MS.lease), false);
       // Give the service's cleanup job time to delete the expired idempotency key.
-      await plays.target.waits.settle(plays.quietMs, POLL_MS_MAX);
+      await target.waits.settle(learnt.quietMs, POLL_MS_MAX);
       await one.send([name], 0);
     });
     await plays.lookBeforeJobs(play);
@@ -105,12 +105,11 @@ async function safeAgeOf({ run, contract }: JourneyRoute): Promise<number | unde
 }
 
 async function refusedPayloadsOf(route: JourneyRoute): Promise<readonly string[]> {
-  const { run } = route;
   if (!hasOwnKey(route)) return [];
   const refused: string[] = [];
   for (const plan of (await payloadPlans(route)).filter(({ story }) => story === undefined).slice(0, PAYLOADS_MAX)) {
     const other = plan.steps.flatMap(membersIn).at(-1) ?? "";
-    if ((await run.try(plan))?.play.open.includes(other)) refused.push(other);
+    if ((await route.run.try(plan))?.play.open.includes(other)) refused.push(other);
   }
   return refused;
 }

@@ -87,7 +87,7 @@ export class JourneySearch {
   }
 
   async #takeTurn(route: JourneyRoute): Promise<void> {
-    const [{ run, request }, search, from] = [route, this.#searchOf(route), performance.now()];
+    const [{ run, request, service }, search, from] = [route, this.#searchOf(route), performance.now()];
     const [trials, gapCount, { count }] = [new Set(run.trials), run.gaps.length, search];
     try {
       await run.controlled(async () => {
@@ -103,7 +103,7 @@ export class JourneySearch {
       run.gaps.length = gapCount;
       search.count = count;
       run.facts.notTested = `during its sequences, ${error.message}`;
-      const hasKilled = [...run.plays.service.state.trialPlans.values()].some(hasKill);
+      const hasKilled = [...service.state.trialPlans.values()].some(hasKill);
       if (hasKilled && !expiredTokenIn(request.request)) this.#mayKill = false;
       await this.#recordAgain([route, ...this.#open]);
     }
@@ -112,12 +112,11 @@ export class JourneySearch {
 
   /** Runs the basic trials (a retry, concurrent duplicates, lost replies), and creates the route's sequence generator. */
   async #prepare(route: JourneyRoute): Promise<Composer> {
-    const { run } = route;
-    await tryRepeat(run);
-    await tryBursts(run, { isQuick: true });
-    await tryLostReplies(run);
-    const composer = new Composer(run, await ingredientsOf(route), this.#mayKill);
-    this.#composers.set(run, composer);
+    await tryRepeat(route);
+    await tryBursts(route, { isQuick: true });
+    await tryLostReplies(route.run);
+    const composer = new Composer(route.run, await ingredientsOf(route), this.#mayKill);
+    this.#composers.set(route.run, composer);
     return composer;
   }
 

@@ -15,12 +15,12 @@ export async function replaySequence(journey: JourneyRun, group: string, plan: G
   await recoverByRestarts(journey, await journey.record(({ name }) => name === group));
   const route = journey.routes.get(group);
   if (route === undefined || route.run.facts.notTested) return;
-  const { run } = route;
+  const { run, requests } = route;
   if (hasKill(plan)) await keepsSessions([route]);
   await tryLostReplies(run);
   if (plan.setup) await prepareRival(route, plan.setup, plan.story);
   for (const one of route.recorded ?? route.all) if (plan.steps.flatMap(membersIn).includes(one.name)) join(route, one);
-  const missing = () => plan.steps.flatMap(membersIn).find((name) => !run.plays.requests.has(name));
+  const missing = () => plan.steps.flatMap(membersIn).find((name) => !requests.has(name));
   if (missing()) await ingredientsOf(route);
   if (missing()) throw new Failure("usage", `the journey no longer sends ${missing()}: run \`fuzz\` again`);
   const { keep } = journey.service;

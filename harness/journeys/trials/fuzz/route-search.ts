@@ -40,7 +40,7 @@ export class RouteSearch {
     const played = await run.try(plan, { isGuess: true });
     if (played !== null) this.count += 1;
     if (played === null || run.findings.failureCount === 0) return;
-    run.plays.service.trialWatch?.tell(`shrinking the failure of ${run.name}`);
+    run.setting.service.trialWatch?.tell(`shrinking the failure of ${run.name}`);
     const smaller = await smallerFailures(run, composer, { moves, plan, played });
     await keepSmallest(run, plan, smaller);
   }

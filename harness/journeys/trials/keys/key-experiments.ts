@@ -11,12 +11,13 @@ import type { HttpRequest } from "../../../model/target/operation.ts";
 import { isFreeText, variedValue } from "../../../model/target/payload-variation.ts";
 import { INVALID_STATUSES } from "../../../model/target/target-operation.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
-import type { FixedRequest } from "../../play/play.ts";
+import type { FixedRequest } from "../../play/route-requests.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { handlerOf } from "../columns/try-plans.ts";
 import { effectAlone } from "../experiments/requests/lone-effect.ts";
 import { otherFieldsOf } from "../experiments/requests/other-fields.ts";
 import { asOtherUsers, copyOf } from "../experiments/requests/variants.ts";
+import type { JourneyRoute } from "../journey-route.ts";
 import { isReplay, type KeyedRoute, playWithKey, type Sent, unjudged } from "./key-play.ts";
 
 /** Limits the candidate payloads, because each one costs a restore and a request. */
@@ -103,11 +104,11 @@ export function acceptsSecond(route: KeyedRoute, first: Sent = {}): Promise<bool
  * Lists breakpoints at which the request has probably claimed its idempotency key: its first effect, and then its other
  * writes and calls from last to first.
  */
-export async function holdPoints(run: RouteRun): Promise<readonly HandlerPoint[]> {
-  const { points } = await handlerOf(run, run.name);
+export async function holdPoints(route: JourneyRoute): Promise<readonly HandlerPoint[]> {
+  const { points } = await handlerOf(route.run, route.run.name);
   const canBeHeld = (at: HandlerPoint) => at.statement && !at.isLate && !at.isImplicit;
   const held = points.filter(({ at }) => canBeHeld(at) && at.kind !== "read");
-  const effect = await effectPoint(run);
+  const effect = await effectPoint(route);
   return [...new Set([...(effect?.statement ? [effect] : []), ...held.map(({ at }) => at).reverse()])];
 }
 
@@ -115,15 +116,15 @@ export async function holdPoints(run: RouteRun): Promise<readonly HandlerPoint[]
  * Finds the request's first business write or outgoing call.
  * Writes to logs, caches, and idempotency-key tables do not count.
  */
-export async function effectPoint(run: RouteRun): Promise<HandlerPoint | undefined> {
-  const { points, trial } = await run.plays.of([run.name]);
+export async function effectPoint({ run, baselines, service }: JourneyRoute): Promise<HandlerPoint | undefined> {
+  const { points, trial } = await baselines.of([run.name]);
   const { records } = run;
   const effects = trial.end.changes.filter(({ place }) => !records.includes(place));
   const tables = effects.map(({ place }) => baseNameOf(place));
   const isEffect = ({ at, tables: own }: ObservedStep): boolean =>
     at.kind === "call" || (at.kind === "write" && own.some((table) => tables.includes(table)));
   const observed = points.find((one) => !one.at.isLate && isEffect(one));
-  if (observed !== undefined || run.plays.service.running.controls.sqlite === undefined) return observed?.at;
+  if (observed !== undefined || service.running.controls.sqlite === undefined) return observed?.at;
   // SQLite has no proxy to observe statements, so identify the write by its table and verb (insert, update, or delete).
   return effects.flatMap(({ place, kind }) =>
     kind === "call" ? [] : ({ kind: "write", place, verb: kind } as const),
@@ -134,8 +135,8 @@ export async function effectPoint(run: RouteRun): Promise<HandlerPoint | undefin
  * Whether an outgoing call may happen at or before this breakpoint.
  * Calls to the built-in payment mock are not observed, so they may come at any time.
  */
-export async function mayCallFirst(run: RouteRun, { kind }: HandlerPoint): Promise<boolean> {
-  const { points, trial } = await run.plays.of([run.name]);
+export async function mayCallFirst({ baselines, name }: JourneyRoute, { kind }: HandlerPoint): Promise<boolean> {
+  const { points, trial } = await baselines.of([name]);
   const isUnobserved =
     trial.end.changes.some((one) => one.kind === "call") && points.every(({ at }) => at.kind !== "call");
   return kind === "call" || isUnobserved;

@@ -55,17 +55,16 @@ export function unjudged(route: KeyedRoute): KeyedRoute {
 }
 
 export async function playWithKey<Value>(route: KeyedRoute, work: (play: KeyPlay) => Promise<Value>): Promise<Value> {
-  const { plays } = route.run;
-  const known = new Set(plays.requests.keys());
+  const known = new Set(route.requests.keys());
   const results: Value[] = [];
   try {
-    await plays.send(sequenceTrial("clean", [route.run.name]), async (play) =>
+    await route.plays.send(sequenceTrial("clean", [route.run.name]), async (play) =>
       results.unshift(await work(new KeyPlay(route, play))),
     );
     return results[0] as Value;
   } finally {
     // Unregister the temporary requests of this run, because no trial refers to them.
-    for (const name of plays.requests.keys()) if (!known.has(name)) plays.requests.delete(name);
+    for (const name of route.requests.keys()) if (!known.has(name)) route.requests.delete(name);
   }
 }
 
@@ -118,7 +117,7 @@ export class KeyPlay {
       hasWaited = !(await until(() => isDone, BLOCKED_AFTER_MS + 2 * this.#route.request.tookMs));
       return "go";
     };
-    const disarm = this.#play.setting.target.gate.arm({ at, isAfter: false, onHit });
+    const disarm = this.#play.target.gate.arm({ at, isAfter: false, onHit });
     await this.#send({}).finally(disarm);
     const got = await second;
     await this.#settle();
@@ -139,11 +138,11 @@ export class KeyPlay {
     const before = await this.#effects();
     const got = await this.send(sent);
     if (got.reading !== "success") return describe(got.outcome);
-    const { plays, name } = this.#route.run;
+    const { name, baselines, comparison } = this.#route;
     const isSame = first !== undefined && isReplay(got, first);
     // The first request's background job may still be writing, so new writes do not prove that the retry ran.
-    const hasJob = (await plays.of([name])).points.some(({ at }) => at.isLate);
-    if (!(isSame && hasJob) && !plays.isEqual(before, await this.#effects())) return "runs";
+    const hasJob = (await baselines.of([name])).points.some(({ at }) => at.isLate);
+    if (!(isSame && hasJob) && !comparison.isEqual(before, await this.#effects())) return "runs";
     return isSame ? "the first response" : describe(got.outcome);
   }
 
@@ -187,8 +186,8 @@ export class KeyPlay {
   }
 
   #settle(): Promise<void> {
-    const { target, quietMs } = this.#play.setting;
-    return target.waits.settle(quietMs);
+    const { target, learnt } = this.#play.setting;
+    return target.waits.settle(learnt.quietMs);
   }
 }
 

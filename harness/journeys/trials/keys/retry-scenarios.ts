@@ -98,9 +98,9 @@ export const afterFailure: KeyScenario = {
   injectsFault: true,
   isPromised: ({ stored }) => isDocumented(stored.failedBeforeEffect),
   async play(route) {
-    const at = await effectPoint(route.run);
+    const at = await effectPoint(route);
     if (at === undefined) return { notChecked: "no write before its response can be made to fail" };
-    if (await mayCallFirst(route.run, at))
+    if (await mayCallFirst(route, at))
       return { notChecked: "its first effect is a call, which may have happened despite an error" };
     return playWithKey(route, async (play) => {
       const failed = await play.sendFailing(at);
@@ -115,7 +115,7 @@ export const afterFailure: KeyScenario = {
 /** Sends `other` while a first request with the same key is in flight, and describes the response to `other`. */
 export async function meetInFlight(route: KeyedRoute, other: Sent): Promise<Seen> {
   let seen: Seen | undefined;
-  for (const at of (await holdPoints(route.run)).slice(0, HOLDS_MAX)) {
+  for (const at of (await holdPoints(route)).slice(0, HOLDS_MAX)) {
     const got = await playWithKey(route, (play) => play.sendWhileHeld(at, other));
     if (got === undefined) continue;
     if (got.reading !== "success") return { got: describe(got.outcome) };

@@ -4,8 +4,8 @@
  */
 
 import type { StateChange } from "../../../model/run/state-changes.ts";
-import type { Start } from "../../play/clean/clean-plays.ts";
-import type { FixedRequest } from "../../play/play.ts";
+import type { Start } from "../../play/clean/baselines.ts";
+import type { FixedRequest } from "../../play/route-requests.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { BuiltRival } from "../experiments/rivals/build-rival.ts";
 import { joinRival, type Rivals } from "../experiments/rivals/join-rival.ts";
@@ -29,13 +29,13 @@ export function joinSecond(
   rival: JourneyRequest,
   { words, attempt }: { readonly words: string; readonly attempt: number },
 ): SecondRequest {
-  const { plays, name } = route.run;
+  const { name, requests } = route;
   // `joinRival` caches its result for each `built` object. Pass a copy, so that a race trial that uses the same object
   // does not get the name that we choose here.
   const rivals = joinRival(route, { ...built }, rival, `${name} ${words}${attempt > 0 ? ` (${attempt + 1})` : ""}`);
-  const earlier = requestsUpToRival.get(plays.requestOf(rivals.rival))?.slice(0, -1) ?? [];
+  const earlier = requestsUpToRival.get(requests.named(rivals.rival))?.slice(0, -1) ?? [];
   const joinCopy = (copy: FixedRequest): string => {
-    const joined = plays.requestOf(join(route, copy));
+    const joined = requests.named(join(route, copy));
     requestsUpToRival.set(joined, [...earlier, { ...rival, ...joined }]);
     return joined.name;
   };
@@ -47,13 +47,13 @@ export function joinSecond(
  * and idempotency keys. Returns undefined if the service refuses one of the requests.
  */
 export async function effectsOf(route: JourneyRoute, sent: readonly string[], from: Start = {}) {
-  const { play, trial } = await route.run.plays.of(sent, from);
+  const { play, trial } = await route.baselines.of(sent, from);
   return play.open.length > 0 ? undefined : effectsIn(route, trial.end);
 }
 
-export function effectsIn(
-  { run: { records } }: JourneyRoute,
-  { changes }: Pick<JourneyRequest, "changes">,
-): readonly StateChange[] {
+export function effectsIn(route: JourneyRoute, { changes }: Pick<JourneyRequest, "changes">): readonly StateChange[] {
+  const {
+    run: { records },
+  } = route;
   return changes.filter(({ place }) => !records.includes(place));
 }

@@ -40,7 +40,7 @@ test.for([
 
 test("no-key-to-expire does not excuse a key in memory", () => {
   const whyOf = (request: object, losesMemory: boolean) =>
-    idOf(whyNoOldKey(routeOf(request, { hasFailed: () => false, plays: { losesMemory } })));
+    idOf(whyNoOldKey({ ...routeOf(request, { hasFailed: () => false }), plays: { losesMemory } as never }));
   expect([whyOf(plain, true), whyOf(keyed, true), whyOf(keyed, false)]).toEqual([
     "no-key-to-expire",
     "open",

@@ -36,23 +36,22 @@ export async function playRecipe(
   await recoverByRestarts(journey, await journey.record(({ name }) => name === group));
   const route = journey.routes.get(group);
   if (route === undefined || route.run.facts.notTested) return;
-  const { run } = route;
   const { keep } = journey.service;
   await prepare(route, trials);
   if (keep === undefined) {
-    for (const plan of trials) await run.confirm(plan);
+    for (const plan of trials) await route.run.confirm(plan);
     return;
   }
   // The first run of a failing trial is followed by baseline runs, which overwrite its final state.
   // So run a throwaway copy first.
-  await tryAll(run, structuredClone(trials));
-  await tryAll(run, trials);
-  await keep(() => tryAll(run, trials));
+  await tryAll(route.run, structuredClone(trials));
+  await tryAll(route.run, trials);
+  await keep(() => tryAll(route.run, trials));
 }
 
 /** Recreates the checkpoints and the additional requests that the saved trials refer to. */
 export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {
-  const { run, all, recorded = all } = route;
+  const { all, recorded = all, requests, checkpoints, baselines } = route;
   if (plans.some((plan) => hasKill(plan) || (plan.start && "hasCrashed" in plan.start))) await keepsSessions([route]);
   const known = [...recorded, ...(await secondOperationsOf(route)), ...olderRivalsOf(route)];
   const named = <One extends { readonly name: string }>(some: readonly One[], name: string): One => {
@@ -72,17 +71,17 @@ export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]):
       await answerPlans(route);
       known.push(...olderUsesOf(route, plan));
     } else if (plan.kind === "variation" || (plan.kind === "repeat" && !start)) await prepareKeyTrials(route, plan);
-    if (plan.kind === "variation" && steps.flatMap(membersIn).some((one) => !run.plays.requests.has(one)))
+    if (plan.kind === "variation" && steps.flatMap(membersIn).some((one) => !requests.has(one)))
       await secondOperationPlans(route);
-    if (start && "hasCrashed" in start) run.plays.checkpoints.set(story, await afterCrash(route));
-    else if (start && "agedMs" in start) run.plays.checkpoints.set(story, await agedAnew(route, start.agedMs));
-    else if (start && "after" in start) run.plays.checkpoints.set(story, named(all, start.after).after);
-    else if (start && !run.plays.checkpoints.has(story)) await prepareSeries(route, start);
-    for (const name of steps.flatMap(membersIn)) if (!run.plays.requests.has(name)) join(route, named(known, name));
-    if (plan.isOfRules && !run.plays.checkpoints.has(story))
+    if (start && "hasCrashed" in start) checkpoints.set(story, await afterCrash(route));
+    else if (start && "agedMs" in start) checkpoints.set(story, await agedAnew(route, start.agedMs));
+    else if (start && "after" in start) checkpoints.set(story, named(all, start.after).after);
+    else if (start && !checkpoints.has(story)) await prepareSeries(route, start);
+    for (const name of steps.flatMap(membersIn)) if (!requests.has(name)) join(route, named(known, name));
+    if (plan.isOfRules && !checkpoints.has(story))
       throw new Failure("usage", `only a whole run reaches the state ${story}: run all of it again`);
-    for (const sequence of expects) await run.plays.of(sequence, plan);
+    for (const sequence of expects) await baselines.of(sequence, plan);
     if (isInJob(plan) && steps[0]?.do === "overtake" && new Set(steps[0].members).size === 2)
-      await playBeforeJob(run, steps[0].members, plan);
+      await playBeforeJob(route, steps[0].members, plan);
   }
 }

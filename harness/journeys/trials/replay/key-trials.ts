@@ -16,24 +16,23 @@ import { hasOwnKey, type JourneyRoute } from "../journey-route.ts";
  * exist in this run.
  */
 export async function prepareKeyTrials(route: JourneyRoute, saved: TrialPlan): Promise<void> {
-  const { requests, checkpoints } = route.run.plays;
   const members = saved.steps.flatMap(membersIn);
   if (formIn({ sent: members })) for (const plan of [otherFormPlans, differentOperationPlans]) await plan(route);
   const planners = [usedKeyPlans, otherUserPlans, payloadPlans, objectPlans, secondCredentialPlans];
   for (const plan of hasOwnKey(route) ? planners : []) {
-    const hasStart = saved.start !== undefined || checkpoints.has(saved.story);
-    if (hasStart && members.every((member) => requests.has(member))) return;
+    const hasStart = saved.start !== undefined || route.checkpoints.has(saved.story);
+    if (hasStart && members.every((member) => route.requests.has(member))) return;
     const same = (await plan(route)).find(({ steps }) => steps.flatMap(membersIn).at(-1) === members.at(-1));
     if (same === undefined || saved.start !== undefined || saved.story === undefined) continue;
     // An earlier release may have saved the trial with another name for its starting checkpoint. Register the matching
     // checkpoint of this run under that name.
     const isAfterFirst = members.length === 1 && same.steps.length > 1;
-    const checkpoint = isAfterFirst ? await afterRequest(route, same) : checkpoints.get(same.story);
-    if (checkpoint) checkpoints.set(saved.story, checkpoint);
+    const checkpoint = isAfterFirst ? await afterRequest(route, same) : route.checkpoints.get(same.story);
+    if (checkpoint) route.checkpoints.set(saved.story, checkpoint);
   }
 }
 
-async function afterRequest({ run: { plays, name } }: JourneyRoute, plan: TrialPlan) {
+async function afterRequest({ name, plays }: JourneyRoute, plan: TrialPlan) {
   await plays.send({ ...plan, kind: "clean" }, (play) => play.send([name], 0));
   return plays.keepAs(`${plan.story} and ${name}`);
 }

@@ -8,7 +8,7 @@ import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
 import { withHashesAt } from "../../../model/target/personal-data.ts";
 import { redacted } from "../../../model/target/secrets.ts";
-import type { FixedRequest } from "../../play/play.ts";
+import type { FixedRequest } from "../../play/route-requests.ts";
 import { type Checkpoint, changedRows, holds } from "../../play/state/checkpoint.ts";
 import { isSealed } from "../../record/identity/signers.ts";
 import { journeyActionsOf } from "../../record/journey-actions.ts";
@@ -29,7 +29,7 @@ const UPLOAD = /^\(\d+ bytes\)$|\ufffd/;
 const newTextsOf = onceFor((_: Checkpoint) => new Map<string, boolean>());
 
 export function withScripts(route: JourneyRoute, trials: readonly RouteTrial[]): readonly ConfirmedTrial[] {
-  const { trialPlans } = route.run.plays.service.state;
+  const { trialPlans } = route.service.state;
   return trials.map((trial) => {
     const isWanted = trial.end.isSecondPlay && !trial.fault && trial.kind !== "clean";
     const plan = isWanted ? trialPlans.get(trial.reference) : undefined;
@@ -38,7 +38,7 @@ export function withScripts(route: JourneyRoute, trials: readonly RouteTrial[]):
 }
 
 export function scriptOf(route: JourneyRoute, plan: TrialPlan, reference: string): TrialScript | NoScript {
-  const { requests: known, service } = route.run.plays;
+  const { requests: known, service } = route;
   const { secrets, target, refusals } = service;
   const all = sequenceOf(route.request, route.all);
   const steps = plan.steps.map((step) => ("members" in step ? step.members.slice(0, LIMITS.atOnce) : [step.member]));
@@ -144,18 +144,14 @@ function neededOf(setup: readonly Linked[], later: readonly Linked[]): readonly 
   return needed;
 }
 
-function requestsBefore(
-  { request, run }: JourneyRoute,
-  { start, setup, walk }: TrialPlan,
-  all: readonly JourneyRequest[],
-) {
+function requestsBefore(route: JourneyRoute, { start, setup, walk }: TrialPlan, all: readonly JourneyRequest[]) {
   if (walk) return undefined;
   if (setup) {
-    const rival = setup.followsAnchor ? undefined : run.plays.requests.get(setup.name);
+    const rival = setup.followsAnchor ? undefined : route.requests.get(setup.name);
     return rival && requestsUpToRival.get(rival)?.slice(0, -1);
   }
   const after = start && "after" in start ? start.after : undefined;
-  const at = all.findIndex(({ name }) => name === (after ?? request.name));
+  const at = all.findIndex(({ name }) => name === (after ?? route.request.name));
   return all.slice(0, after === undefined ? at : at + 1);
 }
 

@@ -32,7 +32,7 @@ export class EarlierRoutes {
    * `behaviour` describes that baseline. If an earlier run saw a different behaviour, its saved results are kept only
    * if they contain a failure.
    */
-  adopt({ run, request }: JourneyRoute, behaviour: string): void {
+  adopt({ run, request, target }: JourneyRoute, behaviour: string): void {
     const earlier = this.#routes.get(run.name);
     if (earlier === undefined) return;
     const known = this.#adopted.get(run.name) ?? new Set();
@@ -44,7 +44,7 @@ export class EarlierRoutes {
     if (alike.length === 0 || this.#reopened.has(run.name)) return;
     this.#markFinished(earlier, alike);
     const { brokenRules } = earlier.lessons;
-    if (brokenRules) run.plays.target.noise.brokenRules.set(request.route, brokenRules);
+    if (brokenRules) target.noise.brokenRules.set(request.route, brokenRules);
     for (const { group, hasFailure } of alike.filter((one) => !known.has(one))) {
       this.#addFindings(group, run);
       if (hasFailure) this.#service.trialWatch?.fail(group);

@@ -55,7 +55,7 @@ export class JourneyProgress implements ProgressNotes {
   }
 
   addRoute(route: JourneyRoute): void {
-    if (route.run.plays.target !== this.#first.target) return;
+    if (route.target !== this.#first.target) return;
     const behaviour = behaviourOf(route);
     this.#behaviours.set(route.run.name, behaviour);
     this.#earlier.adopt(route, behaviour);
@@ -64,8 +64,8 @@ export class JourneyProgress implements ProgressNotes {
   of(route: JourneyRoute): Milestones {
     const known = this.#savers.get(route);
     if (known) return known.milestones;
-    const { run } = route;
-    const describe = this.#environments.get(run.plays.target);
+    const { run, target } = route;
+    const describe = this.#environments.get(target);
     if (describe === undefined) throw new Error("an environment must be added before its first trial");
     const milestones = new Milestones(run, this.#first.agenda.listOf(run.name).finishedEarlier);
     earlierWorkOn(run).milestones = milestones;
@@ -83,8 +83,8 @@ export class JourneyProgress implements ProgressNotes {
   }
 
   afterTurn(environment: object): void {
-    for (const [{ run }, { milestones }] of this.#savers) {
-      if (run.plays.target !== environment || run.facts.notTested) continue;
+    for (const [{ run, target }, { milestones }] of this.#savers) {
+      if (target !== environment || run.facts.notTested) continue;
       milestones.markLateWrites();
       if (!run.needsControl) milestones.prove();
       milestones.release();
@@ -141,7 +141,7 @@ export class JourneyProgress implements ProgressNotes {
       stops: [...findings.stops],
       wrongStops: [...findings.wrongStops],
       opened: PHASES.flatMap((one) => (one.hasOpening && !openings.has(one) ? one.title : [])),
-      keptTimes: [...new Set([...keptTimes, ...route.run.plays.keptTimes])],
+      keptTimes: [...new Set([...keptTimes, ...route.learnt.keptTimes])],
       brokenRules: target.noise.brokenRules.get(route.request.route),
       jobOwner: owner ? { name: owner, route: jobOwner.name } : undefined,
       keyChecks: agenda.keyChecks.savedOf(route),

@@ -146,12 +146,12 @@ export class Milestones {
   }
 
   mark(end: End = {}): void {
-    const { service, restoring } = this.#run.plays;
+    const { service, plays } = this.#run.setting;
     const news = this.#takeNews();
     const isEmpty = end.finishes === undefined && Object.values(news).every(({ length }) => length === 0);
     // Save nothing after Ctrl-C, because the last trial may be incomplete.
     if (isEmpty || service.signal.aborted) return;
-    const mayWriteLate = this.#phase?.awaitsLateWrites && news.trials.length > 0 && !restoring.restarts;
+    const mayWriteLate = this.#phase?.awaitsLateWrites && news.trials.length > 0 && !plays.restoring.restarts;
     this.#waiting.push({
       milestone: { ...this.#place, ...end, ...news },
       atMs: performance.now(),
@@ -180,7 +180,7 @@ export class Milestones {
    * Call this between two trials.
    */
   release({ hasWaited = false } = {}): void {
-    const { target, service } = this.#run.plays;
+    const { target, service } = this.#run.setting;
     if (target.strays.observations.length > 0 || service.signal.aborted) return;
     const now = hasWaited ? Infinity : performance.now();
     const count = this.#waiting.findIndex(({ isProven, atMs, waitsMs }) => !isProven || now < atMs + waitsMs);
@@ -193,7 +193,7 @@ export class Milestones {
     const isDue =
       oldest !== undefined &&
       performance.now() - oldest.atMs >= CONTROL_AFTER.ms &&
-      run.plays.service.state.trialPlans.size - oldest.plays >= CONTROL_AFTER.plays;
+      run.setting.service.state.trialPlans.size - oldest.plays >= CONTROL_AFTER.plays;
     if (isDue && !run.hasJustWorked) await run.control();
     if (isDue || run.hasJustWorked) this.prove();
     this.release();

@@ -54,7 +54,7 @@ export class ResumedRun implements Disposable {
     const progress = new JourneyProgress(journey, this.#log, earlier);
     progress.addEnvironment(journey.target, (route, only) => {
       const group = traces.addedTo(recordOf(journey, route, true, only));
-      const { source } = withQuestionedLines(route.run.record(), route.run).facts;
+      const { source } = withQuestionedLines(route.run.record(), route).facts;
       return source ? { ...group, facts: { ...group.facts, source } } : group;
     });
     journey.agenda.progress = progress;

@@ -26,8 +26,8 @@ const UNSAVED_FACTS = [
  * Returns a hash of how the route behaves without faults: the shape of the request, the tables and other places that it
  * writes, and the effect of a repeat. A resumed run compares the hashes to see whether saved results are still valid.
  */
-export function behaviourOf({ request, run: { plays, facts } }: JourneyRoute): string {
-  const places = plays.differences(plays.trials[0]?.end.changes ?? [], []).map(({ change }) => change.place);
+export function behaviourOf({ request, run: { facts }, comparison, baselines }: JourneyRoute): string {
+  const places = comparison.differences(baselines.trials[0]?.end.changes ?? [], []).map(({ change }) => change.place);
   return shortHash(JSON.stringify([request.shape, facts.repeat?.effect, [...new Set(places)].sort()]));
 }
 
@@ -63,7 +63,7 @@ export class RouteSaver {
     const { facts, trials, ...group } = this.#describe(this.#route, wanted);
     const omitted = group.omitted.filter((note) => !this.milestones.postponedNotes.has(note));
     const described = [...trials];
-    const baselines = new Set(run.plays.trials);
+    const baselines = new Set(this.#route.baselines.trials);
     const newBaselines = [...baselines].filter((one) => !this.#baselines.has(one));
     for (const one of newBaselines) this.#baselines.add(one);
     return {

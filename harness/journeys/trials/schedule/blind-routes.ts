@@ -16,15 +16,15 @@ const UNKNOWN_WORKER: CellGap = {
 };
 
 /** Says why the route cannot pass, if a write that its trials compare bypasses Idemproof's database proxies. */
-export function blindObstacles({ plays, facts }: RouteRun): readonly string[] {
-  const changes = plays.trials[0]?.end.changes ?? [];
-  const compared = plays.differences(changes, []).map(({ change }) => change.place);
-  const unseen = plays.unseenWrites.find(
-    ({ place }) => compared.includes(place) && !plays.target.noise.isIgnored(place),
+export function blindObstacles({ setting, facts }: RouteRun): readonly string[] {
+  const changes = setting.baselines.trials[0]?.end.changes ?? [];
+  const compared = setting.comparison.differences(changes, []).map(({ change }) => change.place);
+  const unseen = setting.learnt.unseenWrites.find(
+    ({ place }) => compared.includes(place) && !setting.target.noise.isIgnored(place),
   );
   return unseen && facts.answer !== "untested" ? [unseenInWords(unseen)] : [];
 }
 
-export function blindGaps({ plays }: RouteRun): readonly CellGap[] {
-  return plays.hasUnknownWorker ? [UNKNOWN_WORKER] : [];
+export function blindGaps({ setting }: RouteRun): readonly CellGap[] {
+  return setting.learnt.hasUnknownWorker ? [UNKNOWN_WORKER] : [];
 }

@@ -13,10 +13,10 @@ import { until } from "../../../service/until.ts";
 import type { JourneyContext } from "../../journey-context.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../play/background/polls.ts";
-import { CleanPlays } from "../../play/clean/clean-plays.ts";
 import { mayFillCache } from "../../play/clean/noise.ts";
 import { isSamePoint } from "../../play/gate/point-names.ts";
 import type { Play } from "../../play/play.ts";
+import { RouteSetting } from "../../play/route-setting.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import { changedRows, tablesIn } from "../../play/state/checkpoint.ts";
 import { isCredentialOf } from "../../record/credential-headers.ts";
@@ -71,20 +71,20 @@ export class Clone {
   }
 
   /** Takes over the baselines of a route, if a control run here ends exactly as its first baseline did. */
-  async adopt(request: JourneyRequest, theirs: CleanPlays): Promise<CleanPlays | undefined> {
-    const { service, target } = this.#own;
+  async adopt(request: JourneyRequest, theirs: RouteSetting): Promise<RouteSetting | undefined> {
+    const { target } = this.#own;
     target.polls.heartbeats.noteWork(theirs.target.polls.heartbeats.work);
     target.aliases.noteHelp(theirs.target.aliases.needed);
-    const plays = theirs.clonedTo(service, target);
-    const { trial, points } = await plays.of([request.name]);
-    const isEqual = (actual: Changes): boolean => plays.isEqual(actual, trial.end.changes);
+    const setting = clonedSetting(theirs, this.#own);
+    const { trial, points } = await setting.baselines.of([request.name]);
+    const isEqual = (actual: Changes): boolean => setting.comparison.isEqual(actual, trial.end.changes);
     // Trials take their breakpoints from the baseline, so its statements must have the same names here.
     const agrees = ({ play, steps }: Control): boolean =>
       play.open.length === 0 &&
       isEqual(play.end.changes) &&
       points.every(({ at, isDurable }) => !isDurable || steps.some((one) => isSamePoint(one.at, at)));
     const earlier = this.#controls.get(request);
-    return (earlier && agrees(earlier)) || agrees(await controlRun(plays, request, isEqual)) ? plays : undefined;
+    return (earlier && agrees(earlier)) || agrees(await controlRun(setting, request, isEqual)) ? setting : undefined;
   }
 
   async #problemWith(all: readonly JourneyRequest[]): Promise<string | undefined> {
@@ -97,10 +97,10 @@ export class Clone {
   /** Whether the request gets its recorded status, and makes its calls and its own writes. Values are compared later. */
   async #repeats(request: JourneyRequest, keepsTimes: boolean): Promise<boolean> {
     const { service, target } = this.#own;
-    const plays = new CleanPlays(service, target, request, request.before);
-    plays.restoring = { keepsTimes };
+    const setting = new RouteSetting(service, target, request, request.before);
+    setting.plays.restoring = { keepsTimes };
     const lasting = request.changes.filter((one) => !one.expires && !mayFillCache(request, one));
-    const control = await controlRun(plays, request, (actual) => hasPlaces(actual, lasting));
+    const control = await controlRun(setting, request, (actual) => hasPlaces(actual, lasting));
     const { play } = control;
     const early = target.state.changes(request.before, request.responded);
     const needed = lasting.filter((one) => one.kind === "call" || hasPlaces(early, [one]));
@@ -109,6 +109,17 @@ export class Clone {
     const [response] = play.end.responses;
     return response?.status === play.recordedResponseOf(request.name).status && hasPlaces(play.end.changes, needed);
   }
+}
+
+/** Copies what the first environment knows about a route. A control must agree in the clone before any trial. */
+function clonedSetting({ name, requests, plays, learnt, baselines }: RouteSetting, own: Copy): RouteSetting {
+  const clone = new RouteSetting(own.service, own.target, requests.main, plays.checkpointOf(undefined));
+  const { keptTimes, replicas, quietMs, varyingFields, results } = learnt;
+  Object.assign(clone.learnt, { keptTimes, replicas, quietMs, varyingFields, results });
+  Object.assign(clone.plays, { restoring: plays.restoring, isInstallerOrSignIn: plays.isInstallerOrSignIn });
+  clone.requests.set(name, requests.named(name));
+  clone.baselines.takeOver(baselines);
+  return clone;
 }
 
 /** With an address of the first environment, a clone could call its mocks, or write to its stores. */
@@ -139,24 +150,23 @@ function samplesOf(all: readonly JourneyRequest[]): readonly JourneyRequest[] {
 
 /** Unlike the control runs between trials, this one ignores no further difference. It also shows how jobs end here. */
 async function controlRun(
-  plays: CleanPlays,
+  { target, learnt, plays }: RouteSetting,
   request: JourneyRequest,
   isRight: (actual: Changes) => boolean,
 ): Promise<Control> {
-  const { target, quietMs } = plays;
   const { name, steps, responded, settled } = request;
   const play = await plays.begin(sequenceTrial("clean", [name]));
   await play.send([name], 0);
-  await target.waits.drain(quietMs);
+  await target.waits.drain(learnt.quietMs);
   if (steps.some(({ at }) => at.isLate) || changedRows(responded, settled).length > 0) {
     await target.waits.settle(PAUSES_MS.short, POLL_MS_MAX);
     target.gate.job.noteEnd();
   }
   const isOver = async (): Promise<boolean> => {
-    const isSettled = target.waits.isSettled(quietMs + LATE_MS, POLL_MS_MAX);
+    const isSettled = target.waits.isSettled(learnt.quietMs + LATE_MS, POLL_MS_MAX);
     return isRight(await play.look()) || isSettled;
   };
-  await until(isOver, 3 * (quietMs + POLL_MS_MAX), LOOK_EVERY_MS);
+  await until(isOver, 3 * (learnt.quietMs + POLL_MS_MAX), LOOK_EVERY_MS);
   return { play, steps: [...target.gate.observed] };
 }
 

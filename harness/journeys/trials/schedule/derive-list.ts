@@ -21,12 +21,12 @@ export interface Listing {
 }
 
 export async function deriveList({ agenda, routes }: Listing, route: JourneyRoute, isQuick: boolean): Promise<void> {
-  const { request, run, all } = route;
+  const { request, run, all, baselines, plays, requests } = route;
   const list = agenda.listOf(run.name);
-  const { points } = await run.plays.of([run.name]);
+  const { points } = await baselines.of([run.name]);
   const hasJob = points.some(({ at }) => at.isLate);
-  const restartMs = run.plays.restoring.restarts ? agenda.costs.restartMs : 0;
-  list.cleanMs = AROUND_REQUEST_MS + (await run.plays.of([run.name, run.name])).tookMs / 2 + restartMs;
+  const restartMs = plays.restoring.restarts ? agenda.costs.restartMs : 0;
+  list.cleanMs = AROUND_REQUEST_MS + (await baselines.of([run.name, run.name])).tookMs / 2 + restartMs;
   const urgency = urgencyOf(request, all);
   list.weight = Math.max(list.weight, 1 + urgency);
   list.isLast = urgency < 0 || isPage(request) || run.writesOnlyRecords;
@@ -38,7 +38,7 @@ export async function deriveList({ agenda, routes }: Listing, route: JourneyRout
     route,
     isQuick,
     handler: { member: run.name, points: own },
-    isOnce: request.onceBy !== undefined || run.plays.requestOf(run.name).onceBy !== undefined,
+    isOnce: request.onceBy !== undefined || requests.named(run.name).onceBy !== undefined,
     hasKey: hasOwnKey(route),
     calls: own.filter(({ at }) => at.kind === "call").length,
   };
@@ -61,10 +61,8 @@ export function gets(
   phase: Pick<ListedPhase, "isBasic" | "isBasicFor">,
   isQuick: boolean,
 ): boolean {
-  const { run } = route;
-  return (
-    phase.isBasic || !isQuick || !(run.writesOnlyRecords || run.plays.isCostly) || Boolean(phase.isBasicFor?.(route))
-  );
+  const { run, plays } = route;
+  return phase.isBasic || !isQuick || !(run.writesOnlyRecords || plays.isCostly) || Boolean(phase.isBasicFor?.(route));
 }
 
 /** Finds the earlier route that starts the same job, and on which `--quick` tests it. */

@@ -54,8 +54,8 @@ export async function follow(own: Follower, first: Copy, recorded: Requests): Pr
   return async (theirs) => {
     const { request, run } = theirs;
     if (run.facts.notTested) return undefined;
-    const plays = all.includes(request) ? await clone.adopt(request, run.plays) : undefined;
-    const route = plays ? await own.addRoute({ request, plays }, all) : await withOwnBaselines(theirs);
+    const setting = all.includes(request) ? await clone.adopt(request, theirs) : undefined;
+    const route = setting ? await own.addRoute({ request, setting }, all) : await withOwnBaselines(theirs);
     if (route === undefined || run.facts.notTested) return undefined;
     // Copy the route's facts from the first environment, because the judge will evaluate these trials against them.
     Object.assign(route.run.facts, run.facts);

@@ -11,8 +11,8 @@ import { contractOfJourney, type JourneyFile, plainRoute } from "../../../model/
 import { plainAnswerOf } from "../../../model/target/route-answer.ts";
 import { until } from "../../../service/until.ts";
 import type { JourneyContext } from "../../journey-context.ts";
-import { CleanPlays } from "../../play/clean/clean-plays.ts";
 import { RouteRun } from "../../play/route-run.ts";
+import { RouteSetting } from "../../play/route-setting.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import { findWriters, latestWorkMs, type Stretch, stretchesOf, type Writer } from "../../record/find-writers.ts";
@@ -116,8 +116,8 @@ export class JourneyRun {
     onRecorded(distinct.filter(({ name }) => this.agenda.listOf(name).depth !== "repeat").length);
     this.#waiting = await Promise.all(
       distinct.map((request) => {
-        const plays = new CleanPlays(this.service, this.target, request, request.before);
-        return this.#madeOf({ request, plays, problem: NOT_BEGUN }, all);
+        const setting = new RouteSetting(this.service, this.target, request, request.before);
+        return this.#madeOf({ request, setting, problem: NOT_BEGUN }, all);
       }),
     );
     this.#roles = await rolesIn(this.service, this.target, withoutJobs(all));
@@ -335,12 +335,13 @@ export class JourneyRun {
   }
 
   async #madeOf(writer: Writer, withJobs: readonly JourneyRequest[]): Promise<JourneyRoute> {
-    const { request, plays, isRefused = false } = writer;
+    const { request, setting, isRefused = false } = writer;
     const recorded = recordingFor(request, withJobs);
     const all = sequenceOf(request, recorded);
     const facts = await factsOf(writer, all, this.name, this.#roles);
-    const run = new RouteRun(plays, facts, this.agenda.findingsOf(request.name));
+    const run = new RouteRun(setting, facts, this.agenda.findingsOf(request.name));
     return {
+      ...setting,
       request,
       run,
       all,
@@ -355,22 +356,21 @@ export class JourneyRun {
   }
 
   async routeOf(writer: Writer, all: readonly JourneyRequest[]): Promise<JourneyRoute> {
-    const { request, plays, problem } = writer;
+    const { request, setting, problem } = writer;
     const route = await this.#madeOf(writer, all);
-    const { run } = route;
-    plays.isInstallerOrSignIn = isInstallerOrSignIn(request, route.all);
-    run.later = laterRepairsOf(route);
+    setting.plays.isInstallerOrSignIn = isInstallerOrSignIn(request, route.all);
+    route.run.later = laterRepairsOf(route);
     const earlier = this.#routes.get(request.name)?.run;
     if (earlier?.facts.repeat && problem !== undefined) return route;
-    if (earlier?.facts.repeat) run.takeOver(earlier);
+    if (earlier?.facts.repeat) route.run.takeOver(earlier);
     // Rerun the concurrent duplicates, because the self-check needs a trial from the new recording to plant its defects in.
     if (earlier) this.agenda.doneOn(request.name).delete("bursts");
     this.#routes.set(request.name, route);
-    if (problem === undefined) await learnRepeat(run).then(() => noteUniqueRow(route));
+    if (problem === undefined) await learnRepeat(route).then(() => noteUniqueRow(route));
     if (problem === undefined) askAboutTask(route);
     if (problem === undefined) this.agenda.progress?.addRoute(route);
-    if (problem === undefined && plays.replicas < this.service.running.urls.length)
-      run.omitted.add(
+    if (problem === undefined && setting.learnt.replicas < this.service.running.urls.length)
+      route.run.omitted.add(
         "some routes work only on the replica that was recorded, so their duplicates went to one process",
       );
     return route;

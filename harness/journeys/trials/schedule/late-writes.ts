@@ -24,12 +24,12 @@ interface Suspect extends EndedTrial {
 export async function awaitLateWrites(run: RouteRun): Promise<void> {
   const fromMs = Date.now();
   const wrong = await wrongAfterWait(run, LATE_WRITE_MS);
-  run.plays.target.strays.noteObservation({ route: run.name, wrong, atMs: Date.now() }, fromMs);
+  run.setting.target.strays.noteObservation({ route: run.name, wrong, atMs: Date.now() }, fromMs);
 }
 
 /** Finds the cause of each delayed write seen so far. `runs` lists the routes whose recorded requests still work. */
 export async function traceLateWrites(run: RouteRun, runs: readonly RouteRun[]): Promise<void> {
-  const { strays } = run.plays.target;
+  const { strays } = run.setting.target;
   for (const observation of strays.observations.splice(0)) {
     const observer = runs.find(({ name }) => name === observation.route) ?? run;
     const fresh = observation.wrong.filter((one) => !strays.traced.has(one) && !observer.findings.hasFailedAt(one));
@@ -43,7 +43,7 @@ export async function traceLateWrites(run: RouteRun, runs: readonly RouteRun[]):
 /** Bisects the suspected trials to find the cause of one delayed write. Returns false if no cause was found. */
 async function trace(observation: Observation, observer: RouteRun, runs: readonly RouteRun[]): Promise<boolean> {
   const { wrong, atMs, victim } = observation;
-  const { service, target } = observer.plays;
+  const { service, target } = observer.setting;
   const places = wrong.map(placeOfWrong).join(", ");
   service.trialWatch?.tell(`tracing a late write to ${places}`);
   const waitMsOf = ([oldest]: readonly EndedTrial[]) =>
@@ -98,7 +98,7 @@ async function wrongAfter(
   observer: RouteRun,
   waitMs: number,
 ): Promise<readonly string[]> {
-  const { strays } = observer.plays.target;
+  const { strays } = observer.setting.target;
   const wrong: string[] = [];
   strays.lastLook = undefined;
   strays.observations.length = 0;
@@ -113,10 +113,10 @@ async function wrongAfter(
 }
 
 /** Sends one normal request, waits, and returns the unexpected writes. A delayed write may depend on that request's rows. */
-async function wrongAfterWait({ name, plays, player }: RouteRun, waitMs: number): Promise<readonly string[]> {
-  const play = await plays.send(sequenceTrial("clean", [name]), (one) => one.send([name], 0));
+async function wrongAfterWait({ name, setting, player }: RouteRun, waitMs: number): Promise<readonly string[]> {
+  const play = await setting.plays.send(sequenceTrial("clean", [name]), (one) => one.send([name], 0));
   await player.awaitTimers(waitMs);
-  await plays.target.waits.settle(plays.quietMs, POLL_MS_MAX);
+  await setting.target.waits.settle(setting.learnt.quietMs, POLL_MS_MAX);
   await play.look();
   return player.wrongWritesOf(play);
 }

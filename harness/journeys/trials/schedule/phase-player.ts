@@ -38,8 +38,8 @@ export class PhasePlayer {
 
   async play(task: Task): Promise<void> {
     const { phase, route } = task;
-    const { run } = route;
-    if (this.#isQuick && !phase.isBasic && run.plays.isCostly) run.omitted.add(fewTrials(run.name));
+    const { run, plays, target } = route;
+    if (this.#isQuick && !phase.isBasic && plays.isCostly) run.omitted.add(fewTrials(run.name));
     const [{ choice }, list] = [this.#agenda, this.#agenda.listOf(run.name)];
     const [{ generation }, before] = [list, markOf(route)];
     const milestones = this.#agenda.progress?.of(route);
@@ -52,7 +52,7 @@ export class PhasePlayer {
     else isDone = await this.#playTurn(task);
     if (isDone && !run.facts.notTested && list.generation === generation) list.done.add(phase.title);
     milestones?.endTurn(list.done.has(phase.title));
-    this.#agenda.progress?.afterTurn(run.plays.target);
+    this.#agenda.progress?.afterTurn(target);
     const { titles = [], before: first = before } = this.#unchecked.get(route) ?? {};
     if (run.needsControl && !run.facts.notTested)
       this.#unchecked.set(route, { titles: [...titles, phase.title], before: first });
@@ -71,9 +71,9 @@ export class PhasePlayer {
   /** Plays one part of a phase that another environment has begun. It counts only if the request still works after it. */
   async help(task: Task): Promise<void> {
     const { phase, route } = task;
-    const { run } = route;
+    const { run, service } = route;
     const [begun, stopClock] = [this.#agenda.listOf(run.name).workOn(phase), this.#startClock(task)];
-    run.plays.service.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
+    service.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
     const slice = { title: `a part of ${phase.title}`, isOver: () => false, onTrial: () => (begun.trials += 1) };
     this.#shareFacts(route);
     this.#agenda.progress?.of(route).beginTurn(phase);
@@ -93,17 +93,17 @@ export class PhasePlayer {
     const runs = this.#routes.flatMap(({ run }) => (run.facts.notTested ? [] : run));
     this.#agenda.progress?.of(route).mark();
     await this.#unlessControlIsLost(route, "search for a late write", () => traceLateWrites(route.run, runs));
-    this.#agenda.progress?.afterTurn(route.run.plays.target);
+    this.#agenda.progress?.afterTurn(route.target);
   }
 
   /** Returns whether the route has finished the phase. */
   async #playTurn(task: Task): Promise<boolean> {
     const { phase, route } = task;
-    const { run } = route;
+    const { run, service, target } = route;
     const [{ costs }, list] = [this.#agenda, this.#agenda.listOf(run.name)];
     const [begun, stopClock, hasTrials] = [list.workOn(phase), this.#startClock(task), list.sizes.get(phase) !== 0];
-    if (hasTrials) run.plays.service.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
-    Object.assign(begun, { by: run.plays.target, since: performance.now() });
+    if (hasTrials) service.trialWatch?.tell(`${phase.title}: ${run.name}`, phase.title);
+    Object.assign(begun, { by: target, since: performance.now() });
     const wasOpening = list.openings.has(phase);
     this.#shareFacts(route);
     let isDone = true;
@@ -133,9 +133,9 @@ export class PhasePlayer {
   }
 
   /** Returns the function that adds the time since now to the phase, and to the costs. */
-  #startClock({ phase, route: { run } }: Task): () => void {
-    const [agenda, list] = [this.#agenda, this.#agenda.listOf(run.name)];
-    const { trialPlans } = run.plays.service.state;
+  #startClock({ phase, route: { service, name } }: Task): () => void {
+    const [agenda, list] = [this.#agenda, this.#agenda.listOf(name)];
+    const { trialPlans } = service.state;
     const [begun, from, { size }] = [list.workOn(phase), performance.now(), trialPlans];
     return () => {
       const ms = performance.now() - from;
@@ -147,10 +147,10 @@ export class PhasePlayer {
 
   /** A phase needs what the earlier ones have learned about old timestamps, in whichever environment they ran. */
   #shareFacts(route: JourneyRoute): void {
-    const { plays, name, facts } = route.run;
+    const { name, facts } = route.run;
     const { keptTimes } = this.#agenda.listOf(name);
-    for (const site of plays.keptTimes) keptTimes.add(site);
-    plays.keptTimes = new Set(keptTimes);
+    for (const site of route.learnt.keptTimes) keptTimes.add(site);
+    route.learnt.keptTimes = new Set(keptTimes);
     const { forgotten } = this.#shared.routes.get(name)?.run.facts.keyLife ?? {};
     if (forgotten && !facts.keyLife?.forgotten) noteLife(route, { forgotten });
   }
@@ -167,7 +167,7 @@ export class PhasePlayer {
   }
 
   async #withRestarts({ phase, route }: Task, play: () => Promise<void>): Promise<void> {
-    const { run } = route;
+    const { run, controlRuns, target } = route;
     if (this.#restarts === "none") {
       // Check the recorded requests first, so that an expired token is not mistaken for a session lost in the restart.
       // If the first kill may end all sessions, this is the last chance for the other routes too.
@@ -179,7 +179,7 @@ export class PhasePlayer {
       if (isFirstKill) this.#restarts = (await keepsSessions(this.#routes.filter(waits))) ? "harmless" : "end-sessions";
     }
     if (run.facts.notTested) return;
-    if (this.#restarts !== "end-sessions" || (await run.plays.control())) {
+    if (this.#restarts !== "end-sessions" || (await controlRuns.passes())) {
       await play();
       if (!run.facts.notTested || expiredTokenIn(route.request.request)) return;
     }
@@ -187,16 +187,16 @@ export class PhasePlayer {
     // Mark only this scorecard cell, and keep the route's other results.
     delete run.facts.notTested;
     this.#restarts = "end-sessions";
-    run.plays.target.hasMemory = true;
-    const [{ status } = { status: 0 }] = run.plays.lastControl?.end.responses ?? [];
-    const isSignedOut = run.plays.target.signIns.isOn || SIGNED_OUT.includes(status);
+    target.hasMemory = true;
+    const [{ status } = { status: 0 }] = controlRuns.latest?.end.responses ?? [];
+    const isSignedOut = target.signIns.isOn || SIGNED_OUT.includes(status);
     const isPromised = route.request.onceBy !== undefined || status === 0 || status >= 500;
     const reason = `after a restart, the service no longer accepts the recorded requests. Keep its sessions and other state in a store`;
     run.candidates.leaveOpen(candidateOf(phase), reason, { blocksPass: isPromised && !isSignedOut });
   }
 
   async #unlessControlIsLost(route: JourneyRoute, title: string, work: () => Promise<unknown>): Promise<void> {
-    const { run } = route;
+    const { run, target } = route;
     const { titles = [], before: { trialCount, gapCount, pairs } = markOf(route) } = this.#unchecked.get(route) ?? {};
     try {
       await work();
@@ -213,7 +213,7 @@ export class PhasePlayer {
       list.undo(titles);
       this.#unchecked.delete(route);
       run.needsControl = false;
-      list.release(run.plays.target);
+      list.release(target);
     }
   }
 }

@@ -44,7 +44,7 @@ export class PhaseRunner {
       this.#agenda.selectMore?.();
       const isHelped = this.#routes.some(({ run }) => this.#agenda.listOf(run.name).helpers > 0);
       if (!isHelped && !this.#routes.some(isOpen) && !this.#agenda.reopen()) return;
-      await sleep(LOOK_EVERY_MS, undefined, { signal: this.#routes[0]?.run.plays.service.signal });
+      await sleep(LOOK_EVERY_MS, undefined, { signal: this.#routes[0]?.service.signal });
     }
   }
 
@@ -57,9 +57,9 @@ export class PhaseRunner {
   freeTasks(routes: readonly JourneyRoute[], environment?: object): readonly Task[] {
     const agenda = this.#agenda;
     return routes.flatMap((route) => {
-      const { name, facts, plays } = route.run;
-      const [list, own] = [agenda.listOf(name), environment ?? plays.target];
-      const mayHelp = !facts.notTested && !plays.restoring.restarts;
+      const { name, facts } = route.run;
+      const [list, own] = [agenda.listOf(name), environment ?? route.target];
+      const mayHelp = !facts.notTested && !route.plays.restoring.restarts;
       const long = list.sharedWith(own).filter((phase) => mayHelp && agenda.leftMsOf(name, [phase]) > HELP_MS_MIN);
       return [
         ...list.ready.map((phase) => ({ phase, route })).filter((task) => this.#isFree(task, own)),
@@ -94,7 +94,7 @@ export class PhaseRunner {
     return agenda.isSurveyed && survivesRestarts([...this.#shared.routes.values(), ...this.#routes]);
   }
 
-  #isFree({ phase, route }: Task, environment: object = route.run.plays.target): boolean {
+  #isFree({ phase, route }: Task, environment: object = route.target): boolean {
     const list = this.#agenda.listOf(route.run.name);
     const { by, parts } = list.workOn(phase);
     return (
@@ -137,8 +137,8 @@ export class PhaseRunner {
   }
 
   async #playTurn(task: Task): Promise<void> {
-    const { plays, name } = task.route.run;
-    const [{ restartCount }, list] = [plays, this.#agenda.listOf(name)];
+    const { name, plays } = task.route;
+    const [restartCount, list] = [plays.restartCount, this.#agenda.listOf(name)];
     const { trials, isParked } = list.workOn(task.phase);
     await (task.isHelp ? this.#player.help(task) : this.#player.play(task));
     const hasPlayed = task.isHelp || isParked || list.workOn(task.phase).trials > trials;
@@ -161,8 +161,8 @@ export class PhaseRunner {
     const route = this.#unawaited;
     this.#unawaited = undefined;
     // No delayed write can be pending if the service restarts before each trial, because a restart cancels its timers.
-    if (route === undefined || route.run.facts.notTested || route.run.plays.restoring.restarts) return;
-    route.run.plays.service.trialWatch?.tell("waiting for late writes", "late writes");
+    if (route === undefined || route.run.facts.notTested || route.plays.restoring.restarts) return;
+    route.service.trialWatch?.tell("waiting for late writes", "late writes");
     await awaitLateWrites(route.run);
     await this.#player.traceLateWrites(route);
   }

@@ -58,7 +58,7 @@ export async function playSlice(
  * Whether a phase may be interrupted to let other phases run. That helps only if much other work is waiting, and if the
  * service needs no restart to continue the phase.
  */
-function mayYield(agenda: Agenda, { phase, route: { run } }: Task): boolean {
-  const hasMuchLeft = agenda.leftMs - agenda.leftMsOf(run.name, [phase]) > TURN_MS || !agenda.isSurveyed;
-  return hasMuchLeft && !phase.restarts && run.plays.restartCount === 0 && agenda.listOf(run.name).sizes.size > 0;
+function mayYield(agenda: Agenda, { phase, route: { plays, name } }: Task): boolean {
+  const hasMuchLeft = agenda.leftMs - agenda.leftMsOf(name, [phase]) > TURN_MS || !agenda.isSurveyed;
+  return hasMuchLeft && !phase.restarts && plays.restartCount === 0 && agenda.listOf(name).sizes.size > 0;
 }

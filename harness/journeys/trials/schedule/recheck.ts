@@ -75,10 +75,10 @@ export class Recheck {
   }
 
   async #prepare(route: JourneyRoute, trial: SavedTrial): Promise<boolean> {
-    const { run } = route;
+    const { run, requests } = route;
     // Such a route now promises nothing about a repeat, so only its cell can say what a run would.
     const isUnpromised =
-      !run.plays.requestOf(run.name).onceBy && !run.facts.wasSafe && run.facts.repeat?.effect === "runs-again";
+      !requests.named(run.name).onceBy && !run.facts.wasSafe && run.facts.repeat?.effect === "runs-again";
     const { kind, start, isOfRules, batch } = trial.plan;
     if (isUnpromised && kind === "repeat" && start === undefined && !isOfRules && !batch) {
       this.#unprepared.set(trial, "a repeat runs again, and the request has no key");
@@ -143,16 +143,15 @@ export class Recheck {
   async #succeeds(name: string, work: (route: JourneyRoute) => Promise<void>): Promise<boolean> {
     const route = this.#journey.routes.get(name);
     if (route === undefined || route.run.facts.notTested) return false;
-    const { run } = route;
-    const { length } = run.trials;
+    const { length } = route.run.trials;
     this.#journey.compareRepeats();
     try {
       await work(route);
     } catch (error) {
       if (!(error instanceof ControlLost || error instanceof SignedOut)) throw error;
-      run.trials.length = length;
-      run.facts.notTested = error.message;
+      route.run.trials.length = length;
+      route.run.facts.notTested = error.message;
     }
-    return run.facts.notTested === undefined;
+    return route.run.facts.notTested === undefined;
   }
 }

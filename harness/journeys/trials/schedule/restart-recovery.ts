@@ -13,7 +13,7 @@ import type { JourneyRun } from "./journey-run.ts";
  */
 export function survivesRestarts(routes: readonly JourneyRoute[]): boolean {
   return routes.every(
-    ({ run: { facts, plays } }) => facts.notTested || (plays.replicas > 1 && !plays.target.hasMemory),
+    ({ run: { facts }, learnt, target }) => facts.notTested || (learnt.replicas > 1 && !target.hasMemory),
   );
 }
 
@@ -23,11 +23,9 @@ export function survivesRestarts(routes: readonly JourneyRoute[]): boolean {
  */
 export async function keepsSessions(routes: readonly JourneyRoute[]): Promise<boolean> {
   if (survivesRestarts(routes)) return true;
-  const plays = routes
-    .map(({ run }) => run.plays)
-    .find(({ target, main }) => target.signIns.mayHelpRetry(main.request));
-  if (plays === undefined || (await plays.control({ restarts: true }))) return true;
-  return plays.target.signIns.keepIf(() => plays.control());
+  const route = routes.find(({ target, requests }) => target.signIns.mayHelpRetry(requests.main.request));
+  if (route === undefined || (await route.controlRuns.passes({ restarts: true }))) return true;
+  return route.target.signIns.keepIf(() => route.controlRuns.passes());
 }
 
 /**

@@ -39,10 +39,10 @@ export class Rounds {
     const { agenda } = this.#journey;
     const fresh = routes.filter((one) => !this.#opened.has(one));
     for (const one of fresh) this.#opened.add(one);
-    const isFirstWork = ({ phase, route: { request, run } }: Task): boolean => {
-      const list = agenda.listOf(run.name);
+    const isFirstWork = ({ phase, route: { request, plays, name } }: Task): boolean => {
+      const list = agenda.listOf(name);
       if (list.sizes.get(phase) === 0) return true;
-      if (isPage(request) || (run.plays.restoring.restarts && run.plays.hasSlowRestarts)) return false;
+      if (isPage(request) || (plays.restoring.restarts && plays.hasSlowRestarts)) return false;
       if (phase.title === REPEATS) return true;
       return phase.situation === "at-once" && hasStake(request) && list.openings.has(phase);
     };
@@ -53,8 +53,8 @@ export class Rounds {
     for (const isLastRound of [false, true]) {
       this.#journey.agenda.isLastRound = isLastRound;
       const all = this.#byUrgency;
-      await this.#play(all.filter(({ run }) => !run.plays.restoring.restarts));
-      await this.#play(all.filter(({ run }) => run.plays.restoring.restarts));
+      await this.#play(all.filter(({ plays }) => !plays.restoring.restarts));
+      await this.#play(all.filter(({ plays }) => plays.restoring.restarts));
       if (!isLastRound) await this.#restartFor(all);
       await this.#renew();
     }
@@ -86,7 +86,7 @@ export class Rounds {
   async #restartFor(routes: readonly JourneyRoute[]): Promise<void> {
     const restarting: JourneyRoute[] = [];
     for await (const recovered of recoveredByRestarts(this.#journey, routes))
-      if (recovered.run.plays.restoring.restarts) restarting.push(recovered);
+      if (recovered.plays.restoring.restarts) restarting.push(recovered);
       else await this.#play([recovered]);
     await this.#play(restarting);
   }

@@ -31,7 +31,7 @@ export function recordOf(
   isWhole = true,
   only?: readonly RouteTrial[],
 ): RouteGroup {
-  const { run, all } = route;
+  const { run, all, plays } = route;
   const key = journey.agenda.keyChecks.of(route);
   const { secrets, target } = journey.service;
   const group = run.record();
@@ -53,8 +53,8 @@ export function recordOf(
     ...doubts,
   ]);
   const [unsteady, ofTimers] = [[...journey.target.noise.unsteady], [...journey.target.noise.ofTimers]];
-  const writesUnsteady = ({ run: one }: JourneyRoute): boolean =>
-    [...one.plays.trials, ...one.trials].some(({ end }) => end.changes.some(({ place }) => unsteady.includes(place)));
+  const writesUnsteady = ({ run: one, baselines }: JourneyRoute): boolean =>
+    [...baselines.trials, ...one.trials].some(({ end }) => end.changes.some(({ place }) => unsteady.includes(place)));
   if (unsteady.length > 0 && (writesUnsteady(route) || !journey.begun.some(writesUnsteady)))
     obstacles.add(
       `equal requests write some tables or keys differently, so these were not compared. If they hold no effect, add \`tables.ignore: ${JSON.stringify([...group.rules.ignore, ...unsteady])}\``,
@@ -107,7 +107,7 @@ export function recordOf(
     omitted: [
       ...group.omitted,
       ...timed,
-      ...(run.plays.restoring.aliases ? [CACHED] : []),
+      ...(plays.restoring.aliases ? [CACHED] : []),
       ...journey.target.noise.guesses.notes.map((one) => redacted(one, secrets)),
       ...journey.omitted,
       ...(journey.gaps?.notesOn(group.facts.route) ?? []),

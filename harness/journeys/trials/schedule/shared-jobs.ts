@@ -29,9 +29,9 @@ export async function learnJob(run: RouteRun): Promise<void> {
  * Observes one run of a route's background job. It pauses the job at the start to read the job's input rows, because
  * the job may delete them. Returns undefined if the route has no job, or if the pause changes what the job does.
  */
-async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> {
-  const { target, service } = plays;
-  const steps = (await plays.of([name])).points.filter(({ at }) => at.isLate);
+async function watchJob({ name, setting }: RouteRun): Promise<JobRun | undefined> {
+  const { target, service, baselines, plays, learnt } = setting;
+  const steps = (await baselines.of([name])).points.filter(({ at }) => at.isLate);
   if (steps.length === 0) return undefined;
   const calls = service.running.dependencies?.log.calls ?? [];
   const play = await plays.begin(sequenceTrial("clean", [name]));
@@ -45,9 +45,9 @@ async function watchJob({ name, plays }: RouteRun): Promise<JobRun | undefined> 
   // Wait until the job has sent each of its known statements and calls. We have delayed the database poll that starts
   // the job, so the usual wait for background work may end too early.
   const hasRun = ({ at }: ObservedStep): boolean => target.gate.observed.some((one) => isSamePoint(one.at, at));
-  await target.waits.drain(plays.quietMs);
+  await target.waits.drain(learnt.quietMs);
   await until(() => steps.every(hasRun), POLL_MS_MAX);
-  await target.waits.settle(plays.quietMs);
+  await target.waits.settle(learnt.quietMs);
   const own = calls.slice(callCount).filter(({ noun }) => noun !== null);
   if (play.open.length > 0 || own.length !== steps.filter(({ at }) => at.kind === "call").length) return undefined;
   const written = changedRows(play.base, queued).filter(({ table }) => !table.dependency);

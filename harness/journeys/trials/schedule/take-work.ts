@@ -33,7 +33,7 @@ export async function takeWork(worker: Worker, isOver: () => boolean, signal: Ab
     return !isOver() && isCurrent && hasTrials && !phase.needsFirstEnvironment;
   };
   const isNew = (one: JourneyRoute): boolean =>
-    !tried.has(one) && !one.run.plays.restoring.restarts && routes.every(({ run }) => run.name !== one.run.name);
+    !tried.has(one) && !one.plays.restoring.restarts && routes.every(({ run }) => run.name !== one.run.name);
   const takeMsOf = ({ route }: Task): number =>
     routes.includes(route) ? 0 : PLAYS_TO_TAKE * agenda.listOf(route.run.name).playMs;
   // A task that is shorter than the taking of its route is left to an environment that has that route.

@@ -3,7 +3,7 @@
 import { type PlannedTrial, toPlay } from "../../../plans/planned-trial.ts";
 import { burstTrials, type Handler, heldTrials } from "../../../plans/route-plans.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
-import type { Extent } from "../../journey-route.ts";
+import type { Extent, JourneyRoute } from "../../journey-route.ts";
 import { handlerOf, tryAll, tryHolds, withoutTriedJobs } from "../try-plans.ts";
 import { jobRaces, likeliestHold } from "./candidates.ts";
 
@@ -17,11 +17,11 @@ const BURSTS_WITH_RESTARTS = 2;
  */
 const IN_ORDER_MAX = 2;
 
-export async function tryDuplicates(run: RouteRun, extent: Extent): Promise<void> {
+export async function tryDuplicates({ run, target }: JourneyRoute, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
   // First race the background job against a second worker, without a duplicate request.
   // Otherwise a race between two workers would be blamed on the duplicate.
-  const ofJob = run.plays.target.polls.size > 0 ? withoutTriedJobs(jobRaces(handler, extent.isQuick), extent) : [];
+  const ofJob = target.polls.size > 0 ? withoutTriedJobs(jobRaces(handler, extent.isQuick), extent) : [];
   const all = withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), extent);
   const holds = extent.opening ? upToLikeliest(run, all, handler) : all;
   if (extent.opening && (await passesLast(run, toPlay([...ofJob, ...holds])))) return;
@@ -44,9 +44,9 @@ async function passesLast(run: RouteRun, plans: readonly PlannedTrial[]): Promis
   return last !== undefined && plans.length > IN_ORDER_MAX && run.tryUnlessWrong(last);
 }
 
-export async function tryBursts(run: RouteRun, { isQuick }: Pick<Extent, "isQuick">): Promise<void> {
+export async function tryBursts({ run, plays }: JourneyRoute, { isQuick }: Pick<Extent, "isQuick">): Promise<void> {
   if (run.hasFailed("duplicate-race")) return;
   const bursts = burstTrials(await handlerOf(run, run.name));
-  const { isCostly, restoring } = run.plays;
-  await tryAll(run, isQuick && (isCostly || restoring.restarts) ? bursts.slice(0, BURSTS_WITH_RESTARTS) : bursts);
+  const isShort = isQuick && (plays.isCostly || plays.restoring.restarts);
+  await tryAll(run, isShort ? bursts.slice(0, BURSTS_WITH_RESTARTS) : bursts);
 }

@@ -10,7 +10,7 @@ import { tryBursts, tryDuplicates } from "./duplicates.ts";
 export const AT_ONCE: CellList["phases"] = [
   {
     title: "held duplicates",
-    play: ({ run }, extent) => tryDuplicates(run, extent),
+    play: tryDuplicates,
     size: (clean) =>
       RARE +
       toPlay(heldTrials(clean.handler, clean.handler, clean.isQuick)).length +
@@ -24,7 +24,7 @@ export const AT_ONCE: CellList["phases"] = [
   },
   {
     title: "bursts",
-    play: ({ run }, extent) => tryBursts(run, extent),
+    play: tryBursts,
     size: ({ handler }) => burstTrials(handler).length,
     // If no proxy can pause the request's writes, as with SQLite, only bursts of concurrent requests can find a race.
     // So the bursts then run early, in the first round of trials over all routes.

@@ -18,13 +18,12 @@ const CRASH_DETECTION_MS = 200;
 
 /** Retries the request after a database crash. `--quick` skips this, because the database and the service must restart. */
 export const tryDatabaseCrash: Phase = async (route, { isQuick }) => {
-  const { run, request } = route;
-  const { name, plays } = run;
+  const { run, request, name, service, target, plays, checkpoints } = route;
   if (isQuick || request.key === undefined || request.onceBy === undefined) return;
-  const { database } = plays.service.running.controls;
+  const { database } = service.running.controls;
   if (hasClientKey(route))
     run.omitted.add("no key was tested under load or at a rate limit of the service: use `idemproof load`");
-  if (hasClientKey(route) && plays.target.polls.size > 0)
+  if (hasClientKey(route) && target.polls.size > 0)
     run.omitted.add("no background recovery of an abandoned key was paused beyond its own lease");
   const leaveOpen = (reason: string) =>
     run.candidates.leaveOpen({ situation: "crash", id: "a crash of the database" }, `no database crashed: ${reason}`);
@@ -32,7 +31,7 @@ export const tryDatabaseCrash: Phase = async (route, { isQuick }) => {
   if (plays.losesMemory) return leaveOpen("the service keeps its state in memory");
   if (run.hasFailed("repeat") || run.hasFailed("late-repeat")) return leaveOpen(AFTER_FAILURE);
   const story = `after ${name} and a crash`;
-  plays.checkpoints.set(story, await afterCrash(route));
+  checkpoints.set(story, await afterCrash(route));
   const words = `${name} again, after a crash of the database`;
   await run.try(
     sequenceTrial("repeat", [name], { story, start: { after: name, hasCrashed: true }, expects: [[]], words }),
@@ -43,9 +42,9 @@ export const tryDatabaseCrash: Phase = async (route, { isQuick }) => {
  * Crashes the database after the request, and returns the recovered state.
  * The service is stopped meanwhile, so no cleanup job runs.
  */
-export async function afterCrash({ run: { plays, name }, request }: JourneyRoute): Promise<Checkpoint> {
-  const { target, service } = plays;
-  const play = new Play(plays, sequenceTrial("clean", []), await target.state.restore(request.after));
+export async function afterCrash(route: JourneyRoute): Promise<Checkpoint> {
+  const { name, request, target, service } = route;
+  const play = new Play(route, sequenceTrial("clean", []), await target.state.restore(request.after));
   let recovered = play.base;
   await target.restarts.all(async () => {
     await sleep(WAL_FLUSH_MS);

@@ -3,17 +3,16 @@
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { toPlay } from "../../../plans/planned-trial.ts";
 import { isInJob } from "../../../play/findings.ts";
-import type { RouteRun } from "../../../play/route-run.ts";
-import type { Extent } from "../../journey-route.ts";
+import type { Extent, JourneyRoute } from "../../journey-route.ts";
 import { isObserved, UNOBSERVED } from "../common-gaps.ts";
 import { handlerOf, tryAll, withoutTriedJobs } from "../try-plans.ts";
 import { killTrials } from "./candidates.ts";
 
-export async function tryKills(run: RouteRun, extent: Extent): Promise<void> {
+export async function tryKills({ run, requests, baselines }: JourneyRoute, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
-  const isOnce = run.plays.requestOf(run.name).onceBy !== undefined;
+  const isOnce = requests.named(run.name).onceBy !== undefined;
   const records = run.records.map(baseNameOf);
-  const hasRows = (await run.plays.of([run.name])).trial.end.changes.some(({ kind }) => kind !== "call");
+  const hasRows = (await baselines.of([run.name])).trial.end.changes.some(({ kind }) => kind !== "call");
   const facts = { isOnce, stops: run.findings.stops, records, hasRows };
   const own = { ...handler, points: handler.points.filter(({ at }) => extent.triesJob || !at.isLate) };
   const plans = killTrials(own, extent.isQuick, facts);

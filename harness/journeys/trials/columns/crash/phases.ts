@@ -10,7 +10,7 @@ import { tryKills } from "./kills.ts";
 export const CRASH: CellList["phases"] = [
   {
     title: "kills",
-    play: ({ run }, extent) => tryKills(run, extent),
+    play: tryKills,
     size: ({ handler, isQuick, isOnce }) =>
       RARE + toPlay(killTrials(handler, isQuick, { isOnce, stops: new Set(), records: [] })).length,
     testsJob: true,

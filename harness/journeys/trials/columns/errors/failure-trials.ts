@@ -33,16 +33,15 @@ export const tryDeadlocks: Phase = async ({ run }, extent) =>
   tryAll(run, withoutTriedJobs(deadlockTrials(await handlerOf(run, run.name), extent.isQuick), extent));
 
 export const tryThrottles: Phase = async (route, extent) => {
-  const { run } = route;
   const calls = await callsOf(route, { ...extent, triesJob: true });
-  const plans = calls.map((at) => faultTrial(run.name, { id: "call-failed", form: "throttle", at }));
-  await tryAll(run, withoutTriedJobs(plans, extent));
+  const plans = calls.map((at) => faultTrial(route.run.name, { id: "call-failed", form: "throttle", at }));
+  await tryAll(route.run, withoutTriedJobs(plans, extent));
 };
 
 export const tryDeclines: Phase = async (route, extent) => {
-  const { run, request } = route;
+  const { run, request, baselines } = route;
   if (request.onceBy === undefined || request.onceBy === "event") return;
-  const { changes } = (await run.plays.of([run.name])).trial.end;
+  const { changes } = (await baselines.of([run.name])).trial.end;
   const { required = [], optional = [] } = run.facts.callRules ?? {};
   const awaited = (await callsOf(route, extent)).filter(({ isLate }) => !isLate);
   const booked = run.judge.bookingsIn(run.record(), changes).filter(({ cells = {} }) => Object.keys(cells).length > 0);
@@ -99,13 +98,12 @@ async function tryOtherDecline(route: JourneyRoute, at: HandlerPoint, isLikely: 
 }
 
 export const tryDisconnects: Phase = async (route, extent) => {
-  const { run, request } = route;
-  if (request.onceBy === undefined) return;
+  if (route.request.onceBy === undefined) return;
   const calls = await pointsOf(route, extent, ({ at }) => at.kind === "call" && !at.isLate);
   const chosen = [...new Set([...calls, (await claimedPoint(route)) ?? []].flat())];
   const strict = promisesOf(route)?.levels["no-blind-reexecution"] === "must" && ({ isStrict: true } as const);
   for (const at of chosen)
-    await run.try(faultTrial(run.name, { id: "response-lost", form: "disconnect", at, ...strict }));
+    await route.run.try(faultTrial(route.run.name, { id: "response-lost", form: "disconnect", at, ...strict }));
 };
 
 /**
@@ -113,13 +111,12 @@ export const tryDisconnects: Phase = async (route, extent) => {
  * main work. If several routes share a job, each is tested, because they may handle the job's failure differently.
  */
 export const tryOutages: Phase = async (route, extent) => {
-  const { run, request } = route;
-  if (!hasClientKey(route) || request.response.status !== ACCEPTED) return;
+  if (!hasClientKey(route) || route.request.response.status !== ACCEPTED) return;
   const [at] = await pointsOf(route, { ...extent, triesJob: true }, (one) => one.at.kind === "call" && !!one.at.isLate);
   if (at === undefined || standInOf(route, at)?.facts.atMostOnce) return;
   const { afterFailedJob } = settingsOf(route);
   const strict = afterFailedJob === "released" && ({ isStrict: true } as const);
-  const played = await run.try(faultTrial(run.name, { id: "call-failed", form: "outage", at, ...strict }));
+  const played = await route.run.try(faultTrial(route.run.name, { id: "call-failed", form: "outage", at, ...strict }));
   if (afterFailedJob !== undefined || played?.play.end.deadJob?.isTold !== false) return;
   if (await hasAllCalls(route, played.play, at)) return;
   noteLife(route, { deadJob: at.place });
@@ -137,8 +134,8 @@ export async function callsOf(route: JourneyRoute, extent: Extent): Promise<read
   return pointsOf(route, extent, ({ at }) => at.kind === "call" && standInOf(route, at)?.file.preset !== "smtp");
 }
 
-function standInOf({ run }: JourneyRoute, { place }: HandlerPoint) {
-  const { dependencies, processor } = run.plays.service.running;
+function standInOf({ service }: JourneyRoute, { place }: HandlerPoint) {
+  const { dependencies, processor } = service.running;
   return dependencies?.standIns.find(({ name }) => name === routeAt(place).dependency) ?? processor?.standIn;
 }
 
@@ -148,7 +145,7 @@ function isPayment({ place, cells }: StateChange): boolean {
   );
 }
 
-async function hasAllCalls({ run }: JourneyRoute, { end }: Play, { place }: HandlerPoint): Promise<boolean> {
+async function hasAllCalls(route: JourneyRoute, { end }: Play, { place }: HandlerPoint): Promise<boolean> {
   const countIn = (all: readonly StateChange[]): number => all.filter((one) => one.place === place).length;
-  return countIn(end.changes) >= countIn((await run.plays.of([run.name])).trial.end.changes);
+  return countIn(end.changes) >= countIn((await route.baselines.of([route.name])).trial.end.changes);
 }

@@ -13,37 +13,35 @@ import { isShared, type JourneyRoute, join, type Phase } from "../../journey-rou
 import { tryAll } from "../try-plans.ts";
 
 export const tryLookups: Phase = async (route) => {
-  const { run } = route;
-  const { calls = [] } = run.plays.service.running.dependencies?.log ?? {};
+  const { run, service, target } = route;
+  const { calls = [] } = service.running.dependencies?.log ?? {};
   const hasLookups = ({ place }: HandlerPoint): boolean =>
     calls.some(({ dependency, result }) => result === "read" && dependency === routeAt(place).dependency);
   for (const at of (await callsOf(route)).filter(hasLookups)) {
     const plans = await failedLookups(route, at);
     // The breakpoint may never be hit, because a background job may take over the idempotency key before the retry does.
-    for (const plan of plans) await run.try(plan, { isGuess: run.plays.target.polls.size > 0 });
+    for (const plan of plans) await run.try(plan, { isGuess: target.polls.size > 0 });
     if (plans.length > 0) await tryAll(run, await otherUserPlans(route, at));
   }
 };
 
 /** Lists the outgoing calls that the request makes before it responds. Empty if the route is not idempotent. */
-async function callsOf({ run: { plays, name, facts } }: JourneyRoute): Promise<readonly HandlerPoint[]> {
+async function callsOf({ run: { name, facts }, baselines }: JourneyRoute): Promise<readonly HandlerPoint[]> {
   if (facts.repeat?.effect === "runs-again") return [];
-  const { points } = await plays.of([name]);
+  const { points } = await baselines.of([name]);
   return points.flatMap(({ at }) => (at.kind === "call" && !at.isLate && at.statement?.nth === 1 ? at : []));
 }
 
 /** Plans trials in which the reply to a call is lost, the lease expires, and then the retry's status lookup fails. */
-async function failedLookups({ run: { plays, name } }: JourneyRoute, at: HandlerPoint): Promise<readonly TrialPlan[]> {
+async function failedLookups({ name, plays, target }: JourneyRoute, at: HandlerPoint): Promise<readonly TrialPlan[]> {
   const lost = failing(name, { id: "reply-lost", at });
   for (const agedMs of [AGES_MS.lease, AGES_MS.claim]) {
     const play = await plays.begin(lost);
     if (!(await takeSteps(play, 0)) || play.open.length === 0) return [];
     await play.ageTo(agedMs, false);
-    const { length } = plays.target.gate.observed;
+    const { length } = target.gate.observed;
     await play.send([name], 0);
-    const lookups = plays.target.gate.observed
-      .slice(length)
-      .filter((one) => one.at.kind === "lookup" && !one.at.isLate);
+    const lookups = target.gate.observed.slice(length).filter((one) => one.at.kind === "lookup" && !one.at.isLate);
     await plays.lookBeforeJobs(play);
     if (play.guesses.length > 0) return [];
     if (play.open.length === 0)
@@ -62,15 +60,15 @@ async function failedLookups({ run: { plays, name } }: JourneyRoute, at: Handler
  * The retry's lookup must not find the first user's object.
  */
 async function otherUserPlans(route: JourneyRoute, at: HandlerPoint): Promise<readonly TrialPlan[]> {
-  const { request, run, all } = route;
+  const { request, run, all, plays, checkpoints, baselines } = route;
   if (request.key === undefined || isShared(route, "caller") || run.hasFailed("other-user")) return [];
   // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state back.
-  if (run.plays.losesMemory) return [];
+  if (plays.losesMemory) return [];
   const from = { story: `after ${request.name}`, start: { after: request.name } };
-  run.plays.checkpoints.set(from.story, request.after);
+  checkpoints.set(from.story, request.after);
   for (const other of asOtherUsers(request, all)) {
     if ((await effectAlone(route, other)) !== "other") continue;
-    const { points } = await run.plays.of([join(route, other)], from);
+    const { points } = await baselines.of([join(route, other)], from);
     const call = points.find((one) => one.at.place === at.place);
     if (call !== undefined) return [failing(other.name, { id: "call-failed", at: call.at }, from)];
   }

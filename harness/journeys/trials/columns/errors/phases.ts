@@ -14,7 +14,7 @@ import { tryTimeouts } from "./timeout-trials.ts";
 export const ERRORS: CellList["phases"] = [
   {
     title: "errors",
-    play: ({ run }, extent) => tryErrors(run, extent),
+    play: tryErrors,
     size: ({ handler, isOnce }) => 2 + toPlay(errorTrials(handler)).length + 2 * Number(isOnce),
     hasOpening: always,
     hasParts: true,
@@ -64,7 +64,7 @@ export const ERRORS: CellList["phases"] = [
   },
   {
     title: "lost responses",
-    play: ({ run }) => tryLostResponse(run),
+    play: tryLostResponse,
     size: () => 1,
     scenarios: ["client-network", "client-disconnects"],
     needsFirstEnvironment: true,

@@ -12,21 +12,20 @@ import { AFTER_FAILURE } from "../common-gaps.ts";
 import { tryAll } from "../try-plans.ts";
 import { errorTrials } from "./candidates.ts";
 
-export const tryRetryErrors: Phase = async ({ request, run }) => {
-  const { name, plays } = run;
+export const tryRetryErrors: Phase = async ({ request, run, name, baselines, plays, target, learnt }) => {
   if (request.onceBy === undefined) return;
   if (run.hasFailed("repeat"))
     return run.candidates.leaveOpen({ situation: "errors", id: "an error in a retry" }, AFTER_FAILURE);
-  const { points } = await plays.of([name]);
+  const { points } = await baselines.of([name]);
   await plays.send(sequenceTrial("clean", [name, name]), async (play) => {
     await play.send([name], 0);
     // Let the job end first. While a job runs, the retry's statements would be mistaken for background work.
-    await plays.target.waits.drain(plays.quietMs);
-    await plays.target.waits.settle(plays.quietMs, points.some(({ at }) => at.isLate) ? POLL_MS_MAX : 0);
-    plays.target.gate.reset();
+    await target.waits.drain(learnt.quietMs);
+    await target.waits.settle(learnt.quietMs, points.some(({ at }) => at.isLate) ? POLL_MS_MAX : 0);
+    target.gate.reset();
     await play.send([name], 0);
   });
-  const ofRetry = plays.target.gate.observed.filter(({ at }) => ["read", "write"].includes(at.kind) && !at.isLate);
+  const ofRetry = target.gate.observed.filter(({ at }) => ["read", "write"].includes(at.kind) && !at.isLate);
   const plans = errorTrials({ member: name, points: ofRetry }).map(({ steps, settledBy }) =>
     settled(trialOf("fault", [...inTurn([name]), ...steps], { expects: [[name]] }), settledBy),
   );

@@ -16,9 +16,9 @@ import { unlessPlayed } from "../../resume/earlier-work.ts";
 import { AFTER_FAILURE } from "../common-gaps.ts";
 import { handlerOf, listed } from "../try-plans.ts";
 
-export const tryRetryRaces: Phase = async ({ request, run }) => {
-  const { name, plays } = run;
-  const at = request.onceBy ? await effectPoint(run) : undefined;
+export const tryRetryRaces: Phase = async (route) => {
+  const { request, run, name, plays, target, learnt } = route;
+  const at = request.onceBy ? await effectPoint(route) : undefined;
   if (at?.statement === undefined) return;
   if (run.hasFailed("duplicate-race"))
     return run.candidates.leaveOpen({ situation: "errors", id: "two retries at once" }, AFTER_FAILURE);
@@ -28,13 +28,13 @@ export const tryRetryRaces: Phase = async ({ request, run }) => {
   let aged: { readonly agedMs: number } | undefined;
   await plays.send(trialOf("clean", [failing]), async (play) => {
     if (!(await failAt(play, failing)) || play.open.length === 0) return;
-    await plays.target.waits.settle(plays.quietMs);
+    await target.waits.settle(learnt.quietMs);
     for (const agedMs of [0, AGES_MS.lease, AGES_MS.claim]) {
       if (agedMs > 0) await play.ageTo(agedMs, false);
-      plays.target.gate.reset();
+      target.gate.reset();
       await play.send([name], 0);
       if (agedMs > 0 && play.open.length > 0) continue;
-      observed = [...plays.target.gate.observed];
+      observed = [...target.gate.observed];
       if (agedMs > 0) aged = { agedMs };
       if (play.open.length === 0 || play.isHanging) return;
     }
@@ -51,7 +51,7 @@ export const tryRetryRaces: Phase = async ({ request, run }) => {
   const isTakeover = aged !== undefined || takeovers.length > 0;
   const atEffect = isTakeover && observed.some((one) => isSamePoint(one.at, at)) ? [{ ...race, at }] : [];
   // The breakpoint may never be hit, because a background job may take over the idempotency key before the retry does.
-  const isGuess = aged !== undefined && plays.target.polls.size > 0;
+  const isGuess = aged !== undefined && target.polls.size > 0;
   const plans = [...atTakeover, ...atEffect].map((step) => trialOf("fault", [failing, step]));
   for (const plan of listed(run, plans))
     await unlessPlayed(run, plan, async () => void (await run.try(plan, { isGuess })));

@@ -6,8 +6,7 @@ import { baseNameOf, isFile, isPattern } from "../../../../model/run/writes.ts";
 import { settled, toPlay } from "../../../plans/planned-trial.ts";
 import type { Handler, ObservedStep } from "../../../plans/route-plans.ts";
 import { ANY_TABLE } from "../../../play/background/polls.ts";
-import type { RouteRun } from "../../../play/route-run.ts";
-import type { Extent, Part } from "../../journey-route.ts";
+import type { Extent, JourneyRoute, Part } from "../../journey-route.ts";
 import { handlerOf, listed, withoutTriedJobs } from "../try-plans.ts";
 import {
   earlySuccessTrials,
@@ -26,7 +25,8 @@ const FEW_ERRORS = 8;
 const AS_REPEAT = implied("lost-response-as-repeat", "without Toxiproxy, the plain repeat stands for a lost response");
 const WITH_STATEMENT = implied("fails-with-statement", "a trigger, a cascade, or a function fails with its statement");
 
-export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
+export async function tryErrors(route: JourneyRoute, extent: Extent): Promise<void> {
+  const { run } = route;
   const handler = await handlerOf(run, run.name);
   const mayBeEarly = run.facts.repeat?.effect !== "runs-again" && !run.facts.isScheduled;
   const plain = withoutTriedJobs(errorTrials(handler), extent);
@@ -40,7 +40,7 @@ export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
   const first = playsLikeliest ? errorsAfterCommits(toPlay(plans), handler) : inOrder;
   const unobserved: Part = {
     id: "the writes that no step names",
-    play: () => tryUnobservedWrites(run, handler).then(() => noteUntriedWrites(run, handler)),
+    play: () => tryUnobservedWrites(route, handler).then(() => noteUntriedWrites(route, handler)),
     help: async () => false,
   };
   const parts = [...new Set([...first, ...(extent.opening ? [] : listed(run, plans))])].map(
@@ -53,14 +53,15 @@ export async function tryErrors(run: RouteRun, extent: Extent): Promise<void> {
   await extent.share([unobserved, ...parts]);
 }
 
-export async function tryLostResponse(run: RouteRun): Promise<void> {
-  const { clientLinks } = run.plays.service.running;
+export async function tryLostResponse({ run, service }: JourneyRoute): Promise<void> {
+  const { clientLinks } = service.running;
   await run.try(settled(lostResponseTrial(run.name), clientLinks.length === 0 && AS_REPEAT));
 }
 
 /** Injects errors into SQLite writes. No proxy observes them, so each write is identified by its table and verb. */
-async function tryUnobservedWrites(run: RouteRun, { member, points }: Handler): Promise<void> {
-  const { changes } = (await run.plays.of([member])).trial.end;
+async function tryUnobservedWrites(route: JourneyRoute, { member, points }: Handler): Promise<void> {
+  const { run, baselines, service } = route;
+  const { changes } = (await baselines.of([member])).trial.end;
   const has = (place: string, kind: string): boolean => changes.some((one) => one.place === place && one.kind === kind);
   const writes = changes.flatMap(({ place, kind }) => {
     if (kind === "call" || isPattern(place)) return [];
@@ -69,7 +70,7 @@ async function tryUnobservedWrites(run: RouteRun, { member, points }: Handler): 
     return verbs.map((verb) => ({ place, verb }));
   });
   if (writes.length === 0 || points.some(({ at }) => at.kind === "commit")) return;
-  if (run.plays.service.running.controls.sqlite === undefined) {
+  if (service.running.controls.sqlite === undefined) {
     if (!points.some(({ at }) => at.kind === "write"))
       run.candidates.leaveOpen(
         { situation: "errors", id: "an error at a write" },
@@ -98,8 +99,8 @@ async function tryUnobservedWrites(run: RouteRun, { member, points }: Handler): 
  * Some writes appear in no statement, such as those of a trigger or to a file, so no error can be injected at them.
  * This records each one in the scorecard, either as covered by another trial or as untested.
  */
-async function noteUntriedWrites(run: RouteRun, { member, points }: Handler): Promise<void> {
-  const { changes } = (await run.plays.of([member])).trial.end;
+async function noteUntriedWrites({ run, baselines }: JourneyRoute, { member, points }: Handler): Promise<void> {
+  const { changes } = (await baselines.of([member])).trial.end;
   const named = [...run.records, ...run.trials.flatMap(({ fault }) => fault?.place ?? [])];
   for (const place of new Set(changes.map((one) => one.place))) {
     const [name, fate] = [

@@ -24,8 +24,8 @@ const LONGER_TIMEOUT = implied(
 );
 
 export const tryTimeouts: Phase = async (route, extent) => {
-  const { run } = route;
-  const { outwaited } = run.plays.target.noise;
+  const { run, target } = route;
+  const { outwaited } = target.noise;
   const calls = await callsOf(route, { ...extent, triesJob: true });
   const points = (await handlerOf(run, run.name)).points.filter(({ at }) => calls.includes(at));
   const plans = timeoutTrials({ member: run.name, points }, extent, outwaited);

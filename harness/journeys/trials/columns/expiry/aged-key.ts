@@ -26,10 +26,9 @@ const AFTER_SWEEP_MS = 50;
  * and returns the new state.
  */
 export async function aged(route: JourneyRoute, from: Checkpoint, ms: number, waitMs: number): Promise<Checkpoint> {
-  const { plays } = route.run;
-  const { target } = plays;
+  const { target, plays, service } = route;
   const places = placesOfKey(route);
-  const play = new Play(plays, sequenceTrial("clean", []), await target.state.restore(from, plays.restoring));
+  const play = new Play(route, sequenceTrial("clean", []), await target.state.restore(from, plays.restoring));
   // Move only the timestamps in tables that may hold the key, so that the user's session does not expire.
   // The request has finished, so a timestamp from which it derives a provider's key moves too.
   const mayMove = (_: number, site: string): boolean => places.some((place) => site.startsWith(`${place}.`));
@@ -38,7 +37,7 @@ export async function aged(route: JourneyRoute, from: Checkpoint, ms: number, wa
   const sweeps = waitMs > 0 ? (await sweepsOf(route)).filter(({ isOverdue }) => !isOverdue) : [];
   const since = performance.now();
   const untilSent = async (sweep: Sweep): Promise<void> => {
-    const hasCome = (): boolean => sweep.sentAt > since || plays.service.signal.aborted;
+    const hasCome = (): boolean => sweep.sentAt > since || service.signal.aborted;
     sweep.isOverdue = !(await until(hasCome, sweep.deletes ? waitMs : POLL_MS_MAX));
   };
   await Promise.all(sweeps.map(untilSent));
@@ -53,12 +52,12 @@ export async function aged(route: JourneyRoute, from: Checkpoint, ms: number, wa
  * Runs the request and its job, and returns a new checkpoint.
  * The recorded checkpoint is not suitable, because real time has passed since its timestamps were written.
  */
-export async function justCompleted({ run: { plays, name } }: JourneyRoute): Promise<Checkpoint> {
-  const hasJob = (await plays.of([name])).points.some(({ at }) => at.isLate);
+export async function justCompleted({ name, baselines, plays, target, learnt }: JourneyRoute): Promise<Checkpoint> {
+  const hasJob = (await baselines.of([name])).points.some(({ at }) => at.isLate);
   await plays.send(sequenceTrial("clean", [name]), (play) => play.send([name], 0));
-  await plays.target.jobs.untilDone();
-  await plays.target.waits.settle(plays.quietMs, hasJob ? POLL_MS_MAX : 0);
-  return plays.target.state.checkpoint();
+  await target.jobs.untilDone();
+  await target.waits.settle(learnt.quietMs, hasJob ? POLL_MS_MAX : 0);
+  return target.state.checkpoint();
 }
 
 /**
@@ -76,9 +75,8 @@ export async function agedAnew(route: JourneyRoute, ms: number): Promise<Checkpo
  * It omits those of jobs that a trial can start on demand.
  */
 export async function sweepsOf(route: JourneyRoute): Promise<readonly Sweep[]> {
-  const { plays, name } = route.run;
-  const { gate, polls } = plays.target;
-  const { points } = await plays.of([name]);
+  const { gate, polls } = route.target;
+  const { points } = await route.baselines.of([route.name]);
   const isStep = (sweep: Sweep): boolean => points.some(({ at }) => at.statement?.name === sweep.name);
   const woken = cleanupsOf(route).flatMap(({ statements }) => statements);
   return gate.sweeps
@@ -96,7 +94,7 @@ export function cleanupsOf(route: JourneyRoute): NonNullable<JourneyRoute["jobs"
 
 /** Whether the service's source code deletes old idempotency keys. */
 export function hasCleanupInSource(route: JourneyRoute): boolean {
-  const texts = route.run.plays.service.target.texts?.() ?? [];
+  const texts = route.service.target.texts?.() ?? [];
   return tablesOfKey(route).some((table) => texts.some(({ text }) => deletesOldRows(text, table)));
 }
 
@@ -113,8 +111,8 @@ function tablesOfKey(route: JourneyRoute): readonly string[] {
  * Lists the tables that may hold the idempotency key or its lock: those in which the request inserts a row,
  * even temporarily.
  */
-function placesOfKey({ run: { plays, facts } }: JourneyRoute): readonly string[] {
-  const { changes = [] } = plays.trials[0]?.end ?? {};
+function placesOfKey({ run: { facts }, baselines }: JourneyRoute): readonly string[] {
+  const { changes = [] } = baselines.trials[0]?.end ?? {};
   return [
     ...changes.flatMap(({ kind, place }) => (kind === "insert" ? place : [])),
     ...(facts.evidence?.transient ?? []),

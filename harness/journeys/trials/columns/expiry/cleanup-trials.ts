@@ -62,8 +62,8 @@ export async function cleanupPlans(route: JourneyRoute): Promise<readonly TrialP
 }
 
 /** Lists the points right after each commit of the request. If it is paused there, a cleanup job can see its key. */
-async function pausesOf({ run: { plays, name } }: JourneyRoute): Promise<readonly HandlerPoint[]> {
-  const steps = (await plays.of([name])).points.filter(({ at }) => !at.isLate);
+async function pausesOf({ name, baselines }: JourneyRoute): Promise<readonly HandlerPoint[]> {
+  const steps = (await baselines.of([name])).points.filter(({ at }) => !at.isLate);
   return steps.filter(({ at }, index) => steps[index - 1]?.commits && !at.isImplicit).map(({ at }) => at);
 }
 
@@ -73,8 +73,6 @@ async function pausesOf({ run: { plays, name } }: JourneyRoute): Promise<readonl
  */
 async function deletingSweepsOf(route: JourneyRoute): Promise<{ readonly quick: boolean; readonly slow: boolean }> {
   const sweeps = (await sweepsOf(route)).filter(({ deletes }) => deletes);
-  const areQuick = sweeps.map(({ name }) =>
-    route.run.plays.target.polls.isQuick(name, HOLD_MS.most - HOLD_MS.least / 2),
-  );
+  const areQuick = sweeps.map(({ name }) => route.target.polls.isQuick(name, HOLD_MS.most - HOLD_MS.least / 2));
   return { quick: areQuick.includes(true), slow: areQuick.includes(false) };
 }

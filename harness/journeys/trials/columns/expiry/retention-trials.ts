@@ -34,7 +34,7 @@ const OLD_KEY = "a repeat with an old key";
 const NO_KEY = impossible("no-key-to-expire", "the request has no key");
 
 export const tryRetention: Phase = async (route, { isQuick }, routes) => {
-  const { run } = route;
+  const { run, baselines } = route;
   const obstacle = whyNoOldKey(route);
   if (obstacle !== undefined) return leaveOut(route, obstacle);
   if (await failsBesideCleanup(route)) return;
@@ -50,7 +50,7 @@ export const tryRetention: Phase = async (route, { isQuick }, routes) => {
         ? `> ${spanText(LONGEST_MS)}`
         : "no cleanup seen",
   });
-  const { points } = await run.plays.of([run.name]);
+  const { points } = await baselines.of([run.name]);
   const unplayed = unplayedCleanup({
     isPolled: cleanupsOf(route).length > 0 || (await sweepsOf(route)).some(({ deletes }) => deletes),
     unwokenJob: route.unwokenJobs?.[0],
@@ -66,10 +66,10 @@ export const tryRetention: Phase = async (route, { isQuick }, routes) => {
   await repeatWithin(route, typeof promised === "number" ? promised : AGES_MS.claim, waitMs);
 };
 
-export function whyNoOldKey({ request, run }: JourneyRoute): Unplayed | undefined {
+export function whyNoOldKey({ request, run, plays }: JourneyRoute): Unplayed | undefined {
   if (request.key === undefined || !request.onceBy) return NO_KEY;
   if (run.hasFailed("repeat") || run.hasFailed("late-repeat")) return "even a repeat with a young key fails";
-  return run.plays.losesMemory ? "keys in the memory of a process cannot be made older" : undefined;
+  return plays.losesMemory ? "keys in the memory of a process cannot be made older" : undefined;
 }
 
 function leaveOut(route: JourneyRoute, reason: Unplayed): void {
@@ -95,22 +95,21 @@ async function measured(route: JourneyRoute, waitMs: number, likely: Bounds | un
 
 /** Whether a retry duplicates an effect of the first request when the idempotency key is `ms` old. */
 async function runsAgainAfter(route: JourneyRoute, ms: number, waitMs: number): Promise<boolean> {
-  const { run, request } = route;
-  const { plays, name } = run;
+  const { run, request, name, target, plays, baselines, learnt } = route;
   const base = await aged(route, ms < LONGEST_MS ? await justCompleted(route) : request.after, ms, waitMs);
-  const play = new Play(plays, sequenceTrial("repeat", [name], { expects: [[]] }), base);
-  plays.target.gate.reset();
+  const play = new Play(route, sequenceTrial("repeat", [name], { expects: [[]] }), base);
+  target.gate.reset();
   await play.send([name], 0);
   // Detect a replay by the request's own statements, because skipping time may also trigger background jobs that write.
-  const { observed } = plays.target.gate;
+  const { observed } = target.gate;
   const isReplay = observed.length > 0 && observed.every(({ at, isDurable }) => !isDurable && at.kind !== "write");
   if (isReplay || play.open.length > 0) return false;
   await plays.lookBeforeJobs(play);
-  if ((await plays.of([name])).points.some(({ at }) => at.isLate))
-    await plays.target.waits.settle(plays.quietMs, POLL_MS_MAX);
+  if ((await baselines.of([name])).points.some(({ at }) => at.isLate))
+    await target.waits.settle(learnt.quietMs, POLL_MS_MAX);
   const changes = await play.look();
   const { level, places } = run.judge.review(run.record(), play.record());
-  const usual = plays.trials[0]?.end.changes ?? [];
+  const usual = baselines.trials[0]?.end.changes ?? [];
   const again = changes.filter(({ place, kind }) => usual.some((one) => one.place === place && one.kind === kind));
   return level === "failure" && again.some(({ place }) => places.includes(place));
 }
@@ -138,7 +137,7 @@ async function repeatWithin(route: JourneyRoute, retentionMs: number, waitMs: nu
   const { name } = route.request;
   const { agedMs, checkpoint } = await lateKey(route, retentionMs, waitMs);
   const story = `long after ${name}`;
-  route.run.plays.checkpoints.set(story, checkpoint);
+  route.checkpoints.set(story, checkpoint);
   const words = `${name} again, within a retention of ${spanText(retentionMs)}`;
   await route.run.try(sequenceTrial("repeat", [name], { story, start: { after: name, agedMs }, expects: [[]], words }));
 }

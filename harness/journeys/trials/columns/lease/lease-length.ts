@@ -28,7 +28,7 @@ const NO_WAIT = "free at once after a crash";
 const lastLeaseOf = onceFor((_: RestorableTarget): { bounds?: Bounds } => ({}));
 
 export const tryLeaseLength: Phase = async (route, { isQuick }) => {
-  const { run } = route;
+  const { run, plays } = route;
   if (!hasClientKey(route)) return;
   const leaseMs = promisesOf(route)?.leaseMs;
   const leaveOut = (notChecked: string): void => {
@@ -36,7 +36,7 @@ export const tryLeaseLength: Phase = async (route, { isQuick }) => {
     if (typeof leaseMs === "number") run.candidates.leaveOpen(PROMISED_LEASE, notChecked);
   };
   const { points } = await handlerOf(run, run.name);
-  if (run.plays.losesMemory || !points.some(({ commits }) => commits))
+  if (plays.losesMemory || !points.some(({ commits }) => commits))
     return leaveOut("Idemproof cannot observe where the service claims its key");
   const at = await claimedPoint(route);
   if (at === undefined) return noteCheck(route, "expired-lease", { got: NO_WAIT });
@@ -57,25 +57,26 @@ export const tryLeaseLength: Phase = async (route, { isQuick }) => {
  * Finds a breakpoint after the request has committed its idempotency key and before its effect.
  * Undefined if both commit together.
  */
-export async function claimedPoint({ run }: JourneyRoute): Promise<HandlerPoint | undefined> {
-  const held = leasePoints(await handlerOf(run, run.name), false).map(({ at }) => at);
-  const effect = await effectPoint(run);
+export async function claimedPoint(route: JourneyRoute): Promise<HandlerPoint | undefined> {
+  const held = leasePoints(await handlerOf(route.run, route.run.name), false).map(({ at }) => at);
+  const effect = await effectPoint(route);
   return held.find((at) => at === effect) ?? held.find(({ kind }) => kind === "call") ?? held[0];
 }
 
-async function checkpointAt({ run: { plays, name } }: JourneyRoute, at: HandlerPoint): Promise<Checkpoint | undefined> {
+async function checkpointAt(route: JourneyRoute, at: HandlerPoint): Promise<Checkpoint | undefined> {
+  const { name, target, plays, learnt } = route;
   let taken: Promise<Checkpoint | undefined> | undefined;
   const onHit = (): Promise<"go"> => {
     // The checkpoint fails if the paused request has locked a whole table. The caller then reports the lease as not checked.
-    taken = plays.target.state.checkpoint().catch(() => undefined);
+    taken = target.state.checkpoint().catch(() => undefined);
     return taken.then(() => "go");
   };
   await plays.send(sequenceTrial("clean", [name]), (play) => {
-    const disarm = plays.target.gate.arm({ at, isAfter: false, onHit });
+    const disarm = target.gate.arm({ at, isAfter: false, onHit });
     return play.send([name], 0).finally(disarm);
   });
-  await plays.target.jobs.untilDone();
-  await plays.target.waits.settle(plays.quietMs);
+  await target.jobs.untilDone();
+  await target.waits.settle(learnt.quietMs);
   return taken;
 }
 
@@ -84,7 +85,7 @@ async function checkpointAt({ run: { plays, name } }: JourneyRoute, at: HandlerP
  * The search waits for a background recovery job only if retries alone never free the key.
  */
 async function lengthInWords(route: JourneyRoute, abandoned: Checkpoint): Promise<string> {
-  const last = lastLeaseOf(route.run.plays.target);
+  const last = lastLeaseOf(route.target);
   for (const waitMs of [0, POLL_MS_MAX]) {
     const isFree = async (ms: number) => (await retryAfter(route, abandoned, ms, waitMs)).open.length === 0;
     if (!(await isFree(LONGEST_MS))) continue;
@@ -95,12 +96,12 @@ async function lengthInWords(route: JourneyRoute, abandoned: Checkpoint): Promis
 }
 
 async function retryAfter(route: JourneyRoute, abandoned: Checkpoint, ms: number, waitMs: number): Promise<Play> {
-  const { plays, name } = route.run;
-  const play = new Play(plays, sequenceTrial("clean", [name]), await aged(route, abandoned, ms, waitMs));
+  const { name, target, plays } = route;
+  const play = new Play(route, sequenceTrial("clean", [name]), await aged(route, abandoned, ms, waitMs));
   await play.send([name], 0);
   // A background job may have taken over the key a moment earlier, so let it finish and retry once more.
-  if (play.open.length > 0 && plays.target.gate.job.worker !== undefined) {
-    await plays.target.waits.settle(SWEEP_MS);
+  if (play.open.length > 0 && target.gate.job.worker !== undefined) {
+    await target.waits.settle(SWEEP_MS);
     await play.send([name], 0);
   }
   await plays.lookBeforeJobs(play);

@@ -6,48 +6,48 @@ import type { ObservedStep } from "../../../plans/route-plans.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import { AGES_MS } from "../../../play/ending/ending.ts";
-import type { RouteRun } from "../../../play/route-run.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
 import { takeSteps } from "../../../play/steps/play-steps.ts";
-import type { Phase } from "../../journey-route.ts";
+import type { JourneyRoute, Phase } from "../../journey-route.ts";
 import { handlerOf, tryAll } from "../try-plans.ts";
 import { leaseCandidates, pausesOf } from "./lease-candidates.ts";
 
-export const tryExpiredLeases: Phase = async ({ run, contract }, { triesJob }) => {
-  const { name, plays, facts } = run;
-  const { pauseMs = AGES_MS.claim } = plays.service.target.file.journeys?.[facts.journey] ?? {};
+export const tryExpiredLeases: Phase = async (route, { triesJob }) => {
+  const { run, contract, service, requests, baselines, target } = route;
+  const { name, facts } = run;
+  const { pauseMs = AGES_MS.claim } = service.target.file.journeys?.[facts.journey] ?? {};
   const handler = await handlerOf(run, name);
   const [first] = leasePoints(handler, false);
   const leaseMs = typeof contract?.leaseMs === "number" ? contract.leaseMs : undefined;
-  const safeMs = first && (await longestSafePause(run, pausesOf(pauseMs, leaseMs, facts.keyLife?.forgotten?.keptMs)));
-  const isOnce = plays.main.onceBy !== undefined;
-  const tables = [...tablesIn((await plays.of([name])).play.base).keys()];
-  const changed = (await plays.of([name, name])).trial.end.changes.map(({ place }) => baseNameOf(place));
+  const safeMs = first && (await longestSafePause(route, pausesOf(pauseMs, leaseMs, facts.keyLife?.forgotten?.keptMs)));
+  const isOnce = requests.main.onceBy !== undefined;
+  const tables = [...tablesIn((await baselines.of([name])).play.base).keys()];
+  const changed = (await baselines.of([name, name])).trial.end.changes.map(({ place }) => baseNameOf(place));
   const { plans, unplanned } = leaseCandidates(handler, {
     pauseMs,
     safeMs,
     shortestMs: Math.min(...pausesOf(pauseMs, leaseMs)),
     isOnce,
     triesJob,
-    hasQueue: plays.target.gate.hasQueue,
+    hasQueue: target.gate.hasQueue,
     unchanged: tables.map(baseNameOf).filter((table) => !changed.includes(table)),
   });
   for (const { id, why } of unplanned)
     if (typeof why === "string") run.candidates.leaveOpen({ situation: "lease", id }, why);
     else run.candidates.settle({ situation: "lease", id }, why);
   await tryAll(run, plans);
-  if (safeMs !== undefined && first && isOnce && !run.hasFailed("lease")) await tryLateTakeover(run, first, safeMs);
+  if (safeMs !== undefined && first && isOnce && !run.hasFailed("lease")) await tryLateTakeover(route, first, safeMs);
 };
 
 /**
  * Pauses a duplicate just before it takes over an expired lease, and lets the original request finish.
  * The takeover must then notice that the work is done.
  */
-async function tryLateTakeover(run: RouteRun, point: ObservedStep, pauseMs: number): Promise<void> {
-  const { name, plays } = run;
+async function tryLateTakeover(route: JourneyRoute, point: ObservedStep, pauseMs: number): Promise<void> {
+  const { run, name, plays, target } = route;
   const baseline = await handlerOf(run, name);
   await plays.send({ ...leaseTrial(name, point, pauseMs), kind: "clean" }, (play) => takeSteps(play, 0));
-  const writes = takeoverWrites(plays.target.gate.observed, baseline);
+  const writes = takeoverWrites(target.gate.observed, baseline);
   // Mark each trial as a guess, because the duplicate may never make this write.
   // The write that we observed may have come from the original request or from a background job.
   for (const takeover of writes) await run.try(lateTakeoverTrial(name, point, pauseMs, takeover), { isGuess: true });
@@ -57,8 +57,9 @@ async function tryLateTakeover(run: RouteRun, point: ObservedStep, pauseMs: numb
  * Finds the longest pause after which the service still remembers the idempotency key.
  * After a longer one, a retry rightly counts as a new request.
  */
-async function longestSafePause(run: RouteRun, pauses: readonly number[]): Promise<number | undefined> {
-  const { name, plays, facts } = run;
+async function longestSafePause(route: JourneyRoute, pauses: readonly number[]): Promise<number | undefined> {
+  const { run, plays, target, learnt, baselines } = route;
+  const { name, facts } = run;
   if (facts.repeat?.effect === "runs-again") return pauses[0];
   for (const ms of new Set(pauses)) {
     const play = await plays.send(sequenceTrial("clean", [name, name]), async (one) => {
@@ -69,8 +70,8 @@ async function longestSafePause(run: RouteRun, pauses: readonly number[]): Promi
     });
     await plays.lookBeforeJobs(play);
     // The repeat may have queued a job. Wait until the job ends, to see whether it does the work a second time.
-    if (facts.queues?.length) await plays.target.waits.settle(plays.quietMs, POLL_MS_MAX).then(() => play.look());
-    const twice = (await plays.of([name, name])).trial.end;
+    if (facts.queues?.length) await target.waits.settle(learnt.quietMs, POLL_MS_MAX).then(() => play.look());
+    const twice = (await baselines.of([name, name])).trial.end;
     const hasSameReading = play.end.responses[1]?.reading === twice.responses[1]?.reading;
     // Only extra writes show a second execution. Missing writes may come from a background job that has not finished.
     const [group, trial] = [run.record(), play.record()];

@@ -4,7 +4,7 @@ import { FORMS } from "../../../../model/run/route-identity.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { sameBody } from "../../../../model/target/operation.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import { clientIdsOf, freshId, suggestsKey } from "../../../record/identity/client-ids.ts";
 import type { Probe } from "../../../record/identity/probe.ts";
 import { withId } from "../../../record/identity/request-parts.ts";
@@ -98,8 +98,7 @@ async function keylessPlans(route: JourneyRoute, probe: Probe): Promise<readonly
 }
 
 async function getsFirstObject(route: JourneyRoute, other: FixedRequest): Promise<boolean> {
-  const { plays, name } = route.run;
-  const { play, trial } = await plays.of([name, join(route, other)]);
+  const { play, trial } = await route.baselines.of([route.name, join(route, other)]);
   const [first = [], second = []] = trial.end.responses.map(({ ids = {} }) => Object.values(ids));
   if (first.length > 0) return first.some((id) => second.includes(id));
   const [one, two] = play.outcomes;

@@ -14,13 +14,13 @@ import { unlessPlayed } from "../../resume/earlier-work.ts";
 import { listed } from "../try-plans.ts";
 
 export async function tryOtherRequests(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {
-  const { request, run } = route;
+  const { request, run, requests } = route;
   const isOpen = request.measuredKey && !request.scope && !valueFor(request.route, settingsOf(route).differentRequest);
   for (const plan of listed(run, plans))
     await unlessPlayed(run, plan, async () => {
       const { review, play } = (await run.try(plan)) ?? {};
       if (!isOpen || review?.level !== "note" || !review.sites.includes("not-refused")) return;
-      const { otherField } = run.plays.requestOf(play?.end.responses.at(-1)?.member ?? run.name);
+      const { otherField } = requests.named(play?.end.responses.at(-1)?.member ?? run.name);
       const other = otherField === undefined ? "a different request" : `another \`${otherField}\``;
       ask(route, "payload", {
         name: `a different request to ${request.route}`,

@@ -60,9 +60,9 @@ function planOf(
   return sequenceTrial(contract?.fingerprint === "none" ? "repeat" : "variation", sent, { ...start, expects });
 }
 
-function fieldsIn({ run }: JourneyRoute, plans: readonly TrialPlan[]): readonly string[] {
+function fieldsIn({ requests }: JourneyRoute, plans: readonly TrialPlan[]): readonly string[] {
   const members = plans.flatMap(({ steps }) => steps.flatMap(membersIn));
-  return members.flatMap((member) => run.plays.requestOf(member).otherField ?? []);
+  return members.flatMap((member) => requests.named(member).otherField ?? []);
 }
 
 async function bodyPlans(route: JourneyRoute, varied: readonly string[]): Promise<readonly TrialPlan[]> {
@@ -121,9 +121,9 @@ async function secondIdPlans(route: JourneyRoute, field: UnvariedField): Promise
 }
 
 async function ruleUnderUsedKey(route: JourneyRoute, { name, invalid }: UnvariedField) {
-  const { run } = route;
+  const { run, baselines } = route;
   if (invalid === undefined) return undefined;
   const other = join(route, { ...invalid.request, name: `${run.name} with an invalid ${name}` });
-  const used = (await run.plays.of([run.name, other])).trial.end.responses[1]?.status ?? 0;
+  const used = (await baselines.of([run.name, other])).trial.end.responses[1]?.status ?? 0;
   return ruleOfInvalidValue({ alone: invalid.status, used, repeat: run.facts.repeat?.status ?? used });
 }

@@ -4,7 +4,7 @@ import { changed, fieldsOf, withReplaced } from "../../../../http/actions/reques
 import { type CandidateRule, implied, impossible } from "../../../../model/run/candidates.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { SAME_EFFECT } from "../../experiments/requests/field-list.ts";
 import type { Effect } from "../../experiments/requests/lone-effect.ts";
@@ -80,11 +80,10 @@ export function keyOwners(request: JourneyRequest, all: readonly JourneyRequest[
  * `other` has copied its body or path from `donor`, so the service may refuse it in an earlier state.
  */
 export function inPlaceOf(route: JourneyRoute, donor: JourneyRequest, other: FixedRequest): readonly TrialPlan[] {
-  const { request, run } = route;
   // Skip a service that keeps state in memory, because a checkpoint from later in the test cannot restore that state.
-  if (run.plays.losesMemory || !laterThan(route).includes(donor) || !haveOneUser(donor, request)) return [];
+  if (route.plays.losesMemory || !laterThan(route).includes(donor) || !haveOneUser(donor, route.request)) return [];
   const story = `before ${donor.name}`;
-  run.plays.checkpoints.set(story, donor.before);
+  route.checkpoints.set(story, donor.before);
   const sent = [join(route, other)];
   return [sequenceTrial("variation", sent, { story, expects: [[], sent] })];
 }

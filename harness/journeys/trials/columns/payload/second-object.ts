@@ -2,7 +2,7 @@
 
 import { type CandidateRule, implied } from "../../../../model/run/candidates.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { storedFormsOf } from "../../../record/stored-ids.ts";
@@ -60,11 +60,11 @@ export function ruleOfRefusedId(recording: Recording, request: JourneyRequest, i
  * The result is empty if no request of the test has created the original object.
  */
 export async function secondObject(route: JourneyRoute, place: IdPlace): Promise<ObjectSearch> {
-  const [{ request, run }, recording] = [route, recordingOf(route)];
+  const [{ request, plays }, recording] = [route, recordingOf(route)];
   const id = String(place.valueIn(request.request));
   let best: ObjectSearch = {};
   for (const [attempt, setup] of objectSetups(recording, request, id).entries()) {
-    if (run.plays.losesMemory) return { unplayed: unbuilt(place, IN_MEMORY) };
+    if (plays.losesMemory) return { unplayed: unbuilt(place, IN_MEMORY) };
     const found = await objectIn(route, place, await buildRival(route, setup), attempt);
     if (typeof found.unplayed !== "string") return found;
     const rule = found.second && ruleOfRefusedId(recording, request, id);
@@ -80,7 +80,7 @@ async function objectIn(
   built: BuiltRival,
   attempt: number,
 ): Promise<ObjectSearch> {
-  const [{ request, run }, { rival, problem, setup, sent }] = [route, built];
+  const [{ request, comparison }, { rival, problem, setup, sent }] = [route, built];
   const id = rival && place.valueIn(rival.request);
   if (rival === undefined || id === undefined || id === place.valueIn(request.request))
     return { unplayed: unbuilt(place, problem ?? "the same requests gave the same value") };
@@ -98,7 +98,7 @@ async function objectIn(
   for (const copy of [alone, whole]) {
     const theirs = await effectsOf(route, [join(route, copyOf(copy, "with a second id", copy.request))], second.start);
     if (theirs === undefined || theirs.length === 0) continue;
-    const differs = first.length > 0 && !run.plays.isEqual(ours, theirs);
+    const differs = first.length > 0 && !comparison.isEqual(ours, theirs);
     const namesObject = differs || (place.isChecked && sent.some((one) => createsRow(one, String(id))));
     if (namesObject) return { second: { ...second, first, other: withUsedKey(copy) } };
     return { unplayed: first.length > 0 ? SAME_EFFECT : unbuilt(place, "the new value names no stored row") };

@@ -25,16 +25,16 @@ const PARTNERS_MAX = { quick: 12, whole: 40 };
 const ID_CHARACTERS_MIN = 12;
 
 export async function tryOtherOrders(route: JourneyRoute, extent: Extent, isTested: (one: JourneyRequest) => boolean) {
-  const { request, run } = route;
+  const { request, baselines, name } = route;
   const near = laterThan(route)
     .filter((one, at, all) => all.findIndex(({ shape }) => shape === one.shape) === at && isTested(one))
     .filter((one) => triggersWebhook(request, one) || mayComeInOtherOrder(route, one));
   for (const other of bounded(route, near, extent)) {
     if (triggersWebhook(request, other)) await tryEarlyEvent(route, join(route, other), extent);
     else {
-      const rivals = { anchor: run.name, rival: join(route, other), start: {} };
-      const works = hasWorked(await run.plays.of([other.name]));
-      if (!works && (await run.plays.of([run.name, other.name])).play.open.length > 0) continue;
+      const rivals = { anchor: name, rival: join(route, other), start: {} };
+      const works = hasWorked(await baselines.of([other.name]));
+      if (!works && (await baselines.of([name, other.name])).play.open.length > 0) continue;
       if (isIdle(other)) await (works ? tryRace : tryBetweenCommits)(route, rivals, extent);
       if (request.onceBy === "event") await tryLateEvent(route, other);
     }
@@ -43,7 +43,7 @@ export async function tryOtherOrders(route: JourneyRoute, extent: Extent, isTest
 }
 
 async function tryPossibleEvents(route: JourneyRoute, extent: Extent, isTested: (one: JourneyRequest) => boolean) {
-  const { request, run, all } = route;
+  const { request, all, baselines } = route;
   const mayBeLate = mayBeEvent(request, all);
   // Requests to two different routes count as two events only if both have an event id.
   // Otherwise they are more likely ordinary requests of one client.
@@ -61,7 +61,7 @@ async function tryPossibleEvents(route: JourneyRoute, extent: Extent, isTested: 
     if (!isPeer(other)) {
       const { plans = [] } = (await earlyPlans(route, name, extent)) ?? {};
       await tryAsEvent(route, other, toPlay(plans), `before ${request.route} has ended`);
-    } else if ((await run.plays.of([name])).play.open.length === 0)
+    } else if ((await baselines.of([name])).play.open.length === 0)
       await tryAsEvent(route, request, [latePlan(route, name)], `after ${name}`);
   }
 }
@@ -77,9 +77,8 @@ async function tryEarlyEvent(route: JourneyRoute, event: string, extent: Extent)
   if (early) await tryHolds(route.run, early.plans, early.ours, extent);
 }
 
-async function earlyPlans({ run }: JourneyRoute, event: string, extent: Extent) {
-  const { plays, name } = run;
-  const both = await plays.of([name, event]);
+async function earlyPlans({ run, name, baselines }: JourneyRoute, event: string, extent: Extent) {
+  const both = await baselines.of([name, event]);
   if (both.play.open.length > 0) return undefined;
   const { points } = await handlerOf(run, name);
   const ours = { member: name, points: points.slice(points.findIndex(({ at }) => at.kind === "call")) };
@@ -89,10 +88,9 @@ async function earlyPlans({ run }: JourneyRoute, event: string, extent: Extent) 
 
 /** Delivers a webhook out of order, after the request or event that followed it in the recording. */
 async function tryLateEvent(route: JourneyRoute, other: JourneyRequest): Promise<void> {
-  const { run } = route;
-  const alone = await run.plays.of([other.name]);
+  const alone = await route.baselines.of([other.name]);
   if (other.onceBy !== "event" && (alone.play.open.length > 0 || alone.trial.end.changes.length === 0)) return;
-  await run.try(latePlan(route, other.name));
+  await route.run.try(latePlan(route, other.name));
 }
 
 function latePlan({ run }: JourneyRoute, other: string): TrialPlan {
@@ -128,8 +126,7 @@ function idsOfCall(request: JourneyRequest, event: JourneyRequest): readonly str
 }
 
 /** A webhook or a retry that wrote nothing in the recording may write if it arrives earlier. */
-function mayComeInOtherOrder(route: JourneyRoute, other: JourneyRequest): boolean {
-  const { request } = route;
+function mayComeInOtherOrder({ request }: JourneyRoute, other: JourneyRequest): boolean {
   if (other.changes.length === 0) return other.onceBy === "event" || other.route === request.route;
   if (!isIdle(other) && request.onceBy !== "event") return false;
   const isRead = (writer: JourneyRequest, { reads }: JourneyRequest) =>

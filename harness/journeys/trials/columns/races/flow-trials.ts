@@ -126,11 +126,11 @@ function readyAtLimit(two: ReadyFlows, edit: NonNullable<FlowPlan["edit"]>): Pro
   return ready(two.route, `${two.story} ${edit.words}`, () => atLimit(two, edit));
 }
 
-async function ready({ run }: JourneyRoute, id: string, build: () => Promise<ReadyFlows | string>) {
+async function ready({ run, requests }: JourneyRoute, id: string, build: () => Promise<ReadyFlows | string>) {
   const two = readyIn(run).get(id) ?? (await build());
   readyIn(run).set(id, two);
   if (typeof two === "string") return two;
-  flowSendersOf(run.plays).set(two.story, async (play, { split }) => {
+  flowSendersOf(requests).set(two.story, async (play, { split }) => {
     const flows = await interleave(two, play, split);
     if (flows) play.end.flows = flows;
     await play.look();

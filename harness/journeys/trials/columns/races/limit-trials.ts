@@ -22,8 +22,7 @@ export const tryLastAllowed: Phase = (route, extent) => raceForLast(route, exten
  * Those two both update the existing row, so one of the updates may be lost.
  */
 export const tryLaterRace: Phase = async (route, extent) => {
-  const { run } = route;
-  const first = (await run.plays.of([run.name])).trial.end.changes;
+  const first = (await route.baselines.of([route.name])).trial.end.changes;
   const isMade = (place: string): boolean =>
     first.some((one) => one.place === place) && first.every((one) => one.place !== place || one.kind === "insert");
   if (!(await readsWhatItWrites(route, isMade))) return;
@@ -31,19 +30,20 @@ export const tryLaterRace: Phase = async (route, extent) => {
   if (series === null) return;
   const start = { repeats: 1, hasRoom: true } as const;
   const { one, story } = await startAfter(route, series, start);
-  const { changes } = (await run.plays.of([one], { story })).trial.end;
+  const { changes } = (await route.baselines.of([one], { story })).trial.end;
   if (changes.some(({ kind, place }) => kind === "update" && isMade(place)))
     await raceAfter(route, series, start, extent);
 };
 
 /** Races requests on two objects that share state, such as two orders that are paid from one wallet. */
 export const tryOtherObjects: Phase = async (route, extent) => {
-  const [{ facts, plays }, maker] = [route.run, makerOf(route)];
+  const [{ facts }, maker] = [route.run, makerOf(route)];
   if (facts.repeat?.effect === "runs-again" && !computesTotal(route.request)) return;
   if (maker === undefined) return;
-  if (plays.restoring.restarts) return leaveOpen(route, "the service keeps its state in memory");
+  if (route.plays.restoring.restarts) return leaveOpen(route, "the service keeps its state in memory");
   const two = await seriesOf(route, { objects: 2 });
-  const isReady = two !== null && (await plays.of([join(route, two.nth(2))], two.from)).play.open.length === 0;
+  const isReady =
+    two !== null && (await route.baselines.of([join(route, two.nth(2))], two.from)).play.open.length === 0;
   if (!isReady && computesTotal(route.request)) await raceAfterSetup(route, extent);
   if (!isReady || !(await shareState(route, two))) return;
   await raceAfter(route, two, { repeats: 0, objects: 2, hasRoom: true }, extent);
@@ -103,9 +103,9 @@ async function raceForLast(route: JourneyRoute, extent: Extent, maker?: JourneyR
  * Whether the request may both read and write a table that `isWanted` accepts.
  * Logs, caches, and idempotency-key tables do not count.
  */
-async function readsWhatItWrites({ run }: JourneyRoute, isWanted: (place: string) => boolean): Promise<boolean> {
-  const { points, trial } = await run.plays.of([run.name]);
-  const { records } = run;
+async function readsWhatItWrites(route: JourneyRoute, isWanted: (place: string) => boolean): Promise<boolean> {
+  const { points, trial } = await route.baselines.of([route.run.name]);
+  const { records } = route.run;
   const places = trial.end.changes.map(({ place }) => place).filter((one) => isWanted(one) && !records.includes(one));
   const reads = points.flatMap((one) => (one.at.kind === "read" || hasQuery(one) ? one.tables : []));
   // Assume that the request reads the table if we cannot see its reads, as with SQLite or with Redis commands.

@@ -135,13 +135,13 @@ class Races {
   }
 
   async ofSecondOperations(): Promise<void> {
-    const { plays, name, facts } = this.#route.run;
+    const { name, facts } = this.#route.run;
     this.runsTwice = facts.repeat?.effect === "runs-again";
     for (const request of await secondOperationsOf(this.#route)) {
       const rival = join(this.#route, request);
-      if (!hasWorked(await plays.of([rival]))) continue;
+      if (!hasWorked(await this.#route.baselines.of([rival]))) continue;
       await this.#once(tryRace, { anchor: name, rival, start: {} });
-      if (hasWorked(await plays.of([name, rival])))
+      if (hasWorked(await this.#route.baselines.of([name, rival])))
         [this.runsTwice, this.#second] = [true, { anchor: name, rival, start: {} }];
     }
   }

@@ -101,22 +101,21 @@ function partOf(route: JourneyRoute, pair: Pair, extent: Extent): Part {
 }
 
 async function playPair(route: JourneyRoute, pair: Pair, extent: Extent): Promise<void> {
-  const { plays } = route.run;
-  plays.delaysPolls = pair.conflicts.some(({ kind }) => kind === "job");
+  route.baselines.delaysPolls = pair.conflicts.some(({ kind }) => kind === "job");
   try {
     note(route, pair, await withFreshCustomers(route, () => tryPair(route, pair, extent)));
   } finally {
-    plays.delaysPolls = false;
+    route.baselines.delaysPolls = false;
   }
 }
 
 function note(route: JourneyRoute, pair: Pair, { result, reason }: Outcome): void {
-  const [{ facts, plays }, id] = [route.run, idOf(route, pair)];
+  const [{ facts }, id] = [route.run, idOf(route, pair)];
   const entry = {
     id,
     route: pair.other.route,
     result,
-    ...(reason && { reason: redacted(reason, plays.service.secrets) }),
+    ...(reason && { reason: redacted(reason, route.service.secrets) }),
   };
   // Store the pair's result, except for a pair of two recorded requests of the same kind, such as two checkouts.
   // The race of the route with itself already covers such a pair.
@@ -151,7 +150,7 @@ function isLeftToEarlier(
   if (earlier === undefined || !comesEarlier(route, other)) return false;
   // Do not leave the pair to the earlier route if that route needs restarts of the service or gets few trials.
   // Such a route may be tested much later, or may skip the pair.
-  if (route.run.plays.target.hasMemory || earlier.run.writesOnlyRecords || earlier.run.plays.isCostly) return false;
+  if (route.target.hasMemory || earlier.run.writesOnlyRecords || earlier.plays.isCostly) return false;
   return pairsToPlay(earlier).some((pair, at) => pair.other.shape === route.request.shape && at < mostOf(extent));
 }
 
@@ -173,9 +172,9 @@ function mostOf({ isQuick }: Extent): number {
  * Runs `work`. A competing request may succeed once, but be refused after the stores are restored, for example because
  * the service caches customers in memory. In that case, this runs `work` again with new ids and tokens.
  */
-async function withFreshCustomers<Result>({ run }: JourneyRoute, work: () => Promise<Result>) {
-  const { plays } = run;
-  const [usual, { aliases }] = [plays.restoring, plays.target];
+async function withFreshCustomers<Result>(route: JourneyRoute, work: () => Promise<Result>) {
+  const { run, plays, target, baselines } = route;
+  const [usual, { aliases }] = [plays.restoring, target];
   for (let level = aliases.needed; ; ) {
     if (level && !usual.restarts) plays.restoring = { ...usual, aliases: level };
     try {
@@ -186,7 +185,7 @@ async function withFreshCustomers<Result>({ run }: JourneyRoute, work: () => Pro
       if (!(error instanceof UnsteadyRival)) throw error;
       const { rival, start } = error.rivals;
       const isUsed = (story?: string): boolean => story === undefined || run.trials.some((one) => one.story === story);
-      plays.forget(({ sent, story }) => story === start.story && (sent.includes(rival) || !isUsed(story)));
+      baselines.forget(({ sent, story }) => story === start.story && (sent.includes(rival) || !isUsed(story)));
       level = ALIAS_LEVELS[level ? ALIAS_LEVELS.indexOf(level) + 1 : 0];
       if (level === undefined) return { result: "unbuilt", reason: error.message } as const;
     } finally {

@@ -78,9 +78,9 @@ function onlyCreatesFor(one: JourneyRequest, user: JourneyRequest, recording: Re
 }
 
 export function conflictFactsOf(route: JourneyRoute): ConflictFacts {
-  const { plays, facts, records } = route.run;
+  const { facts, records } = route.run;
   const { keyRecords = [], caches = [], rateLimiters = [] } = facts.evidence ?? {};
-  const [{ rules }, { noise, polls }] = [route.run.record(), plays.target];
+  const [{ rules }, { noise, polls }] = [route.run.record(), route.target];
   const sideTables = [...records, ...keyRecords, ...caches, ...rateLimiters];
   const isEffect = (table: string, column?: string): boolean => {
     const site = { table, ...(column && { column }) };

@@ -6,9 +6,8 @@ import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { type PlannedTrial, settled } from "../../../plans/planned-trial.ts";
 import { afterFirstEffect, type Handler, twoJobTrials } from "../../../plans/route-plans.ts";
-import type { Start } from "../../../play/clean/clean-plays.ts";
-import type { FixedRequest } from "../../../play/play.ts";
-import type { RouteRun } from "../../../play/route-run.ts";
+import type { Start } from "../../../play/clean/baselines.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import { headerParts } from "../../../record/identity/request-parts.ts";
 import { isRefusedForSession } from "../../experiments/requests/used-sessions.ts";
 import type { Rivals } from "../../experiments/rivals/join-rival.ts";
@@ -33,15 +32,14 @@ const HAS_FAILED = implied("pair-has-failed", "a pause has already shown this ra
  * Returns false if they cannot race, because one ends the session that both use, as a sign-out does.
  */
 export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent): Promise<boolean> {
-  const { run } = route;
-  const { plays } = run;
-  const [alone, theirsAlone] = [await plays.of([anchor], start), await plays.of([rival], start)];
-  const [both, reversed] = [await plays.of([anchor, rival], start), await plays.of([rival, anchor], start)];
+  const { run, baselines, requests, comparison } = route;
+  const [alone, theirsAlone] = [await baselines.of([anchor], start), await baselines.of([rival], start)];
+  const [both, reversed] = [await baselines.of([anchor, rival], start), await baselines.of([rival, anchor], start)];
   const refused = [alone, theirsAlone, both, reversed].find(
     ({ trial }) => trial.end.responses[0]?.reading !== "success",
   );
-  if (refused) throw new UnsteadyRival(plays.requestOf(refused.trial.sent[0] ?? rival).route, { anchor, rival, start });
-  if (both.play.open.length > 0 && isDuplicate(plays.requestOf(anchor), plays.requestOf(rival))) return true;
+  if (refused) throw new UnsteadyRival(requests.named(refused.trial.sent[0] ?? rival).route, { anchor, rival, start });
+  if (both.play.open.length > 0 && isDuplicate(requests.named(anchor), requests.named(rival))) return true;
   if (reversed.play.open.length > 0 && (await isRefusedForSession(route, [anchor, rival], start))) return false;
   const [ours, theirs] = [await handlerOf(run, anchor, start), await handlerOf(run, rival, start)];
   const { isEffect, recording } = conflictFactsOf(route);
@@ -50,9 +48,9 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
   );
   const written = shared.flatMap(({ place }) => (isEffect(place) ? baseNameOf(place) : []));
   // If both run the same code, only one of them needs to be paused.
-  const runsSameCode = plays.requestOf(anchor).response === plays.requestOf(rival).response && !start.setup?.aim;
+  const runsSameCode = requests.named(anchor).response === requests.named(rival).response && !start.setup?.aim;
   const turns = [[ours, theirs] as const, ...(runsSameCode ? [] : [[theirs, ours] as const])];
-  const routes = [anchor, rival].map((one) => plays.requestOf(one).route);
+  const routes = [anchor, rival].map((one) => requests.named(one).route);
   const recorded = recording.all.flatMap((one) => (routes.includes(one.route) ? one.steps : []));
   const orders = ordersOf(
     {
@@ -62,7 +60,7 @@ export async function tryRace(route: JourneyRoute, { anchor, rival, start }: Riv
       sharesRow: shared.length > 0,
       steps: [...ours.points, ...theirs.points, ...recorded],
     },
-    (one, other) => plays.differences(one, other, [anchor, rival]).length === 0,
+    (one, other) => comparison.differences(one, other, [anchor, rival]).length === 0,
   );
   // Never treat two copies of the same recorded request as independent.
   // They may compete for a value that the comparison of states ignores, such as the next id.
@@ -104,47 +102,46 @@ function isDuplicate(one: FixedRequest, other: FixedRequest): boolean {
  * Pauses the request `anchor` between its commits, and sends the request `rival` during the pause.
  * The service refuses `rival` before `anchor` has started, but may accept it while `anchor` is half done.
  */
-export async function tryBetweenCommits({ run }: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent) {
-  const ours = withoutJob(await handlerOf(run, anchor, start));
+export async function tryBetweenCommits(route: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent) {
+  const ours = withoutJob(await handlerOf(route.run, anchor, start));
   if (afterFirstEffect(ours.points).length === 0) return;
-  const { points } = await run.plays.of([anchor, rival], start);
-  await run.plays.of([rival, anchor], start);
+  const { points } = await route.baselines.of([anchor, rival], start);
+  await route.baselines.of([rival, anchor], start);
   const holds = betweenCommitTrials(ours, { member: rival, points }, extent.isQuick);
-  await tryHolds(run, from(start, holds), ours, extent);
+  await tryHolds(route.run, from(start, holds), ours, extent);
 }
 
 /**
  * Sends the request `rival` while the background job of `anchor` is paused.
  * The result must be the same as if `rival` had come before or after that job.
  */
-export async function tryBesideJob({ run }: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent) {
-  const { plays } = run;
-  const ours = await withJob(run, anchor, start);
-  const { points } = await plays.of([anchor, rival], start, { isPatient: true });
-  await playBeforeJob(run, [anchor, rival], start);
-  await tryHolds(run, from(start, jobInputTrials(ours, { member: rival, points })), ours, extent);
+export async function tryBesideJob(route: JourneyRoute, { anchor, rival, start }: Rivals, extent: Extent) {
+  const ours = await withJob(route, anchor, start);
+  const { points } = await route.baselines.of([anchor, rival], start, { isPatient: true });
+  await playBeforeJob(route, [anchor, rival], start);
+  await tryHolds(route.run, from(start, jobInputTrials(ours, { member: rival, points })), ours, extent);
 }
 
 /**
  * Runs a baseline in which the second request arrives before the first request's background job starts.
  * It also delays the service's polling for jobs, so that the job starts after the second request in later baselines.
  */
-export async function playBeforeJob(run: RouteRun, members: readonly string[], start: Start): Promise<void> {
-  run.plays.delaysPolls = true;
-  const { points } = await withJob(run, members[0] ?? run.name, start);
+export async function playBeforeJob(route: JourneyRoute, members: readonly string[], start: Start): Promise<void> {
+  route.baselines.delaysPolls = true;
+  const { points } = await withJob(route, members[0] ?? route.name, start);
   const first = points.find(({ at }) => at.isLate && at.statement && !at.isImplicit);
-  if (first) await run.plays.of(members, start, { delaysJobAt: first.at, isPatient: true });
+  if (first) await route.baselines.of(members, start, { delaysJobAt: first.at, isPatient: true });
 }
 
 /**
  * Lists the statements and calls of a request and its background job. If the first run shows no job, it runs the
  * request again and waits longer, because a slow polling loop may start the job.
  */
-async function withJob({ plays }: RouteRun, member: string, start: Start): Promise<Handler> {
-  const plain = await plays.of([member], start);
+async function withJob({ baselines }: JourneyRoute, member: string, start: Start): Promise<Handler> {
+  const plain = await baselines.of([member], start);
   const { points } = plain.points.some(({ at }) => at.isLate)
     ? plain
-    : await plays.of([member], start, { isPatient: true });
+    : await baselines.of([member], start, { isPatient: true });
   return { member, points };
 }
 

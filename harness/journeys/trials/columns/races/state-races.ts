@@ -34,7 +34,7 @@ export const tryRacesInStates: Phase = async (route, extent, routes) => {
   const all = await explore(route, routes);
   noteUnreached(route, all, "races");
   const tested = routes.filter(
-    ({ run, request }) => !request.job && !run.facts.notTested && !run.writesOnlyRecords && !run.plays.isCostly,
+    ({ run, request, plays }) => !request.job && !run.facts.notTested && !run.writesOnlyRecords && !plays.isCostly,
   );
   for (const { walker, search, own } of all)
     for (const [one, other] of orderedPairsIn(search)) {

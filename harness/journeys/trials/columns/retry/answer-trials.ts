@@ -94,7 +94,7 @@ export async function tryAnswer(route: JourneyRoute, explored: readonly Explored
  * A variant is used only if, when sent alone, it has the same kind of effect as the recorded request.
  */
 export async function answerPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
-  const { request, run, all } = route;
+  const { request, run, all, baselines } = route;
   const { parts } = request.scope ?? {};
   if (!parts || parts.includes("job") || run.facts.repeat?.effect === "runs-again" || !agree(parts, request, request))
     return [];
@@ -132,7 +132,7 @@ export async function answerPlans(route: JourneyRoute): Promise<readonly BoundPl
     // Under a rule such as `once per key`, skip a variant that the rule treats as a new operation. Its trial would
     // require a second effect, but a request with a new idempotency key may rightly find nothing left to do.
     if (!isSame && parts.includes("key")) continue;
-    const { play, trial } = await run.plays.of([join(route, other)], {}, { isPatient: true });
+    const { play, trial } = await baselines.of([join(route, other)], {}, { isPatient: true });
     if (play.open.length === 0 && breachOf(runs, trial.end.changes) === undefined)
       plans.push({ ...boundPlan(route, other, isSame ? once : runs, request), byDefault: "failure" });
   }

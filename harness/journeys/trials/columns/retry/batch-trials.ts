@@ -41,7 +41,7 @@ const searches = onceFor((_: RouteRun) => ({}) as { lists?: readonly ListPlans[]
 export const tryBatches: Phase = async (route) => {
   if (route.run.hasFailed("repeat")) return;
   for (const { work, plans } of await batchLists(route)) {
-    route.run.plays.itemWork = work;
+    route.learnt.itemWork = work;
     await tryAll(route.run, plans);
   }
 };
@@ -49,7 +49,7 @@ export const tryBatches: Phase = async (route) => {
 /** Builds and registers the requests of a saved trial that sends a list item twice, so that the trial can run again. */
 export async function prepareBatch(route: JourneyRoute, { words }: TrialPlan): Promise<void> {
   const lists = await batchLists(route);
-  route.run.plays.itemWork = (lists.find(({ plans }) => plans.some((one) => one.words === words)) ?? lists[0])?.work;
+  route.learnt.itemWork = (lists.find(({ plans }) => plans.some((one) => one.words === words)) ?? lists[0])?.work;
 }
 
 /** Plans the trials for each list in the payload whose items are separate operations. */
@@ -60,14 +60,14 @@ async function batchLists(route: JourneyRoute): Promise<readonly ListPlans[]> {
 }
 
 async function searchedLists(route: JourneyRoute): Promise<readonly ListPlans[]> {
-  const { request, run } = route;
+  const { request, run, comparison, target, baselines } = route;
   const all = listsIn(bodyTextOf(request.request), request.request.headers["content-type"]);
   if (all.length === 0) return [];
   const withIds = all.filter(({ items: [first = ""] }) => hasOwnId(request, first));
   const obstacle = obstacleOf(route);
   const hasJob =
-    !run.plays.isEqual(run.plays.target.state.changes(request.responded, request.settled), []) ||
-    (await run.plays.of([run.name])).points.some(({ at }) => at.isLate);
+    !comparison.isEqual(target.state.changes(request.responded, request.settled), []) ||
+    (await baselines.of([run.name])).points.some(({ at }) => at.isLate);
   const idOf = (list: ItemList): string => `a repeated item of list ${all.indexOf(list) + 1}`;
   const bound = { situation: "retry", most: LISTS_MAX, what: "lists of a payload", idOf } as const;
   const found: ListPlans[] = [];
@@ -93,9 +93,9 @@ async function searchedList(route: JourneyRoute, list: ItemList, hasJob: boolean
   return doubt;
 }
 
-function obstacleOf({ request, run }: JourneyRoute): string | undefined {
+function obstacleOf({ request, plays }: JourneyRoute): string | undefined {
   if (isSealed(request)) return NO_SIGNER;
-  return run.plays.losesMemory ? IN_MEMORY : undefined;
+  return plays.losesMemory ? IN_MEMORY : undefined;
 }
 
 function plansOf(

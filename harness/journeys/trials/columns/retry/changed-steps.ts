@@ -60,7 +60,7 @@ export function lostGuards(route: JourneyRoute, { walker, check, own }: Explored
 
 /** Asks about the first step that still lacks its booking after a long wait, and returns that step. */
 export async function askAboutLostBooking(route: JourneyRoute, all: readonly Explored[]): Promise<Passage | undefined> {
-  const { plays, facts } = route.run;
+  const { facts } = route.run;
   for (const { walker, check, own } of all) {
     const unbooked = own.flatMap((passage) => check.unbooked.filter((one) => one.passage === passage));
     const lines = unbooked.map(({ line }) => line);
@@ -68,7 +68,7 @@ export async function askAboutLostBooking(route: JourneyRoute, all: readonly Exp
       const { passage } = step;
       const { members, start } = joinWalk(route, walker, passage.from, [passage]);
       // A slow job may make the booking after the search has moved on.
-      const { changes, responses } = (await plays.of(members, start, { isPatient: true })).trial.end;
+      const { changes, responses } = (await route.baselines.of(members, start, { isPatient: true })).trial.end;
       const { moves } = effectsOf(route, passage.step.action.request, { ...passage.sent, changes });
       if (responses[0]?.reading !== "success" || moves.length > 0) continue;
       ask(route, "retry", {

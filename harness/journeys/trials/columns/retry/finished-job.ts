@@ -6,16 +6,15 @@ import { trialOf } from "../../../../model/run/trial-steps.ts";
 import { AGES_MS } from "../../../play/ending/ending.ts";
 import type { Phase } from "../../journey-route.ts";
 
-export const tryFinishedJob: Phase = async ({ run }, { triesJob }) => {
-  const { name, plays } = run;
-  const { points, trial } = await plays.of([name]);
+export const tryFinishedJob: Phase = async ({ run, name, baselines, comparison }, { triesJob }) => {
+  const { points, trial } = await baselines.of([name]);
   if (!triesJob || !points.some(({ claimed }) => claimed)) return;
   const agedMs = AGES_MS.lease;
-  const [once, later] = [trial.end.changes, (await plays.of([name], {}, { agedMs })).trial.end.changes];
+  const [once, later] = [trial.end.changes, (await baselines.of([name], {}, { agedMs })).trial.end.changes];
   // A reminder or a timeout may rightly write later. Only a duplicated row, call, or amount suggests that the job ran twice.
   const isCopy = ({ side, change }: StateDifference): boolean =>
-    side === "extra" && once.some((one) => plays.isEqual([one], [change]));
-  if (!plays.differences(later, once).some((one) => isCopy(one) || isDoubled(one))) return;
+    side === "extra" && once.some((one) => comparison.isEqual([one], [change]));
+  if (!comparison.differences(later, once).some((one) => isCopy(one) || isDoubled(one))) return;
   const steps = [
     { do: "deliver", members: [name] },
     { do: "deliver", members: [], agedMs },

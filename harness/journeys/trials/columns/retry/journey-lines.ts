@@ -16,24 +16,23 @@ import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import { isWrong } from "../../../play/ending/ending.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import { takeSteps } from "../../../play/steps/play-steps.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
 
 const LOOK_EVERY_MS = 15;
 
 /** Sends the request twice with source-line tracing, if the report will ask about its repeat. This run is not judged. */
-export async function noteRepeatLines(run: RouteRun): Promise<void> {
-  const { plays, name } = run;
+export async function noteRepeatLines({ run, name, target, learnt, service, plays }: JourneyRoute): Promise<void> {
   if (run.facts.isAccepted) return;
   if (!run.facts.wasSafe && run.judge.ignoresMark(run.record())) await traceRepeat(run);
-  const { target, quietMs } = plays;
-  const lines = PlayLines.of(plays.service);
+  const lines = PlayLines.of(service);
   const change = lines && run.judge.questionedChange(run.record());
   if (lines === undefined || change === undefined) return;
   const play = await plays.begin(sequenceTrial("clean", [name, name]));
   using _ = lines.during(markerOf(run));
   await takeSteps(play, 0);
-  await target.waits.settle(quietMs);
+  await target.waits.settle(learnt.quietMs);
   const isOver = (): boolean =>
-    causesOf(change, lines.sentIn(markerOf(run))).length > 0 || target.waits.isSettled(quietMs, POLL_MS_MAX);
+    causesOf(change, lines.sentIn(markerOf(run))).length > 0 || target.waits.isSettled(learnt.quietMs, POLL_MS_MAX);
   await until(isOver, POLL_MS_MAX, LOOK_EVERY_MS);
   await target.jobs.untilDone();
 }
@@ -53,8 +52,8 @@ async function traceRepeat(run: RouteRun): Promise<void> {
   run.trials.push({ ...record, kind: "clean", end: { responses, changes, expects: [twice], isSecondPlay: true } });
 }
 
-export function withQuestionedLines(group: RouteGroup, run: RouteRun): RouteGroup {
-  const sent = PlayLines.of(run.plays.service)?.sentIn(markerOf(run)) ?? [];
+export function withQuestionedLines(group: RouteGroup, { run, service }: JourneyRoute): RouteGroup {
+  const sent = PlayLines.of(service)?.sentIn(markerOf(run)) ?? [];
   const change = sent.length > 0 ? run.judge.questionedChange(group) : undefined;
   const source = change ? sharedSource(causesOf(change, sent)) : [];
   return source.length > 0 ? { ...group, facts: { ...group.facts, source } } : group;

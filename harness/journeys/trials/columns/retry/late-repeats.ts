@@ -12,8 +12,8 @@ const LATE_REPEATS_MAX = { quick: 40, whole: 200 };
 
 /** Retries the request after its background jobs, after later requests, and at the end of the recorded test. */
 export const tryLateRepeats: Phase = async (route, { isQuick }) => {
-  const { request, run } = route;
-  const { name, plays, records } = run;
+  const { request, run, plays } = route;
+  const { name, records } = run;
   if (request.onceBy === undefined) return;
   const maySpare = isQuick && !plays.losesMemory && laterThan(route).length > 1;
   const tables = maySpare ? tablesOfRepeat(request, await stepsOfRepeat(route)) : undefined;
@@ -42,8 +42,8 @@ export const tryLateRepeats: Phase = async (route, { isQuick }) => {
  * This run is not stored as a baseline, because the service may handle the repeat wrongly.
  */
 async function stepsOfRepeat(route: JourneyRoute) {
-  const { name, plays } = route.run;
+  const { name, plays, target } = route;
   const plan = sequenceTrial("clean", [name], startAfterRequest(route, route.request));
   await plays.lookBeforeJobs(await plays.send(plan, (play) => play.send([name], 0)));
-  return [...plays.target.gate.observed];
+  return [...target.gate.observed];
 }

@@ -65,7 +65,7 @@ async function headerTwicePlans(route: JourneyRoute): Promise<readonly TrialPlan
 }
 
 async function redeliveryPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
-  const { request, run } = route;
+  const { request, run, baselines } = route;
   const leaveOut = (reason: string): readonly TrialPlan[] => {
     noteUnplayed(route, "retry", "a new delivery", `a repeat with a new time and signature was not tested: ${reason}`);
     return [];
@@ -89,7 +89,7 @@ async function redeliveryPlans(route: JourneyRoute): Promise<readonly TrialPlan[
   const again = copyOf(request, FORMS.redelivery, copy);
   if (copy === request.request && String(headersOf(again.request)) === String(headersOf(copy))) return [];
   const sent = [run.name, join(route, again)];
-  if ((await run.plays.of([again.name])).play.open.length > 0) return leaveOut("the service refuses such a copy");
+  if ((await baselines.of([again.name])).play.open.length > 0) return leaveOut("the service refuses such a copy");
   const { changes = [] } = (await (await probeFor(route))?.send(again.request)) ?? {};
   const notesAttempt = changes.length > 0 && changes.every((one) => isNoteOfDelivery(route, one));
   return [sequenceTrial("repeat", sent, { expects: notesAttempt ? [[run.name], sent] : [[run.name]] })];

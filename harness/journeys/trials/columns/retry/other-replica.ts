@@ -12,9 +12,8 @@ const ONE_REPLICA = impossible("bound-to-replica", "the other replica refuses ev
  * Sends the retry to a replica that other trials skip because it behaves differently from the first replica.
  * If that replica accepts the request on its own, it must also recognize an idempotency key used on the first replica.
  */
-export const tryOtherReplica: Phase = async ({ run, request }) => {
-  const { plays, name } = run;
-  const isLeftOut = plays.replicas < plays.service.running.urls.length;
+export const tryOtherReplica: Phase = async ({ run, request, name, learnt, service, plays }) => {
+  const isLeftOut = learnt.replicas < service.running.urls.length;
   if (!isLeftOut || request.onceBy === undefined || run.hasFailed("repeat")) return;
   const alone = await plays.send(sequenceTrial("clean", [name], { crossesReplicas: true }), (one) =>
     one.send([name], 1),

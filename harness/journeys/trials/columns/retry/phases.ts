@@ -22,7 +22,7 @@ export const REPEATS = "repeats";
 export const RETRY: CellList["phases"] = [
   {
     title: REPEATS,
-    play: ({ run }) => noteRepeatLines(run).then(() => tryRepeat(run)),
+    play: (route) => noteRepeatLines(route).then(() => tryRepeat(route)),
     size: () => 1,
     isBasic: true,
     needsFirstEnvironment: true,

@@ -6,8 +6,9 @@
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { withoutIds } from "../../../../model/target/operation.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import { type CleanPlay, callCountOf } from "../../../play/clean/clean-plays.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { CleanPlay } from "../../../play/clean/baselines.ts";
+import { callCountOf } from "../../../play/clean/baselines.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import { effectAlone } from "../../experiments/requests/lone-effect.ts";
 import { otherFieldsOf } from "../../experiments/requests/other-fields.ts";
 import { withNewValues } from "../../experiments/requests/siblings.ts";
@@ -18,13 +19,12 @@ import { tryAll } from "../try-plans.ts";
 export const trySecondOperation: Phase = async (route) => tryAll(route.run, await secondOperationPlans(route));
 
 export async function secondOperationPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
-  const { request, run } = route;
-  const { name, plays } = run;
-  const once = await plays.of([name]);
+  const { request, name, baselines } = route;
+  const once = await baselines.of([name]);
   // An earlier request may have sent the same idempotency key to the provider.
   // Confirm that with a run that waits for background calls, which the first baseline may have missed.
-  const hasMismatchedCall = plays.trials.some(({ end }) => end.mismatchedCalls);
-  if (hasMismatchedCall && (await plays.of([name], {}, { isPatient: true })).trial.end.mismatchedCalls)
+  const hasMismatchedCall = baselines.trials.some(({ end }) => end.mismatchedCalls);
+  if (hasMismatchedCall && (await baselines.of([name], {}, { isPatient: true })).trial.end.mismatchedCalls)
     return [planOf([name])];
   if (hasOwnKey(route)) return newKeyPlans(route, once);
   const second = callCountOf(once) > 0 && !request.isSigned ? withNewValues(request)[0]?.(1) : undefined;
@@ -32,10 +32,10 @@ export async function secondOperationPlans(route: JourneyRoute): Promise<readonl
 }
 
 async function newKeyPlans(route: JourneyRoute, once: CleanPlay): Promise<readonly TrialPlan[]> {
-  const { request, run } = route;
-  const { name, plays, judge } = run;
+  const { request, run, baselines } = route;
+  const { name, judge } = run;
   const second = join(route, withNewKey(request, 1));
-  const both = await plays.of([name, second]);
+  const both = await baselines.of([name, second]);
   if (failsToStoreNewKey(route, both)) return [planOf([name, second])];
   if (!judge.runsAgain(run.record(), both.trial)) return ignoredKeyPlans(route, both);
   // This sequence retries only the second operation, because the trial ends with a retry of the first anyway.
@@ -58,14 +58,12 @@ async function newKeyPlans(route: JourneyRoute, once: CleanPlay): Promise<readon
  * after each field of the request was changed in turn.
  */
 async function ignoredKeyPlans(route: JourneyRoute, both: CleanPlay): Promise<readonly TrialPlan[]> {
-  const { run } = route;
-  const { name, plays } = run;
-  if (run.hasFailed("other-payload")) return [];
+  if (route.run.hasFailed("other-payload")) return [];
   const { requests, untried, inner } = await otherFieldsOf(route);
   if (
     requests.length === 0 ||
     untried.length + inner.length > 0 ||
-    !haveSameResult(route, both, await plays.of([name, name]))
+    !haveSameResult(route, both, await route.baselines.of([route.name, route.name]))
   )
     return [];
   for (const other of requests) if (!(await treatsNewKeyAsUsed(route, other))) return [];
@@ -77,18 +75,16 @@ async function ignoredKeyPlans(route: JourneyRoute, both: CleanPlay): Promise<re
  * Each payload must work twice on its own, which rules out a business limit.
  */
 async function refusedPayloadPlans(route: JourneyRoute, other: FixedRequest): Promise<readonly TrialPlan[]> {
-  const { name, plays } = route.run;
   const second = join(route, withNewKey({ ...route.request, ...other }, 1));
-  const withNew = await plays.of([name, second]);
+  const withNew = await route.baselines.of([route.name, second]);
   if (withNew.play.open.length === 0 || !(await treatsNewKeyAsUsed(route, other))) return [];
-  return (await plays.of([other.name, second])).play.open.length === 0 ? [planOf([name, second])] : [];
+  return (await route.baselines.of([other.name, second])).play.open.length === 0 ? [planOf([route.name, second])] : [];
 }
 
 /** Whether `other`, sent after the recorded request, has the same result with a new idempotency key as with the used one. */
 async function treatsNewKeyAsUsed(route: JourneyRoute, other: FixedRequest): Promise<boolean> {
-  const { name, plays } = route.run;
-  const withUsed = await plays.of([name, join(route, other)]);
-  const withNew = await plays.of([name, join(route, withNewKey({ ...route.request, ...other }, 1))]);
+  const withUsed = await route.baselines.of([route.name, join(route, other)]);
+  const withNew = await route.baselines.of([route.name, join(route, withNewKey({ ...route.request, ...other }, 1))]);
   return haveSameResult(route, withNew, withUsed);
 }
 
@@ -102,27 +98,25 @@ function failsToStoreNewKey({ run }: JourneyRoute, { points, trial }: CleanPlay)
 }
 
 async function usesKeys(route: JourneyRoute): Promise<boolean> {
-  const { request, run } = route;
-  if (run.record().facts.evidence?.holdsKey.length) return true;
-  return (await effectAlone(route, withKey(request, "with an empty key", ""))) === "refused";
+  if (route.run.record().facts.evidence?.holdsKey.length) return true;
+  return (await effectAlone(route, withKey(route.request, "with an empty key", ""))) === "refused";
 }
 
 /**
  * Whether two runs end with the same state and response.
  * Refusals must have the same text too, because one status may mean "key reused" or "already paid".
  */
-function haveSameResult({ run }: JourneyRoute, one: CleanPlay, other: CleanPlay): boolean {
+function haveSameResult({ comparison }: JourneyRoute, one: CleanPlay, other: CleanPlay): boolean {
   const responseOf = ({ play }: CleanPlay): string => {
     const last = play.outcomes.at(-1);
     return last?.kind === "responded" ? `${last.status} ${play.open.length > 0 ? withoutIds(last.body.text) : ""}` : "";
   };
-  return responseOf(one) === responseOf(other) && run.plays.isEqual(one.trial.end.changes, other.trial.end.changes);
+  return responseOf(one) === responseOf(other) && comparison.isEqual(one.trial.end.changes, other.trial.end.changes);
 }
 
 async function mismatchPlans(route: JourneyRoute, second: FixedRequest): Promise<readonly TrialPlan[]> {
-  const { run } = route;
-  const { trial } = await run.plays.of([run.name, join(route, second)], {}, { isPatient: true });
-  return trial.end.mismatchedCalls && run.judge.runsAgain(run.record(), trial) ? [planOf(trial.sent)] : [];
+  const { trial } = await route.baselines.of([route.run.name, join(route, second)], {}, { isPatient: true });
+  return trial.end.mismatchedCalls && route.run.judge.runsAgain(route.run.record(), trial) ? [planOf(trial.sent)] : [];
 }
 
 function planOf(sent: readonly string[]): TrialPlan {

@@ -36,18 +36,17 @@ import { forbiddenBooking, tryAnswer, withoutBooking } from "./answer-trials.ts"
 import { askAboutLostBooking, lostGuards, type Suspect } from "./changed-steps.ts";
 
 export const tryStates: Phase = async (route, _, routes) => {
-  const { run } = route;
   const all = await explore(route, routes);
   const marks: Marks = new Map();
   noteStates(route, all);
   noteUnplayedLines(route, all, routes);
-  if (run.plays.losesMemory) return noteMemory(route);
+  if (route.plays.losesMemory) return noteMemory(route);
   noteUnreached(route, all, "retry");
   for (const one of all) noteFalseRefusal(route, one);
   for (const { walker, own } of all)
     for (const passage of own.filter((one) => one.to.path.find(({ breaksRule }) => breaksRule) === one)) {
       const { members, start } = joinWalk(route, walker, passage.from, [passage]);
-      await run.plays.of(members, start);
+      await route.baselines.of(members, start);
     }
   const surplus = [...all.flatMap((one) => lostGuards(route, one)), ...all.flatMap((one) => secondUses(route, one))];
   const fails = ({ byDefault }: Suspect): number => Number(byDefault === "failure");
@@ -69,7 +68,7 @@ async function isConfirmed(route: JourneyRoute, { walker, passage, question, ...
   const { members, start } = joinWalk(route, walker, passage.from, [passage]);
   const plan = trialOf("variation", inTurn(members), { ...start, phrases: sequenceInWords(passage.to), expects: [[]] });
   // First wait without sending the request. The suspicious effect may come from an earlier request's slow job.
-  const { changes } = (await route.run.plays.of([], start, { isPatient: true })).trial.end;
+  const { changes } = (await route.baselines.of([], start, { isPatient: true })).trial.end;
   if (rest.bound.most === 0 && breachOf(rest.bound, changes)) {
     const reason = "the job of an earlier step still books in that state, so a suspect booking was not judged";
     route.run.candidates.leaveOpen(route.run.candidateOf({ ...plan, ...rest }), reason);
@@ -92,11 +91,10 @@ function noteFalseRefusal({ run }: JourneyRoute, { walker, own }: Explored): voi
 }
 
 function noteMemory(route: JourneyRoute): void {
-  const { run, request } = route;
-  const isPromised = isStrict(route, "secondUse") || isStrict(route, "afterUndo") || request.scope !== undefined;
+  const isPromised = isStrict(route, "secondUse") || isStrict(route, "afterUndo") || route.request.scope !== undefined;
   const reason = "the states of its object were not explored, because the service keeps its state in memory";
-  if (isPromised || effectsOf(route, request).moves.length > 0)
-    run.candidates.leaveOpen({ situation: "retry", id: "the states of its object" }, reason);
+  if (isPromised || effectsOf(route, route.request).moves.length > 0)
+    route.run.candidates.leaveOpen({ situation: "retry", id: "the states of its object" }, reason);
 }
 
 function secondUses(route: JourneyRoute, { walker, search, check, own }: Explored): readonly Suspect[] {

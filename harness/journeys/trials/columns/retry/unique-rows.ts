@@ -23,17 +23,17 @@ const NAME_WORDS_MAX = 2;
 const DATE = /^\d{4}-\d\d-\d\d/;
 
 export async function noteUniqueRow(route: JourneyRoute): Promise<void> {
-  const { request, run } = route;
-  const { facts, judge, plays, name, records } = run;
+  const { request, run, requests, baselines, comparison } = route;
+  const { facts, judge, name, records } = run;
   if (
     facts.repeat?.effect !== "runs-again" ||
-    plays.requestOf(name).onceBy ||
+    requests.named(name).onceBy ||
     facts.answer ||
     judge.questionedChange(run.record())
   )
     return;
-  const [once, twice] = [await plays.of([name]), await plays.of([name, name])];
-  const doubled = plays
+  const [once, twice] = [await baselines.of([name]), await baselines.of([name, name])];
+  const doubled = comparison
     .differences(twice.trial.end.changes, once.trial.end.changes)
     .flatMap(({ side, change }) =>
       side === "extra" && change.kind === "insert" && !change.expires ? change.place : [],
@@ -94,8 +94,7 @@ function signOfUniqueRow(request: JourneyRequest, place: string): string | undef
 
 /** Finds a later request of the test that expects one row, and so gets a server error once the row exists twice. */
 async function brokenReader(route: JourneyRoute, place: string): Promise<string | undefined> {
-  const { plays, name } = route.run;
-  if (plays.losesMemory) return undefined;
+  if (route.plays.losesMemory) return undefined;
   const readers = laterThan(route).filter(
     (one) => one.reads.includes(baseNameOf(place)) && one.response.status < 400 && one.answer !== "untested",
   );
@@ -114,10 +113,10 @@ async function brokenReader(route: JourneyRoute, place: string): Promise<string 
   );
   for (const reader of tried) {
     const story = `before ${join(route, reader)}`;
-    plays.checkpoints.set(story, reader.before);
+    route.checkpoints.set(story, reader.before);
     const statusAfter = async (first: readonly string[]): Promise<number> =>
-      (await plays.of([...first, reader.name], { story })).trial.end.responses.at(-1)?.status ?? 0;
-    const status = await statusAfter([name]);
+      (await route.baselines.of([...first, reader.name], { story })).trial.end.responses.at(-1)?.status ?? 0;
+    const status = await statusAfter([route.name]);
     if (status >= 500 && (await statusAfter([])) < 400) return `${reader.route} then gets ${status}`;
   }
   return undefined;

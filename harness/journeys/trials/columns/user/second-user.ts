@@ -3,7 +3,7 @@
 import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import { type CandidateRule, impossible } from "../../../../model/run/candidates.ts";
 import { meantStatus } from "../../../../model/target/inner-error.ts";
-import type { Start } from "../../../play/clean/clean-plays.ts";
+import type { Start } from "../../../play/clean/baselines.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { storesOwnerOfBoth } from "../../experiments/requests/credential-rows.ts";
 import { userOf } from "../../experiments/requests/credentials.ts";
@@ -26,7 +26,7 @@ const NOT_PERMITTED = impossible("one-permitted-user", "no other user of the tes
 export async function secondUser(route: JourneyRoute): Promise<{ second?: SecondUser; unplayed?: Unplayed }> {
   const failed: BuiltRival[] = [];
   for (const [attempt, setup] of userSetups(recordingOf(route), route.request).entries()) {
-    if (route.run.plays.losesMemory) return { unplayed: unbuilt(IN_MEMORY) };
+    if (route.plays.losesMemory) return { unplayed: unbuilt(IN_MEMORY) };
     const built = await buildRival(route, setup);
     const { rival, problem } = built;
     if (rival === undefined || problem !== undefined) {
@@ -58,15 +58,14 @@ export function ruleOfRefusals(
 
 /** Tells what the request `other` does when it is sent after the recorded request. */
 export async function afterFirst(route: JourneyRoute, other: string, from: Start) {
-  const { name, plays } = route.run;
-  const [once, both] = [await effectsOf(route, [name], from), await effectsOf(route, [name, other], from)];
+  const [once, both] = [await effectsOf(route, [route.name], from), await effectsOf(route, [route.name, other], from)];
   if (once === undefined || both === undefined) return "refused";
-  return plays.isEqual(once, both) ? "nothing" : "runs";
+  return route.comparison.isEqual(once, both) ? "nothing" : "runs";
 }
 
 /** Whether the second user really is another user. A repeated sign-in may only give the first user a new token. */
 async function isOtherUser(route: JourneyRoute, built: BuiltRival, { sent, rival, start }: SecondUser) {
-  const [{ request, run, all }, recording] = [route, recordingOf(route)];
+  const [{ request, run, all, comparison }, recording] = [route, recordingOf(route)];
   if (haveOneUser(request, sent)) return false;
   const [ours, theirs] = [userOf(request, all), userOf(sent, [...recording.before(request), ...built.sent, sent])];
   if (ours && theirs) return ours !== theirs;
@@ -74,7 +73,7 @@ async function isOtherUser(route: JourneyRoute, built: BuiltRival, { sent, rival
   if (built.setup.isNewCustomer && repeatsSignIn(recording.signInOf(request), built.sent)) return false;
   const asFirst = join(route, copyOf(sent, "from the first user", withCredentialsOf(request, sent.request)));
   const [first, second = []] = [await effectsOf(route, [asFirst], start), await effectsOf(route, [rival], start)];
-  return first === undefined || !run.plays.isEqual(first, second);
+  return first === undefined || !comparison.isEqual(first, second);
 }
 
 /**

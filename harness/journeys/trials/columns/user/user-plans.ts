@@ -8,8 +8,8 @@ import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import { SECOND_CREDENTIAL } from "../../../../model/run/key-use.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import type { CleanPlay, Start } from "../../../play/clean/clean-plays.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { CleanPlay, Start } from "../../../play/clean/baselines.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import { storesOwnerOfBoth } from "../../experiments/requests/credential-rows.ts";
 import { AFTER_SIGN_IN, afterSecondSignIn, userOf } from "../../experiments/requests/credentials.ts";
 import { effectAlone, UNAUTHORIZED } from "../../experiments/requests/lone-effect.ts";
@@ -33,7 +33,7 @@ const OWNER = /^(user|account|owner|customer|merchant|tenant)(_id)?$|^created_by
 
 /** Plans trials in which another user sends the same idempotency key. */
 export async function otherUserPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
-  const { request, run } = route;
+  const { request, plays } = route;
   const { name } = request;
   const others = (await othersOf(route)).filter(({ isSameUser }) => !isSameUser);
   const plans: TrialPlan[] = [];
@@ -51,7 +51,7 @@ export async function otherUserPlans(route: JourneyRoute): Promise<readonly Tria
     ? []
     : others.filter(({ effect }) => effect === "unknown-user");
   // Skip routes that keep state in process memory, because restoring a later checkpoint would not bring that state back.
-  for (const { other } of run.plays.losesMemory ? [] : later) {
+  for (const { other } of plays.losesMemory ? [] : later) {
     const found = await laterUserPlan(route, other);
     if (found === undefined) continue;
     plans.push(found.plan);
@@ -132,9 +132,8 @@ function storesOwner({ request, run: { records } }: JourneyRoute): boolean {
 
 /** Whether `other` has an effect of its own when it is sent after the recorded request. */
 async function takesEffect(route: JourneyRoute, other: FixedRequest): Promise<boolean> {
-  const { run } = route;
-  const { trial } = await run.plays.of([run.name, join(route, other)]);
-  return run.judge.runsAgain(run.record(), trial);
+  const { trial } = await route.baselines.of([route.run.name, join(route, other)]);
+  return route.run.judge.runsAgain(route.run.record(), trial);
 }
 
 /**
@@ -148,15 +147,14 @@ async function planOf(
   from: Start = {},
   withOwnKey?: string,
 ) {
-  const { request, run } = route;
   const sent = [...first, join(route, other)];
   const expects = [first, sent];
-  if (request.changes.some(({ kind }) => kind === "call")) {
-    const [before, both] = [await run.plays.of(first, from), await run.plays.of(sent, from)];
+  if (route.request.changes.some(({ kind }) => kind === "call")) {
+    const [before, both] = [await route.baselines.of(first, from), await route.baselines.of(sent, from)];
     const callsIn = ({ points }: CleanPlay) =>
       points.filter(({ at }) => at.kind === "call" || at.kind === "lookup").length;
     if (callsIn(both) > callsIn(before))
-      expects.push([...first, withOwnKey ?? join(route, withNewKey({ ...request, ...other }, 1))]);
+      expects.push([...first, withOwnKey ?? join(route, withNewKey({ ...route.request, ...other }, 1))]);
   }
   return sequenceTrial("variation", sent, { ...from, expects });
 }
@@ -171,19 +169,16 @@ function retryPlan(first: string, second: string, from: Start = {}): TrialPlan {
 
 /** Plans key reuse by a user who signs in later in the test. The trial starts after a recorded request of that user. */
 async function laterUserPlan(route: JourneyRoute, other: OfOtherUser) {
-  const {
-    request,
-    run: { plays },
-  } = route;
+  const { request, checkpoints, baselines, comparison } = route;
   if (!laterThan(route).includes(other.donor)) return undefined;
   const from = { story: `after ${other.donor.name}`, start: { after: other.donor.name } };
-  plays.checkpoints.set(from.story, other.donor.after);
-  const withFreshKey = (one: FixedRequest) => plays.of([join(route, withNewKey({ ...request, ...one }, 1))], from);
+  checkpoints.set(from.story, other.donor.after);
+  const withFreshKey = (one: FixedRequest) => baselines.of([join(route, withNewKey({ ...request, ...one }, 1))], from);
   const [ours, theirs] = [await withFreshKey(request), await withFreshKey(other)];
   if (theirs.trial.end.responses[0]?.status === UNAUTHORIZED) return undefined;
   const isNamed = [request, other.donor].every((one) => userOf(one, route.all) !== undefined);
   // Only a different effect proves a different user, because a second session of the same user would write the same rows.
-  const differs = ours.play.open.length === 0 && !plays.isEqual(ours.trial.end.changes, theirs.trial.end.changes);
+  const differs = ours.play.open.length === 0 && !comparison.isEqual(ours.trial.end.changes, theirs.trial.end.changes);
   const wouldRun = theirs.play.open.length === 0;
   return differs || (isNamed && !wouldRun) ? { plan: await planOf(route, [], other, from), wouldRun } : undefined;
 }

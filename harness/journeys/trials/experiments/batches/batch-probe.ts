@@ -2,7 +2,7 @@
 
 import type { ItemWork } from "../../../../model/run/batch.ts";
 import { differencesBetween, type StateChange, type StateDifference } from "../../../../model/run/state-changes.ts";
-import { CleanPlays } from "../../../play/clean/clean-plays.ts";
+import { RouteSetting } from "../../../play/route-setting.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import type { Envelope } from "./envelopes.ts";
 
@@ -17,27 +17,28 @@ export interface BatchProbe {
   endAlike(one: Batches, other: Batches, work: ItemWork): Promise<boolean>;
 }
 
-export function batchProbe({ request, run }: JourneyRoute, envelope: Envelope, hasJob: boolean): BatchProbe {
-  const { service, target, main, checkpoints, quietMs, restoring } = run.plays;
-  const plays = new CleanPlays(service, target, main, checkpoints.get(undefined) ?? request.before);
-  plays.quietMs = quietMs;
-  plays.restoring = restoring;
+export function batchProbe(route: JourneyRoute, envelope: Envelope, hasJob: boolean): BatchProbe {
+  const { request, service, target, requests, checkpoints, learnt, plays } = route;
+  const setting = new RouteSetting(service, target, requests.main, checkpoints.get(undefined) ?? request.before);
+  setting.learnt.quietMs = learnt.quietMs;
+  setting.plays.restoring = plays.restoring;
   const copies = new Map<string, string>();
   const nameOf = (items: readonly string[], position: number): string => {
     const id = JSON.stringify([items, position]);
     const known = copies.get(id);
     if (known !== undefined) return known;
     const copy = envelope(items, position, `with other items (${copies.size + 1})`);
-    plays.requests.set(copy.name, copy);
+    setting.requests.set(copy.name, copy);
     copies.set(id, copy.name);
     return copy.name;
   };
-  const send = (batches: Batches) => plays.of(batches.map(nameOf), {}, { isPatient: hasJob });
+  const send = (batches: Batches) => setting.baselines.of(batches.map(nameOf), {}, { isPatient: hasJob });
   const changesOf = async (batches: Batches) => (batches.length === 0 ? [] : (await send(batches)).trial.end.changes);
   const differences: BatchProbe["differences"] = async (one, other, work) =>
-    differencesBetween(await changesOf(one), await changesOf(other), { ...plays.varying, ...work?.varying }).filter(
-      ({ change }) => work === undefined || work.places.includes(change.place),
-    );
+    differencesBetween(await changesOf(one), await changesOf(other), {
+      ...setting.comparison.varying,
+      ...work?.varying,
+    }).filter(({ change }) => work === undefined || work.places.includes(change.place));
   return {
     changesOf,
     differences,

@@ -3,7 +3,7 @@
 import type { ItemList } from "../../../../core/item-lists.ts";
 import { changed } from "../../../../http/actions/request/exact-request.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import { clientIdsOf, freshId } from "../../../record/identity/client-ids.ts";
 import { partsOf, type RequestPart, withId } from "../../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";

@@ -3,7 +3,7 @@
 import type { BoundSetting } from "../../../../model/run/effect-bound.ts";
 import { BOUND_SETTINGS } from "../../../../model/run/effect-bound.ts";
 import { valueFor } from "../../../../model/target/journeys.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import { partsOf } from "../../../record/identity/request-parts.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { settingsOf } from "../life/key-life.ts";

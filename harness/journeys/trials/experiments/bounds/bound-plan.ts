@@ -3,7 +3,7 @@
 import type { Answers, EffectBound } from "../../../../model/run/effect-bound.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { inTurn, trialOf } from "../../../../model/run/trial-steps.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { join, startAfterRequest } from "../../journey-route.ts";

@@ -34,26 +34,25 @@ export async function prepareBound(route: JourneyRoute, bound: EffectBound): Pro
 }
 
 export async function tryKind(route: JourneyRoute, kind: PlannedKind): Promise<void> {
-  const { run } = route;
   const name = { situation: kind === "lostWebhook" ? "races" : "retry", id: BOUND_NAMES[kind] } as const;
   // A later checkpoint does not bring back the state that the service keeps in its memory.
-  if (run.plays.losesMemory && kind !== "equalEffects") {
+  if (route.plays.losesMemory && kind !== "equalEffects") {
     if (isStrict(route, kind))
-      run.candidates.leaveOpen(name, `${kind} was not tested, because the service keeps its state in memory`);
+      route.run.candidates.leaveOpen(name, `${kind} was not tested, because the service keeps its state in memory`);
     return;
   }
   if (answerOf(route, kind) === BOUND_SETTINGS[kind].lenient) return;
   const plans = await PLANNERS[kind](route);
   if (plans.length === 0 && kind !== "equalEffects" && isStrict(route, kind))
-    run.candidates.leaveOpen(name, `the test has no requests for ${BOUND_NAMES[kind]}`);
+    route.run.candidates.leaveOpen(name, `the test has no requests for ${BOUND_NAMES[kind]}`);
   for (const plan of plans.flatMap((one) => asAnswered(route, one, kind))) if (await tryBound(route, plan)) return;
 }
 
 function asAnswered(route: JourneyRoute, plan: BoundPlan, kind: PlannedKind): BoundPlan | [] {
   if (kind === "equalEffects" || kind === "lostWebhook")
     return isStrict(route, kind) ? { ...plan, byDefault: "failure" } : plan;
-  const { request, run } = route;
-  const must = mustRun(route, kind, request, run.plays.requestOf(plan.steps.flatMap(membersIn).at(-1) ?? run.name));
+  const { request, requests, name } = route;
+  const must = mustRun(route, kind, request, requests.named(plan.steps.flatMap(membersIn).at(-1) ?? name));
   const answers = {
     strict: request.onceBy ? "once" : "allowed",
     lenient: kind === "whileQueued" ? "once per job" : "once per key",
@@ -83,18 +82,19 @@ function noteServerError({ run }: JourneyRoute, plan: Omit<BoundPlan, "byDefault
  * charge", this asks the user a question or adds a note to the report.
  */
 async function notesBreach(
-  { run }: JourneyRoute,
+  route: JourneyRoute,
   plan: Omit<BoundPlan, "byDefault">,
   level: "question" | "note",
   answers: Answers | undefined,
 ): Promise<boolean> {
-  const { player, plays, facts } = run;
-  await plays.of([], plan);
+  const { run, baselines, service } = route;
+  const { player, facts } = run;
+  await baselines.of([], plan);
   let played = await player.play(plan, false);
   if (played?.review.level === "failure") played = await player.play(plan, true);
   // A rule of the owner has answered the question.
   if (played?.play.end.brokenRules) {
-    if (await confirmsRule(run, plan)) return true;
+    if (await confirmsRule(route, plan)) return true;
     delete played.play.end.brokenRules;
     played = { ...played, review: player.review(played.play) };
   }
@@ -109,7 +109,7 @@ async function notesBreach(
   const { changes, beforeRepeat = changes } = played.play.end;
   const breach = redacted(
     breachOf(plan.bound, changes) ?? breachOf(plan.bound, beforeRepeat) ?? plan.words,
-    plays.service.secrets,
+    service.secrets,
   );
   const [name, { strict }] = [BOUND_NAMES[kind], BOUND_SETTINGS[kind]];
   const way = plan.walk && plan.walk.after.length > 1 ? ` (${plan.words})` : "";
@@ -120,7 +120,7 @@ async function notesBreach(
   const gap: AskedGap = {
     situation,
     kind: facts.acceptsQuestions ? "limit" : "undecided",
-    candidate: redacted(run.candidateOf(plan).id, plays.service.secrets),
+    candidate: redacted(run.candidateOf(plan).id, service.secrets),
     reason: `${name} may be wrong: answer the question`,
     asked: { kind, breach: breach + way, answers },
   };
@@ -129,10 +129,10 @@ async function notesBreach(
 }
 
 /** Keeps the trial only if it fails by one of the `rules`. */
-async function confirmsRule(run: JourneyRoute["run"], plan: Omit<BoundPlan, "byDefault">): Promise<boolean> {
+async function confirmsRule({ run, service }: JourneyRoute, plan: Omit<BoundPlan, "byDefault">): Promise<boolean> {
   const { length } = run.trials;
   const isBroken = (await run.confirm(plan))?.play.end.brokenRules !== undefined;
-  if (isBroken) run.plays.service.trialWatch?.fail(run.record());
+  if (isBroken) service.trialWatch?.fail(run.record());
   else run.trials.length = length;
   return isBroken;
 }

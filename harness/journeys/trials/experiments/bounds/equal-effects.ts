@@ -16,8 +16,8 @@ import type { BoundPlan } from "./bound-plan.ts";
 import { boundPlan } from "./bound-plan.ts";
 
 export async function equalEffectPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
-  const { request, run } = route;
-  const { trial, points } = await run.plays.of([run.name]);
+  const { request, run, baselines, comparison } = route;
+  const { trial, points } = await baselines.of([run.name]);
   const { changes } = trial.end;
   const effects = run.judge.bookingsIn(run.record(), changes);
   const amounts = quantitiesOf(request);
@@ -33,7 +33,7 @@ export async function equalEffectPlans(route: JourneyRoute): Promise<readonly Bo
       if (twin === undefined || !(isOnce || hasEqualRows(request, place))) return [];
       const count = twins.length === 2 ? "two" : twins.length;
       const words = `one request makes ${count} equal ${twin.kind === "call" ? "calls to" : "rows in"} ${EFFECT}`;
-      const cells = Object.entries(twin.cells).filter(([name]) => !(`${place}.${name}` in run.plays.varying));
+      const cells = Object.entries(twin.cells).filter(([name]) => !(`${place}.${name}` in comparison.varying));
       return [{ kind: "equalEffects", effects: [{ place, cells: Object.fromEntries(cells) }], most: 1, words }];
     }
     const writes = points.filter(({ at }) => at.kind === "write" && at.place === baseNameOf(place));

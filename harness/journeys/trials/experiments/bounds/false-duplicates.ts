@@ -4,8 +4,8 @@ import { grouped } from "../../../../core/grouped.ts";
 import { EFFECT } from "../../../../model/run/effect-bound.ts";
 import { inTurn, worded } from "../../../../model/run/trial-steps.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
-import type { CleanPlay } from "../../../play/clean/clean-plays.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { CleanPlay } from "../../../play/clean/baselines.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import { RANDOM_ID } from "../../../play/state/row-cells.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
@@ -20,8 +20,8 @@ import { boundPlan } from "./bound-plan.ts";
 
 /** Sends a second operation before the job of the first has ended. It must do what it does after that job. */
 export async function whileQueuedPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
-  const { request, run } = route;
-  const once = await run.plays.of([run.name]);
+  const { request, baselines, name } = route;
+  const once = await baselines.of([name]);
   if (request.isScheduled || !once.points.some(({ at }) => at.isLate)) return [];
   const next = laterThan(route).find(({ changes, request: { method } }) => changes.length > 0 && method !== "GET");
   const hasKey = request.key !== undefined && !isSealed(request);
@@ -36,13 +36,12 @@ async function beforeJobPlans(
   once: CleanPlay,
   second: FixedRequest,
 ): Promise<readonly BoundPlan[]> {
-  const { request, run } = route;
-  const { plays, name, records } = run;
+  const { name, records } = route.run;
   const countIn = ({ trial }: CleanPlay, place: string): number =>
     trial.end.changes.filter((one) => one.place === place && (one.kind === "insert" || one.kind === "call")).length;
   // A recorded request may follow reads by which the test has waited for the job.
-  const earlier = route.all.find((_, at) => route.all[at + 1]?.name === second.name) ?? request;
-  const afterJob = await plays.of([join(route, second)], startAfterRequest(route, earlier));
+  const earlier = route.all.find((_, at) => route.all[at + 1]?.name === second.name) ?? route.request;
+  const afterJob = await route.baselines.of([join(route, second)], startAfterRequest(route, earlier));
   const places = [...new Set(once.trial.end.changes.map(({ place }) => place))].filter(
     (place) => !records.includes(place) && countIn(once, place) > 0 && countIn(afterJob, place) > 0,
   );
@@ -53,7 +52,7 @@ async function beforeJobPlans(
   if (place === undefined || afterJob.play.open.length > 0) return [];
   const words = `a new request before the end of the first one's job gets a success, but has no effect on ${EFFECT}`;
   const least = countIn(once, place) + 1;
-  const plan = boundPlan(route, request, { kind: "whileQueued", effects: [{ place }], least, words });
+  const plan = boundPlan(route, route.request, { kind: "whileQueued", effects: [{ place }], least, words });
   return [
     { ...plan, steps: inTurn([name, second.name]), ...worded([name, `${second.name} before that job has ended`]) },
   ];

@@ -26,9 +26,9 @@ import { effectsOf } from "./step-effects.ts";
 const LABEL = /^[a-z][a-z_./:-]+$/i;
 
 export function repeatedStepPlans(route: JourneyRoute): readonly BoundPlan[] {
-  const { request, run, all } = route;
+  const { request, run, all, plays } = route;
   // Later requests with the same kinds of writes have no trials of their own, so check them here.
-  const alike = run.plays.losesMemory ? [] : laterThan(route).filter(({ shape }) => shape === request.shape);
+  const alike = plays.losesMemory ? [] : laterThan(route).filter(({ shape }) => shape === request.shape);
   const [group, linked] = [run.record(), new Set(recordingOf(route).all)];
   for (const one of [request, ...alike.filter((other) => linked.has(other))]) {
     const earlier = all.slice(0, all.indexOf(one));

@@ -102,10 +102,10 @@ function unitsIn({ all }: JourneyRoute, changes: readonly StateChange[]): readon
 }
 
 /** The judge knows a request by the baseline of its route. Here the recording stands for that baseline. */
-function groupOf({ run }: JourneyRoute, { name, route, changes }: JourneyRequest): RouteGroup {
+function groupOf({ run, baselines, target }: JourneyRoute, { name, route, changes }: JourneyRequest): RouteGroup {
   const group = run.record();
-  const trials = run.plays.trials.slice(0, 1).map((one) => ({ ...one, sent: [name], end: { ...one.end, changes } }));
-  const { varying } = run.plays.target.noise;
+  const trials = baselines.trials.slice(0, 1).map((one) => ({ ...one, sent: [name], end: { ...one.end, changes } }));
+  const { varying } = target.noise;
   const own = { route, varying, onceBy: { [name]: "owner" as const }, firstCalls: [], unread: [] };
   return { ...group, name, trials, facts: { ...group.facts, ...own } };
 }

@@ -40,12 +40,12 @@ export async function limitsOfFlows(two: ReadyFlows): Promise<readonly StoredEdi
 
 export async function atLimit(two: ReadyFlows, edit: StoredEdit): Promise<ReadyFlows | string> {
   const story = `${two.story}, ${edit.words}`;
-  two.route.run.plays.checkpoints.set(story, await editedState(two.route, storedOfFlows(two), edit.positions));
+  two.route.checkpoints.set(story, await editedState(two.route, storedOfFlows(two), edit.positions));
   return withOrders({ ...two, story, edit });
 }
 
 async function roomAt(two: ReadyFlows, { numbers }: Stored, positions: Positions): Promise<Room> {
-  const order = await inTurn(two, "first", () => writeEdit(two.route.run.plays.target, numbers, positions));
+  const order = await inTurn(two, "first", () => writeEdit(two.route.target, numbers, positions));
   if (order[0].exchanges.length === 0 || order.some(({ isUndecided }) => isUndecided)) return "unknown";
   noteUnread(two, order);
   return (["none", "one", "both"] as const)[bookedIn(two, order)] ?? "unknown";

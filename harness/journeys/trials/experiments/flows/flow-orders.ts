@@ -90,8 +90,7 @@ function cachedChoice([first, second]: readonly RunningFlow[]): string | undefin
 }
 
 function bookersIn({ route, orders }: ReadyFlows, order: Order, leeway: Omit<Leeway, "varies"> = {}) {
-  const { varying } = route.run.plays;
-  const varies = (place: string, column: string): boolean => `${place}.${column}` in varying;
+  const varies = (place: string, column: string): boolean => `${place}.${column}` in route.comparison.varying;
   return order.filter(({ booking, side }, at) => {
     const { booking: alone } = orders[side][0];
     return booking && alone && booksAsAlone(booking, alone, order[at - 1]?.booking, { varies, ...leeway });

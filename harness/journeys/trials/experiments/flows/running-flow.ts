@@ -67,7 +67,7 @@ export class RunningFlow {
     if (exchange === undefined) return { step, problem, isRefusal: false };
     const { response } = exchange;
     this.exchanges.push(exchange);
-    if (problem) return { step, problem, isRefusal: response.status !== TOO_MANY_REQUESTS || route.run.plays.hasQuota };
+    if (problem) return { step, problem, isRefusal: response.status !== TOO_MANY_REQUESTS || route.learnt.hasQuota };
     if (step.response.status === 404 && response.status !== 404)
       return { step, problem: `${step.route} found what was free before`, isRefusal: true };
     const copied = this.#client.mayHaveCopied(step, this.#reads);

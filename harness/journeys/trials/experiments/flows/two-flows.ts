@@ -33,7 +33,7 @@ export async function readyFlows(
   flow: Flow,
   second: SecondCustomer,
 ): Promise<ReadyFlows | string> {
-  const [recording, { plays }] = [recordingOf(route), route.run];
+  const recording = recordingOf(route);
   const steps = [...flow.steps, ...stepsAfter(flow, recording)];
   const values = new Map(renewedValues({ steps }, second, recording).map((one) => [one, one.next()]));
   const replaces = flow.steps.find((one) => recording.credentialsOf(one).length > 0) ?? flow.early;
@@ -44,7 +44,7 @@ export async function readyFlows(
   const story = storyOf(flow, second);
   let [problem, start]: [string | undefined, Checkpoint] = [undefined, flow.early.before];
   if (second.setup.length > 0)
-    await plays.send(sequenceTrial("clean", second.setup, startBefore(route, flow.early.name)), async (play) => {
+    await route.plays.send(sequenceTrial("clean", second.setup, startBefore(route, flow.early.name)), async (play) => {
       const sources = recording.withSources(flow.steps);
       problem = undefined;
       for (const step of second.setup.map((name) => recording.named(name))) {
@@ -54,9 +54,9 @@ export async function readyFlows(
         problem = sources.includes(step) ? stop?.problem : undefined;
         if (problem) return;
       }
-      start = await plays.target.state.checkpoint();
+      start = await route.target.state.checkpoint();
     });
-  plays.checkpoints.set(story, start);
+  route.checkpoints.set(story, start);
   return problem ?? withOrders({ route, flow, second, clients, story, doubts: new Set() });
 }
 
@@ -84,7 +84,7 @@ async function playOrders(two: TwoFlows): Promise<ReadyFlows | string> {
 export async function inTurn(two: TwoFlows, side: Side, edit?: () => Promise<boolean>): Promise<Order> {
   const { route, flow, story } = two;
   let order: Order | undefined;
-  await route.run.plays.send(sequenceTrial("clean", [route.run.name], { story }), async (play) => {
+  await route.plays.send(sequenceTrial("clean", [route.run.name], { story }), async (play) => {
     order = [running(two, play, side), running(two, play, side === "first" ? "second" : "first")];
     if (edit && !(await edit())) return;
     for (const one of order) if ((await one.send(flow.steps)).stop) return;

@@ -3,7 +3,7 @@
  * asks whether a new delivery changes that field. It may also be a part of the event's identity, as a revision is.
  */
 import { answerLine } from "../../../../model/run/answer-line.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import { clientIdsOf } from "../../../record/identity/client-ids.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
 import { mayBeEvent } from "../../columns/races/possible-events.ts";
@@ -58,14 +58,14 @@ export async function askAboutDeliveries(route: JourneyRoute): Promise<void> {
 
 /** Whether the copy has the effect of the recorded request, and adds it after that request. An inbox may store the field. */
 async function repeatsWork(route: JourneyRoute, copy: FixedRequest): Promise<boolean> {
-  const { run } = route;
-  const { plays, judge, name } = run;
-  const changesOf = async (...sent: readonly string[]) => (await plays.of(sent)).trial.end.changes;
+  const { run, baselines, comparison } = route;
+  const { judge, name } = run;
+  const changesOf = async (...sent: readonly string[]) => (await baselines.of(sent)).trial.end.changes;
   const [once, alone] = [await changesOf(name), await changesOf(join(route, copy))];
-  const differing = plays.differences(alone, once).map(({ change }) => change.place);
-  const again = plays.differences(await changesOf(name, copy.name), once).map(({ change }) => change.place);
+  const differing = comparison.differences(alone, once).map(({ change }) => change.place);
+  const again = comparison.differences(await changesOf(name, copy.name), once).map(({ change }) => change.place);
   if ((await effectAlone(route, copy)) === "same")
-    return judge.runsAgain(run.record(), (await plays.of([name, copy.name])).trial);
+    return judge.runsAgain(run.record(), (await baselines.of([name, copy.name])).trial);
   const booked = judge.bookingsIn(run.record(), once).map(({ place }) => place);
   const isInInbox = differing.every((place) => run.facts.evidence?.holdsKey.includes(place));
   return isInInbox && booked.some((place) => again.includes(place) && !differing.includes(place));

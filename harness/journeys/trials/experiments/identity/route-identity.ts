@@ -28,10 +28,10 @@ interface Change {
 export const probes = onceFor((_: RouteRun) => ({}) as { found?: Probe | undefined });
 
 /** The route's probe. Undefined if each request is a new operation, or if the service keeps its state in memory. */
-export async function probeFor({ request, run }: JourneyRoute): Promise<Probe | undefined> {
-  if (run.facts.repeat?.effect === "runs-again" || run.plays.restoring.restarts) return undefined;
+export async function probeFor({ request, run, plays }: JourneyRoute): Promise<Probe | undefined> {
+  if (run.facts.repeat?.effect === "runs-again" || plays.restoring.restarts) return undefined;
   const [own, { records }] = [probes(run), run];
-  if (!("found" in own)) own.found = await probeOf(run.plays, request, (place) => records.includes(place));
+  if (!("found" in own)) own.found = await probeOf(run.setting, request, (place) => records.includes(place));
   return own.found;
 }
 

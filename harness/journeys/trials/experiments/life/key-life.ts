@@ -8,8 +8,8 @@ import type { JourneyFile } from "../../../../model/target/journeys.ts";
 import { redacted } from "../../../../model/target/secrets.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 
-export function settingsOf({ run }: JourneyRoute): Partial<JourneyFile> {
-  return run.plays.service.target.file.journeys?.[run.facts.journey] ?? {};
+export function settingsOf({ run, service }: JourneyRoute): Partial<JourneyFile> {
+  return service.target.file.journeys?.[run.facts.journey] ?? {};
 }
 
 export function hasClientKey({ request: { key, onceBy } }: JourneyRoute): boolean {
@@ -39,6 +39,6 @@ export function noteQuestion({ run }: JourneyRoute, situation: SituationId, reas
 }
 
 /** Adds a note to the report about behaviour that was observed, and that is allowed. */
-export function noteRemark({ run: { facts, plays } }: JourneyRoute, text: string): void {
-  facts.remarks = [...new Set([...(facts.remarks ?? []), redacted(text, plays.service.secrets)])];
+export function noteRemark({ run: { facts }, service }: JourneyRoute, text: string): void {
+  facts.remarks = [...new Set([...(facts.remarks ?? []), redacted(text, service.secrets)])];
 }

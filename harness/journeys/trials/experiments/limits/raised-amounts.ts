@@ -55,8 +55,8 @@ export function withRaised(request: JourneyRequest, raised: RaisedAmount | undef
  * If it wrote many more, it probably inserts one row for each unit, and its amount must not be raised.
  */
 export async function hasUsualSize(play: Play, recorded: JourneyRequest, requests = 1): Promise<boolean> {
-  const { target, quietMs } = play.setting;
-  await target.waits.settle(quietMs);
+  const { target, learnt } = play.setting;
+  await target.waits.settle(learnt.quietMs);
   const { length } = (await play.look()).filter((one) => !target.noise.isEqual([one], []));
   return length > 0 && length < requests * recorded.changes.length + FEW_TIMES - 1;
 }

@@ -28,7 +28,7 @@ export async function atLimits(
   route: JourneyRoute,
   { rivals, built }: Pick<NonNullable<Meeting["ready"]>, "rivals" | "built">,
 ): Promise<readonly Rivals[]> {
-  const { plays, facts } = route.run;
+  const { facts } = route.run;
   const members = [rivals.anchor, rivals.rival] as const;
   const stored = await storedOf(route, { members, from: rivals.start });
   if (stored.checked.length === 0 && !stored.numbers.remainders?.length) return [];
@@ -38,7 +38,7 @@ export async function atLimits(
     const decimals = Number.isInteger(from) ? 0 : Math.max(2, String(from).split(".")[1]?.length ?? 0);
     return withAmount(route, built, { field, from, to: Number((from + position * step).toFixed(decimals)) });
   };
-  const routes = members.map((name) => plays.requestOf(name).route);
+  const routes = members.map((name) => route.requests.named(name).route);
   const limits = await limitsOf(route, {
     name: { id: routes.join(" with "), partner: routes.find((one) => one !== facts.route) },
     stored,
@@ -92,11 +92,11 @@ async function withAmount(
   return isUsual ? joinRival(route, built, rival) : undefined;
 }
 
-async function roomOf({ run: { plays } }: JourneyRoute, rivals: Rivals | undefined): Promise<Room> {
+async function roomOf({ baselines }: JourneyRoute, rivals: Rivals | undefined): Promise<Room> {
   if (rivals === undefined) return "none";
   const { anchor, rival, start } = rivals;
-  const { play, trial } = await plays.of([anchor, rival], start);
+  const { play, trial } = await baselines.of([anchor, rival], start);
   if (play.open.length === 0) return "both";
   const isRefused = trial.end.responses[1]?.reading === "refusal" && !play.hasMetRateLimit;
-  return isRefused && hasWorked(await plays.of([anchor], start)) ? "one" : "none";
+  return isRefused && hasWorked(await baselines.of([anchor], start)) ? "one" : "none";
 }

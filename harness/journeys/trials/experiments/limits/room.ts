@@ -33,25 +33,20 @@ export async function storedRoom(
   return (await repliesOf(route, stored, [members[1]], positions))[0] === "accepted" ? "one" : "none";
 }
 
-async function repliesOf(
-  { run: { plays } }: JourneyRoute,
-  stored: Stored,
-  members: readonly string[],
-  positions: Positions,
-) {
+async function repliesOf(route: JourneyRoute, stored: Stored, members: readonly string[], positions: Positions) {
   let replies: Reply[] = [];
-  await plays.send(sequenceTrial("clean", members, stored.from), async (play) => {
-    replies = (await writeEdit(plays.target, stored.numbers, positions)) ? [] : ["unknown"];
+  await route.plays.send(sequenceTrial("clean", members, stored.from), async (play) => {
+    replies = (await writeEdit(route.target, stored.numbers, positions)) ? [] : ["unknown"];
     for (const member of members)
       if ((replies.at(-1) ?? "accepted") === "accepted") replies.push(await replyOf(play, member, stored));
-    await plays.target.waits.settle(plays.quietMs);
+    await route.target.waits.settle(route.learnt.quietMs);
   });
   return replies;
 }
 
 /** Sends one request and classifies its result. A success that skips a usual write, such as a debit, is a refusal. */
 async function replyOf(play: Play, member: string, { checked, members, numbers }: Stored): Promise<Reply> {
-  const { target, quietMs } = play.setting;
+  const { target, learnt } = play.setting;
   const before = await target.state.checkpoint();
   const [response] = await play.send([member], 0);
   if (!response?.status) return "unknown";
@@ -63,7 +58,7 @@ async function replyOf(play: Play, member: string, { checked, members, numbers }
     return places.every((place) => rows.some((row) => row.place === place));
   };
   if (await hasMoved()) return "accepted";
-  await target.waits.drain(quietMs);
-  await target.waits.settle(quietMs, target.polls.jobPeriodMs);
+  await target.waits.drain(learnt.quietMs);
+  await target.waits.settle(learnt.quietMs, target.polls.jobPeriodMs);
   return (await until(hasMoved, LATE_COMMIT.waitMs, LATE_COMMIT.lookEveryMs)) ? "accepted" : "refused";
 }

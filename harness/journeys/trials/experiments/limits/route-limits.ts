@@ -33,10 +33,10 @@ export async function limitsOf(
   route: JourneyRoute,
   { name, stored, moves, ...probe }: Wanted,
 ): Promise<readonly Limit[]> {
-  const { plays, candidates } = route.run;
+  const { candidates } = route.run;
   const { searches, levels, ignored } = memoryOf(route.run);
   const { members, from, hasRoom, tables, numbers } = stored;
-  const id = JSON.stringify([name, members, from.story, plays.restoring]);
+  const id = JSON.stringify([name, members, from.story, route.plays.restoring]);
   const known = searches.get(id);
   if (known) return known.limits;
   const { gauges, ceilings, remainders } = dialsOf(route, stored, moves, levels);

@@ -81,7 +81,7 @@ async function repeat(route: JourneyRoute, kind: SeriesKind, most: number): Prom
   const accepted = await acceptedOf(route, series, most, heldFor);
   for (const repeats of new Set(heldFor.values())) {
     const { one, story, start } = await startAfter(route, series, { ...kind, repeats, hasRoom: true });
-    await route.run.plays.of([one], { story, start });
+    await route.baselines.of([one], { story, start });
     await route.run.tryCleanBreaches();
   }
   return accepted;
@@ -92,17 +92,16 @@ async function repeat(route: JourneyRoute, kind: SeriesKind, most: number): Prom
  * A server error does not count as reaching a limit, because the amount may be too large for the service to handle.
  */
 async function roomOf(route: JourneyRoute, kind: SeriesKind, first: number): Promise<Room> {
-  const { plays } = route.run;
   const series = await seriesOf(route, kind);
   let room: Room = "none";
   if (series === null || series.length < first + 2) return room;
-  await plays.send(sequenceTrial("clean", [], series.from), async (play) => {
+  await route.plays.send(sequenceTrial("clean", [], series.from), async (play) => {
     const send = async (nth: number) => (await play.send([join(route, series.nth(nth))], 0))[0]?.reading;
     for (let nth = 1; nth <= first + 1; nth += 1) if ((await send(nth)) !== "success") return;
     if (!(await hasUsualSize(play, route.request, first + 1))) return;
     const reading = await send(first + 2);
     room = reading === "success" ? "both" : reading === "refusal" && !play.hasMetRateLimit ? "one" : "none";
   });
-  await plays.target.waits.settle(plays.quietMs);
+  await route.target.waits.settle(route.learnt.quietMs);
   return room;
 }

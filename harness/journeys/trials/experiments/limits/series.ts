@@ -27,7 +27,7 @@ export async function prepareSeries(route: JourneyRoute, limit: AfterRepeats): P
   const series = await seriesOf(route, limit);
   if (series === null) throw new Failure("usage", `${route.run.name} can no longer be varied: run all of it again`);
   const { one, other, ...start } = await startAfter(route, series, limit);
-  if (limit.edit) await route.run.plays.of([one, other], start);
+  if (limit.edit) await route.baselines.of([one, other], start);
 }
 
 /** Finds the stored numbers that two requests change when they follow the first `repeats` requests of a series. */
@@ -52,17 +52,16 @@ export async function raceAfter(
   limit: AfterRepeats,
   extent: Extent,
 ): Promise<void> {
-  const { run } = route;
-  const { plays } = run;
+  const { run, baselines, target } = route;
   const { one, other, ...start } = await startAfter(route, series, limit);
-  const alone = await plays.of([one], start);
+  const alone = await baselines.of([one], start);
   if (alone.play.open.length > 0) {
     if (!limit.hasRoom) run.candidates.leaveOpen({ situation: "races", id: `a race ${start.story}` }, UNSTEADY);
     return;
   }
-  const { responses, changes } = (await plays.of([one, other], start)).trial.end;
+  const { responses, changes } = (await baselines.of([one, other], start)).trial.end;
   const { reading } = responses.at(-1) ?? {};
-  const takesEffect = reading === "success" && !plays.target.noise.isEqual(changes, alone.trial.end.changes);
+  const takesEffect = reading === "success" && !target.noise.isEqual(changes, alone.trial.end.changes);
   // If the second request takes effect too, there is no limit here, so skip the race. But keep the race if the search
   // reached this limit by editing rows, because a background job may still reject the second request.
   if (!limit.hasRoom && !limit.edit && takesEffect) return;
@@ -102,17 +101,16 @@ export async function raceAfter(
 
 /** Creates a checkpoint after `start.repeats` requests of the series, and returns the names of the next two requests. */
 export async function startAfter(route: JourneyRoute, series: Series, start: AfterRepeats) {
-  const { plays } = route.run;
   const { repeats, objects, hasRoom, edit } = start;
   const earlier = counted(repeats, objects ? "other object" : "such request");
   const after = hasRoom ? `after ${earlier}` : `when ${earlier} had left room for one more`;
   const reached = repeats > 0 ? after : (series.from.story ?? "when there was room for one");
   const story = edit ? `${reached}, ${edit.words}` : reached;
-  if (edit && !plays.checkpoints.has(story))
-    plays.checkpoints.set(story, await editedState(route, await storedOfSeries(route, series, start), edit.positions));
-  if (!plays.checkpoints.has(story)) {
+  if (edit && !route.checkpoints.has(story))
+    route.checkpoints.set(story, await editedState(route, await storedOfSeries(route, series, start), edit.positions));
+  if (!route.checkpoints.has(story)) {
     await acceptedOf(route, series, repeats);
-    await plays.keepAs(story);
+    await route.plays.keepAs(story);
   }
   return { story, start, one: join(route, series.nth(repeats + 1)), other: join(route, series.nth(repeats + 2)) };
 }
@@ -127,12 +125,11 @@ export async function acceptedOf(
   most: number,
   heldFor = new Map<string, number>(),
 ): Promise<number> {
-  const { plays } = route.run;
   let accepted = Infinity;
-  await plays.send(sequenceTrial("clean", [], series.from), async (play) => {
+  await route.plays.send(sequenceTrial("clean", [], series.from), async (play) => {
     accepted = await acceptedIn(route, series, play, Math.min(most, series.length), heldFor);
   });
-  await plays.target.waits.settle(plays.quietMs);
+  await route.target.waits.settle(route.learnt.quietMs);
   return accepted;
 }
 
@@ -143,7 +140,6 @@ async function acceptedIn(
   most: number,
   heldFor: Map<string, number>,
 ): Promise<number> {
-  const { plays } = route.run;
   const { accepted, end } = await untilRefused(most, async (count) => {
     const before = play.end.changes;
     const [response] = await play.send([join(route, nth(count + 1))], 0);
@@ -151,7 +147,7 @@ async function acceptedIn(
     if (response?.reading !== "success") return "refused";
     // An HTML page may refuse with status 200, so check that the state changed.
     // Wait briefly, since the commit may follow the response.
-    const hasChanged = async (): Promise<boolean> => !plays.target.noise.isEqual(await play.look(), before);
+    const hasChanged = async (): Promise<boolean> => !route.target.noise.isEqual(await play.look(), before);
     if (count > 0 && before.length > 0 && !(await until(hasChanged, LATE_COMMIT.waitMs, LATE_COMMIT.lookEveryMs)))
       return "refused";
     if (count === 0 || play.rules) await play.look();

@@ -8,7 +8,7 @@ import { grouped } from "../../../../core/grouped.ts";
 import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import { baseNameOf, FILE_TABLE } from "../../../../model/run/writes.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import type { CleanPlay, Start } from "../../../play/clean/clean-plays.ts";
+import type { CleanPlay, Start } from "../../../play/clean/baselines.ts";
 import type { RestorableTarget } from "../../../play/service/restorable-target.ts";
 import { type ChangedRow, type Checkpoint, changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
 import { conflictFactsOf } from "../../columns/races/pairs.ts";
@@ -42,7 +42,7 @@ const UNREAD_TABLES = 2;
 export async function storedOf(route: JourneyRoute, two: Two): Promise<Stored> {
   const { members, from } = two;
   const playOf = async (sequence: readonly string[]) => {
-    const { play, points, trial } = await route.run.plays.of(sequence, from);
+    const { play, points, trial } = await route.baselines.of(sequence, from);
     return { base: play.base, rows: play.rows, points, responses: trial.end.responses };
   };
   const [ours, theirs, both] = [await playOf([members[0]]), await playOf([members[1]]), await playOf(members)];
@@ -59,7 +59,6 @@ export function storedIn(
   { members, from }: Two,
   { ours, theirs, both, hasRoom }: Record<"ours" | "theirs" | "both", Played> & { readonly hasRoom: boolean },
 ) {
-  const { plays } = route.run;
   const facts = conflictFactsOf(route);
   const isEffect = (place: string, column?: string) => !place.startsWith(FILE_TABLE) && facts.isEffect(place, column);
   const rowsIn = ({ rows }: Played) =>
@@ -78,11 +77,11 @@ export function storedIn(
   const effectsIn = (some: Changes) => movesOf(some).filter(({ row, column }) => isEffect(row.place, column));
   // Ignore the statements by which a background job polls its queue. They look for work, and check no limit.
   const stepsOf = ({ points }: Played) =>
-    points.filter(({ at, tables }) => !at.isLate || !tables.some((table) => plays.target.polls.reads(table)));
+    points.filter(({ at, tables }) => !at.isLate || !tables.some((table) => route.target.polls.reads(table)));
   const [all, steps, tables] = [effectsIn(changes), stepsOf(theirs), tablesIn(base)];
   const checked = all.filter((move) => mayCheck(steps, move, changes));
   const checkedByUs = effectsIn(mirrored).filter((move) => mayCheck(stepsOf(ours), move, mirrored));
-  const requests = members.map((name) => plays.requestOf(name));
+  const requests = members.map((name) => route.requests.named(name));
   const sent = requests.flatMap(({ request }) => [...fieldsOf(request).values(), ...request.path.split(/[/?&=]/)]);
   const read = [...tables].filter(
     ([place, { dependency }]) => !dependency && isEffect(place) && mayReadNumbers(steps, place),
@@ -105,10 +104,10 @@ export function storedIn(
 }
 
 /** Lists the counts and sums of the tables that the request inserts into but never reads. Job queues are left out. */
-export function unreadMoves({ run }: JourneyRoute, { numbers, checked }: Stored): readonly Move[] {
+export function unreadMoves({ target }: JourneyRoute, { numbers, checked }: Stored): readonly Move[] {
   const unread = numbers.moves.filter(
     ({ row: { place, before } }) =>
-      !before && checked.every(({ row }) => row.place !== place) && !run.plays.target.polls.reads(baseNameOf(place)),
+      !before && checked.every(({ row }) => row.place !== place) && !target.polls.reads(baseNameOf(place)),
   );
   return new Set(unread.map(({ row }) => row.place)).size > UNREAD_TABLES ? [] : unread;
 }
@@ -189,14 +188,13 @@ async function isWritten(target: RestorableTarget, apply: (now: Checkpoint) => C
  * Throws if `positions`, which may come from a saved trial, no longer fits the stored data.
  */
 export async function editedState(
-  { run }: JourneyRoute,
+  { target, plays, name }: JourneyRoute,
   { numbers, from }: Stored,
   positions: Positions,
 ): Promise<Checkpoint> {
-  const { target } = run.plays;
   const known = [OWN_ROWS, ...[...numbers.moves, ...numbers.read, ...(numbers.remainders ?? [])].map(({ id }) => id)];
-  await run.plays.begin(sequenceTrial("clean", [], from));
+  await plays.begin(sequenceTrial("clean", [], from));
   const isKnown = Object.keys(positions).every((id) => positions[id] === 0 || known.includes(id));
   if (isKnown && (await writeEdit(target, numbers, positions))) return target.state.checkpoint();
-  throw new Failure("usage", `the limit of ${run.name} is no longer stored as it was: run all of it again`);
+  throw new Failure("usage", `the limit of ${name} is no longer stored as it was: run all of it again`);
 }

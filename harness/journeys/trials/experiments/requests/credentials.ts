@@ -9,7 +9,7 @@ import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
 import { keepSecretsOf } from "../../../../service/recorded-secrets.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import { changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
 import { isCredentialHeader } from "../../../record/credential-headers.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
@@ -47,15 +47,14 @@ export function userOf(request: JourneyRequest, all: readonly JourneyRequest[]):
  * sign-in could not be repeated, it returns the reason.
  */
 export async function afterSecondSignIn(route: JourneyRoute): Promise<FixedRequest | string | undefined> {
-  const { request, run, all } = route;
-  const { plays } = run;
-  const known = plays.requests.get(`${request.name} ${SECOND_CREDENTIAL}`);
+  const { request, all, requests, plays, checkpoints } = route;
+  const known = requests.get(`${request.name} ${SECOND_CREDENTIAL}`);
   if (known !== undefined) return known;
   const issuer = issuerOf(request, all);
   if (issuer === undefined || issuer.answer === "untested") return undefined;
   if (!SIGN_IN.test(issuer.route) && storedUserIn(issuer) === undefined) return undefined;
   if (plays.losesMemory) return "no second sign-in was tried: the service keeps state in memory";
-  plays.checkpoints.set(AFTER_SIGN_IN, request.after);
+  checkpoints.set(AFTER_SIGN_IN, request.after);
   const member = join(route, issuer);
   const play = await plays.send(sequenceTrial("clean", [member], { story: AFTER_SIGN_IN }), (one) =>
     one.send([member], 0),

@@ -40,13 +40,12 @@ export async function furtherObjects(
   count: number,
   raised?: RaisedAmount,
 ): Promise<Series | null> {
-  const { request, run } = route;
-  const { plays } = run;
+  const { request, checkpoints, plays } = route;
   const maker = request.isSigned ? undefined : makerOf(route);
   if (maker === undefined) return null;
   const making = withRaised(maker.request, raised);
   const story = `after ${count - 1} more ${making.name}`;
-  const known = plays.checkpoints.get(story);
+  const known = checkpoints.get(story);
   let ids = (known && idsByCheckpoint.get(known)) ?? [];
   for (const copies of [(number: number) => withNewKey(making, number), ...withNewValues(making)])
     if (ids.length < 2) ids = await madeIds(route, maker, copies, count);
@@ -68,7 +67,7 @@ export async function furtherObjects(
  */
 async function madeIds(route: JourneyRoute, maker: Maker, copies: Siblings, count: number): Promise<readonly string[]> {
   let ids: string[] = [];
-  await route.run.plays.send(sequenceTrial("clean", []), async (play) => {
+  await route.plays.send(sequenceTrial("clean", []), async (play) => {
     for (ids = [maker.id]; ids.length < count; ) {
       const [read] = await play.send([join(route, copies(ids.length))], 0);
       const outcome = play.outcomes.at(-1);
@@ -86,10 +85,10 @@ async function madeIds(route: JourneyRoute, maker: Maker, copies: Siblings, coun
  * or one may read what the other writes.
  */
 export async function shareState(route: JourneyRoute, { nth, from }: Series): Promise<boolean> {
-  const { plays, name, records } = route.run;
-  const other = await plays.of([join(route, nth(2))], from);
+  const { name, records } = route.run;
+  const other = await route.baselines.of([join(route, nth(2))], from);
   if (other.play.open.length > 0) return false;
-  const { changes } = (await plays.of([name], from)).trial.end;
+  const { changes } = (await route.baselines.of([name], from)).trial.end;
   const readsOf = (place: string) =>
     other.points.filter((one) => (one.at.kind === "read" || hasQuery(one)) && one.tables.includes(baseNameOf(place)));
   // Assume a conflict if we cannot see which tables the second request reads, as with SQLite, a view, or a trigger.

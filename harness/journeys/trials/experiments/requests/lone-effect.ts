@@ -1,7 +1,7 @@
 /** Sends a modified copy of a request on its own, and compares its effect with that of the recorded request. */
 import { onceFor } from "../../../../core/once-for.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 
@@ -21,12 +21,11 @@ export async function effectAlone(route: JourneyRoute, request: FixedRequest): P
 
 /** Sends only this request, without keeping it registered for trials. If it is refused, `refusal` holds the response body. */
 export async function playedAlone(
-  { run }: JourneyRoute,
+  { run, requests, plays }: JourneyRoute,
   request: FixedRequest,
 ): Promise<{ effect: Effect; refusal?: string; status?: number }> {
-  const { plays } = run;
   const name = `${request.name}, alone`;
-  plays.requests.set(name, { ...request, name });
+  requests.set(name, { ...request, name });
   try {
     const play = await plays.send(sequenceTrial("clean", [name]), (one) => one.send([name], 0));
     await plays.lookBeforeJobs(play);
@@ -39,6 +38,6 @@ export async function playedAlone(
       effect: play.end.changes.length > 0 && run.judge.hasOtherEffect(run.record(), play.record()) ? "other" : "same",
     };
   } finally {
-    plays.requests.delete(name);
+    requests.delete(name);
   }
 }

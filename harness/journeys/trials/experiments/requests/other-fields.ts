@@ -6,7 +6,7 @@
 import { onceFor } from "../../../../core/once-for.ts";
 import { type BodyField, bodyFieldsOf } from "../../../../http/actions/request/body-fields.ts";
 import { isSecretField } from "../../../../model/text/secret-names.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
 import { isShared, type JourneyRoute, join } from "../../journey-route.ts";
@@ -83,7 +83,7 @@ async function withOtherValue(route: JourneyRoute, field: BodyField): Promise<Fi
     ),
     stored: valuesInSameColumns(route, field),
     refusal,
-    texts: route.run.plays.service.target.texts?.() ?? [],
+    texts: route.service.target.texts?.() ?? [],
   });
   // Try no further values for a password or token, because a valid one would belong to another user.
   const most = isSecretField(field.name) ? 0 : VALUES_MAX[isAccepted ? "afterSameEffect" : "afterRefusal"];
@@ -113,9 +113,8 @@ async function withUnsentFields(route: JourneyRoute): Promise<readonly FixedRequ
 
 /** A quick look may catch a job halfway, and take that for the effect of a field that the service ignores. */
 async function endsOtherwise(route: JourneyRoute, other: FixedRequest): Promise<boolean> {
-  const { run } = route;
-  const { trial } = await run.plays.of([join(route, other)], {}, { isPatient: true });
-  return run.judge.hasOtherEffect(run.record(), trial);
+  const { trial } = await route.baselines.of([join(route, other)], {}, { isPatient: true });
+  return route.run.judge.hasOtherEffect(route.run.record(), trial);
 }
 
 /**

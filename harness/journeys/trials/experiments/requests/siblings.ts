@@ -4,7 +4,7 @@
  */
 
 import { fieldsOf, withReplaced } from "../../../../http/actions/request/exact-request.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import { type ChangedRow, holds } from "../../../play/state/checkpoint.ts";
 import { RANDOM_ID } from "../../../play/state/row-cells.ts";
 import { clientIdsOf } from "../../../record/identity/client-ids.ts";
@@ -38,16 +38,16 @@ export interface Series {
  * Null if none can be made, or if the request has no read-then-insert to race.
  */
 export async function siblingsOf(route: JourneyRoute): Promise<Siblings | null> {
-  const { request, run } = route;
+  const { request, run, baselines } = route;
   if (isSealed(request)) return null;
   if (request.key !== undefined || run.facts.repeat?.effect === "runs-again")
     return (number) => withNewKey(request, number);
-  const { points } = await run.plays.of([run.name]);
+  const { points } = await baselines.of([run.name]);
   const checks = points.length === 0 || points.some(({ at }) => at.kind === "read");
   const adds = request.changes.some(({ kind }) => kind === "insert") || itemsIn(writtenRows(request)).length > 0;
   if (!checks || !adds) return null;
   for (const siblings of withNewValues(request))
-    if ((await run.plays.of([join(route, siblings(1))])).play.open.length === 0) return siblings;
+    if ((await baselines.of([join(route, siblings(1))])).play.open.length === 0) return siblings;
   return null;
 }
 
@@ -56,15 +56,14 @@ export async function siblingsOf(route: JourneyRoute): Promise<Siblings | null> 
  * For example, a second invitation needs another email address.
  */
 export async function distinctSiblingsOf(route: JourneyRoute, request: JourneyRequest): Promise<Siblings | null> {
-  const { run } = route;
   const waysOf = (one: JourneyRequest): readonly Siblings[] =>
     [() => one, ...withNewValues(one)].map((nth) => (number) => withNewKey({ ...one, ...nth(number) }, number));
   const ways = request.key === undefined || isSealed(request) ? [] : waysOf(route.request);
   for (const [at, nth] of ways.entries()) {
-    const { play, trial } = await run.plays.of([run.name, join(route, nth(1))]);
+    const { play, trial } = await route.baselines.of([route.run.name, join(route, nth(1))]);
     const { length } = itemsIn(writtenRows(route.request));
     const addsItem = length > 0 && itemsIn(play.rows).length > length;
-    if (play.open.length === 0 && (addsItem || run.judge.runsAgain(run.record(), trial)))
+    if (play.open.length === 0 && (addsItem || route.run.judge.runsAgain(route.run.record(), trial)))
       return waysOf(request)[at] ?? null;
   }
   return siblingsOf({ ...route, request });
@@ -103,13 +102,13 @@ function itemsIn(rows: readonly ChangedRow[]): readonly string[] {
 
 /** Returns the second operations of the route that need no setup: one with a new key, and maybe one with new ids. */
 export async function secondOperationsOf(route: JourneyRoute): Promise<readonly FixedRequest[]> {
-  const { request, run } = route;
+  const { request, run, baselines } = route;
   const sibling = (await siblingsOf(route))?.(1);
   // A test of a suite may have further users who send no request, and so have no actions.
   const users = isSealed(request) || request.onceBy === "event" ? [] : asOtherUsers(request, []).slice(-1);
   if (sibling === undefined || sibling === request) return users;
   if (request.key === undefined) return [sibling, ...users];
-  const { trial } = await run.plays.of([run.name, join(route, sibling)]);
+  const { trial } = await baselines.of([run.name, join(route, sibling)]);
   if (run.judge.runsAgain(run.record(), trial)) return [sibling];
   // A new key is not enough. An event may also be known by the id of its payment, and an order by its user.
   const ids = clientIdsOf(request)

@@ -11,7 +11,7 @@ import { bodyTextOf, changed } from "../../../../http/actions/request/exact-requ
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
 import { isSecretOrCardField } from "../../../../model/text/secret-names.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import { changedRows } from "../../../play/state/checkpoint.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
@@ -24,11 +24,12 @@ const SET_BY_SERVICE = /(^|_)(id|at|by|key|status|state|attempts|error|version)$
 const DEFAULT = /^([a-z_]{0,16}|[01])$/i;
 
 /** Lists the optional fields that the request seems to omit, each with the default value that the service stored. */
-export function unsentFieldsOf({ request: { request, before, settled }, run }: JourneyRoute): readonly BodyField[] {
+export function unsentFieldsOf(route: JourneyRoute): readonly BodyField[] {
+  const { request, before, settled } = route.request;
   if (!isMap(parseJson(bodyTextOf(request)))) return [];
   const sent = bodyFieldsOf(request).flatMap(({ name }) => name.split("/").map(leafOf));
-  const { records } = run;
-  const texts = run.plays.service.target.texts?.() ?? [];
+  const { records } = route.run;
+  const texts = route.service.target.texts?.() ?? [];
   const rows = changedRows(before, settled).filter((row) => !row.before && !records.includes(row.place));
   const cells = new Map(
     rows

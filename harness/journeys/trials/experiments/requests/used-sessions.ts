@@ -17,8 +17,9 @@ import { type HttpRequest, type Outcome, type Responded, withoutIds } from "../.
 import { CSRF_NAME } from "../../../../model/text/secret-names.ts";
 import { keepSecretsOf } from "../../../../service/recorded-secrets.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import type { Start } from "../../../play/clean/clean-plays.ts";
-import type { FixedRequest, Play } from "../../../play/play.ts";
+import type { Start } from "../../../play/clean/baselines.ts";
+import type { Play } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 
 /** The minimum length of a session token. A shorter cookie value is probably a setting. */
@@ -35,9 +36,9 @@ type Pair = readonly [first: string, second: string];
  * If so, the report notes the skipped race.
  */
 export async function isRefusedForSession(route: JourneyRoute, pair: Pair, start: Start = {}): Promise<boolean> {
-  const { plays, omitted, facts } = route.run;
-  const { play } = await plays.of(pair, start);
-  const [[first, refusal], second] = [play.outcomes, plays.requestOf(pair[1])];
+  const { omitted, facts } = route.run;
+  const { play } = await route.baselines.of(pair, start);
+  const [[first, refusal], second] = [play.outcomes, route.requests.named(pair[1])];
   if (String(play.open) !== second.name || first?.kind !== "responded" || refusal?.kind !== "responded") return false;
   const tokens = usedTokensOf(second.request, first);
   if (!(await isLikeUnknownToken(route, second, tokens, refusal, start))) return false;
@@ -76,7 +77,7 @@ async function isLikeUnknownToken(
   for (const token of tokens) {
     const at = Math.floor(token.length / 2);
     const unknown = `${token.slice(0, at)}${token[at] === "0" ? "1" : "0"}${token.slice(at + 1)}`;
-    const { outcomes } = await route.run.plays.send(sequenceTrial("clean", [], start), (play) =>
+    const { outcomes } = await route.plays.send(sequenceTrial("clean", [], start), (play) =>
       sendWith(route, play, one, "with an unknown session", new Map([[token, unknown]])),
     );
     if (isSameRefusal(outcomes[0], refusal)) return true;
@@ -102,7 +103,7 @@ async function succeedsInOwnSession(
 ): Promise<boolean> {
   const earlier = route.all.slice(0, route.all.indexOf(route.request));
   const sources = tokens.map((token) => earlier.findLast(({ response }) => renewedIn(response, response, token)));
-  const { end } = await route.run.plays.send(sequenceTrial("clean", [], start), async (play) => {
+  const { end } = await route.plays.send(sequenceTrial("clean", [], start), async (play) => {
     const renewed = new Map<string, string>();
     for (const member of before) await play.send([member], 0);
     for (const source of earlier.filter((other) => sources.includes(other))) {
@@ -133,7 +134,7 @@ function renewedIn({ headers, body }: Responded, recorded: Responded, token: str
 }
 
 async function sendWith(
-  { run }: JourneyRoute,
+  { requests }: JourneyRoute,
   play: Play,
   one: FixedRequest,
   words: string,
@@ -142,7 +143,7 @@ async function sendWith(
   const request = [...tokens].reduce((old, [from, to]) => withToken(old, from, to), one.request);
   keepSecretsOf({ url: request.path, body: bodyTextOf(request) });
   const name = `${one.name} ${words}`;
-  run.plays.requests.set(name, { ...one, name, request });
+  requests.set(name, { ...one, name, request });
   await play.send([name], 0);
   return play.outcomes.at(-1);
 }

@@ -4,7 +4,7 @@ import { bodyTextOf, changed, headersOf, withReplaced } from "../../../../http/a
 import { NEW_KEY } from "../../../../model/run/key-use.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
 import { keepSecretsOf } from "../../../../service/recorded-secrets.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import { isCredentialOf } from "../../../record/credential-headers.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";

@@ -34,11 +34,10 @@ const builtIn = onceFor((_: RouteRun) => new Map<string, BuiltRival>());
 
 /** Sends the requests that prepare a race, and then the competing request. The result is cached for each route. */
 export async function buildRival(route: JourneyRoute, setup: Setup): Promise<BuiltRival> {
-  const { plays } = route.run;
-  const [known, id] = [builtIn(route.run), JSON.stringify([setup, plays.restoring])];
+  const [known, id] = [builtIn(route.run), JSON.stringify([setup, route.plays.restoring])];
   if (!known.has(id)) {
     const plan = sequenceTrial("clean", [setup.action], startBefore(route, setup.anchor));
-    await plays.send(plan, async (play) => known.set(id, await playSetup(route, play, setup)));
+    await route.plays.send(plan, async (play) => known.set(id, await playSetup(route, play, setup)));
   }
   return known.get(id) as BuiltRival;
 }
@@ -46,7 +45,7 @@ export async function buildRival(route: JourneyRoute, setup: Setup): Promise<Bui
 /** Registers the checkpoint before a recorded request. */
 export function startBefore(route: JourneyRoute, name: string): { readonly story?: string } {
   if (name === route.run.name) return {};
-  route.run.plays.checkpoints.set(`before ${name}`, recordingOf(route).named(name).before);
+  route.checkpoints.set(`before ${name}`, recordingOf(route).named(name).before);
   return { story: `before ${name}` };
 }
 
@@ -66,8 +65,7 @@ async function playSetup(route: JourneyRoute, play: Play, setup: Setup): Promise
       .find(Boolean);
   // If a request that prepares the race fails, the loop below still continues. The race may not need that request, for
   // example if it applies a coupon that is already used up.
-  const { target, quietMs } = route.run.plays;
-  const isPolled = (table: string): boolean => target.polls.reads(table);
+  const isPolled = (table: string): boolean => route.target.polls.reads(table);
   const leftJobs = steps.filter((step, at) => isJobApart(step, steps.slice(at + 1), isPolled));
   for (const step of steps) {
     const lack = problemOfSource(step);
@@ -76,7 +74,7 @@ async function playSetup(route: JourneyRoute, play: Play, setup: Setup): Promise
     if (problem) failed.set(step, problem);
     else if (exchange) sent.push(exchange);
   }
-  if (leftJobs.length > 0) await target.waits.settle(quietMs, target.polls.jobPeriodMs);
+  if (leftJobs.length > 0) await route.target.waits.settle(route.learnt.quietMs, route.target.polls.jobPeriodMs);
   const lack = problemOfSource(action) ?? (await writeCell(route, setup));
   if (lack) return { ...built, problem: lack };
   client.renewAction();
@@ -90,8 +88,7 @@ async function writeCell(route: JourneyRoute, { anchor, cell }: Setup): Promise<
   if (cell === undefined) return undefined;
   const row = recordingOf(route).rowAt(recordingOf(route).named(anchor), cell);
   const isWritten =
-    row &&
-    (await route.run.plays.target.state.edit((now) => withCells(now, row, { [cell.column]: String(cell.value) })));
+    row && (await route.target.state.edit((now) => withCells(now, row, { [cell.column]: String(cell.value) })));
   return isWritten ? undefined : `${cell.place}.${cell.column} could not be set to ${cell.value}`;
 }
 

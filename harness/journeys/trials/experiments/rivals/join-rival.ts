@@ -4,9 +4,9 @@ import { onceFor } from "../../../../core/once-for.ts";
 import type { RivalSetup, StoredEdit } from "../../../../model/run/rivals.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
-import type { FixedRequest } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
-import { type JourneyRoute, join, unusedName } from "../../journey-route.ts";
+import { type JourneyRoute, join } from "../../journey-route.ts";
 import { editedState, storedOf } from "../limits/stored-probe.ts";
 import { type BuiltRival, buildRival, startBefore } from "./build-rival.ts";
 import { recordingOf } from "./recording.ts";
@@ -24,13 +24,14 @@ const joined = new WeakMap<BuiltRival, Rivals>();
 export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyRequest, savedName?: string): Rivals {
   const known = joined.get(built);
   if (known && (savedName ?? known.rival) === known.rival) return known;
-  const [recording, { setup, client }, { plays }] = [recordingOf(route), built, route.run];
+  const { requests, checkpoints, plays } = route;
+  const [recording, { setup, client }] = [recordingOf(route), built];
   const [anchor, action] = [recording.named(setup.anchor), recording.named(setup.action)];
   const isEdited = setup.cell !== undefined || setup.edit !== undefined;
   const hasOwnState = built.sent.length > 0 || isEdited;
   const isRecorded = sent.request === action.request && !hasOwnState && !setup.followsAnchor;
   const name =
-    savedName ?? (isRecorded ? action.name : unusedName(route, `${action.name} ${wordsOf(route, built, sent)}`));
+    savedName ?? (isRecorded ? action.name : requests.freeName(`${action.name} ${wordsOf(route, built, sent)}`));
   const after = (response: Responded) => {
     client.take(anchor, response);
     return client.copyOf(action).request;
@@ -48,9 +49,9 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
   };
   join(route, anchor);
   if (name === action.name) join(route, action);
-  else plays.requests.set(name, request);
+  else requests.set(name, request);
   const from = !hasOwnState ? startBefore(route, anchor.name) : { story: `after the setup of ${name}` };
-  if (hasOwnState && from.story) plays.checkpoints.set(from.story, sent.before);
+  if (hasOwnState && from.story) checkpoints.set(from.story, sent.before);
   const { aliases } = plays.restoring;
   const isPlain = !aliases && name === action.name && from.story === undefined;
   const rivals = {
@@ -60,7 +61,7 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
   };
   // Remember the requests for a reproduction script, unless stored data was edited. A script can only send requests.
   if (!isPlain && !isEdited)
-    requestsUpToRival.set(plays.requestOf(name), [...recording.before(anchor), ...built.sent, { ...sent, name }]);
+    requestsUpToRival.set(requests.named(name), [...recording.before(anchor), ...built.sent, { ...sent, name }]);
   joined.set(built, rivals);
   return rivals;
 }
@@ -81,7 +82,7 @@ export async function joinEdited(route: JourneyRoute, usual: BuiltRival, edit: S
   const rivals = joinRival(route, built, built.rival ?? usual.rival, savedName);
   // Send the two requests one after the other, to learn whether the service answers 429 when the edited balance runs
   // out. Such a 429 means a used-up quota, and must not be mistaken for a rate limit.
-  await route.run.plays.of([rivals.anchor, rivals.rival], rivals.start);
+  await route.baselines.of([rivals.anchor, rivals.rival], rivals.start);
   return rivals;
 }
 
@@ -91,15 +92,15 @@ export async function prepareRival(
   { name, aliases, edit, ...setup }: RivalSetup,
   story: string | undefined,
 ) {
-  const { plays } = route.run;
+  const { plays, requests, checkpoints } = route;
   if (aliases) plays.restoring = { ...plays.restoring, aliases };
-  if (plays.requests.has(name) && plays.requests.has(setup.anchor) && plays.checkpoints.has(story)) return;
+  if (requests.has(name) && requests.has(setup.anchor) && checkpoints.has(story)) return;
   const built = await buildRival(route, setup);
   if (built.rival === undefined)
     throw new Failure("usage", `the setup of ${name} no longer works, because ${built.problem}: run all of it again`);
   if (edit) await joinEdited(route, built, edit, name);
   else joinRival(route, built, built.rival, name);
-  if (story !== undefined && !plays.checkpoints.has(story)) plays.checkpoints.set(story, built.rival.before);
+  if (story !== undefined && !checkpoints.has(story)) checkpoints.set(story, built.rival.before);
 }
 
 function wordsOf(route: JourneyRoute, { setup, sent: steps }: BuiltRival, { key }: JourneyRequest): string {

@@ -1,5 +1,5 @@
 /** Rebuilds the competing requests for races that releases up to 0.9.0 saved. Those saved only a name, and no setup. */
-import type { FixedRequest } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { forSameRow } from "../requests/named-rows.ts";

@@ -1,7 +1,7 @@
 /** Checks that a race is prepared correctly: both requests must work alone, and must write the same row. */
 import type { StateDifference } from "../../../../model/run/state-changes.ts";
 import { afterFirstEffect } from "../../../plans/route-plans.ts";
-import type { CleanPlay } from "../../../play/clean/clean-plays.ts";
+import type { CleanPlay } from "../../../play/clean/baselines.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
@@ -94,7 +94,7 @@ export class Probe {
     // The first request of the race no longer works after we prepared the second one. If the preparation changed the
     // row that both use, they cannot race. Otherwise the cause may be unrelated to that row: for example, a new sign-in
     // may have ended the first request's session.
-    const [{ status } = { status: 0 }] = (await this.#route.run.plays.of([rivals.anchor], rivals.start)).trial.end
+    const [{ status } = { status: 0 }] = (await this.#route.baselines.of([rivals.anchor], rivals.start)).trial.end
       .responses;
     if (status !== 401 && built.sent.some((one) => this.#meets(writtenRows(one)))) return { is: "apart" };
     return { is: "unready", problem: `${anchor.request.route} no longer worked after the setup of its rival` };
@@ -126,7 +126,7 @@ export class Probe {
 
   async #anchorWorks(rivals: Rivals): Promise<boolean> {
     const { anchor, start } = rivals;
-    const alone = await this.#route.run.plays.of([anchor], start);
+    const alone = await this.#route.baselines.of([anchor], start);
     const isUntouched = this.#candidate.setup.prerequisites.length === 0;
     if (isUntouched && alone.play.open.length > 0)
       throw new UnsteadyRival(this.#candidate.anchor.request.route, rivals);
@@ -136,12 +136,11 @@ export class Probe {
   }
 
   async #worksAfterAnchor({ anchor, rival, start }: Rivals): Promise<boolean> {
-    const { plays } = this.#route.run;
     const [alone, both] = [
-      await plays.of([anchor], start),
-      await plays.of([anchor, rival], start, this.#kind === "job" ? { isPatient: true } : {}),
+      await this.#route.baselines.of([anchor], start),
+      await this.#route.baselines.of([anchor, rival], start, this.#kind === "job" ? { isPatient: true } : {}),
     ];
-    const added = plays.differences(both.trial.end.changes, alone.trial.end.changes, [rival]);
+    const added = this.#route.comparison.differences(both.trial.end.changes, alone.trial.end.changes, [rival]);
     const { row } = this.#candidate.anchor;
     const isOnOtherRow = ({ place, id, before }: ChangedRow): boolean =>
       place === row?.place &&

@@ -25,20 +25,19 @@ export async function sendAction(
   leavesJob = false,
 ): Promise<Sent> {
   const name = `${recorded.name} in a setup`;
-  return sendAs(name, route, play, recorded, copy, leavesJob).finally(() => route.run.plays.requests.delete(name));
+  return sendAs(name, route, play, recorded, copy, leavesJob).finally(() => route.requests.delete(name));
 }
 
 /** Sends a copy of a request, and registers it under `name`, so that a trial can refer to it. */
 export async function sendAs(
   name: string,
-  { run }: JourneyRoute,
+  { target, requests, learnt }: JourneyRoute,
   play: Play,
   recorded: JourneyRequest,
   copy: JourneyRequest,
   leavesJob = false,
 ): Promise<Sent> {
   if (copy !== recorded && isSealed(recorded)) return { problem: NO_SIGNER };
-  const { target, requests, quietMs } = run.plays;
   const before = await target.state.checkpoint();
   requests.set(name, { ...copy, name });
   play.forget(name);
@@ -50,7 +49,7 @@ export async function sendAs(
   const hasJob =
     recorded.steps.some(({ at }) => at.isLate) ||
     !target.noise.isEqual(target.state.changes(recorded.responded, recorded.settled), []);
-  await target.waits.drain(quietMs);
+  await target.waits.drain(learnt.quietMs);
   // In another state, the request may start a job that it did not start in the recording.
   const feedsPoll = target.gate.observed
     .slice(stepCount)
@@ -61,7 +60,7 @@ export async function sendAs(
     );
   const awaitsJob = hasJob && !leavesJob && read?.reading === "success";
   if (feedsPoll || (awaitsJob && !(await endsAsRecorded(play, recorded, before))))
-    await target.waits.settle(quietMs, POLL_MS_MAX);
+    await target.waits.settle(learnt.quietMs, POLL_MS_MAX);
   const settled = await target.state.checkpoint();
   const changes = target.state.changes(before, settled).filter((one) => !target.noise.isEqual([one], []));
   const exchange = {
@@ -88,11 +87,11 @@ export async function sendAs(
  * writes as in the recording. If so, slower loops had no work in the recording, and the caller need not wait for them.
  */
 async function endsAsRecorded({ setting }: Play, recorded: JourneyRequest, before: Checkpoint): Promise<boolean> {
-  const { target, quietMs } = setting;
+  const { target, learnt } = setting;
   const { jobPeriodMs } = target.polls;
   if (jobPeriodMs === 0) return false;
-  await target.waits.settle(quietMs, jobPeriodMs);
-  if (target.waits.isSettled(quietMs, POLL_MS_MAX)) return true;
+  await target.waits.settle(learnt.quietMs, jobPeriodMs);
+  if (target.waits.isSettled(learnt.quietMs, POLL_MS_MAX)) return true;
   const writesOf = (changes: readonly StateChange[]): string =>
     String(changes.map(({ kind, place, was = {} }) => `${kind} ${place} ${Object.keys(was)}`).sort());
   const changes = target.state

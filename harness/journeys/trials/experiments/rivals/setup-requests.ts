@@ -1,5 +1,5 @@
 /** Remembers the requests that have prepared each race, so that a reproduction script can send them again. */
-import type { FixedRequest } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 
 /**

@@ -34,8 +34,7 @@ export function labelsOf(route: JourneyRoute, request: JourneyRequest, all: read
     recording.actionOf(one).uses.filter(({ slot, variable, recorded }) => {
       const isChoice = "kind" in variable && (variable.kind === "constant" || variable.kind === "text");
       const isWord = !isNumeric(recorded) || effectsOf(route, one).transitions.some(({ to }) => to === recorded);
-      const isSecret =
-        isSecretOrCardField(slot.name) || redacted(recorded, route.run.plays.service.secrets) !== recorded;
+      const isSecret = isSecretOrCardField(slot.name) || redacted(recorded, route.service.secrets) !== recorded;
       return (
         isChoice && isWord && !isSecret && (slot.kind === "field" || slot.kind === "query") && LABEL.test(recorded)
       );

@@ -33,8 +33,8 @@ export interface Explored {
 }
 
 export async function explore(route: JourneyRoute, routes: readonly JourneyRoute[]): Promise<readonly Explored[]> {
-  const { request, run } = route;
-  if (run.plays.losesMemory) return [];
+  const { request, run, plays } = route;
+  if (plays.losesMemory) return [];
   const all: Explored[] = [];
   for (const kind of objectKindsOf(route))
     if (actionsOf(kind, route).length > 0 && isRestorable(kind, routes)) all.push(await exploreKind(route, kind));
@@ -54,7 +54,7 @@ export async function explore(route: JourneyRoute, routes: readonly JourneyRoute
 
 /** Estimates how many requests the search of states sends for this route. It tries the route in every state. */
 export function stepsToSearch(route: JourneyRoute): number {
-  if (route.run.plays.losesMemory) return 0;
+  if (route.plays.losesMemory) return 0;
   const shared = objectKindsOf(route).filter((kind) => actionsOf(kind, route).length > 0);
   return (shared.length > 0 ? shared : [ownKindOf(route) ?? []].flat()).reduce((sum, kind) => {
     const states = Math.min(BOUNDS.states, USUAL.statesPerAction * kind.actions.length);
@@ -64,10 +64,10 @@ export function stepsToSearch(route: JourneyRoute): number {
 
 /** Whether checkpoints can restore this kind of object. They cannot if the service keeps its state in memory. */
 export function isRestorable(kind: ObjectKind, routes: readonly JourneyRoute[]): boolean {
-  return routes.every((one) => actionsOf(kind, one).length === 0 || !(one.run.plays.losesMemory || one.isRefused));
+  return routes.every((one) => actionsOf(kind, one).length === 0 || !(one.plays.losesMemory || one.isRefused));
 }
 
-export function noteStates({ run }: JourneyRoute, all: readonly Explored[], marks: Marks = new Map()): void {
+export function noteStates({ run, plays }: JourneyRoute, all: readonly Explored[], marks: Marks = new Map()): void {
   const marksOf = ({ passages }: Walker): Marks => new Map([...marks].filter(([one]) => passages.includes(one)));
   const graphs = all.map(({ walker, search, check }) => graphOf(walker, search, check, marksOf(walker)));
   // Report an object only if the service refuses or ignores a request in one of its states, such as paying a paid
@@ -75,7 +75,7 @@ export function noteStates({ run }: JourneyRoute, all: readonly Explored[], mark
   const hasGuard = ({ states, unchecked }: ObjectStates): boolean =>
     unchecked !== undefined ||
     states.some(({ steps }) => steps.some(({ outcome, mark }) => mark || !hasEffect(outcome)));
-  if (!run.plays.losesMemory) run.facts.objects = graphs.filter((one) => one.hasLostGuard || hasGuard(one));
+  if (!plays.losesMemory) run.facts.objects = graphs.filter((one) => one.hasLostGuard || hasGuard(one));
 }
 
 function noteUnfinished({ run: { facts } }: JourneyRoute, walker: Walker, states: readonly State[]): void {

@@ -40,7 +40,7 @@ export async function freshVersions(client: Client, at: Position, sample: Sample
     const now = rowAt(at, { place, id: idAt(at, sample, id, place) })?.[version.column];
     // This version is a timestamp. Restoring a checkpoint shifts recent timestamps in the database, so exempt this one.
     // Otherwise the stored version would no longer equal the version in the request.
-    if (now && WHOLE_TIME.test(now)) client.route.run.plays.target.origin.namedTimes.add(epochMsOf(now));
+    if (now && WHOLE_TIME.test(now)) client.route.target.origin.namedTimes.add(epochMsOf(now));
     if (now) values.set(version.use.variable, spelled(version, now));
   }
   for (const use of recordingOf(client.route).actionOf(sample.request).uses) {
@@ -65,7 +65,7 @@ async function confirm(client: Client, sample: Sample): Promise<readonly StoredV
   const found: StoredVersion[] = [];
   for (const guess of versionsAmong(sent, writtenRows(request))) {
     const newer = guess.row.after?.[guess.column] ?? "";
-    if (WHOLE_TIME.test(newer)) client.route.run.plays.target.origin.namedTimes.add(epochMsOf(newer));
+    if (WHOLE_TIME.test(newer)) client.route.target.origin.namedTimes.add(epochMsOf(newer));
     const edited = await client.edit({ checkpoint: request.before, object, trail: [] }, [
       (now) => withCells(now, guess.row, { [guess.column]: newer }),
     ]);

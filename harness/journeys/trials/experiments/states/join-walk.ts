@@ -67,21 +67,16 @@ export function sequenceInWords({ path }: Visit): readonly string[] {
   return withCounts(path.map(requestInWords));
 }
 
-function register(
-  { run: { plays } }: JourneyRoute,
-  { story, walk }: WalkStart,
-  from: Visit,
-  passages: readonly Passage[],
-): void {
+function register(route: JourneyRoute, { story, walk }: WalkStart, from: Visit, passages: readonly Passage[]): void {
+  const { checkpoints, requests } = route;
   // Prefer the checkpoint right before the request, because it has the data prepared for it, such as a refilled cart.
-  plays.checkpoints.set(story, passages.find((one) => one.from === from)?.sent.before ?? from.checkpoint);
+  checkpoints.set(story, passages.find((one) => one.from === from)?.sent.before ?? from.checkpoint);
   for (const [at, name] of Object.keys(walk.members).entries()) {
     const { step, sent } = passages[at] as Passage;
     const { request, key } =
       passages.findIndex((one) => one.sent === sent) < at && !isSealed(sent) ? withNewKey(sent, UNUSED_KEY) : sent;
     // Keep the recorded response as the example of a success, because the search's own request may have been refused.
-    if (!plays.requests.has(name))
-      plays.requests.set(name, { ...step.action.request, name, request, key, amountFields: [] });
+    if (!requests.has(name)) requests.set(name, { ...step.action.request, name, request, key, amountFields: [] });
   }
 }
 

@@ -18,8 +18,8 @@ function payRoute({ isNamed = false, updatesSnapshots = false } = {}) {
   const request = { route: "POST /pay", shape: "pay", changes: [] };
   const target = { updatesSnapshots, file: { journeys: { smoke: { states: { loans: [lineAt(9)] } } } } };
   const facts = { journey: "smoke", snapshot: { name: "a.yaml" } };
-  const run = { facts, candidates: new CandidateLog(gaps, String), plays: { service: { target } } };
-  return { gaps, route: { request, all: [request], run, isNamed } as unknown as JourneyRoute };
+  const run = { facts, candidates: new CandidateLog(gaps, String) };
+  return { gaps, route: { request, all: [request], run, service: { target }, isNamed } as unknown as JourneyRoute };
 }
 
 test.each([

@@ -90,7 +90,7 @@ export class Sender {
   /** Applies edits to a state. Returns undefined if a store rejects them. */
   async edit(from: Position, edits: readonly Edit[]): Promise<Position | undefined> {
     if (edits.length === 0) return from;
-    const { target } = this.route.run.plays;
+    const { target } = this.route;
     const play = await this.#playAt(from.checkpoint, {});
     if (!(await target.state.edit((now) => edits.reduce((edited, edit) => edit(edited), now)))) return undefined;
     const checkpoint = await target.state.checkpoint();
@@ -113,15 +113,16 @@ export class Sender {
   }
 
   get #playCount(): number {
-    return this.route.run.plays.service.state.trialPlans.size;
+    return this.route.service.state.trialPlans.size;
   }
 
   async #playAt(checkpoint: Checkpoint, options: RestoreOptions): Promise<Play> {
-    const [{ plays, name }, open] = [this.route.run, this.#open];
+    const { name, requests, checkpoints, plays } = this.route;
+    const open = this.#open;
     this.#open = undefined;
-    if (open?.checkpoint === checkpoint && open.playCount === this.#playCount && open.play.setting === plays)
-      return open.play;
-    plays.checkpoints.set(STORY, checkpoint);
+    const isUntouched = open?.playCount === this.#playCount && open.play.setting.requests === requests;
+    if (isUntouched && open.checkpoint === checkpoint) return open.play;
+    checkpoints.set(STORY, checkpoint);
     return plays.begin(sequenceTrial("clean", [name], { story: STORY }), options);
   }
 }

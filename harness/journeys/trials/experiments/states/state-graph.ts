@@ -17,8 +17,8 @@ const BOOKINGS_MAX = 8;
 
 export function graphOf(walker: Walker, { states, bound }: Search, check: SavedCheck, marks: Marks): ObjectStates {
   const { kind, sender, saved, passages } = walker;
-  const { run } = sender.route;
-  const { target } = run.plays.service;
+  const { run, service } = sender.route;
+  const { target } = service;
   // Leave out a request that was recorded for another object and works in no state of this one.
   // It may not apply to this object at all, so its refusals prove nothing.
   const working = new Set(passages.flatMap(({ step, outcome }) => (hasEffect(outcome) ? step.action : [])));

@@ -1,0 +1,35 @@
+/** The parts with which one route is played in one environment. A `JourneyRoute` has each of them by its name. */
+
+import type { JourneyContext } from "../journey-context.ts";
+import { Baselines } from "./clean/baselines.ts";
+import { CleanBreaches } from "./clean/clean-breaches.ts";
+import { Comparison } from "./clean/comparison.ts";
+import { ControlRuns } from "./clean/control.ts";
+import { Learnt } from "./learnt.ts";
+import { Plays } from "./plays.ts";
+import { type FixedRequest, RouteRequests } from "./route-requests.ts";
+import type { RestorableTarget } from "./service/restorable-target.ts";
+import type { Checkpoint } from "./state/checkpoint.ts";
+
+export class RouteSetting {
+  readonly name: string;
+  readonly service: JourneyContext;
+  readonly target: RestorableTarget;
+  readonly requests: RouteRequests;
+  readonly baselines: Baselines;
+  readonly checkpoints = new Map<string | undefined, Checkpoint>();
+  readonly learnt = new Learnt();
+  readonly plays: Plays = new Plays(this);
+  readonly comparison: Comparison = new Comparison(this);
+  readonly controlRuns: ControlRuns = new ControlRuns(this);
+  readonly breaches: CleanBreaches = new CleanBreaches(this);
+
+  constructor(service: JourneyContext, target: RestorableTarget, main: FixedRequest, checkpoint: Checkpoint) {
+    this.name = main.name;
+    this.service = service;
+    this.target = target;
+    this.requests = new RouteRequests(main);
+    this.baselines = new Baselines(this);
+    this.checkpoints.set(undefined, checkpoint);
+  }
+}
