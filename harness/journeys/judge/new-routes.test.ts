@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { judgeRun } from "../../api/judge/judge-run.ts";
 import { joined, reasonsOfShard } from "../../api/merge/joined-judgement.ts";
 import { reportOf } from "../../api/reports/run-report.ts";
 import { readableReport } from "../../cli/output/run-reports.ts";
@@ -6,7 +7,6 @@ import { HistorySketch } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import { judge } from "../../operations/judge/judge.ts";
 import { runSummaryOf } from "../../report/reporters/run-summary.ts";
 
 /** Judges a run in which `--since` has selected no route. */
@@ -17,7 +17,7 @@ function judged(isNew: boolean) {
     { type: "routes", at: 0, list: { from: "source", count: 2, unreached, journey: "smoke", gaps: [] } },
     { type: "selected", at: 0, journey: "smoke", selection, withoutRoute: [] },
   ];
-  return judge(historyOf(new HistorySketch().events().toSpliced(1, 0, ...added)), invariants);
+  return judgeRun(historyOf(new HistorySketch().events().toSpliced(1, 0, ...added)), invariants);
 }
 
 test.each([
