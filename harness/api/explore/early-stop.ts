@@ -33,7 +33,7 @@ export class ViolationWatch implements EarlyStop<Event> {
     const history = this.#record.history();
     this.hasSeenViolation = this.#record
       .judged(history, history.scenarios)
-      .flatMap(({ findings }) => findings.filter((finding) => weight(finding) === "fail"))
+      .flatMap(({ checks }) => checks.filter((check) => weight(check) === "fail"))
       .some(
         ({ verdict, history: scenario }) =>
           verdict.result === "fail" &&

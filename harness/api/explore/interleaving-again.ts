@@ -61,8 +61,8 @@ export function hasOtherStatements({ scenarios: [played] }: Judgement, { steps }
 function repeatsIn({ scenarios, reasons }: Judgement, { invariant }: ReportedViolation): readonly Repeat[] {
   const [played] = scenarios;
   if (played === undefined) return [];
-  const { history, findings } = played;
-  const verdict = findings.find((finding) => finding.invariant.id === invariant)?.verdict;
+  const { history, checks } = played;
+  const verdict = checks.find((check) => check.invariant.id === invariant)?.verdict;
   const violations = verdict?.result === "fail" ? verdict.violations : [];
   const failed = new Map(violations.map((one) => [orderOf(history, one), one.message]));
   const warning = reasons[0] ?? (verdict?.result === "inconclusive" ? verdict.reason : undefined);

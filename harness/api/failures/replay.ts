@@ -27,7 +27,7 @@ export function repeatIn(
   { invariant, scenario, rule, route }: Pick<ReportedViolation, "invariant" | "scenario" | "rule" | "route">,
 ): Repeat {
   const ran = judgement.scenarios.find(({ history }) => history.scenario.id === scenario);
-  const verdict = ran?.findings.find((finding) => finding.invariant.id === invariant)?.verdict;
+  const verdict = ran?.checks.find((check) => check.invariant.id === invariant)?.verdict;
   if (route && ran && verdict?.result === "fail" && judgement.result === "fail")
     return repeatOnRoute(route, ran.history, verdict.violations);
   // Counts the violation only if the history is complete, because missing events can cause a false one.

@@ -69,9 +69,9 @@ export function batchRunner(stage: Stage, size: RunSize, recorded: HistoryBuilde
   };
 }
 
-function failuresIn({ history, findings }: ScenarioVerdict): readonly FailedSequence[] {
-  return findings
-    .filter((finding) => weight(finding) === "fail")
+function failuresIn({ history, checks }: ScenarioVerdict): readonly FailedSequence[] {
+  return checks
+    .filter((check) => weight(check) === "fail")
     .flatMap(({ invariant: { id: invariant }, verdict }) =>
       (verdict.result === "fail" ? verdict.violations : []).flatMap((violation) =>
         sequencesBehind(history, violation).map((sequence) => ({ sequence, invariant, harm: violation.harm })),

@@ -76,5 +76,5 @@ function journeyVerdict(recorded: History, run: RunHistory): ScenarioVerdict {
   const ofRequests = scenarioVerdict(history, [], new Set(), reasons);
   const result = combine([weight(check), ofRequests.result]);
   const repeat = result === "inconclusive" ? ofRequests.repeat : undefined;
-  return { ...ofRequests, result, repeat, findings: [check], reconciliation };
+  return { ...ofRequests, result, repeat, checks: [check], reconciliation };
 }

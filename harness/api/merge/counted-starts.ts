@@ -27,8 +27,7 @@ function rankOf({ isComplete, judgement }: JudgedStart): number {
 
 export function countedScenarios(starts: readonly JudgedStart[], failOnLimits = false): readonly CountedScenario[] {
   const best = bestStarts(starts);
-  const hasLimit = ({ verdict }: CountedScenario): boolean =>
-    verdict.findings.some(({ limited }) => limited.length > 0);
+  const hasLimit = ({ verdict }: CountedScenario): boolean => verdict.checks.some(({ limited }) => limited.length > 0);
   const others = starts.filter((start) => !best.includes(start)).flatMap(scenariosOf);
   const failures = others.filter((one) => hasFailed(one) || (failOnLimits && hasLimit(one)));
   const isReplaced = (one: CountedScenario): boolean =>

@@ -122,5 +122,5 @@ export function renamed(verdict: ScenarioVerdict, id: string): ScenarioVerdict {
       scenario: { value: { ...verdict.history.scenario, id }, enumerable: true },
     },
   ) as History;
-  return { ...verdict, history, findings: verdict.findings.map((finding) => ({ ...finding, history })) };
+  return { ...verdict, history, checks: verdict.checks.map((finding) => ({ ...finding, history })) };
 }

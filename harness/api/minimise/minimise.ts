@@ -12,7 +12,7 @@ import type { Found, Recipe } from "../../model/run/recipe.ts";
 import { excerpt } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { hasTimedOut } from "../../operations/report/advice/attempts.ts";
-import type { Finding } from "../../operations/report/advice/finding.ts";
+import type { DiagnosedViolation } from "../../operations/report/advice/diagnosed-violation.ts";
 import { leadsInTraffic, nextToMinimise } from "../../operations/report/failures/causes.ts";
 import { recordSpending } from "../../operations/run/remote/created.ts";
 import type { Stages } from "../../operations/run/running-order.ts";
@@ -45,7 +45,7 @@ export interface Minimising {
   readonly skippedBy?: string;
 }
 
-type Result = readonly [Finding, Found];
+type Result = readonly [DiagnosedViolation, Found];
 
 export function minimisesByDefault(): boolean {
   return !process.env["IDEMPROOF_NO_MINIMISE"];
@@ -130,7 +130,7 @@ function recorded([{ invariant, violation }, found]: Result, [{ journal, now }]:
 
 /** Minimises the first candidate that fails in every trial, or else the one that fails most often. */
 async function experiment(
-  candidates: readonly Finding[],
+  candidates: readonly DiagnosedViolation[],
   judgement: Judgement,
   trials: Trials,
   minimising: Minimising,
@@ -140,7 +140,11 @@ async function experiment(
   if (until - began < CAUSE_MS_MIN) return candidates.map((one) => [one, { reason: "The time of --budget was over." }]);
   const end = began + causeMsOf(candidates[0], minimising);
   const results: Result[] = [];
-  const begun: { readonly finding: Finding; readonly search: Search | TrialSearch; readonly rate: number }[] = [];
+  const begun: {
+    readonly finding: DiagnosedViolation;
+    readonly search: Search | TrialSearch;
+    readonly rate: number;
+  }[] = [];
   for (const finding of candidates) {
     // Tries no more candidates after half the time, because a rarely failing recipe needs the rest for its controls.
     const isLate = performance.now() > (began + end) / 2 && begun.some(({ rate }) => rate > 0);
@@ -160,12 +164,12 @@ async function experiment(
 }
 
 /** The time budget for one cause. No trial begins after it is used up. */
-function causeMsOf(lead: Finding | undefined, { stages, timeoutMs, until = Infinity }: Minimising): number {
+function causeMsOf(lead: DiagnosedViolation | undefined, { stages, timeoutMs, until = Infinity }: Minimising): number {
   const moreMs = stages[0].target.isRelated ? WAITING_MS_MAX : waitingMsOf(lead);
   return Math.min(until - performance.now(), stretchedMs(CAUSE_MS, timeoutMs) + moreMs);
 }
 
-function waitingMsOf(finding: Finding | undefined): number {
+function waitingMsOf(finding: DiagnosedViolation | undefined): number {
   const timeouts = finding?.attempts.filter(hasTimedOut) ?? [];
   const micros = Math.max(
     0,
@@ -176,7 +180,7 @@ function waitingMsOf(finding: Finding | undefined): number {
 
 /** Returns a string with the reason if no search is possible. */
 function searchFor(
-  finding: Finding,
+  finding: DiagnosedViolation,
   { history: { scenarios } }: Judgement,
   { trials, stages, end }: { readonly trials: Trials; readonly stages: Stages; readonly end: number },
 ): Search | TrialSearch | string {

@@ -193,13 +193,13 @@ async function untilWorkIsDone({ running: { workers }, signal }: Stage, until: n
   await workers.watch.untilSettled(quietMs, Math.min(BACKLOG_TIMES * quietMs, until - performance.now()), signal);
 }
 
-function violationsIn({ findings, history }: ScenarioVerdict): readonly BrokenInvariant[] {
+function violationsIn({ checks, history }: ScenarioVerdict): readonly BrokenInvariant[] {
   const context = history.attempts.flatMap(({ attempt }) =>
     attempt.operation.includes(`/${CONTEXT}`) ? attempt.id : [],
   );
-  return findings.flatMap((finding) =>
-    (weight(finding) === "fail" && finding.verdict.result === "fail" ? finding.verdict.violations : [])
+  return checks.flatMap((check) =>
+    (weight(check) === "fail" && check.verdict.result === "fail" ? check.verdict.violations : [])
       .filter(({ attempts }) => !attempts.some((id) => context.includes(id)))
-      .map((violation) => ({ invariant: finding.invariant.id, violation })),
+      .map((violation) => ({ invariant: check.invariant.id, violation })),
   );
 }

@@ -23,9 +23,9 @@ import { withKeyChecks } from "./key-results.ts";
 type ReportedCause = Findings["causes"][number];
 
 /** In a run of journeys, the engine of operations judges only the scenarios that check keys against their contract. */
-export function findingsOf(judgement: Judgement, isKnown?: IsKnown): Findings {
+export function allFindings(judgement: Judgement, isKnown?: IsKnown): Findings {
   if (!isOfJourneys(judgement)) return operationFindings(judgement);
-  const checks = judgement.scenarios.flatMap(({ history, findings }) => (hasRoutes(history) ? findings : []));
+  const checks = judgement.scenarios.flatMap(({ history, checks }) => (hasRoutes(history) ? checks : []));
   const ofTrials = routeFindings(checks, isKnown);
   const scenarios = judgement.scenarios.filter(({ history }) => !hasRoutes(history));
   const invariants = judgement.invariants.map(({ invariant }) => overall(invariant, scenarios));
@@ -37,7 +37,7 @@ export function findingsOf(judgement: Judgement, isKnown?: IsKnown): Findings {
   };
 }
 
-export function questionsOf(judgement: Judgement): readonly Warning[] {
+export function allQuestions(judgement: Judgement): readonly Warning[] {
   const { history } = judgement;
   if (history.run === null) return [];
   const all = [
@@ -52,7 +52,7 @@ export function questionsOf(judgement: Judgement): readonly Warning[] {
 }
 
 /** `report` is complete, except for its table of routes. */
-export function rowsOf(judgement: Judgement, report: Report): readonly ReportedRoute[] {
+export function allRows(judgement: Judgement, report: Report): readonly ReportedRoute[] {
   if (!isOfJourneys(judgement)) return withSharedTicks(operationRows(judgement, report));
   const groups = routeGroupsIn(judgement.history.scenarios);
   return [

@@ -2,7 +2,7 @@
 
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
-import { type Finding, weight } from "../../model/judging/check.ts";
+import { type Check, weight } from "../../model/judging/check.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
 import { openCandidate } from "../../model/run/candidates.ts";
 import { isKeyCheck, situationOf } from "../../model/run/contract-checks.ts";
@@ -14,9 +14,7 @@ import { uncheckedRoutes } from "../../operations/judge/unchecked-routes.ts";
 import type { ReportedRoute } from "../../report/reported-route.ts";
 import { columnsOfScenario } from "../../report/scenario-columns.ts";
 
-const uncheckedIn = onceFor(({ history, findings }: Judgement["scenarios"][number]) =>
-  uncheckedRoutes(history, findings),
-);
+const uncheckedIn = onceFor(({ history, checks }: Judgement["scenarios"][number]) => uncheckedRoutes(history, checks));
 
 export function withKeyChecks(
   row: ReportedRoute,
@@ -29,7 +27,7 @@ export function withKeyChecks(
   );
   const checks = [...key.checks, ...measured].map((one) => ({ ...one, situation: situationInWords(one.scenario) }));
   const scenarios = judgement.scenarios.filter(({ history }) => isKeyCheck(history));
-  const broken = scenarios.flatMap(({ findings }) => findings).filter((one) => isBrokenOn(row.route, one));
+  const broken = scenarios.flatMap(({ checks }) => checks).filter((one) => isBrokenOn(row.route, one));
   const failed = broken.filter((one) => weight(one) === "fail");
   const open = scenarios.filter((one) => uncheckedIn(one).some(({ route }) => route === row.route));
   const cells = joinedCells([
@@ -70,14 +68,14 @@ function cellOf(history: History, state: "fail" | "undecided", reason: string): 
   ]);
 }
 
-function isBrokenOn(route: string, { verdict, history }: Finding): boolean {
+function isBrokenOn(route: string, { verdict, history }: Check): boolean {
   const last = verdict.result === "fail" ? verdict.violations.map(({ attempts }) => attempts.at(-1)) : [];
   return history.attempts.some(({ attempt }) => attempt.endpoint === route && last.includes(attempt.id));
 }
 
 /** Describes the violated invariants. Each is listed once, under the first scenario that violates it. */
-function brokenInWords(findings: readonly Finding[]): string {
-  const firsts = [...grouped(findings, ({ invariant }) => invariant.id).values()].map(([first]) => first);
+function brokenInWords(checks: readonly Check[]): string {
+  const firsts = [...grouped(checks, ({ invariant }) => invariant.id).values()].map(([first]) => first);
   return [...grouped(firsts, ({ history }) => situationOf(history))]
     .map(([id, same]) => `${situationInWords(id)} (${same.map(({ invariant }) => invariant.id).join(", ")})`)
     .join(", ");

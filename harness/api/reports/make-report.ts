@@ -1,7 +1,7 @@
 /** Makes the finished report from a judgement. */
 
 import { withAskedRepeats } from "../../journeys/advice/asked-repeats.ts";
-import type { Finding } from "../../model/judging/check.ts";
+import type { Check } from "../../model/judging/check.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
 import type { ScenarioFacts } from "../../model/run/history.ts";
 import { together } from "../../model/run/reconciliation.ts";
@@ -31,7 +31,7 @@ import { reportedInterleavings } from "../../report/reported-interleaving.ts";
 import { objectsIn } from "../../report/reported-objects.ts";
 import { fewNames } from "../../report/reporters/few-names.ts";
 import { routesIn } from "../../report/route-table.ts";
-import { findingsOf, questionsOf, rowsOf } from "./engine-results.ts";
+import { allFindings, allQuestions, allRows } from "./engine-results.ts";
 
 /** `known` is used only to keep known and new failures in separate causes. */
 export function makeReport(judgement: Judgement, known?: readonly KnownFile[]): Report {
@@ -57,7 +57,7 @@ export function makeReport(judgement: Judgement, known?: readonly KnownFile[]): 
   const isOfLoad = judgement.history.scenarios.some(({ scenario }) => isUnderLoad(scenario));
   const whole = besideOpenCells({
     ...summed,
-    ...(!isOfLoad && routesIn(rowsOf(judgement, summed), judgement.history)),
+    ...(!isOfLoad && routesIn(allRows(judgement, summed), judgement.history)),
   });
   const files = known && withRenames(known, routesToday(whole)).files;
   return files === known ? whole : makeReport(judgement, files);
@@ -66,10 +66,10 @@ export function makeReport(judgement: Judgement, known?: readonly KnownFile[]): 
 function withoutSummary(judgement: Judgement, known: readonly KnownFile[] | undefined): Report {
   const { history } = judgement;
   const { run } = history;
-  const findings = judgement.scenarios.flatMap((scenario) => scenario.findings);
+  const checks = judgement.scenarios.flatMap((scenario) => scenario.checks);
   const { against } = history;
   const isKnown = (one: ReportedViolation): boolean => isKnownIn(known ?? [], one, against?.failures);
-  const { violations: listed, causes } = findingsOf(judgement, (known || against) && isKnown);
+  const { violations: listed, causes } = allFindings(judgement, (known || against) && isKnown);
   const invariants = judgement.invariants.map(
     ({ invariant, level, result: verdict, checked, reasons, violations }) => ({
       id: invariant.id,
@@ -81,7 +81,7 @@ function withoutSummary(judgement: Judgement, known: readonly KnownFile[] | unde
       ...(verdict === "skip" && {
         skipKind: skipKindOf(
           reasons[0],
-          findings.filter((one) => one.invariant.id === invariant.id),
+          checks.filter((one) => one.invariant.id === invariant.id),
         ),
       }),
       violationCount: violations.length,
@@ -89,7 +89,7 @@ function withoutSummary(judgement: Judgement, known: readonly KnownFile[] | unde
     }),
   );
   const since = joinedSelection((history.selections ?? []).map(({ selection }) => selection));
-  const questions = questionsOf(judgement);
+  const questions = allQuestions(judgement);
   const limits = reportedLimits(judgement);
   const orders = reportedInterleavings(history.scenarios);
   return {
@@ -124,7 +124,7 @@ function withoutSummary(judgement: Judgement, known: readonly KnownFile[] | unde
     ...excusedIn(judgement),
     race: raceOf(history.scenarios.flatMap(({ receipts }) => receipts)),
     scenarios: judgement.scenarios.map(
-      ({ history: { scenario, attemptCount }, result: verdict, reasons, excuse, findings: own }) => ({
+      ({ history: { scenario, attemptCount }, result: verdict, reasons, excuse, checks: own }) => ({
         id: scenario.id,
         title: scenario.title,
         requirement: scenario.requirement,
@@ -165,8 +165,8 @@ function durationOf({ startedAt, finishedAt, repeats = [] }: ScenarioFacts): { r
 }
 
 /** Returns the kind of the skipped check that has this reason. */
-function skipKindOf(reason: string | undefined, findings: readonly Finding[]): SkipKind {
-  const skips = findings.flatMap(({ verdict }) => (verdict.result === "skip" ? verdict : []));
+function skipKindOf(reason: string | undefined, checks: readonly Check[]): SkipKind {
+  const skips = checks.flatMap(({ verdict }) => (verdict.result === "skip" ? verdict : []));
   return skips.find((one) => one.reason === reason)?.kind ?? "other";
 }
 

@@ -122,7 +122,7 @@ export class FailureWatch implements RunWatch {
     return {
       harmIn: (group) => {
         const verdict = this.#judgeGroup(id, group);
-        if (verdict?.findings.every((one) => one.verdict.result !== "fail")) return "none";
+        if (verdict?.checks.every((one) => one.verdict.result !== "fail")) return "none";
         return verdict && this.#suspectsIn(verdict, stage, stage.now()).some(isTwice) ? "twice" : "other";
       },
       fail: (group) => {
@@ -238,12 +238,12 @@ export class FailureWatch implements RunWatch {
   }
 
   /** The first violation of each kind that would fail the run. */
-  #suspectsIn({ history, findings }: ScenarioVerdict, stage: Stage, readAt: Micros): readonly Suspect[] {
+  #suspectsIn({ history, checks }: ScenarioVerdict, stage: Stage, readAt: Micros): readonly Suspect[] {
     const { known, failOnLimits } = this.#choices;
-    const failing = findings.flatMap((finding) => {
-      const { invariant, verdict, limited } = finding;
+    const failing = checks.flatMap((check) => {
+      const { invariant, verdict, limited } = check;
       const counts = (violation: Violation): boolean =>
-        weight({ ...finding, verdict: { result: "fail", checked: 1, violations: [violation] } }) === "fail";
+        weight({ ...check, verdict: { result: "fail", checked: 1, violations: [violation] } }) === "fail";
       const isNew =
         known === undefined || isCertainlyNew({ invariant: invariant.id, scenario: history.scenario.id }, known);
       const violations = [

@@ -62,7 +62,7 @@ function markIn(text: string, label: string): string | undefined {
 
 function isFound({ scenarios }: Judgement, harm: Harm): boolean {
   return scenarios
-    .flatMap(({ findings }) => findings)
+    .flatMap(({ checks }) => checks)
     .flatMap(({ verdict, limited }) => [
       ...(verdict.result === "fail" ? verdict.violations : []),
       ...limited.map(({ violation }) => violation),

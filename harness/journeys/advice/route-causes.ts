@@ -13,7 +13,7 @@
 
 import { grouped } from "../../core/grouped.ts";
 import { shellWord } from "../../core/shell-word.ts";
-import type { Finding } from "../../model/judging/check.ts";
+import type { Check } from "../../model/judging/check.ts";
 import { isGenerated } from "../../model/run/generated-plan.ts";
 import { JOURNEY_INVARIANT } from "../../model/run/invariant.ts";
 import { ingredientsOf } from "../../model/run/recipe.ts";
@@ -44,7 +44,7 @@ type Cause = NonNullable<Report["causes"]>[number];
  * Lists the violations and their causes.
  * Known and new failures are never merged, so that the report shows each new one in full.
  */
-export function routeFindings(checks: readonly Finding[], isKnown?: IsKnown): Findings {
+export function routeFindings(checks: readonly Check[], isKnown?: IsKnown): Findings {
   const writers = routeGroupsIn(checks.map(({ history }) => history)).map(({ facts }) => facts.route);
   const all = checks
     .flatMap((check) => violationsIn(check).map((violation) => failedTrialOf(check.history, violation)))

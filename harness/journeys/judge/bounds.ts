@@ -7,10 +7,10 @@ import { BOUND_NAMES, BOUND_SETTINGS, breachOf, lastingWorkIn } from "../../mode
 import { breachOfFlows, type FlowEnd } from "../../model/run/flows.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
-import type { Finding } from "./finding.ts";
+import type { Anomaly } from "./anomaly.ts";
 
 /** Describes the breach of a trial's bound. Only a success can lose its work, but any request can do too much. */
-export function breachIn({ end }: RouteTrial): Finding | null {
+export function breachIn({ end }: RouteTrial): Anomaly | null {
   const { bound, responses, changes, hasLookedUp, flows } = end;
   if (flows) return findingOfFlows(flows);
   if (bound === undefined) return null;
@@ -31,7 +31,7 @@ export function breachIn({ end }: RouteTrial): Finding | null {
     : { kind: "missing-effect", told: "success", work: "lacking", actual, expected: "the work of the request" };
 }
 
-function findingOfFlows(flows: FlowEnd): Finding | null {
+function findingOfFlows(flows: FlowEnd): Anomaly | null {
   const actual = breachOfFlows(flows);
   const expected = "the end of both flows in turn, or a refusal";
   return actual === undefined ? null : { kind: "extra-effect", told: "success", work: "surplus", actual, expected };

@@ -18,7 +18,7 @@
  */
 
 import { grouped } from "../../core/grouped.ts";
-import { type Finding, standingCheck } from "../../model/judging/check.ts";
+import { type Check, standingCheck } from "../../model/judging/check.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import {
   checkSafely,
@@ -42,11 +42,11 @@ export interface TrialViolation extends Violation {
 const invariant = { ...JOURNEY_INVARIANT, check: verdictOn };
 
 /** Judges the trials of all routes. `history` is the scenario of `run` that has them. */
-export function judgeTrials(history: History, run: RunHistory): Finding {
+export function judgeTrials(history: History, run: RunHistory): Check {
   return standingCheck(invariant, history, checkSafely(invariant, history), run);
 }
 
-export function violationsIn({ verdict }: Finding): readonly TrialViolation[] {
+export function violationsIn({ verdict }: Check): readonly TrialViolation[] {
   return verdict.result === "fail" ? verdict.violations.filter(isOfTrial) : [];
 }
 
@@ -101,7 +101,7 @@ function onlyAllowedRepeats(groups: readonly RouteGroup[]): Verdict | undefined 
 }
 
 /** Counts the trials by their results. A report lists them as keys. */
-export function trialCounts({ history, verdict, limited }: Finding): Reconciliation {
+export function trialCounts({ history, verdict, limited }: Check): Reconciliation {
   const standing = [...(verdict.result === "fail" ? verdict.violations : []), ...limited.map((one) => one.violation)];
   const failed = new Set(standing.flatMap(({ markers = [] }) => markers));
   const classOf = ({ trial, harm, told, doubts }: WeighedTrial): KeyClass => {

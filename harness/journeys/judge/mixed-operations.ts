@@ -6,9 +6,9 @@ import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { formIn } from "../../model/run/route-identity.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { differencesBetween } from "../../model/run/state-changes.ts";
+import type { Anomaly } from "./anomaly.ts";
 import { mayRefuseInside } from "./client/reused-key.ts";
 import { varyingIn } from "./differences.ts";
-import type { Finding } from "./finding.ts";
 import { cleanOf, isOfEachTry, playsFor, writesOfRequest } from "./right-ends.ts";
 import { mayBePayment, moneyIn } from "./roles/calls.ts";
 import { likenessOf } from "./roles/likeness.ts";
@@ -16,7 +16,7 @@ import { amountOfCall, movesAmount } from "./roles/quantities.ts";
 import { roleOf } from "./roles/roles.ts";
 import { type Comparison, candidatesFor } from "./violation.ts";
 
-export function mixedOperationsIn(comparison: Comparison): Finding | null {
+export function mixedOperationsIn(comparison: Comparison): Anomaly | null {
   if (formIn(comparison.trial)) return lostOperation(comparison);
   return (
     mismatchedCall(comparison) ??
@@ -38,7 +38,7 @@ export function hasUnclearRefusal(group: RouteGroup, trial: RouteTrial): boolean
 }
 
 /** Detects a different request without a key that does not run. Its planner has ruled out a business reason for that. */
-function lostOperation(comparison: Comparison): Finding | null {
+function lostOperation(comparison: Comparison): Anomaly | null {
   const finding = replayOfOtherRequest(comparison);
   const actual = "a different request without a key gets a success, and is not executed";
   return finding && { ...finding, actual, expected: "a second execution" };
@@ -48,7 +48,7 @@ function lostOperation(comparison: Comparison): Finding | null {
  * Detects two different provider calls under one idempotency key.
  * It reads the baseline, because a trial may end before its background job makes the call.
  */
-function mismatchedCall({ group, trial }: Comparison): Finding | null {
+function mismatchedCall({ group, trial }: Comparison): Anomaly | null {
   const site = playsFor(group, trial)
     .flatMap(({ end }) => end.mismatchedCalls ?? [])
     .at(0);
@@ -62,7 +62,7 @@ function mismatchedCall({ group, trial }: Comparison): Finding | null {
   };
 }
 
-function replayOfOtherRequest(comparison: Comparison): Finding | null {
+function replayOfOtherRequest(comparison: Comparison): Anomaly | null {
   const { group, trial } = comparison;
   const without = cleanOf(group, trial.end.expects?.[0] ?? [], trial.story);
   if (without === undefined || trial.end.responses.at(-1)?.reading !== "success") return null;
@@ -85,7 +85,7 @@ function replayOfOtherRequest(comparison: Comparison): Finding | null {
  * Detects the refusal of a new idempotency key.
  * second-operation.ts has already ruled out legitimate reasons when it planned the trial.
  */
-function refusedNewKey({ trial }: Comparison): Finding | null {
+function refusedNewKey({ trial }: Comparison): Anomaly | null {
   const [, second, ...later] = trial.end.responses;
   if (!hasNewKey(trial) || second === undefined || later.length > 0) return null;
   const isRefused = second.reading === "refusal" && second.member.includes(" with another ");
@@ -103,7 +103,7 @@ function refusedNewKey({ trial }: Comparison): Finding | null {
  * Detects a provider call that is lost because two users send the same key.
  * The trial's third baseline, with separate keys, gives the expected calls.
  */
-function sharedProviderKey({ group, trial }: Comparison): Finding | null {
+function sharedProviderKey({ group, trial }: Comparison): Anomaly | null {
   const [, , withOwnKey] = trial.end.expects ?? [];
   const expected = (withOwnKey && cleanOf(group, withOwnKey, trial.story)?.end.changes) ?? [];
   const countIn = (changes: typeof expected, site: string): number =>
@@ -122,7 +122,7 @@ function sharedProviderKey({ group, trial }: Comparison): Finding | null {
 }
 
 /** Detects two operations that are both booked, although the provider deduplicated the second payment. */
-function bookedWithoutCall({ group, trial }: Comparison): Finding | null {
+function bookedWithoutCall({ group, trial }: Comparison): Anomaly | null {
   const once = cleanOf(group, [group.name], trial.story);
   if (
     once === undefined ||
@@ -150,7 +150,7 @@ function bookedWithoutCall({ group, trial }: Comparison): Finding | null {
 }
 
 /** Detects a retry whose response contains an id from the result of another user or another idempotency key. */
-function resultOfOtherOperation({ group, trial }: Comparison): Finding | null {
+function resultOfOtherOperation({ group, trial }: Comparison): Anomaly | null {
   const [first, second, retry] = trial.end.responses;
   const isOfUsers = keyUseIn(group, trial)?.by === "user";
   if (!(isOfUsers || hasNewKey(trial)) || !first?.ids || !second?.ids) return null;

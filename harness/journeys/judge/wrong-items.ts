@@ -1,12 +1,12 @@
 /** Says what a failed trial of a batch has done to its items. */
 
 import { batchOf } from "../../model/run/batch.ts";
+import type { Anomaly } from "./anomaly.ts";
 import { isSurplus } from "./differences.ts";
-import type { Finding } from "./finding.ts";
 import { isOtherNumber } from "./roles/quantities.ts";
 import type { Comparison } from "./violation.ts";
 
-export function wrongItemIn({ group, trial, differences }: Comparison): Finding {
+export function wrongItemIn({ group, trial, differences }: Comparison): Anomaly {
   const isOverlap = batchOf(trial)?.trial === "overlap";
   const item = isOverlap ? "an item that two batches share" : "an item that a batch lists twice";
   const facts = { told: "success", expected: "one effect for each item", isHeadline: true } as const;

@@ -2,8 +2,8 @@
 
 import { batchOf } from "../../model/run/batch.ts";
 import { RETRY_AT_LIMIT } from "../../model/run/trial-identity.ts";
+import type { Anomaly } from "./anomaly.ts";
 import { misledClientIn } from "./client/views.ts";
-import type { Finding } from "./finding.ts";
 import { mixedOperationsIn } from "./mixed-operations.ts";
 import { decided, type Weight } from "./policy.ts";
 import { RESPONSE_POLICY } from "./response-policy.ts";
@@ -11,14 +11,14 @@ import { cleanOf, countOf, hasSuccess } from "./right-ends.ts";
 import type { Comparison } from "./violation.ts";
 import { wrongItemIn } from "./wrong-items.ts";
 
-export interface WrongResponse extends Finding, Weight {}
+export interface WrongResponse extends Anomaly, Weight {}
 
 /** Finds and rates a wrong response in the trial. `isRight` tells whether the stored state is acceptable. */
 export function wrongResponseIn(comparison: Comparison, isRight: boolean): WrongResponse | null {
   return rated(findingIn(comparison, isRight), comparison, isRight);
 }
 
-export function rated(finding: Finding | null, comparison: Comparison, isRight: boolean): WrongResponse | null {
+export function rated(finding: Anomaly | null, comparison: Comparison, isRight: boolean): WrongResponse | null {
   return (
     finding && {
       ...finding,
@@ -33,7 +33,7 @@ export function rated(finding: Finding | null, comparison: Comparison, isRight: 
   );
 }
 
-function findingIn(comparison: Comparison, isRight: boolean): Finding | null {
+function findingIn(comparison: Comparison, isRight: boolean): Anomaly | null {
   const { trial, explainsResponses } = comparison;
   if (batchOf(trial)) return isRight ? null : wrongItemIn(comparison);
   if (trial.kind === "variation") return mixedOperationsIn(comparison) ?? (isRight ? misledClientIn(comparison) : null);
@@ -52,7 +52,7 @@ function findingIn(comparison: Comparison, isRight: boolean): Finding | null {
     : null;
 }
 
-const TOO_MANY_SUCCESSES: Finding = {
+const TOO_MANY_SUCCESSES: Anomaly = {
   kind: "extra-effect",
   told: "success",
   work: "surplus",
@@ -60,7 +60,7 @@ const TOO_MANY_SUCCESSES: Finding = {
   expected: "the successes and refusals of one order",
 };
 
-function brokenPromise({ trial: { end } }: Comparison): Finding | null {
+function brokenPromise({ trial: { end } }: Comparison): Anomaly | null {
   const facts = { told: "success-and-refusal", work: "equal" } as const;
   if (end.hasBlindCall) {
     const actual = "the retry repeats a call that is still in flight";
@@ -71,7 +71,7 @@ function brokenPromise({ trial: { end } }: Comparison): Finding | null {
   return { ...facts, kind: "several-results", actual, expected: "the same decline for each retry" };
 }
 
-function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): Finding | null {
+function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): Anomaly | null {
   const refusal = { told: "refusal-after-failure", expected: "a success for a retry" } as const;
   if (isRight && countOf(clean, group.name, ["success"]) > 0) {
     // A normal retry gets the same status, so this refusal is how the route says "already done".
@@ -91,7 +91,7 @@ function lastingRefusal({ group, trial, clean }: Comparison, isRight: boolean): 
  * Detects a replay with a different amount.
  * Trials with other requests are skipped, because a replay may rightly reflect their changes.
  */
-function otherAmount({ group, trial }: Comparison): Finding | null {
+function otherAmount({ group, trial }: Comparison): Anomaly | null {
   const { name } = group;
   if (trial.sent.some((member) => member !== name)) return null;
   const [first = {}, twin = {}] = [[name], [name, name]].map(
@@ -117,7 +117,7 @@ function otherAmount({ group, trial }: Comparison): Finding | null {
  * Detects a refused retry of the request that used up a limit.
  * The route normally replays retries, so the refusal cannot mean "already done".
  */
-function refusedAtLimit({ group, trial: { end } }: Comparison): Finding | null {
+function refusedAtLimit({ group, trial: { end } }: Comparison): Anomaly | null {
   if (end.identity?.name !== RETRY_AT_LIMIT.name || group.facts.repeat?.effect === "refused") return null;
   const [first, retry] = end.responses;
   if (first?.reading !== "success" || retry?.reading !== "refusal" || retry.status === 429) return null;
@@ -130,7 +130,7 @@ function refusedAtLimit({ group, trial: { end } }: Comparison): Finding | null {
   };
 }
 
-function serverError({ trial }: Comparison): Finding | null {
+function serverError({ trial }: Comparison): Anomaly | null {
   const error = trial.end.responses.find(({ status }) => status >= 500 || status === 0);
   const mayCauseError = trial.fault || trial.end.hasLateFault || trial.kind === "order" || trial.kind === "early";
   if (mayCauseError || error === undefined) return null;

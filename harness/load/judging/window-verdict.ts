@@ -1,7 +1,7 @@
 /** Judges the history of one window, and keeps what the report of the load needs of it. */
 
 import { readHistory } from "../../history/read-history.ts";
-import { type Finding, weight } from "../../model/judging/check.ts";
+import { type Check, weight } from "../../model/judging/check.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Share } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
@@ -47,9 +47,9 @@ function foldedVerdict(path: string, history: string): WindowVerdict | null {
 export function verdictOf(judgement: Judgement, history: string): WindowVerdict {
   const [scenario] = judgement.scenarios;
   if (scenario === undefined) throw new Error(`${history} has no requests`);
-  const failed = judgement.result === "fail" ? scenario.findings.filter((one) => weight(one) === "fail") : [];
+  const failed = judgement.result === "fail" ? scenario.checks.filter((one) => weight(one) === "fail") : [];
   const subjectOf = subjectsIn(scenario.history);
-  const found = failed.flatMap((finding) => reported(finding, history, subjectOf));
+  const found = failed.flatMap((check) => reported(check, history, subjectOf));
   const doubled = failed.flatMap(({ verdict }) =>
     verdict.result === "fail" ? verdict.violations.filter(({ harm }) => harm === "twice").map(subjectOf) : [],
   );
@@ -72,7 +72,7 @@ export function verdictOf(judgement: Judgement, history: string): WindowVerdict 
     violatedAtMs: [...new Map(found.flatMap(({ times }) => times)).values()],
     gaps,
     tellsReplays: scenario.tellsReplays,
-    limited: scenario.findings.reduce((sum, { limited }) => sum + limited.length, 0),
+    limited: scenario.checks.reduce((sum, { limited }) => sum + limited.length, 0),
     watched,
     // Names the window, because the warning's counts and quotes cover only this one.
     weakEvidence: weakEvidence.map((one) => ({ ...one, message: `${one.message} (in ${history})` })),
@@ -109,7 +109,7 @@ interface Reported {
   readonly times: readonly (readonly [string | null, number])[];
 }
 
-function reported({ invariant, verdict, history }: Finding, path: string, subjectOf: SubjectOf): readonly Reported[] {
+function reported({ invariant, verdict, history }: Check, path: string, subjectOf: SubjectOf): readonly Reported[] {
   if (verdict.result !== "fail") return [];
   const byId = new Map(history.attempts.map((one) => [one.attempt.id, one]));
   const sentAtMs = (id = ""): number => (byId.get(id)?.invokedAt ?? 0) / 1000;

@@ -8,7 +8,7 @@ import { despiteFailedRestart } from "./failed-restart.ts";
 import { situationsOf } from "./situation.ts";
 
 /** One invariant's verdict on one scenario. */
-export interface Finding {
+export interface Check {
   readonly invariant: Invariant;
   readonly history: History;
   readonly level: Level;
@@ -35,7 +35,7 @@ const ENVIRONMENT_LOST: Verdict = {
 };
 
 /** Keeps of the verdict `found` what neither the test environment may have caused, nor a documented limit covers. */
-export function standingCheck(invariant: Invariant, history: History, found: Verdict, run: RunHistory): Finding {
+export function standingCheck(invariant: Invariant, history: History, found: Verdict, run: RunHistory): Check {
   const { lostAt, failedRestarts = [] } = run;
   const level = history.contract.levels[invariant.id] ?? invariant.level;
   if (found.result === "fail" && lostAt !== null && history.operations.some(({ lastAt }) => lastAt >= lostAt))
@@ -45,17 +45,17 @@ export function standingCheck(invariant: Invariant, history: History, found: Ver
 }
 
 /**
- * Returns how a finding counts towards the run's result. A violated `must` fails the run, and a violated `should` is
+ * Returns how a check counts towards the run's result. A violated `must` fails the run, and a violated `should` is
  * only reported. A violation that harms a client counts as `must`, unless the contract sets the invariant's level
  * explicitly.
  */
-export function weight({ verdict, level, invariant, history }: Finding): Result {
+export function weight({ verdict, level, invariant, history }: Check): Result {
   if (verdict.result !== "fail" || level === "must") return verdict.result;
   const isLowered = history.contract.levels[invariant.id] !== undefined;
   return !isLowered && verdict.violations.some(({ harm }) => harm !== undefined) ? "fail" : "pass";
 }
 
-export function inconclusiveReasons(findings: readonly Finding[]): Reason[] {
+export function inconclusiveReasons(findings: readonly Check[]): Reason[] {
   return findings.flatMap(({ invariant, verdict }) =>
     verdict.result === "inconclusive" ? [{ text: `${invariant.id}: ${verdict.reason}`, remedy: verdict.remedy }] : [],
   );
@@ -81,7 +81,7 @@ export function unlessUnmodelled({ outbound }: History, verdict: Verdict): Verdi
 }
 
 /** Removes the violations that a documented limit covers. Each limit applies only in its own situation. */
-function withoutLimits(history: History, verdict: Verdict): Pick<Finding, "verdict" | "limited"> {
+function withoutLimits(history: History, verdict: Verdict): Pick<Check, "verdict" | "limited"> {
   const { limits = [] } = history.run;
   if (verdict.result !== "fail" || limits.length === 0) return { verdict, limited: [] };
   const limited: Limited[] = [];

@@ -12,7 +12,7 @@ import type { Repeat } from "../run/repeat.ts";
 import type { Tally } from "../run/tally.ts";
 import { CLOCK_SET_MS_MAX } from "../run/tolerances.ts";
 import type { Harm } from "../target/harm.ts";
-import { type Finding, weight } from "./check.ts";
+import { type Check, weight } from "./check.ts";
 
 export interface Judgement {
   readonly history: RunHistory;
@@ -56,7 +56,7 @@ export interface ScenarioVerdict {
   readonly abandoned: readonly string[];
   /** How many server errors and timeouts each explanation excused. */
   readonly excused: ReadonlyMap<Excuse, number>;
-  readonly findings: readonly Finding[];
+  readonly checks: readonly Check[];
   /** Possible harm in writes that are not proved to be effects. */
   readonly doubts: readonly Doubt[];
   /** The number of operations with missing background work that a job may still retry. */
@@ -111,14 +111,12 @@ export function announced(judgement: Judgement): Judgement {
 }
 
 export function overall(invariant: Invariant, scenarios: readonly ScenarioVerdict[]): InvariantVerdict {
-  const findings = scenarios.flatMap(({ findings }) =>
-    findings.filter((finding) => finding.invariant.id === invariant.id),
-  );
+  const checks = scenarios.flatMap(({ checks }) => checks.filter((check) => check.invariant.id === invariant.id));
   let checked = 0;
-  const result = combine(findings.map(({ verdict }) => verdict.result));
+  const result = combine(checks.map(({ verdict }) => verdict.result));
   const reasons = new Set<string>();
   const violations: { scenario: string; violation: Violation }[] = [];
-  for (const { verdict, history } of findings) {
+  for (const { verdict, history } of checks) {
     if ("checked" in verdict) checked += verdict.checked;
     // Keeps the reasons of skipped scenarios only if the overall result is a skip.
     if ("reason" in verdict && (verdict.result !== "skip" || result === "skip")) reasons.add(verdict.reason);
@@ -128,7 +126,7 @@ export function overall(invariant: Invariant, scenarios: readonly ScenarioVerdic
   return {
     invariant,
     // Shows the level as `must` if harm failed the run.
-    level: findings.some((finding) => weight(finding) === "fail") ? "must" : (findings[0]?.level ?? invariant.level),
+    level: checks.some((check) => weight(check) === "fail") ? "must" : (checks[0]?.level ?? invariant.level),
     result,
     checked,
     reasons: [...reasons],

@@ -319,7 +319,7 @@ describe("skipped scenarios", () => {
     events.splice(1, 0, skipped as (typeof events)[number]);
     const judgement = judge(historyOf(events), [fixed(verdicts.pass)]);
     expect(judgement.result).toBe("pass");
-    expect(judgement.scenarios[0]).toMatchObject({ result: "skip", reasons: ["no books"], findings: [] });
+    expect(judgement.scenarios[0]).toMatchObject({ result: "skip", reasons: ["no books"], checks: [] });
     expect(judgement.invariants[0]).toMatchObject({ result: "pass", checked: 3 });
   });
 
@@ -328,7 +328,7 @@ describe("skipped scenarios", () => {
     events.splice(1, 0, { ...skipped, isLacking: true, reason: "no Toxiproxy" } as (typeof events)[number]);
     const judgement = judge(historyOf(events), [fixed(verdicts.pass)]);
     expect(judgement.result).toBe("inconclusive");
-    expect(judgement.scenarios[0]).toMatchObject({ result: "inconclusive", reasons: ["no Toxiproxy"], findings: [] });
+    expect(judgement.scenarios[0]).toMatchObject({ result: "inconclusive", reasons: ["no Toxiproxy"], checks: [] });
   });
 
   test("nothing but skipped ones proves nothing", () => {

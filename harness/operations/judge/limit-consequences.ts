@@ -11,12 +11,12 @@ interface Judged {
 }
 
 /** Removes the broken promises of a key that has a documented harm. Other harms of that key are kept. */
-export function withoutConsequences<Finding extends Judged>(findings: readonly Finding[]): readonly Finding[] {
-  const keys = new Set(findings.flatMap(({ limited }) => limited.map(({ violation }) => violation.key)));
-  return findings.map((finding) => {
-    const { verdict } = finding;
-    if (verdict.result !== "fail") return finding;
+export function withoutConsequences<Check extends Judged>(checks: readonly Check[]): readonly Check[] {
+  const keys = new Set(checks.flatMap(({ limited }) => limited.map(({ violation }) => violation.key)));
+  return checks.map((check) => {
+    const { verdict } = check;
+    if (verdict.result !== "fail") return check;
     const left = verdict.violations.filter(({ harm, key }) => harm !== undefined || key === null || !keys.has(key));
-    return { ...finding, verdict: verdictOf(verdict.checked, left, "") };
+    return { ...check, verdict: verdictOf(verdict.checked, left, "") };
   });
 }

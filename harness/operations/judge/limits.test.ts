@@ -20,10 +20,10 @@ function verdictAfter(fault: string | null, limits: readonly Limit[], faultScena
     historyOf(events.map((event) => (event.type === "run" ? { ...event, run: { ...event.run, limits } } : event))),
     invariants,
   ).scenarios;
-  const findings = scenario?.findings ?? [];
+  const checks = scenario?.checks ?? [];
   return {
-    broken: findings.filter(({ verdict }) => verdict.result === "fail").map(({ invariant }) => invariant.id),
-    limited: findings.flatMap(({ limited }) => limited).length,
+    broken: checks.filter(({ verdict }) => verdict.result === "fail").map(({ invariant }) => invariant.id),
+    limited: checks.flatMap(({ limited }) => limited).length,
   };
 }
 

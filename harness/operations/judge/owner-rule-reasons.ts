@@ -6,12 +6,12 @@ import { goneText, rowsText } from "../../model/run/owner-rules.ts";
 interface Judged {
   readonly history: History;
   readonly result: Result;
-  readonly findings: readonly { readonly invariant: { readonly id: string }; readonly verdict: { result: Result } }[];
+  readonly checks: readonly { readonly invariant: { readonly id: string }; readonly verdict: { result: Result } }[];
 }
 
 export function unjudgedRowReasons(scenarios: readonly Judged[]): readonly string[] {
-  const isTold = scenarios.some(({ findings }) =>
-    findings.some(({ invariant, verdict }) => invariant.id === "owner-rules-hold" && isFound(verdict.result)),
+  const isTold = scenarios.some(({ checks }) =>
+    checks.some(({ invariant, verdict }) => invariant.id === "owner-rules-hold" && isFound(verdict.result)),
   );
   const [first] = readingsIn(scenarios).flatMap(({ standing = [] }) => standing);
   if (isTold || first === undefined) return [];

@@ -1,13 +1,7 @@
 /** Checks every invariant on the history of one scenario, and explains any result other than a pass. */
 
 import { counted } from "../../core/counted.ts";
-import {
-  type Finding,
-  inconclusiveReasons,
-  standingCheck,
-  unrunCheckReason,
-  weight,
-} from "../../model/judging/check.ts";
+import { type Check, inconclusiveReasons, standingCheck, unrunCheckReason, weight } from "../../model/judging/check.ts";
 import type { ScenarioVerdict } from "../../model/judging/judgement.ts";
 import { isKeyCheck } from "../../model/run/contract-checks.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
@@ -50,7 +44,7 @@ export function judgeScenario(
   const { scenario } = history;
   if (scenario.skipped !== null && history.attemptCount === 0) return skipped(history);
   const checked = invariantsFor(history, invariantsOfScenario(history, invariants)).map(
-    (invariant, index, all): Finding => {
+    (invariant, index, all): Check => {
       onShare(index / all.length);
       const found = withoutExhaustion(
         history,
@@ -60,9 +54,9 @@ export function judgeScenario(
       return standingCheck(invariant, history, found, run);
     },
   );
-  const findings = withoutConsequences(scenario.isCutShort ? checked.filter(holdsWithoutTheEnd) : checked);
-  if (scenario.isCutShort && !findings.some((one) => weight(one) === "fail")) return skipped(history);
-  return scenarioVerdict(history, findings, exhaustion);
+  const checks = withoutConsequences(scenario.isCutShort ? checked.filter(holdsWithoutTheEnd) : checked);
+  if (scenario.isCutShort && !checks.some((one) => weight(one) === "fail")) return skipped(history);
+  return scenarioVerdict(history, checks, exhaustion);
 }
 
 /**
@@ -71,27 +65,27 @@ export function judgeScenario(
  */
 export function scenarioVerdict(
   history: History,
-  findings: readonly Finding[],
+  checks: readonly Check[],
   exhaustion: Exhaustion,
   given: readonly Reason[] = [],
 ): ScenarioVerdict {
   const { scenario } = history;
   const abandoned = abandonedNotes(history);
-  const reconciled = reconcileSafely(history, findings);
+  const reconciled = reconcileSafely(history, checks);
   const reconciliation = reconciled instanceof Error ? notReconciled(reconciled.message) : reconciled;
   const impossible = impossibility(history);
   const found: readonly Reason[] = [
     ...exhaustionReasons(history, exhaustion).map((text) => ({ text })),
     ...scenarioReasons(history),
-    ...(impossible === null || history.impossibleFault !== undefined ? notExercised(history, findings) : []),
-    ...inconclusiveReasons(findings),
+    ...(impossible === null || history.impossibleFault !== undefined ? notExercised(history, checks) : []),
+    ...inconclusiveReasons(checks),
     ...given,
     ...(reconciled instanceof Error ? [{ text: `the reconciliation itself failed: ${reconciled.message}` }] : []),
     ...unresolvedReasons(history, reconciliation),
     ...(reconciled instanceof Error ? [] : lateWorkReasons(history)),
   ];
   const reasons = withRateLimit(history, found.length > 0 ? found : nothingTestedReasons(history));
-  const result = combine([...findings.map(weight), ...(reasons.length > 0 ? (["inconclusive"] as const) : [])]);
+  const result = combine([...checks.map(weight), ...(reasons.length > 0 ? (["inconclusive"] as const) : [])]);
   const untested = impossible ?? untestedOrder(history);
   const isSkipped = result === "pass" && untested !== null;
   return {
@@ -99,7 +93,7 @@ export function scenarioVerdict(
     result: isSkipped ? "skip" : result,
     reasons: isSkipped ? [untested] : reasonTexts(history, reasons),
     repeat: result === "inconclusive" ? repeatFor(history, reasons, reconciliation) : undefined,
-    excuse: excuseOf(history, findings) ?? (abandoned.length > 0 ? "keys whose clients gave up" : null),
+    excuse: excuseOf(history, checks) ?? (abandoned.length > 0 ? "keys whose clients gave up" : null),
     notes: [
       ...refusalNotes(history),
       ...(reconciled instanceof Error ? [] : lateWorkNotes(history)),
@@ -111,7 +105,7 @@ export function scenarioVerdict(
     ],
     abandoned,
     excused: excusedCounts(history),
-    findings,
+    checks,
     doubts: reconciled instanceof Error ? [] : doubtsIn(history),
     awaitedWork: reconciled instanceof Error ? 0 : awaitedWorkIn(history),
     openRepeats: reconciled instanceof Error ? [] : openRepeatsIn(history),
@@ -131,7 +125,7 @@ export function skipped(history: History): ScenarioVerdict {
     notes: [],
     abandoned: [],
     excused: new Map(),
-    findings: [],
+    checks: [],
     doubts: [],
     reconciliation: null,
     tellsReplays: null,
@@ -142,7 +136,7 @@ export function skipped(history: History): ScenarioVerdict {
  * Whether a failure counts although its scenario was cut short. After a fault, the missing retries could have repaired
  * anything but a duplicate. With `--bail`, which already has a failure, only duplicates count even without a fault.
  */
-function holdsWithoutTheEnd({ history, verdict }: Finding): boolean {
+function holdsWithoutTheEnd({ history, verdict }: Check): boolean {
   return (
     verdict.result === "fail" &&
     ((history.faults.length === 0 && history.scenario.skipKind !== "bail") ||
@@ -162,8 +156,8 @@ function forestalledNotes({ scenario, forestalledFaults }: History): readonly st
 }
 
 /** Returns an exception instead of throwing it, because an error in this code proves nothing about the service. */
-function reconcileSafely(history: History, findings: readonly Finding[]): Reconciliation | Error {
-  const violations = findings.flatMap(({ verdict, limited }) => [
+function reconcileSafely(history: History, checks: readonly Check[]): Reconciliation | Error {
+  const violations = checks.flatMap(({ verdict, limited }) => [
     ...(verdict.result === "fail" ? verdict.violations : []),
     ...limited.map(({ violation }) => violation),
   ]);
@@ -178,15 +172,15 @@ function reconcileSafely(history: History, findings: readonly Finding[]): Reconc
  * Returns a reason for each invariant that the scenario should test, but that had nothing to check. The scenario is
  * then inconclusive.
  */
-function notExercised(history: History, findings: readonly Finding[]): Reason[] {
+function notExercised(history: History, checks: readonly Check[]): Reason[] {
   if (isKeyCheck(history))
-    return uncheckedRoutes(history, findings).map(({ route, reason }) => ({ text: `${route}: ${reason}` }));
+    return uncheckedRoutes(history, checks).map(({ route, reason }) => ({ text: `${route}: ${reason}` }));
   // Does not require a writing call if a fault failed a read from the dependency. Other invariants check whether the
   // work was done.
   const exercises = history.scenario.exercises.filter(
     (id) => id !== "one-downstream-operation" || !hasFailedRead(history),
   );
-  return findings.flatMap(({ invariant, verdict }): Reason[] =>
+  return checks.flatMap(({ invariant, verdict }): Reason[] =>
     verdict.result === "skip" &&
     exercises.includes(invariant.id) &&
     !verdict.excused &&
@@ -207,8 +201,8 @@ function acceptedAll(history: History): boolean {
   return new Set(valid.map(({ attempt }) => attempt.operation)).size === history.operations.length;
 }
 
-function excuseOf({ scenario }: History, findings: readonly Finding[]): string | null {
-  const exercised = findings.filter(({ invariant }) => scenario.exercises.includes(invariant.id));
+function excuseOf({ scenario }: History, checks: readonly Check[]): string | null {
+  const exercised = checks.filter(({ invariant }) => scenario.exercises.includes(invariant.id));
   const excuses = exercised.flatMap(({ verdict }) =>
     verdict.result === "skip" && verdict.excused ? [verdict.reason] : [],
   );

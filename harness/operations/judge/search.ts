@@ -13,7 +13,7 @@ interface Judged {
   readonly history: History;
   readonly result: Result;
   readonly reasons: readonly string[];
-  readonly findings: readonly { readonly invariant: { readonly id: string }; readonly verdict: Verdict }[];
+  readonly checks: readonly { readonly invariant: { readonly id: string }; readonly verdict: Verdict }[];
 }
 
 /**
@@ -97,19 +97,19 @@ function floorReasons(histories: readonly History[]): readonly string[] {
 /**
  * Lists the harms that need no confirmation run. Includes violated user-defined rules, because their rows are proof.
  */
-function provenHarms({ findings }: Judged): readonly string[] {
-  return findings
+function provenHarms({ checks }: Judged): readonly string[] {
+  return checks
     .flatMap(({ verdict }) => (verdict.result === "fail" ? verdict.violations : []))
     .flatMap(({ harm, rule }) => (PROVEN.includes(harm) ? harm : rule?.name) ?? []);
 }
 
 function violatedIn(batches: readonly Judged[]): string {
-  const failed = batches.flatMap(({ findings }) => findings).filter(({ verdict }) => verdict.result === "fail");
+  const failed = batches.flatMap(({ checks }) => checks).filter(({ verdict }) => verdict.result === "fail");
   return [...new Set(failed.map(({ invariant }) => invariant.id))].join(", ");
 }
 
 /** Keeps the batch's result, but replaces its violations with the names of the violated invariants. */
 function superseded<Batch extends Judged>(batch: Batch): Batch {
-  const findings = batch.findings.filter(({ verdict }) => verdict.result !== "fail");
-  return { ...batch, findings, reasons: [`violated ${violatedIn([batch])}; ${SUPERSEDED}`] };
+  const checks = batch.checks.filter(({ verdict }) => verdict.result !== "fail");
+  return { ...batch, checks, reasons: [`violated ${violatedIn([batch])}; ${SUPERSEDED}`] };
 }

@@ -14,9 +14,9 @@ interface UncheckedRoute {
 /** Lists the routes on which one of the scenario's invariants had nothing to check. */
 export function uncheckedRoutes(
   history: History,
-  findings: readonly { readonly invariant: Invariant }[],
+  checks: readonly { readonly invariant: Invariant }[],
 ): readonly UncheckedRoute[] {
-  const exercised = findings.filter(({ invariant }) => history.scenario.exercises.includes(invariant.id));
+  const exercised = checks.filter(({ invariant }) => history.scenario.exercises.includes(invariant.id));
   // Assigns each trial to the route of its last request, because it may begin on another route.
   const routeOfPlay = new Map(history.attempts.map(({ attempt }) => [attempt.reference, attempt.endpoint]));
   return [...new Set(routeOfPlay.values())].flatMap((route) => {

@@ -85,7 +85,7 @@ function missingWork({ watchedTables }: RunHistory, scenarios: readonly JudgedWo
 function repeatedCalls(scenarios: readonly JudgedWork[]): readonly Question[] {
   // Skips calls whose repeat already fails the run, because the answer would change nothing.
   const failed = scenarios
-    .flatMap(({ findings = [] }) => findings)
+    .flatMap(({ checks = [] }) => checks)
     .flatMap(({ verdict }) => (verdict.result === "fail" ? verdict.violations : []))
     .flatMap(({ harm, call }) => (harm === "twice" && call !== undefined ? siteOf(call) : []));
   const calls = scenarios.flatMap(({ history, openRepeats = [] }) =>

@@ -11,7 +11,7 @@
 
 import type { ReadResponse, ResultField } from "../../../model/run/route-facts.ts";
 import type { ViolationKind } from "../../../model/run/violation-kind.ts";
-import type { Finding } from "../finding.ts";
+import type { Anomaly } from "../anomaly.ts";
 
 interface OrderedResponse extends ReadResponse {
   /** The responses of the operation that had arrived when this attempt was sent. */
@@ -47,7 +47,7 @@ const MAY_MOVE = /\/\d+\/|\/(last|latest|current)[^/]*$/i;
 const SAME_RESULT = "the same result in each success";
 
 /** Returns the first way in which the responses mislead the client, or null. */
-export function misleadingResponseIn(view: ClientView): Finding | null {
+export function misleadingResponseIn(view: ClientView): Anomaly | null {
   return (
     refusalWithWork(view) ??
     successAfterRefusal(view) ??
@@ -58,7 +58,7 @@ export function misleadingResponseIn(view: ClientView): Finding | null {
   );
 }
 
-function refusalWithWork({ attempts, usual: [, repeat], stays }: ClientView): Finding | null {
+function refusalWithWork({ attempts, usual: [, repeat], stays }: ClientView): Anomaly | null {
   const refusal = attempts.find(
     (one) => isFinalRefusal(one) && one.status !== repeat?.status && !one.after.some(isSuccess),
   );
@@ -70,7 +70,7 @@ function refusalWithWork({ attempts, usual: [, repeat], stays }: ClientView): Fi
   };
 }
 
-function successAfterRefusal({ attempts, isDone, hasKey }: ClientView): Finding | null {
+function successAfterRefusal({ attempts, isDone, hasKey }: ClientView): Anomaly | null {
   for (const { after, status, reading, wording } of isDone || !hasKey ? [] : attempts) {
     const refusal = after.find(isFinalRefusal);
     // A replay may show the failed object as it is now. The body of the refusal under a 200 has only lost its status.
@@ -86,7 +86,7 @@ function successAfterRefusal({ attempts, isDone, hasKey }: ClientView): Finding 
   return null;
 }
 
-function refusalOfSuccess(view: ClientView): Finding | null {
+function refusalOfSuccess(view: ClientView): Anomaly | null {
   const success = view.attempts.find(isSuccess);
   const refusal = success && view.isDone && view.attempts.find((one) => contradicts(one, success, view));
   if (!success || !refusal) return null;
@@ -120,7 +120,7 @@ function contradicts(attempt: OrderedResponse, success: OrderedResponse, view: C
   return hasKey && !isDisturbed && hasLostObject && (status < 300 || isAlone);
 }
 
-function otherResult({ attempts, usual: [first, repeat], results, hasKey, isAlone }: ClientView): Finding | null {
+function otherResult({ attempts, usual: [first, repeat], results, hasKey, isAlone }: ClientView): Anomaly | null {
   const [success, ...others] = attempts.filter(isSuccess);
   if (success === undefined) return null;
   // A job's 202 and its final result have different forms.
@@ -152,7 +152,7 @@ function otherResult({ attempts, usual: [first, repeat], results, hasKey, isAlon
   };
 }
 
-function missingObject({ attempts, results, isAlone }: ClientView): Finding | null {
+function missingObject({ attempts, results, isAlone }: ClientView): Anomaly | null {
   const attempt = attempts.find(({ unstored }) => unstored?.length);
   const result = results.find(({ field }) => attempt?.unstored?.includes(field));
   if (!isAlone || attempt === undefined || result === undefined) return null;
@@ -160,7 +160,7 @@ function missingObject({ attempts, results, isAlone }: ClientView): Finding | nu
   return finding("response-without-its-effect", actual, "the id of the stored row");
 }
 
-function endlessWait({ attempts, isUnresolved, isDone, hasKey }: ClientView): Finding | null {
+function endlessWait({ attempts, isUnresolved, isDone, hasKey }: ClientView): Anomaly | null {
   const last = attempts.at(-1);
   if (!isUnresolved || !isDone || !hasKey || !last?.after.some(isSuccess) || isSuccess(last)) return null;
   const actual = `the work is done, but each retry gets ${last.status}${last.signal === "wait" ? ' "in progress"' : ""}`;
@@ -175,6 +175,6 @@ function isFinalRefusal({ signal, status }: ReadResponse): boolean {
   return signal === "final" && !OF_ACCESS.includes(status);
 }
 
-function finding(kind: ViolationKind, actual: string, expected: string): Finding {
+function finding(kind: ViolationKind, actual: string, expected: string): Anomaly {
   return { kind, told: "success-and-refusal", work: "equal", actual, expected, isHeadline: true };
 }

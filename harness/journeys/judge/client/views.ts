@@ -3,7 +3,7 @@
 import type { ReadResponse, ResultField } from "../../../model/run/route-facts.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { byNearness } from "../../../model/run/trace-ids.ts";
-import type { Finding } from "../finding.ts";
+import type { Anomaly } from "../anomaly.ts";
 import { cleanOf } from "../right-ends.ts";
 import { isDisturbed } from "../signs.ts";
 import type { Comparison } from "../violation.ts";
@@ -12,7 +12,7 @@ import { misleadingResponseIn } from "./operation.ts";
 import { workAfterRefusal } from "./refused-work.ts";
 
 /** Judges each operation of the trial that promises "once". `isRefused`: the work has rightly failed, as after a decline. */
-export function misledClientIn(comparison: Comparison, isRefused = false): Finding | null {
+export function misledClientIn(comparison: Comparison, isRefused = false): Anomaly | null {
   const { group, trial } = comparison;
   const members = new Set([...(trial.end.earlier ?? []), ...trial.end.responses].map(({ member }) => member));
   for (const member of members) {

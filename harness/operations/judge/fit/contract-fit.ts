@@ -72,7 +72,7 @@ export function contractFit(judgement: Judgement, own: Contract): ContractFit {
 
 /** The violations that fail the run. */
 function failuresIn({ scenarios }: Judgement): readonly Violation[] {
-  const failed = scenarios.flatMap(({ findings }) => findings).filter((finding) => weight(finding) === "fail");
+  const failed = scenarios.flatMap(({ checks }) => checks).filter((check) => weight(check) === "fail");
   return failed.flatMap(({ verdict }) => (verdict.result === "fail" ? verdict.violations : []));
 }
 
@@ -90,12 +90,12 @@ function idsWith(wanted: Result, { invariants }: Judgement): readonly string[] {
 function differencesIn(judged: Judgement, ofRun: Judgement): readonly Difference[] {
   const harmed = new Set(failuresIn(ofRun).flatMap(({ harm, key }) => (harm === undefined ? [] : [key])));
   const found = judged.scenarios
-    .flatMap(({ findings }) => findings)
-    .flatMap((finding): Difference[] => {
-      const violations = finding.verdict.result === "fail" ? finding.verdict.violations : [];
+    .flatMap(({ checks }) => checks)
+    .flatMap((check): Difference[] => {
+      const violations = check.verdict.result === "fail" ? check.verdict.violations : [];
       const violation = violations.find(({ key }) => !harmed.has(key));
-      const failsRun = finding.level === "must" || (weight(finding) === "fail" && violation?.harm !== undefined);
-      return violation ? [{ check: finding.invariant.id, failsRun, violation }] : [];
+      const failsRun = check.level === "must" || (weight(check) === "fail" && violation?.harm !== undefined);
+      return violation ? [{ check: check.invariant.id, failsRun, violation }] : [];
     });
   const worstFirst = found.toSorted((one, other) => Number(other.failsRun) - Number(one.failsRun));
   return [...grouped(worstFirst, ({ check }) => check).values()].map(([first]) => first);

@@ -5,7 +5,7 @@ import { historyOf } from "../../../history/history-builder.ts";
 import { unlessUnmodelled } from "../../../model/judging/check.ts";
 import type { Event } from "../../../model/run/event.ts";
 import type { CallSite, Outbound, OutboundCall } from "../../../model/run/outbound.ts";
-import { excerptsOf as storiesOf } from "../../report/failures/make-excerpt.ts";
+import { excerptsOf } from "../../report/failures/make-excerpt.ts";
 import { watchedCalls } from "../../report/remarks/call-warnings.ts";
 import { acknowledgedEffectExists } from "../invariants/acknowledged-effect-exists.ts";
 import { invariants } from "../invariants/list.ts";
@@ -319,7 +319,7 @@ test("a second Checkout Session is a duplicate, and is not called a charge", () 
   const judgement = judge(judged(retried(), calls, { sites: [main], main }).run, invariants);
   const report = reportOf(judgement);
   expect(report.causes).toMatchObject([{ harm: "twice", repair: "stable-provider-key" }]);
-  expect(storiesOf(judgement, report)).toMatchObject([{ route: { noun: "Checkout Session", effects: 2 } }]);
+  expect(excerptsOf(judgement, report)).toMatchObject([{ route: { noun: "Checkout Session", effects: 2 } }]);
   expect(JSON.stringify([report.causes, report.invariants])).not.toMatch(/charged|\d charge/);
 });
 

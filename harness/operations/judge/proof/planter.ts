@@ -71,12 +71,12 @@ function callWarningsIn({ history }: ScenarioVerdict): number {
 
 function failuresIn(verdict: ScenarioVerdict): number {
   return harmsIn({
-    findings: verdict.findings.flatMap((one) => (weight(one) === "fail" ? { ...one, limited: [] } : [])),
+    checks: verdict.checks.flatMap((one) => (weight(one) === "fail" ? { ...one, limited: [] } : [])),
   });
 }
 
-function harmsIn({ findings }: Pick<ScenarioVerdict, "findings">): number {
-  return findings.flatMap(({ verdict, limited }) => [
+function harmsIn({ checks }: Pick<ScenarioVerdict, "checks">): number {
+  return checks.flatMap(({ verdict, limited }) => [
     ...(verdict.result === "fail" ? verdict.violations : []),
     ...limited,
   ]).length;

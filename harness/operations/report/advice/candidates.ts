@@ -1,6 +1,6 @@
 /** Chooses the violations to minimise next. Prefers those that a plan caused to those that a slow machine caused. */
 import { grouped } from "../../../core/grouped.ts";
-import type { Finding } from "./finding.ts";
+import type { DiagnosedViolation } from "./diagnosed-violation.ts";
 import type { Cause } from "./grouping.ts";
 import { hasSameSymptom } from "./minimised.ts";
 
@@ -13,7 +13,7 @@ const PLAINEST_SCENARIO = "retry-after-answer";
  * The main violation of the first cause that has not been minimised, plus violations with the same symptom from other
  * scenarios.
  */
-export function candidatesOf(causes: readonly Cause[]): readonly Finding[] {
+export function candidatesOf(causes: readonly Cause[]): readonly DiagnosedViolation[] {
   const all = causes.flatMap(({ members }) => members);
   // Skips symptoms that could not be minimised before, because another try would fail too.
   const vain = all.filter((one) => one.notMinimised && !all.some((two) => two.experiment && hasSameSymptom(one, two)));
@@ -32,23 +32,23 @@ export function candidatesOf(causes: readonly Cause[]): readonly Finding[] {
  * Prefers a violation from the simplest scenario, even if it has more requests. The report shows only the minimised
  * steps.
  */
-function plainestOf({ lead, members }: Cause): Finding {
-  const isAlike = (one: Finding): boolean =>
+function plainestOf({ lead, members }: Cause): DiagnosedViolation {
+  const isAlike = (one: DiagnosedViolation): boolean =>
     isOpen(one) && hasSameSymptom(one, lead) && one.repair === lead.repair && one.trigger === lead.trigger;
   if (lead.trigger !== "plain" || lead.scenario === PLAINEST_SCENARIO) return lead;
   return members.find((one) => one.scenario === PLAINEST_SCENARIO && isAlike(one)) ?? lead;
 }
 
-function isOpen({ isMust, experiment, notMinimised }: Finding): boolean {
+function isOpen({ isMust, experiment, notMinimised }: DiagnosedViolation): boolean {
   return isMust && experiment === undefined && notMinimised === undefined;
 }
 
-function byPlan(one: Finding, other: Finding): number {
+function byPlan(one: DiagnosedViolation, other: DiagnosedViolation): number {
   return planOf(one) - planOf(other) || one.faults.length - other.faults.length;
 }
 
 /** Ranks how much the failure depends on timing: from 0 for sequential requests to 4 for an accident. */
-function planOf({ mayBeChance, ingredients, switches, faults }: Finding): number {
+function planOf({ mayBeChance, ingredients, switches, faults }: DiagnosedViolation): number {
   if (mayBeChance) return 4;
   if (!ingredients.includes("overlap") && !ingredients.includes("fault")) return 0;
   if (faults.some(({ operation }) => operation !== null)) return 1;

@@ -1,23 +1,23 @@
 import { expect, test } from "vitest";
 import type { Ingredient } from "../../../model/run/recipe.ts";
 import { candidatesOf } from "./candidates.ts";
-import type { Finding } from "./finding.ts";
+import type { DiagnosedViolation } from "./diagnosed-violation.ts";
 import { causesOf } from "./grouping.ts";
 
 const SHIPMENT = { call: { dependency: "warehouse", route: "POST /shipments" } };
 
-function lost(scenario: string, ingredients: readonly Ingredient[], more: object = {}): Finding {
+function lost(scenario: string, ingredients: readonly Ingredient[], more: object = {}): DiagnosedViolation {
   return {
     invariant: "acknowledged-effect-exists",
     violation: { kind: "missing-effect", harm: "lost", key: scenario, attempts: [scenario], ...more },
     trigger: ingredients.includes("fault") ? "stall" : "plain",
     ...{ scenario, ingredients, isMust: true, repair: null, faults: [], handler: "orders", keyLayer: "orders" },
-  } as unknown as Finding;
+  } as unknown as DiagnosedViolation;
 }
 
-function minimised(finding: Finding): Finding {
+function minimised(finding: DiagnosedViolation): DiagnosedViolation {
   const recipe = { steps: [{ do: "wait", ms: finding.ingredients.length }], controls: [], violations: [finding] };
-  return { ...finding, experiment: { recipe } } as unknown as Finding;
+  return { ...finding, experiment: { recipe } } as unknown as DiagnosedViolation;
 }
 
 const ROW = minimised(lost("plain", []));
@@ -35,7 +35,7 @@ test.each([
   ["deadlock", 1],
   ["kill-replica", 2],
 ])("a loss without an injected fault, beside a recipe with the fault %s, makes %i causes", (fault, causes) => {
-  const injected = { ...lost("held", ["fault"]), faults: [{ fault }] } as unknown as Finding;
+  const injected = { ...lost("held", ["fault"]), faults: [{ fault }] } as unknown as DiagnosedViolation;
   const unprovoked = { ...lost("plain", []), trigger: "stall" } as const;
   expect(causesOf([minimised(injected), unprovoked])).toHaveLength(causes);
 });
@@ -44,12 +44,15 @@ test.each([
   [["overlap", "other-key"], 1],
   [["overlap"], 2],
 ] as const)("a loss in the same scenario, beside a recipe that needs %j, makes %i causes", (needs, causes) => {
-  const sibling = { ...lost("busy", ["other-key"], { key: "other" }), repair: { id: "guess" } } as Finding;
+  const sibling = { ...lost("busy", ["other-key"], { key: "other" }), repair: { id: "guess" } } as DiagnosedViolation;
   expect(causesOf([minimised(lost("busy", needs)), sibling])).toHaveLength(causes);
 });
 
 test("a retry that is refused leads its cause, and not the retry after it", () => {
-  const broken = (invariant: string): Finding => ({ ...lost("retry", ["retry"], { harm: undefined }), invariant });
+  const broken = (invariant: string): DiagnosedViolation => ({
+    ...lost("retry", ["retry"], { harm: undefined }),
+    invariant,
+  });
   const causes = causesOf(["original-survives-rejection", "once-completed-always-completed"].map(broken));
   expect(causes.map(({ lead }) => lead.invariant)).toEqual(["once-completed-always-completed"]);
 });
@@ -59,7 +62,7 @@ test.each([
   ["another repair", "other", "keys-with-suffixes"],
 ] as const)("if a plain retry fails with %s (%s), the experiment begins with %s", (_, repair, scenario) => {
   const repairs = { mine: {}, other: {} };
-  const lead = { ...lost("keys-with-suffixes", ["retry"]), repair: repairs.mine } as Finding;
-  const plain = { ...lost("retry-after-answer", ["retry"]), repair: repairs[repair] } as Finding;
+  const lead = { ...lost("keys-with-suffixes", ["retry"]), repair: repairs.mine } as DiagnosedViolation;
+  const plain = { ...lost("retry-after-answer", ["retry"]), repair: repairs[repair] } as DiagnosedViolation;
   expect(candidatesOf([{ lead, members: [lead, plain] }])[0]?.scenario).toBe(scenario);
 });

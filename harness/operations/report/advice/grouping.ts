@@ -10,14 +10,14 @@ import { INVARIANT_IDS } from "../../../model/run/invariant.ts";
 import { HARM_IDS } from "../../../model/target/harm.ts";
 import { withoutIds } from "../../../model/target/operation.ts";
 import { TRIGGERS, type Trigger } from "../../../report/failures/trigger.ts";
-import type { Finding } from "./finding.ts";
+import type { DiagnosedViolation } from "./diagnosed-violation.ts";
 import { agreesWith, covers, hasSameSymptom } from "./minimised.ts";
 import type { Repair } from "./repair.ts";
 
 export interface Cause {
   /** The violation that best shows this cause. */
-  readonly lead: Finding;
-  readonly members: readonly Finding[];
+  readonly lead: DiagnosedViolation;
+  readonly members: readonly DiagnosedViolation[];
 }
 
 /** The availability invariants. A single slow or blocked component can break them for many keys at once. */
@@ -38,15 +38,15 @@ const INTERRUPTIONS: readonly Trigger[] = ["error", "crash", "stall"];
  * Groups the findings into causes. Causes that harm clients come before contract violations, and common triggers before
  * rare ones.
  */
-export function causesOf(findings: readonly Finding[]): readonly Cause[] {
+export function causesOf(findings: readonly DiagnosedViolation[]): readonly Cause[] {
   const ofRules = findings.filter(({ violation }) => violation.rule !== undefined);
   const others = findings.filter(({ violation }) => violation.rule === undefined);
   return [...causesByRepair(others), ...causesByRule(ofRules)].sort(byLead);
 }
 
 /** Makes each user-defined rule a separate cause, because only the user knows how it relates to other violations. */
-function causesByRule(findings: readonly Finding[]): readonly Cause[] {
-  const doubtOf = ({ violation: { rule, attempts }, experiment }: Finding): number =>
+function causesByRule(findings: readonly DiagnosedViolation[]): readonly Cause[] {
+  const doubtOf = ({ violation: { rule, attempts }, experiment }: DiagnosedViolation): number =>
     attempts.length === 0 ? 2 : Number(!experiment && rule?.otherScenarios !== undefined);
   const sorted = findings.toSorted((one, other) => doubtOf(one) - doubtOf(other) || byTrigger(one, other));
   return [...grouped(sorted, ({ violation }) => violation.rule?.name).values()].map((members) => ({
@@ -55,7 +55,7 @@ function causesByRule(findings: readonly Finding[]): readonly Cause[] {
   }));
 }
 
-function causesByRepair(findings: readonly Finding[]): readonly Cause[] {
+function causesByRepair(findings: readonly DiagnosedViolation[]): readonly Cause[] {
   const clusters = yieldingToRivals(underRecipes(byKey(findings))).sort(byLead);
   const withRepair = clusters.filter(({ lead }) => lead.repair !== null);
   const groups = [...grouped(withRepair, ({ lead }) => `${lead.repair?.id} ${lead.keyLayer}`).values()].map((same) => ({
@@ -94,7 +94,7 @@ function underRecipes(clusters: readonly Cause[]): Cause[] {
   const leads = clusters.map(({ lead }) => lead);
   const proved = leads.filter(({ experiment }) => experiment).sort(byTrigger);
   const unrepeated = leads.filter(({ isUnrepeated }) => isUnrepeated);
-  const leadFor = (lead: Finding): Finding => {
+  const leadFor = (lead: DiagnosedViolation): DiagnosedViolation => {
     const covering = proved.find((one) => one === lead || (weightOf(one) <= weightOf(lead) && covers(one, lead)));
     if (covering !== undefined) return covering;
     const tried = unrepeated.find(
@@ -103,7 +103,7 @@ function underRecipes(clusters: readonly Cause[]): Cause[] {
     const isChance = tried !== undefined || lead.mayBeChance;
     return proved.find((one) => isChance && hasSameSymptom(one, lead)) ?? tried ?? lead;
   };
-  const firstWith = (lead: Finding): Finding =>
+  const firstWith = (lead: DiagnosedViolation): DiagnosedViolation =>
     proved.find(({ gap, keyLayer }) => gap !== undefined && gap === lead.gap && keyLayer === lead.keyLayer) ?? lead;
   return clusters.map(({ lead, members }) => ({ lead: firstWith(leadFor(lead)), members }));
 }
@@ -112,8 +112,9 @@ function underRecipes(clusters: readonly Cause[]): Cause[] {
  * Groups violations by idempotency key, with the worst as `lead`. The others count as its symptoms, so their repairs
  * are ignored.
  */
-function byKey(findings: readonly Finding[]): Cause[] {
-  const keyOf = ({ scenario, violation }: Finding): string => `${scenario} ${violation.key ?? violation.attempts[0]}`;
+function byKey(findings: readonly DiagnosedViolation[]): Cause[] {
+  const keyOf = ({ scenario, violation }: DiagnosedViolation): string =>
+    `${scenario} ${violation.key ?? violation.attempts[0]}`;
   const clusters = [...grouped(findings.toSorted(byHarm), keyOf).values()];
   return clusters
     .flatMap((all) => [...grouped(all, (one) => isApart(all[0], one)).values()])
@@ -121,7 +122,7 @@ function byKey(findings: readonly Finding[]): Cause[] {
 }
 
 /** Keeps errors and timeouts separate from a wrong replay, which cannot cause them. */
-function isApart({ invariant, violation }: Finding, other: Finding): boolean {
+function isApart({ invariant, violation }: DiagnosedViolation, other: DiagnosedViolation): boolean {
   const onlyLooksWrong = invariant === "replay-is-identical" && violation.harm === undefined;
   return (onlyLooksWrong || OTHER_PAYLOAD.includes(invariant)) && AVAILABILITY.includes(other.invariant);
 }
@@ -142,7 +143,7 @@ function explains({ lead, members }: Cause, other: Cause): boolean {
 }
 
 /** Whether the cause also explains `other`, a violation without a repair. */
-function accountsFor({ lead, members }: Cause, other: Finding): boolean {
+function accountsFor({ lead, members }: Cause, other: DiagnosedViolation): boolean {
   if (lead === other) return true;
   if (isApart(lead, other)) return false;
   // A cause that was not minimised must not absorb one that was.
@@ -175,7 +176,7 @@ function accountsFor({ lead, members }: Cause, other: Finding): boolean {
  * Sorts the best example of a cause first. Prefers minimised failures, and then interleavings, which are reproducible
  * and show the race. Fewer context switches are easier to read.
  */
-function byTrigger(one: Finding, other: Finding): number {
+function byTrigger(one: DiagnosedViolation, other: DiagnosedViolation): number {
   return (
     byKind(one, other) ||
     Number(!one.repair) - Number(!other.repair) ||
@@ -188,7 +189,7 @@ function byTrigger(one: Finding, other: Finding): number {
   );
 }
 
-function byKind(one: Finding, other: Finding): number {
+function byKind(one: DiagnosedViolation, other: DiagnosedViolation): number {
   return (
     weightOf(one) - weightOf(other) ||
     Number(!one.experiment) - Number(!other.experiment) ||
@@ -198,7 +199,7 @@ function byKind(one: Finding, other: Finding): number {
   );
 }
 
-function byHarm(one: Finding, other: Finding): number {
+function byHarm(one: DiagnosedViolation, other: DiagnosedViolation): number {
   return (
     weightOf(one) - weightOf(other) ||
     placeIn(HARM_IDS, one.violation.harm) - placeIn(HARM_IDS, other.violation.harm) ||
@@ -211,7 +212,7 @@ function byHarm(one: Finding, other: Finding): number {
  * Whether the rejected request is itself a plain retry. The rejection alone then shows the defect with one request
  * fewer.
  */
-function isOfRefusedRetry({ invariant, ingredients }: Finding): boolean {
+function isOfRefusedRetry({ invariant, ingredients }: DiagnosedViolation): boolean {
   return invariant === "original-survives-rejection" && !ingredients.includes("other-request");
 }
 
@@ -219,7 +220,7 @@ function isOfRefusedRetry({ invariant, ingredients }: Finding): boolean {
  * Ranks severity: 0 for harm, 1 for a contract violation, 2 for a recommendation. A cause never absorbs a more severe
  * violation.
  */
-function weightOf({ isMust, violation }: Finding): number {
+function weightOf({ isMust, violation }: DiagnosedViolation): number {
   return isMust ? Number(violation.harm === undefined) : 2;
 }
 

@@ -5,14 +5,18 @@ import type { RunHistory } from "../../../model/run/history.ts";
 import { type BrokenInvariant, foundFor, type Ingredient, isSameFailure, trialIn } from "../../../model/run/recipe.ts";
 import { LOAD_SCENARIO } from "../../../model/run/scenario.ts";
 import { historyNamed } from "../../judge/trials/minimised.ts";
+import type { DiagnosedViolation } from "./diagnosed-violation.ts";
 import type { Diagnose } from "./diagnosis.ts";
 import { fits, isFineWithout } from "./experiment.ts";
-import type { Finding } from "./finding.ts";
 
 /** The conditions that do not distinguish defects: one defect may occur with or without them. */
 const INCIDENTAL: readonly Ingredient[] = ["second-replica", "retry", "wait"];
 
-export function withExperiment(finding: Finding, history: RunHistory, diagnose: Diagnose): Finding {
+export function withExperiment(
+  finding: DiagnosedViolation,
+  history: RunHistory,
+  diagnose: Diagnose,
+): DiagnosedViolation {
   const result = foundFor(history, finding);
   if (finding.scenario === LOAD_SCENARIO) return { ...finding, notMinimised: "Only `run` minimises its failures." };
   if (result === undefined) return finding;
@@ -44,12 +48,12 @@ export function withExperiment(finding: Finding, history: RunHistory, diagnose: 
  * Marks a violation that no trial reproduced. It needed something unplanned, so a repair that depends on a recipe is
  * dropped.
  */
-function unrepeated(finding: Finding): Finding {
+function unrepeated(finding: DiagnosedViolation): DiagnosedViolation {
   return { ...finding, isUnrepeated: true, ...(finding.repair?.recipe && { repair: null, facts: [] }) };
 }
 
 /** Whether two findings show the same failure in the same handler, regardless of the trigger. */
-export function hasSameSymptom(one: Finding, other: Finding): boolean {
+export function hasSameSymptom(one: DiagnosedViolation, other: DiagnosedViolation): boolean {
   return one.handler === other.handler && isSameFailure(one, other);
 }
 
@@ -57,7 +61,7 @@ export function hasSameSymptom(one: Finding, other: Finding): boolean {
  * Whether `other` had all the conditions of the recipe of `one`, and failed in the same way. It then has the same
  * cause.
  */
-export function covers(one: Finding, other: Finding): boolean {
+export function covers(one: DiagnosedViolation, other: DiagnosedViolation): boolean {
   const recipe = one.experiment?.recipe;
   if (recipe === undefined || one.handler !== other.handler) return false;
   if (JSON.stringify(recipe.steps) === JSON.stringify(other.experiment?.recipe.steps)) return true;
@@ -82,10 +86,11 @@ export function covers(one: Finding, other: Finding): boolean {
  * Whether the minimised failure (recipe) of `one` could also explain `other`. If not, `other` must be minimised
  * separately.
  */
-export function agreesWith(one: Finding, other: Finding): boolean {
+export function agreesWith(one: DiagnosedViolation, other: DiagnosedViolation): boolean {
   const recipe = one.experiment?.recipe;
   if (recipe === undefined) return true;
-  const needs = ({ ingredients }: Finding): string => ingredients.filter((each) => !INCIDENTAL.includes(each)).join();
+  const needs = ({ ingredients }: DiagnosedViolation): string =>
+    ingredients.filter((each) => !INCIDENTAL.includes(each)).join();
   if (other.experiment !== undefined) return needs(one) === needs(other);
   const needsInjection =
     one.ingredients.includes("fault") && !one.faults.some(({ fault }) => natureOf(fault)?.occursByItself);

@@ -7,8 +7,8 @@ import type { Findings } from "../../../report/findings.ts";
 import { type Report, type ReportedViolation, VIOLATIONS_LISTED_MAX } from "../../../report/report.ts";
 import { orderOf } from "../../../report/reported-interleaving.ts";
 import { candidatesOf } from "../advice/candidates.ts";
+import type { DiagnosedViolation } from "../advice/diagnosed-violation.ts";
 import { diagnoser } from "../advice/diagnosis.ts";
-import type { Finding } from "../advice/finding.ts";
 import { type Cause, causesOf } from "../advice/grouping.ts";
 import { groupOf, handlerOf, keyLayerOf } from "../advice/key-layers.ts";
 import { withExperiment } from "../advice/minimised.ts";
@@ -61,13 +61,13 @@ export function operationFindings(judgement: Judgement, listedMax = VIOLATIONS_L
 }
 
 /** The violations of the first failing cause that has not been minimised, most promising first. */
-export function nextToMinimise(judgement: Judgement): readonly Finding[] {
+export function nextToMinimise(judgement: Judgement): readonly DiagnosedViolation[] {
   const histories = new Map(judgement.history.scenarios.map((one) => [one.scenario.id, one]));
   return candidatesOf(causesOf(findingsOf(judgement, histories)));
 }
 
 /** Returns the main violation of each failure that occurred while many other requests were in flight. */
-export function leadsInTraffic(judgement: Judgement): readonly Finding[] {
+export function leadsInTraffic(judgement: Judgement): readonly DiagnosedViolation[] {
   const histories = new Map(judgement.history.scenarios.map((one) => [one.scenario.id, one]));
   const leads = causesOf(findingsOf(judgement, histories)).map(({ lead }) => lead);
   return leads.filter((one) => one.isMust && otherRequestsOf(one, judgement.history) !== undefined);
@@ -79,7 +79,7 @@ function operationsOf({ members }: Cause): Pick<ReportedCause, "operations"> {
 }
 
 function minimisingOf(
-  { experiment, notMinimised }: Finding,
+  { experiment, notMinimised }: DiagnosedViolation,
   lead: ReportedViolation | undefined,
 ): Pick<ReportedCause, "recipe" | "notMinimised"> {
   if (experiment === undefined || lead === undefined) return notMinimised === undefined ? {} : { notMinimised };
@@ -88,7 +88,7 @@ function minimisingOf(
   return { recipe: { ...recipeFor(recipe, trial, failure), ...(shown.isOfJob && { isOfJob: true }) } };
 }
 
-function findingsOf(judgement: Judgement, histories: ReadonlyMap<string, History>): readonly Finding[] {
+function findingsOf(judgement: Judgement, histories: ReadonlyMap<string, History>): readonly DiagnosedViolation[] {
   const diagnose = diagnoser(judgement);
   const sorted = judgement.invariants.map((one) => ({ ...one, violations: inTurns(one.violations, histories) }));
   const keyOf = ({ scenario, violation }: Found): string => `${scenario} ${violation.key ?? violation.attempts[0]}`;
@@ -101,7 +101,7 @@ function findingsOf(judgement: Judgement, histories: ReadonlyMap<string, History
     const open = new Set(keys);
     return violations
       .filter((one) => open.delete(keyOf(one)) || one.turn < KEYS_DIAGNOSED_MAX)
-      .map(({ scenario, violation }): Finding => {
+      .map(({ scenario, violation }): DiagnosedViolation => {
         const history = histories.get(scenario);
         const switches = (history && orderOf(history, violation))?.switches ?? null;
         const diagnosis = diagnose(history, { invariant: id, violation });
@@ -154,8 +154,8 @@ function inTurns(
 /** Lists the documented limitations of the service that caused harm in this run, each with a count. */
 export function reportedLimits({ scenarios }: Judgement): readonly ReportedLimit[] {
   const seen = new Map<string, ReportedLimit>();
-  for (const { history, findings } of scenarios) {
-    for (const { violation, limit } of findings.flatMap(({ limited }) => limited)) {
+  for (const { history, checks } of scenarios) {
+    for (const { violation, limit } of checks.flatMap(({ limited }) => limited)) {
       const id = JSON.stringify(limit);
       const known = seen.get(id);
       const first = { ...limit, count: 0, scenario: history.scenario.id, message: violation.message };

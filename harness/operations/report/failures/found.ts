@@ -13,11 +13,11 @@ export interface Found {
 
 export function foundIn({ scenarios }: Judgement): readonly Found[] {
   return scenarios
-    .flatMap(({ findings }) => findings)
-    .flatMap((finding): readonly Found[] => {
-      const { invariant, history, level, verdict, limited } = finding;
+    .flatMap(({ checks }) => checks)
+    .flatMap((check): readonly Found[] => {
+      const { invariant, history, level, verdict, limited } = check;
       const place = { invariant: invariant.id, scenario: history.scenario.id };
-      const isFailure = weight(finding) === "fail";
+      const isFailure = weight(check) === "fail";
       const stateOf = ({ harm }: Violation): Found["state"] =>
         isFailure && (level === "must" || harm !== undefined) ? "broken" : "advice";
       const violations = verdict.result === "fail" ? verdict.violations : [];

@@ -3,14 +3,14 @@
  * concurrent requests of other scenarios.
  */
 import type { RunHistory } from "../../../model/run/history.ts";
-import type { Finding } from "../advice/finding.ts";
+import type { DiagnosedViolation } from "../advice/diagnosed-violation.ts";
 
 /** The fewest concurrent requests that may explain a failure. Fewer do not exhaust a typical connection pool. */
 const OTHER_REQUESTS_MIN = 5;
 
 /** Returns the peak number of other requests in flight during a failure, or undefined if there were only a few. */
 export function otherRequestsOf(
-  { trigger, scenario, attempts }: Finding,
+  { trigger, scenario, attempts }: DiagnosedViolation,
   { scenarios, run }: RunHistory,
 ): number | undefined {
   if (trigger !== "plain" && trigger !== "other-request") return undefined;

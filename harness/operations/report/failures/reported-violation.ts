@@ -7,7 +7,7 @@ import { faultWords } from "../../../report/failures/fault-words.ts";
 import { witnessOf } from "../../../report/failures/witness.ts";
 import type { ReportedViolation } from "../../../report/report.ts";
 import { reportedInterleaving } from "../../../report/reported-interleaving.ts";
-import type { Finding } from "../advice/finding.ts";
+import type { DiagnosedViolation } from "../advice/diagnosed-violation.ts";
 import { actionOf, entryOf, movedAmountTwice } from "./keyless-symptom.ts";
 
 /** The maximum number of faults to list. The history has them all. */
@@ -17,7 +17,7 @@ const SQL = /\b(insert into|update \w+|delete from|select …)/;
 /** `isLead` marks the main violation of a cause. The others are symptoms, and get no advice of their own. */
 export function reportedViolation(
   id: string,
-  finding: Finding,
+  finding: DiagnosedViolation,
   history: History | undefined,
   isLead: boolean,
 ): ReportedViolation {
@@ -64,7 +64,7 @@ export function reportedViolation(
 }
 
 /** Describes how a response breaks a promise. Files of known failures store this text, so it must not change. */
-function differenceOf({ kind, header }: Finding["violation"], { attempt, outcome }: Recorded): string {
+function differenceOf({ kind, header }: DiagnosedViolation["violation"], { attempt, outcome }: Recorded): string {
   const sent = attempt.malformed ?? (attempt.payload.kind === "changed" ? attempt.payload.field : undefined);
   return [kind, header, sent, outcome.kind === "responded" ? outcome.status : "no response"].filter(Boolean).join(" ");
 }
@@ -77,7 +77,7 @@ function adviceOf({
   title,
   text,
   hasStatements,
-}: Finding): Pick<ReportedViolation, "trigger" | "faults" | "advice"> {
+}: DiagnosedViolation): Pick<ReportedViolation, "trigger" | "faults" | "advice"> {
   return {
     trigger,
     faults: [...new Set(faults.map((one) => faultWords(one)))].slice(0, FAULTS_LISTED_MAX),

@@ -3,7 +3,7 @@
 import type { Told, WEIGHTS } from "../../model/judging/harm.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 
-export interface Finding {
+export interface Anomaly {
   readonly kind: ViolationKind;
   /**
    * What the client was told.

@@ -4,7 +4,7 @@ import type { Violation } from "../../../model/run/invariant.ts";
 import type { Recipe } from "../../../model/run/recipe.ts";
 import type { Diagnosis } from "./diagnosis.ts";
 
-export interface Finding extends Diagnosis {
+export interface DiagnosedViolation extends Diagnosis {
   readonly invariant: string;
   /** True if the invariant is mandatory, so that the violation fails the run. */
   readonly isMust: boolean;
@@ -22,7 +22,7 @@ export interface Finding extends Diagnosis {
   readonly handler: string;
   readonly keyLayer: string;
   /** Set if the violation was minimised. `shown` is the same failure in `trial`. */
-  readonly experiment?: { readonly recipe: Recipe; readonly trial: History; readonly shown: Finding };
+  readonly experiment?: { readonly recipe: Recipe; readonly trial: History; readonly shown: DiagnosedViolation };
   /** Why the violation could not be minimised. */
   readonly notMinimised?: string;
   /** No trial could reproduce the violation. */
