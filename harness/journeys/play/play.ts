@@ -192,6 +192,9 @@ export class Play {
     for (const { member, reading } of read) {
       const step = target.origin.lastLateSteps.get(member);
       if (step !== undefined && reading === "success") target.gate.expected.add(step);
+      const { route } = this.setting.requests.named(member);
+      if (route !== this.setting.requests.main.route && reading === "success")
+        target.gate.rivalQuietMs = Math.max(target.gate.rivalQuietMs, target.origin.lateQuietMs.get(route) ?? 0);
     }
     this.tookMs = performance.now() - from;
     this.isHanging = this.tookMs >= GIVES_UP.ms && outcomes.some(({ kind }) => kind !== "responded");

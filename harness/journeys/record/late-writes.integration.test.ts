@@ -1,7 +1,10 @@
 // @module-tag redis
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { idemproof } from "../../dev/testing/command.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { readHistory } from "../../history/read-history.ts";
+import { routeGroupsIn } from "../../model/run/route-group.ts";
 
 /** A visit is counted after its response. An order takes longer than that. */
 const SERVER = `import { createServer } from "node:http";
@@ -26,4 +29,40 @@ test("a write after the response to a GET is not taken for the work of the next 
   const { stdout, stderr } = await idemproof(words, { directory });
   const { verdict, routes } = JSON.parse(stdout);
   expect(verdict, stderr + JSON.stringify(routes)).toBe("pass");
+});
+
+/** A booking sends two mails after its response. It also updates the row that `POST /names` updates. */
+const MAILER = `import { createServer } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
+import pg from ${JSON.stringify(import.meta.resolve("pg"))};
+const pool = new pg.Pool({ connectionString: process.env.DB }).on("error", () => {});
+await pool.query("create table if not exists users as select 1 as id, '' as name, false as booked");
+const mail = () => sleep(150).then(() => fetch(process.env.MAIL + "/mails", { method: "POST", body: "{}" }));
+createServer(async ({ url }, response) => {
+  if (url !== "/") await pool.query("select * from users where id = 1");
+  if (url === "/names") await pool.query("update users set name = 'Ann' where id = 1");
+  if (url === "/bookings" && (await pool.query("update users set booked = true where id = 1 and not booked")).rowCount)
+    mail().then(mail);
+  response.end("{}");
+}).listen(process.env.PORT, "127.0.0.1");`;
+
+test("a race waits for the work that the other route does after its response", async () => {
+  const env = { PORT: "${port}", DB: "${postgres}", MAIL: "${dependency.mail}" };
+  const directory = await temporaryFiles({
+    "server.mjs": MAILER,
+    "smoke.mjs": `for (const path of ["/names", "/bookings"]) await fetch(process.env.IDEMPROOF_URL + path, { method: "POST" });`,
+    "target.yaml": JSON.stringify({
+      name: "bookings",
+      start: { command: "exec node server.mjs", env, ready: "GET /", replicas: 1 },
+      dependencies: { mail: { respond: { "POST /mails": {} } } },
+      journeys: { smoke: { command: "node smoke.mjs" } },
+    }),
+  });
+  const { stdout } = await idemproof(["run", "target.yaml", "--quick", "--only", "same-fact"], { directory });
+  const groups = routeGroupsIn((await readHistory(join(directory, "reports/latest/history.ndjson"))).scenarios);
+  const trials = groups.find(({ name }) => name === "POST /names")?.trials ?? [];
+  const mails = trials.flatMap(({ sent, end }) =>
+    sent.includes("POST /bookings") ? end.changes.filter(({ kind }) => kind === "call").length : [],
+  );
+  expect(new Set(mails), stdout).toEqual(new Set([2]));
 });

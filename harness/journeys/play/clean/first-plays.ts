@@ -89,6 +89,7 @@ export async function playFirst(setting: RouteSetting, { ends, lateMs, steps }: 
   const firstNames = new Set(first.timeline.map(({ name }) => name));
   target.polls.heartbeats.noteWork(second.timeline.flatMap(({ name }) => (firstNames.has(name) ? name : [])));
   learnt.quietMs = pauseMs === 0 ? QUIET_MS : withMargin(pauseMs);
+  if (lastLateStep !== undefined) target.origin.lateQuietMs.set(requests.main.route, learnt.quietMs);
   const beforeJobs = first.play.end.beforeJobs ?? second.play.end.beforeJobs;
   if (beforeJobs && first.isPolled) first.play.end.beforeJobs = beforeJobs;
   else delete first.play.end.beforeJobs;

@@ -13,6 +13,8 @@ export class Origin {
   readonly namedTimes = new Set<number>();
   /** For each request whose handler keeps working after the response: the handler's last statement or call. */
   readonly lastLateSteps = new Map<string, string>();
+  /** For each route of such a request: how long the service must be idle before that work counts as finished. */
+  readonly lateQuietMs = new Map<string, number>();
   /** The first extension of a deadline in each column, in seconds. */
   readonly deadlineSteps = new Map<string, number>();
 
