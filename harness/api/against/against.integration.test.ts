@@ -204,6 +204,23 @@ test("the pull request that adds the gate passes with the old defects", async ()
   expect(await run()).toMatchObject({ code: 0, stdout: expect.stringMatching(/^old: POST \/tips/m) });
 });
 
+test("the base runs a test that Git ignores", async () => {
+  const { write, run } = await repository({ ".gitignore": "reports\n.idemproof\nsmoke.mjs\n" });
+  write("server.cjs", harmless());
+  expect(await run()).toMatchObject({ code: 0, stdout: expect.stringMatching(/^old: POST \/tips/m) });
+});
+
+test("a table that equal requests write differently does not block, if that is so on the base too", async () => {
+  const noisy = SERVER.replace("create table", "create table if not exists hints (word text); $&").replace(
+    'add("fees", key)',
+    `add("fees", key).then(() => pool.query("insert into hints select 'a' from generate_series(0, (random() * 200)::int)"))`,
+  );
+  const { write, run } = await repository({ "server.cjs": noisy, "smoke.mjs": smokeOf(FEE) });
+  write("server.cjs", noisy.replace('add("fees", key)', 'add("fees", key.trim())'));
+  const stdout = expect.stringContaining("as on the base, equal requests write some tables or keys differently");
+  expect(await run()).toMatchObject({ code: 0, stdout });
+});
+
 test.each([
   ["lacks the route", { "smoke.routes.yaml": "logs: []\n" }],
   ["is missing", {}],

@@ -15,7 +15,7 @@ import { isWithin, pathFrom, withoutLinks } from "../../service/sandbox/paths.ts
 import { copyProject, type ProjectCopy } from "../../service/sandbox/project-copy.ts";
 import type { ServerOptions } from "../../service/server-options.ts";
 
-/** The ignored files that the base keeps. Any other may be a build result of the branch, which the base must not run. */
+/** The base keeps these ignored files, and its tests. Any other may be a build result of the branch, which it must not run. */
 const SETTINGS = /(^|\/)\.(env|npmrc)[^/]*$|\.(json|ya?ml|toml|ini|cfg|conf|env|properties|pem|key|crt|py)$/;
 const PACKAGE_FOLDERS = ["node_modules", ".yarn", "vendor"];
 /** With these settings, Git would write into the user's repository, or skip files. */
@@ -45,7 +45,7 @@ export class BaseFolder {
   ): Promise<BaseFolder> {
     const { copied, links } = withWholeRepository(target, changes);
     const folder = new BaseFolder(await copyProject(reaper, copied, options), changes);
-    folder.#removeBuildResults(links);
+    folder.#removeBuildResults(links, JSON.stringify(target.file.journeys ?? {}).split(/[^\w.-]+/));
     // In a linked worktree, `.git` is a file that leads to the user's repository.
     if (lstatSync(join(folder.root, ".git"), { throwIfNoEntry: false })?.isFile()) folder.#empty(".git");
     folder.restore(changes.changed.filter((file) => !kept.includes(file)));
@@ -86,15 +86,15 @@ export class BaseFolder {
     mkdirSync(join(this.root, folder), { recursive: true });
   }
 
-  /** `links` are the paths that the target file asks to link. */
-  #removeBuildResults(links: readonly string[]): void {
+  /** `links` are the paths that the target file asks to link, and `ofTests` the words of its journeys. */
+  #removeBuildResults(links: readonly string[], ofTests: readonly string[]): void {
     const ignored = this.#git(["ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"]);
     for (const entry of ignored.split("\0").filter(Boolean)) {
       const path = entry.replace(/\/$/, "");
       const original = join(this.#changes.root, path);
       if (isPackageFolder(original) || isWithin(original, links)) continue;
       if (path !== entry) this.#empty(path);
-      else if (!SETTINGS.test(path)) this.remove(path);
+      else if (!SETTINGS.test(path) && !ofTests.includes(basename(path))) this.remove(path);
     }
   }
 

@@ -1,5 +1,5 @@
 /** Chooses what the merge base must play: the failed trials of the branch, and its undecided cells. */
-import { openCellsOf } from "../../journeys/judge/scorecard.ts";
+import { cellsOf, openCellsOf } from "../../journeys/judge/scorecard.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
 import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
@@ -37,9 +37,12 @@ export async function baseWorkOf(
   const violations = report.invariants.flatMap((one) => (one.level === "must" ? one.violations : []));
   const trials = violations.flatMap((one) => (!isKnownIn(known, one) && savedTrialOf(one, report, groups)) || []);
   const cells = groups.flatMap((group) => {
-    const { route, isUnfinished, lostRoutes = [] } = group.facts;
+    const { route, isUnfinished, missingSnapshot, lostRoutes = [] } = group.facts;
     const own = isUnfinished ? [] : openCellsOf(group);
-    const situations = own.flatMap(({ situation, needsTrials }) => (needsTrials ? situation : []));
+    const needed = own.flatMap(({ situation, needsTrials }) => (needsTrials ? situation : []));
+    // Any play may have met the obstacle, such as a late write. So the base needs as many plays to meet it too.
+    const played = group.obstacles.some((one) => one !== missingSnapshot) ? cellsOf(group) : [];
+    const situations = [...needed, ...played.flatMap(({ situation, trials }) => (trials.length > 0 ? situation : []))];
     return [
       ...(own.length > 0 || group.obstacles.length > 0 ? [{ route, situations }] : []),
       ...lostRoutes.map((lost) => ({ route: lost.route, situations: [] })),

@@ -12,7 +12,8 @@ export function withoutOldObstacles(history: History, { against }: RunHistory): 
 
 /** Marks the cells, and drops the obstacles, that keep the merge base from passing too. */
 function withoutOld(group: RouteGroup, { cells, reasons }: BaseComparison): RouteGroup {
-  const { route, lostRoutes = [] } = group.facts;
+  const { route, missingSnapshot, lostRoutes = [] } = group.facts;
+  const oldObstacle = group.obstacles.find((one) => one !== missingSnapshot && reasons.includes(one));
   const oldCells = cells.flatMap((one) => (one.route === route ? one.situation : []));
   return {
     ...group,
@@ -20,6 +21,7 @@ function withoutOld(group: RouteGroup, { cells, reasons }: BaseComparison): Rout
     facts: {
       ...group.facts,
       ...(oldCells.length > 0 && { oldCells }),
+      ...(oldObstacle && { oldObstacle: `as on the base, ${oldObstacle}` }),
       lostRoutes: lostRoutes.filter((one) => !reasons.includes(`${one.route}: ${one.reason}`)),
     },
   };

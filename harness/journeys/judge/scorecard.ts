@@ -63,7 +63,7 @@ export function cellsOf(group: RouteGroup): ScoreCell[] {
     const { trialsLeft } = group.facts.gaps?.find((one) => one.situation === situation && one.trialsLeft) ?? {};
     const trials = own.flatMap(({ trial }) => trial ?? []);
     const hasPassed = own.some(({ state }) => state === "pass");
-    const doubt = hasPassed && (obstacle ?? (missesPlantedDefects && NOT_PROVED));
+    const doubt = hasPassed && (obstacle ?? group.facts.oldObstacle ?? (missesPlantedDefects && NOT_PROVED));
     return withCandidates({ situation, ...(trialsLeft && { trialsLeft }), trials }, [
       ...own.map(candidateOf),
       ...(doubt ? [openCandidate("a comparison of all effects", doubt, obstacle !== undefined)] : []),

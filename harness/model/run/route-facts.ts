@@ -115,6 +115,8 @@ export interface RouteFacts {
   readonly isUnsaved?: true;
   /** With `--against`: the route's undecided cells that do not pass on the merge base either. Never stored. */
   readonly oldCells?: readonly SituationId[];
+  /** With `--against`: an obstacle that the base has too. It does not block, but it allows no tick. Never stored. */
+  readonly oldObstacle?: string;
   /** The routes that the test never called. Only older histories have this, on the first route of a journey. */
   readonly unreached?: readonly string[];
   /** The routes of an in-process test suite that got no trial. Stored only with the journey's first route. */

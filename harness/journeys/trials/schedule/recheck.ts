@@ -127,7 +127,10 @@ export class Recheck {
     return [...this.#journey.routes].flatMap(([name, { request }]) => (request.route === route ? name : []));
   }
 
-  /** Does the work on a route. If its recorded request has stopped working, records the test again and retries once. */
+  /**
+   * Does the work on a route. If its recorded request has stopped working, records the test again and retries once. As
+   * in a run, that try leaves out the tables that equal requests write differently.
+   */
   async #on(name: string, work: (route: JourneyRoute) => Promise<void>): Promise<void> {
     const journey = this.#journey;
     const { routes, agenda } = journey;
@@ -136,6 +139,7 @@ export class Recheck {
     if (route.run.facts.notTested) await recoverByRestarts(journey, [route]);
     if (await this.#succeeds(name, work)) return;
     journey.slowDown();
+    journey.target.isLastResort = true;
     await recoverByRestarts(journey, await journey.record((request) => request.name === name));
     if (!(await this.#succeeds(name, work))) agenda.unrecoverable.add(name);
   }
