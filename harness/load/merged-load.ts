@@ -1,6 +1,6 @@
 /** Joins the reports of the shards of one load. It adds counts and histograms, and concludes again from the sums. */
 
-import { joinedProof } from "../api/merge/joined-proof.ts";
+import { joinedProof } from "../operations/judge/proof/joined-proof.ts";
 import { withFewQuestions } from "../report/remarks/few-questions.ts";
 import { isChangeLimit } from "./baseline/change-limit.ts";
 import { conclude } from "./conclusion.ts";

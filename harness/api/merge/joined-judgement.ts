@@ -8,10 +8,10 @@ import type { History, RunHistory } from "../../model/run/history.ts";
 import { combine, type Invariant } from "../../model/run/invariant.ts";
 import { gapsIn } from "../../model/run/watch-gaps.ts";
 import { invariantsOfRun } from "../../operations/judge/applicable.ts";
+import { joinedProof } from "../../operations/judge/proof/joined-proof.ts";
 import { concludeSearch } from "../../operations/judge/search.ts";
 import { joinedExperiments } from "../../operations/judge/trials/minimised.ts";
 import { runReasons } from "../judge/judge-run.ts";
-import { joinedProof } from "./joined-proof.ts";
 
 export interface Joining {
   /** The first history provides the facts of the run. */

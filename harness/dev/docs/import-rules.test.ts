@@ -17,6 +17,9 @@ const FORBIDDEN = [
   ["harness/operations/judge/invariants", "../../../service/environment.ts"],
   ["harness/operations/judge/invariants", "../judge.ts"],
   ["harness/operations/judge/evidence", "../judge.ts"],
+  ["harness/journeys", "../operations/run/stage.ts"],
+  ["harness/journeys/trials/columns/retry", "../../schedule/agenda.ts"],
+  ["harness/journeys/trials/experiments", "../schedule/agenda.ts"],
   ["harness/operations/plan", "../run/stage.ts"],
   ["harness/operations/run", "../judge/judge.ts"],
   ["harness/operations/run", "../../service/stores/redis/faults.ts"],
@@ -51,7 +54,7 @@ test("the check refuses a forbidden import in every folder, and names the rule",
   }
   const upward = FOLDERS.flatMap((name, rank) =>
     FOLDERS.slice(0, rank).map((above) => [`harness/${name}`, `../${above}/some/file.ts`] as const),
-  ).filter(([folder, imported]) => !(/report|service/.test(folder) && imported.includes("operations")));
+  );
   const files = await Promise.all(
     [...FORBIDDEN, ...upward].map(async ([folder, imported], number) => {
       const file = `${folder}/wrong-${number}.ts`;

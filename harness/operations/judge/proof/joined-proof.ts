@@ -1,6 +1,6 @@
 /** Merges the self-checks of shards. Each place gets the weakest result among the shards that tried it. */
-import { grouped } from "../../core/grouped.ts";
-import type { ControlResult, PlaceProof } from "../../model/run/proof.ts";
+import { grouped } from "../../../core/grouped.ts";
+import type { ControlResult, PlaceProof } from "../../../model/run/proof.ts";
 
 const WEAKEST_FIRST = ["passes", "excused", "asks", "fails"] as const;
 
