@@ -11,7 +11,7 @@ import type { Progress } from "../../model/run/progress.ts";
 import type { Found, Recipe } from "../../model/run/recipe.ts";
 import { excerpt } from "../../model/target/operation.ts";
 import { redacted } from "../../model/target/secrets.ts";
-import { hasTimedOut } from "../../operations/report/advice/attempts.ts";
+import { isTimeout } from "../../operations/judge/evidence/excuses/errors.ts";
 import type { DiagnosedViolation } from "../../operations/report/advice/diagnosed-violation.ts";
 import { leadsInTraffic, nextToMinimise } from "../../operations/report/failures/causes.ts";
 import { recordSpending } from "../../operations/run/remote/created.ts";
@@ -170,7 +170,7 @@ function causeMsOf(lead: DiagnosedViolation | undefined, { stages, timeoutMs, un
 }
 
 function waitingMsOf(finding: DiagnosedViolation | undefined): number {
-  const timeouts = finding?.attempts.filter(hasTimedOut) ?? [];
+  const timeouts = finding?.attempts.filter(isTimeout) ?? [];
   const micros = Math.max(
     0,
     ...timeouts.map(({ completedAt }) => completedAt - (finding?.attempts[0]?.invokedAt ?? 0)),

@@ -1,4 +1,5 @@
 /** Chooses the response that a value of a request came from. Several may have a short id such as 1, so names decide. */
+import { startsWithDate } from "../../model/text/dates.ts";
 import { isLasting } from "../samples/lasting-resources.ts";
 import { operationName, ranked, type Sample } from "../samples/sample.ts";
 import { isAboutAccount, isLogin, isWrite, nameOf } from "./request/routes.ts";
@@ -9,7 +10,6 @@ interface Origin {
   readonly offer: { readonly name: string };
 }
 
-export const AMOUNT = /amount|quantity|^(cents|credits|points|sum)$/i;
 export const ID_WORD = /^(ids?|uuid|guid|pk|number|no|ref|reference|code|slug|token|key)$/;
 /** Names of roles, which do not say what kind of object the value identifies. */
 const ROLE = /^(from|to|source|target|destination|sender|recipient|receiver|payer|payee|owner|debit|credit|parent)$/;
@@ -32,7 +32,9 @@ export function isEcho(value: string, request: Sample): boolean {
 }
 
 export function looksUnique(value: string): boolean {
-  return value.length >= UNIQUE_CHARACTERS_MIN && /\d|^\S{20}/.test(value) && !/^\d{4}-\d\d-|\s/.test(value);
+  return (
+    value.length >= UNIQUE_CHARACTERS_MIN && /\d|^\S{20}/.test(value) && !/\s/.test(value) && !startsWithDate(value)
+  );
 }
 
 export function isId(name: string): boolean {

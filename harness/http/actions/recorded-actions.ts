@@ -6,6 +6,8 @@
  * from the sign-in. The client made the key. The card is a constant.
  */
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
+import { startsWithDate } from "../../model/text/dates.ts";
+import { RANDOM_WORD } from "../../model/text/ids.ts";
 import type { Action, Chosen, Part, Taken, Variable } from "./action.ts";
 import { freshText, freshWord } from "./fresh-values.ts";
 import type { Slot } from "./slots.ts";
@@ -52,7 +54,6 @@ export interface RecordedAction extends Action {
 /** The further slots of a bulk request stay as they are, because each variable rewrites its body. */
 const SLOTS_MAX = 200;
 const VALUE_CHARACTERS_MAX = 4_096;
-const RANDOM = /^(?!\d{4}-\d\d-\d\d)(?=.*\d)[\w.:-]{16,}$/;
 /** A GraphQL query or an XML document has slots of its own. */
 const DOCUMENT = /[{<].*[}>]/s;
 
@@ -99,16 +100,16 @@ function isFixed({ kind, value }: Slot, { route }: Exchange): boolean {
 
 function clientValueOf(slot: Slot, exchange: Exchange, firstStep: number): ClientValue {
   const { value } = slot;
-  const next = RANDOM.test(value) ? freshWord(value) : freshText(value);
+  const next = RANDOM_WORD.test(value) ? freshWord(value) : freshText(value);
   return { recorded: value, isFresh: false, next, firstStep, kind: kindOf(slot, exchange) };
 }
 
 function kindOf({ value }: Slot, { key, storesAs }: Exchange): ClientValue["kind"] {
   // A short number may equal an amount, and a date must stay a date.
-  if (/^-?[\d.]{1,7}$|^\d{4}-\d\d-\d\d/.test(value)) return "constant";
+  if (/^-?[\d.]{1,7}$/.test(value) || startsWithDate(value)) return "constant";
   if (value === key) return "key";
   const stored = storesAs(value);
   if (stored === undefined) return "constant";
-  if (RANDOM.test(value)) return "id";
+  if (RANDOM_WORD.test(value)) return "id";
   return stored === "unique" || value.includes("@") ? "name" : "text";
 }

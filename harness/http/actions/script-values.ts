@@ -4,6 +4,7 @@ import { stepsOf } from "../../core/json.ts";
 import { filledIn } from "../../core/placeholder.ts";
 import { snakeCased } from "../../core/snake-cased.ts";
 import { asLiteral, type ScriptRequest } from "../../model/run/script-plan.ts";
+import { isOpaqueId } from "../../model/text/ids.ts";
 import { isSecretHeader, isSecretOrCardField } from "../../model/text/secret-names.ts";
 import type { Taken, Template } from "./action.ts";
 import { LAST_SEGMENT } from "./offers.ts";
@@ -30,8 +31,7 @@ const OF_TRANSPORT =
 /** A script cannot try each stored text alone, as a play can. It varies those with these names, or in unique columns. */
 const UNIQUE_NAME =
   /(^|_)(ids?|uuid|pk|from|to|e?mail|(user)?name|login|slug|sku|code|ref(erence)?|title|key|owner|user|customer)$/;
-/** Such a value does not occur twice by chance. Dates and amounts do not match. */
-const OPAQUE = /^(?!\d{4}-\d\d-\d\d)(?=.*\d)(?=.*[a-z])[\w-]{12,}$/i;
+const OPAQUE_CHARACTERS_MIN = 12;
 const PLACEHOLDER = /(\{\{\w*\}\})/;
 
 export class ScriptValues {
@@ -117,10 +117,10 @@ export class ScriptValues {
     const isUniqueField = UNIQUE_NAME.test(snakeCased(name)) || this.#knowledge.isUnique?.(value) === true;
     const mayBeUnique = kind === "path" || (kind !== "header" && isUniqueField);
     if (/^[\d.-]+$/.test(value)) return mayBeUnique ? known : undefined;
-    if (known || !(mayBeUnique || OPAQUE.test(value))) return known;
+    if (known || !(mayBeUnique || isOpaqueId(value, OPAQUE_CHARACTERS_MIN))) return known;
     const made = uses.find(({ recorded }) => recorded === value)?.variable;
     if (!(made && "kind" in made && made.kind !== "constant") && !isNew(value)) return undefined;
-    if (OPAQUE.test(value)) return this.#key(value);
+    if (isOpaqueId(value, OPAQUE_CHARACTERS_MIN)) return this.#key(value);
     this.names[this.#nameOf(value, "name")] = value;
     return this.#nameOf(value, "name");
   }

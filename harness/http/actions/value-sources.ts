@@ -8,6 +8,8 @@ import { onceFor } from "../../core/once-for.ts";
 import { snakeCased } from "../../core/snake-cased.ts";
 import { isNamedAsQuantity } from "../../model/run/usual-names.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
+import { startsWithDate } from "../../model/text/dates.ts";
+import { mayNameId } from "../../model/text/ids.ts";
 import { replyOf, type Taken, takenText } from "./action.ts";
 import { type Offer, offersIn } from "./offers.ts";
 import { bestOrigin, isEcho, isId } from "./origins.ts";
@@ -49,11 +51,11 @@ type Piece = string | { readonly taken: Taken; readonly value: string };
 
 /** Whether two equal values of this form are copies of each other. */
 export function isDistinct(value: string): boolean {
-  return value.length >= 8 && /\d|^\S{16}/.test(value) && !/^\d{4}-\d\d-\d\d|^\d+\.\d+$|\s/.test(value);
+  return value.length >= 8 && /\d|^\S{16}/.test(value) && !/^\d+\.\d+$|\s/.test(value) && !startsWithDate(value);
 }
 
 export function isAmountSlot({ kind, name }: Slot): boolean {
-  return kind !== "path" && isNamedAsQuantity(name) && !/id$/i.test(name);
+  return kind !== "path" && isNamedAsQuantity(name) && !mayNameId(name);
 }
 
 /** Counts the nouns that two names share, less a little for each further noun of the second name. */
@@ -112,7 +114,7 @@ export class ValueSources {
     const { createdIn } = row;
     if (createdIn === undefined) return undefined;
     const rankOf = ({ name }: Offer): number =>
-      likenessOf(`${slot.name} ${row.table}`, name) - stemsOf(name).length / 10 + Number(/id$/i.test(name));
+      likenessOf(`${slot.name} ${row.table}`, name) - stemsOf(name).length / 10 + Number(mayNameId(name));
     const [offer] = this.#firstOffers(slot, createdIn, step).toSorted((one, other) => rankOf(other) - rankOf(one));
     const isNamed = isId(slot.name) || likenessOf(slot.name, row.table) > 0;
     return certain || slot.kind === "path" || /\D/.test(slot.value) || isNamed ? offer : undefined;

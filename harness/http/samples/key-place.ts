@@ -1,4 +1,6 @@
 /** Where a request carries its key: in a header, at a JSON pointer of the body, or as `${key}` in the path. */
+import { SECRET_HEADER } from "../../model/text/secret-names.ts";
+
 export type KeyPlace =
   | { readonly header: string; readonly quoted?: boolean | undefined }
   | { readonly body: string }
@@ -53,8 +55,6 @@ export function placeNamedIn(refusal: string, hasFields: boolean): KeyPlace | nu
   if (name.includes("-")) return { header: name };
   return hasFields ? { body: `/${name}` } : null;
 }
-
-const SECRET_HEADER = /auth|token|secret|cookie|key|passw|session|signature|credential|jwt/i;
 
 /** Whether the header identifies the user rather than the operation. */
 export function isCredentialHeader(name: string): boolean {

@@ -1,6 +1,6 @@
 /** Types and functions for sample requests, which may become operations in the target file. */
 
-import { grouped } from "../../core/grouped.ts";
+import { firstOfEach } from "../../core/grouped.ts";
 import { isMap, parseJson, stepsOf } from "../../core/json.ts";
 import { type Leaf, leavesOf } from "../../core/leaves.ts";
 import type { Headers } from "../../model/target/operation.ts";
@@ -120,7 +120,7 @@ export function thingIn(pathOrId: string): string {
 
 /** Removes duplicates by the JSON of `idOf`, keeping the first of each. */
 export function distinct<Item>(items: readonly Item[], idOf: (item: Item) => unknown = (item) => item): Item[] {
-  return [...grouped(items, (item) => JSON.stringify(idOf(item))).values()].map(([first]) => first);
+  return firstOfEach(items, (item) => JSON.stringify(idOf(item)));
 }
 
 /** A sorted copy, the lowest rank first. Equal ranks keep their order. */

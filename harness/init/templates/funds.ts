@@ -4,14 +4,13 @@
  * fills the wallet.
  */
 
-import { AMOUNT } from "../../http/actions/origins.ts";
 import { isAboutAccount, isWrite, lineOf } from "../../http/actions/request/routes.ts";
 import { type Slot, slotsOf, withSlots } from "../../http/actions/slots.ts";
 import { ranked, type Sample } from "../../http/samples/sample.ts";
 import { hasWorked, type Player } from "../../journeys/recordings/linking/player.ts";
 import type { Step } from "../../journeys/recordings/linking/step.ts";
 import { marksOf, variantsOf, withTexts } from "../../journeys/recordings/linking/unique-values.ts";
-import { FUNDS } from "../../model/text/amounts.ts";
+import { AMOUNT, FUNDS } from "../../model/text/amounts.ts";
 import { neededBy } from "./chain.ts";
 import type { Role, Roles } from "./roles.ts";
 

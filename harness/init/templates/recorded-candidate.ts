@@ -3,7 +3,7 @@
  * each operation.
  */
 import { randomUUID } from "node:crypto";
-import { AMOUNT, isId } from "../../http/actions/origins.ts";
+import { isId } from "../../http/actions/origins.ts";
 import { lineOf, nameOf } from "../../http/actions/request/routes.ts";
 import { slotName, withSlots } from "../../http/actions/slots.ts";
 import { isKeyHeader, isRequestId, type KeyPlace } from "../../http/samples/key-place.ts";
@@ -11,6 +11,7 @@ import { type Candidate, leavesIn, type Sample } from "../../http/samples/sample
 import type { Player } from "../../journeys/recordings/linking/player.ts";
 import type { Step } from "../../journeys/recordings/linking/step.ts";
 import { marksOf, withTexts } from "../../journeys/recordings/linking/unique-values.ts";
+import { AMOUNT } from "../../model/text/amounts.ts";
 import { givenCandidate, withoutKey } from "../../operations/detect/given-request.ts";
 import { hasIssuedKey, placeBesideIssuedKey } from "../proposal/issued-key.ts";
 import { isRepeatable, type Role } from "./roles.ts";

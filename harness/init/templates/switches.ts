@@ -3,13 +3,13 @@
  * enable it again. That proves the cause of the refusal, and lets the replay continue.
  */
 
-import { AMOUNT } from "../../http/actions/origins.ts";
 import { isAboutAccount, isWrite, lineOf, pathOf } from "../../http/actions/request/routes.ts";
 import { slotsOf } from "../../http/actions/slots.ts";
 import { hasKey } from "../../journeys/recordings/linking/keyed.ts";
 import { hasWorked, type Player } from "../../journeys/recordings/linking/player.ts";
 import type { Linked, Step } from "../../journeys/recordings/linking/step.ts";
 import { uniqueValuesOf, variantsOf, withTexts } from "../../journeys/recordings/linking/unique-values.ts";
+import { AMOUNT } from "../../model/text/amounts.ts";
 
 export interface Switch {
   readonly off: Step;

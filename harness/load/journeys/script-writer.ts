@@ -8,13 +8,14 @@ import { grouped } from "../../core/grouped.ts";
 import { type Action, type Chosen, type Part, replyOf, type Taken, takenText } from "../../http/actions/action.ts";
 import { freshText, freshTime, freshWord } from "../../http/actions/fresh-values.ts";
 import { type Offer, offersIn } from "../../http/actions/offers.ts";
-import { AMOUNT, bestOrigin, isEcho, isId } from "../../http/actions/origins.ts";
+import { bestOrigin, isEcho, isId } from "../../http/actions/origins.ts";
 import { pageOffers } from "../../http/actions/page-offers.ts";
 import { wholeBodyOf } from "../../http/actions/request/exact-request.ts";
 import { signerOf } from "../../http/actions/signing/signer.ts";
 import type { Slot } from "../../http/actions/slots.ts";
 import { slotsIn, templatesOf } from "../../http/actions/templates.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
+import { AMOUNT } from "../../model/text/amounts.ts";
 import { epochMsOf, TIME } from "../../model/text/dates.ts";
 
 interface Exchange {

@@ -1,7 +1,7 @@
 /** Adapts repair texts for services without SQL, which have no unique index and no row lock. */
+import { isDataStatement } from "../../model/text/sql.ts";
 
 const OF_SQL = /\bunique (index|constraint)|\bthat constraint|`for update|\bA null (conflicts|matches)/;
-const SQL = /^\(?(select|with|insert|update|delete|merge|replace|call)\b/;
 const INSTEAD =
   "Let one atomic write to a shared store claim the work: in Redis `SET … NX` or a Lua script, and for a file an exclusive create.";
 
@@ -12,7 +12,7 @@ interface Words {
 
 /** `statements` are all that the service sent. If none is SQL, one general sentence replaces the SQL-specific ones. */
 export function fittedToStatements({ title, text }: Words, statements: readonly string[]): Words {
-  if (statements.some((one) => SQL.test(one))) return { title, text };
+  if (statements.some(isDataStatement)) return { title, text };
   const sentences = text
     .split(/(?<=\.)\s(?=[A-Z])/)
     .filter((one) => !one.startsWith("In SQL") && !one.includes("that index"))

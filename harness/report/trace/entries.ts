@@ -1,9 +1,10 @@
 /** Chooses the requests, steps, and faults that a trace shows, and puts them in their order. */
 
-import { grouped } from "../../core/grouped.ts";
+import { firstOfEach } from "../../core/grouped.ts";
 import type { FaultWindow, Recorded } from "../../model/run/history.ts";
 import type { TrialEnd } from "../../model/run/route-facts.ts";
 import { describe } from "../../model/target/operation.ts";
+import { isDataStatement } from "../../model/text/sql.ts";
 import { faultsAround } from "../failures/active-faults.ts";
 import type { Case } from "./case.ts";
 import {
@@ -79,7 +80,7 @@ export function entriesOf(
   );
   // Until other operations begin, any step of a worker may belong to a job of the traced requests.
   const othersAt = history.attempts.find((one) => !found.requests.includes(one))?.invokedAt ?? Infinity;
-  const firsts = new Set([...grouped(found.deeds, unitOf).values()].map(([first]) => first));
+  const firsts = new Set(firstOfEach(found.deeds, unitOf));
   const units = new Set(
     found.deeds
       .filter((deed) => found.own.includes(deed) || !isHousekeeping(deed, found))
@@ -130,7 +131,7 @@ function isHousekeeping(deed: Deed, { deeds, own, violation }: Case): boolean {
   const isNear = (one: Deed): boolean =>
     isStatement(one) && (!isUnnamed(one) || own.includes(one)) && used.some((table) => one.step.writes.includes(table));
   // Consider only SQL, because Redis keys cannot be matched by table.
-  return step.isBackground === true && /^(select|insert|update|delete|with)\b/.test(step.text) && !deeds.some(isNear);
+  return step.isBackground === true && isDataStatement(step.text) && !deeds.some(isNear);
 }
 
 /**

@@ -1,5 +1,6 @@
 /** Finds stale reads: a request or job acted on rows that a concurrent one changed after the read. */
 import type { TracedStatement } from "../../model/run/trace.ts";
+import { onlyInserts } from "../../model/text/sql.ts";
 import { canSee } from "./step-remarks.ts";
 import { type Deed, isAt, isChange, isLasting, isLock, isSameActor, isStatement, isWrite, rowsOf } from "./timeline.ts";
 
@@ -27,7 +28,7 @@ export function staleReads(deeds: readonly Deed[], contested: readonly string[])
       rowsOf(read.step) !== 1 ||
       OF_MANY_ROWS.test(read.step.text) ||
       loadsRelation(read) ||
-      !/^insert\b(?!.*\bupdate\b)/.test(missed.step.text),
+      !onlyInserts(missed.step.text),
   );
   return likely.some(({ missed }) => !isIncrement(missed)) ? likely : all;
 }

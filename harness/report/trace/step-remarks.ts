@@ -2,6 +2,7 @@
 import { keyOf, movesMoney } from "../../model/run/outbound.ts";
 import { hasSucceeded } from "../../model/run/responses.ts";
 import type { TracedCall, TracedStatement } from "../../model/run/trace.ts";
+import { setClauseOf } from "../../model/text/sql.ts";
 import type { Case } from "./case.ts";
 import { type Deed, isLasting, isOnlyBy, isStatement, mark, note, placeOf, type Remark } from "./timeline.ts";
 
@@ -35,8 +36,7 @@ export function leftByFailure({ history, own, victims: [first], labelOf }: Case)
 /** Whether the write can change the result of `read`. An update can only if the read uses an updated column. */
 export function canSee(read: TracedStatement, { writes, text }: TracedStatement): boolean {
   if (!writes.some((table) => read.reads.includes(table))) return false;
-  const [, changes = ""] = /^update .*? set (.*?)(?: where |$)/.exec(text) ?? [];
-  const columns = changes.match(/\w+(?=["`]? ?=)/g) ?? [];
+  const columns = setClauseOf(text).match(/\w+(?=["`]? ?=)/g) ?? [];
   const words = read.text.split(/\W+/);
   return columns.length === 0 || /[*…]/.test(read.text) || columns.some((column) => words.includes(column));
 }

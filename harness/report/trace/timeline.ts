@@ -2,6 +2,7 @@
 import type { FaultWindow, Recorded } from "../../model/run/history.ts";
 import type { TracedCall, TracedStatement, TracedStep } from "../../model/run/trace.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
+import { isDataStatement, removesData, takesLock } from "../../model/text/sql.ts";
 
 /** A step of the service, with the requests it is attributed to and the outcome of its transaction. */
 export interface Deed<Step extends TracedStep = TracedStep> {
@@ -55,10 +56,7 @@ export function isStatement(deed: Deed): deed is Deed<TracedStatement> {
 
 /** Returns false for a Redis command. */
 export function isSql({ step }: Deed): boolean {
-  return (
-    step.type === "statement" &&
-    /^\(?(select|with|insert|update|delete|merge|replace|call|begin|commit|rollback)\b/.test(step.text)
-  );
+  return step.type === "statement" && (isDataStatement(step.text) || /^(begin|commit|rollback)\b/.test(step.text));
 }
 
 export function isCall(deed: Deed): deed is Deed<TracedCall> {
@@ -106,17 +104,12 @@ export function isFunction({ kind, text, reads, writes }: TracedStatement): bool
   return kind === "write" && reads.length + writes.length === 0 && /^(select|call) /.test(text);
 }
 
-/** The pattern excludes `clock_timestamp()` and `pg_advisory_unlock()`, which take no lock. */
-export function takesLock(text: string): boolean {
-  return /(?<![a-z]|release_)lock\w*\(| for (no key )?update\b/.test(text);
-}
-
 export function isLock({ step }: Deed): boolean {
   return step.type === "statement" && takesLock(step.text);
 }
 
 export function isRemoval({ step }: Deed): boolean {
-  return step.type === "statement" && /^(delete|del|getdel|hdel|unlink)\b/.test(step.text);
+  return step.type === "statement" && removesData(step.text);
 }
 
 /** Whether both steps belong to the same request, or to the background work of the same process. */

@@ -5,6 +5,7 @@
 import type { SavedStep } from "../../../model/target/journeys.ts";
 import type { Headers } from "../../../model/target/operation.ts";
 import { hmacOf, SCHEMES, type Scheme, type Sign, signatureOf } from "../../../model/target/signature.ts";
+import { SIGNED_TIME } from "../../../model/text/dates.ts";
 import { SEPARATORS, SIGNATURE_HEADER } from "./signer.ts";
 
 export type Variables = Readonly<Record<string, string | undefined>>;
@@ -13,7 +14,7 @@ export type Variables = Readonly<Record<string, string | undefined>>;
 export const SIGNING_VARIABLE =
   /\b(?=[A-Z\d_]*(?:HOOK|SIGN|HMAC|ENDPOINT|CALLBACK|SHARED|SHOPIFY))[A-Z\d_]*(?:SECRET|KEY)[A-Z\d_]*\b/g;
 const DIGEST = /(?<![\w+/])(?:([\da-f]{40,128})(?![\w+/=])|[\w+/]{27,86}={0,2})|\{\{[^{}]*\}\}$/;
-const TIME = /\b[12]\d{9}(\d{3})?\b|\{\{[^{}]*\}\}/;
+const STAMP = new RegExp(String.raw`${SIGNED_TIME.source}|\{\{[^{}]*\}\}`);
 const ALGORITHMS: Readonly<Record<number, Sign["algorithm"]>> = { 20: "sha1", 48: "sha384", 64: "sha512" };
 const VARIABLES_MAX = 6;
 
@@ -68,9 +69,9 @@ function ownSchemes(headers: Headers): readonly Omit<Sign, "secret">[] {
   if (header === undefined) return [];
   const [digest = "", hex] = DIGEST.exec(recorded) ?? [];
   const isComputed = digest.startsWith("{");
-  const withTime = (text: string) => text.replace(TIME, (_, ms) => (ms ? "${timestampMs}" : "${timestamp}"));
+  const withTime = (text: string) => text.replace(STAMP, (_, ms) => (ms ? "${timestampMs}" : "${timestamp}"));
   const value = withTime(recorded.replace(digest, "${digest}"));
-  const timed = all.flatMap(([name, text]) => (/time/.test(name) && TIME.test(text) ? [[name, withTime(text)]] : []));
+  const timed = all.flatMap(([name, text]) => (/time/.test(name) && STAMP.test(text) ? [[name, withTime(text)]] : []));
   const [time] = /\$\{timestamp\w*\}/.exec(`${value} ${timed}`) ?? [];
   const texts = [...(time ? SEPARATORS.map((between) => `${time}${between}\${body}`) : []), "${body}"];
   const algorithm = isComputed ? undefined : ALGORITHMS[Buffer.byteLength(digest, hex ? "hex" : "base64")];

@@ -5,6 +5,7 @@
 import { createHmac } from "node:crypto";
 import { filledIn } from "../../../core/placeholder.ts";
 import type { Headers } from "../../../model/target/operation.ts";
+import { SIGNED_TIME } from "../../../model/text/dates.ts";
 
 /** An HMAC of `prefix` and the body. */
 interface Signature {
@@ -29,7 +30,6 @@ export interface Signer {
 export const SIGNATURE_HEADER = /signature(?!.*(time|method|version|alg))|hmac|-sig$/;
 /** What senders put between the time and the body. */
 export const SEPARATORS = [".", ":", "", "\n"];
-const STAMP = /\b[12]\d{9}(\d{3})?\b/;
 const ID_HEADER = /(webhook|svix|event|message|delivery)-id$/;
 /** The shortest digest is that of SHA-1 in base64. */
 const DIGEST = /[\w+/-]{27}/;
@@ -38,9 +38,9 @@ const ENCODINGS = ["hex", "base64", "base64url"] as const;
 
 export function signerOf(recorded: Headers, body: string, secrets: readonly string[]): Signer | undefined {
   const all = Object.entries(recorded);
-  const isStamped = (name: string, value: string): boolean => /time/.test(name) && STAMP.test(value);
+  const isStamped = (name: string, value: string): boolean => /time/.test(name) && SIGNED_TIME.test(value);
   let templates = all.filter(([name, value]) => SIGNATURE_HEADER.test(name) || isStamped(name, value));
-  const stamps = new Set(templates.flatMap(([, value]) => STAMP.exec(value)?.[0] ?? []));
+  const stamps = new Set(templates.flatMap(([, value]) => SIGNED_TIME.exec(value)?.[0] ?? []));
   const signatures: Signature[] = [];
   for (const { stamp, ...form } of formsOf(recorded, [...stamps], secrets)) {
     if (!templates.some(([, value]) => DIGEST.test(value))) break;
@@ -51,7 +51,7 @@ export function signerOf(recorded: Headers, body: string, secrets: readonly stri
     templates = templates.map(([name, value]) => [name, value.replaceAll(digest.toString(encoding), placeholder)]);
   }
   if (signatures.length === 0) return undefined;
-  templates = templates.map(([name, value]) => [name, value.replace(STAMP, timePlaceholder)]);
+  templates = templates.map(([name, value]) => [name, value.replace(SIGNED_TIME, timePlaceholder)]);
   const sign = (headers: Headers, payload: string): Headers => {
     const timestampMs = String(Date.now());
     const values: Record<string, string> = { timestampMs, timestamp: timestampMs.slice(0, -3) };

@@ -2,9 +2,10 @@
 
 import { randomInt, randomUUID } from "node:crypto";
 import { grouped } from "../../../core/grouped.ts";
-import { AMOUNT, isId } from "../../../http/actions/origins.ts";
+import { isId } from "../../../http/actions/origins.ts";
 import { type Slot, slotsOf, withSlots } from "../../../http/actions/slots.ts";
 import { leavesIn, type Sample } from "../../../http/samples/sample.ts";
+import { AMOUNT } from "../../../model/text/amounts.ts";
 import { isUuid } from "../../../model/text/ids.ts";
 import { isSecretSlot } from "./secrets.ts";
 

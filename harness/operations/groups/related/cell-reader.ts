@@ -1,6 +1,7 @@
 /** Normalises a table cell, so that it is equal for two objects in the same state and safe to store in a history. */
 import { hash } from "node:crypto";
 import { redacted } from "../../../model/target/secrets.ts";
+import { startsWithDate } from "../../../model/text/dates.ts";
 import { isSecretName } from "../../../model/text/secret-names.ts";
 import type { Trial } from "../../../service/sending/trial.ts";
 import { numberOf, timeOf } from "../../../service/stores/changes/cell-values.ts";
@@ -104,7 +105,7 @@ export class CellReader {
 
   /** Converts a date to Unix seconds, so that both forms compare equal. */
   #instantOf(text: string): string {
-    const ms = /^\d{4}-\d\d-\d\d/.test(text) ? Date.parse(text) : /^\d{13}$/.test(text) ? Number(text) : null;
+    const ms = startsWithDate(text) ? Date.parse(text) : /^\d{13}$/.test(text) ? Number(text) : null;
     return ms === null ? text : String(Math.floor(ms / 1000));
   }
 }

@@ -2,8 +2,9 @@
  * The possible pagination methods. Field names only suggest a method. It is accepted once it has returned more rows.
  */
 
-import { stepsOf, valueAt } from "../../../core/json.ts";
+import { valueAt } from "../../../core/json.ts";
 import { leavesOf } from "../../../core/leaves.ts";
+import { nameAt } from "../../../http/samples/sample.ts";
 import { ID_NAME, nextLinkOf, type Page, parametersOf, withParameter } from "./page.ts";
 
 /** Returns the path of the next page, or undefined if this method finds none. */
@@ -57,7 +58,7 @@ export function pagersFor({ facts, rows }: Page, idAt: string | undefined): read
       ),
     ),
     ...numbers
-      .map(({ pointer }) => nameOf(pointer))
+      .map(({ pointer }) => nameAt(pointer))
       .flatMap((name) => (/page/i.test(name) ? numbered(name) : offset(name))),
     afterRow("starting_after"),
     ...numbered("page"),
@@ -72,7 +73,7 @@ export function pagersFor({ facts, rows }: Page, idAt: string | undefined): read
 export function sizeParametersFor({ path, facts, rows }: Page, next: string): readonly string[] {
   const shown = [
     ...parametersOf(next),
-    ...facts.map(({ pointer, value }) => [nameOf(pointer), String(value)] as const),
+    ...facts.map(({ pointer, value }) => [nameAt(pointer), String(value)] as const),
   ];
   const named = shown.flatMap(([name, value]) =>
     value === String(rows.length) && /size|limit|per|max/i.test(name) ? name : [],
@@ -105,12 +106,8 @@ function offset(name: string): Pager {
   return by(name, ({ path, rows }) => Number(parametersOf(path).get(name)) + rows.length);
 }
 
-function nameOf(pointer: string): string {
-  return stepsOf(pointer).at(-1) ?? "";
-}
-
 /** For example, returns `page_token` and `next_page_token` for the field `next_page_token`. */
 function namesFor(pointer: string): readonly string[] {
-  const name = nameOf(pointer).replace(/^x-/, "");
+  const name = nameAt(pointer).replace(/^x-/, "");
   return [name.replace(/^next[_-]?(.)/, (_, first: string) => first.toLowerCase()).replace(/^Next(?=.)/, ""), name];
 }

@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isFile, REDIS_TABLE, type Trait } from "../../../model/run/writes.ts";
 import { formsOfKey } from "../../../model/target/key-forms.ts";
 import type { Attempt, Responded } from "../../../model/target/operation.ts";
+import { UUID } from "../../../model/text/ids.ts";
 import { cellsOf, documentOf } from "../../../service/stores/changes/cell-values.ts";
 import {
   isAddedColumn,
@@ -33,7 +34,7 @@ const KEY_COLUMN = /fingerprint|(request|payload|body|params)_?(hash|digest)|^re
 const NO_QUANTITY =
   /(^|_)id$|[a-z]Id$|status|code|ms$|millis|duration|latency|elapsed|bytes|size|length|attempt|version|time|_at$|pid|^port|replica|token/i;
 
-const UUID_OR_NUMBER = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?<=^|[a-z][-_]|\/)\d+(?=[./]|$)/g;
+const UUID_OR_NUMBER = new RegExp(String.raw`${UUID}|(?<=^|[a-z][-_]|/)\d+(?=[./]|$)`, "g");
 
 export function traitsOf(changes: readonly OwnedChange[], sample: WithChanges, names: OperationNames): Trait[] {
   return [...new Set(changes.flatMap((one) => traitsOfRow(one, sample, names)))];

@@ -17,10 +17,6 @@ export function hasUnknownOutcome(one: Recorded): boolean {
   return one.outcome.kind === "indeterminate" || (statusOf(one) ?? 0) >= 500;
 }
 
-export function hasTimedOut({ outcome }: Recorded): boolean {
-  return outcome.kind === "indeterminate" && outcome.reason === "timeout";
-}
-
 export function isInvalid({ attempt }: Recorded): boolean {
   return attempt.payload.kind === "invalid" && !isForOtherEndpoint(attempt);
 }

@@ -1,5 +1,5 @@
 /** Chooses the violations to minimise next. Prefers those that a plan caused to those that a slow machine caused. */
-import { grouped } from "../../../core/grouped.ts";
+import { firstOfEach } from "../../../core/grouped.ts";
 import type { DiagnosedViolation } from "./diagnosed-violation.ts";
 import type { Cause } from "./grouping.ts";
 import { hasSameSymptom } from "./minimised.ts";
@@ -23,7 +23,7 @@ export function candidatesOf(causes: readonly Cause[]): readonly DiagnosedViolat
   const alike = open
     .flatMap(({ members }) => members)
     .filter((one) => isOpen(one) && one.scenario !== lead.scenario && hasSameSymptom(one, lead));
-  const others = [...grouped(alike.toSorted(byPlan), planOf).values()].map(([first]) => first);
+  const others = firstOfEach(alike.toSorted(byPlan), planOf);
   const isLeadFirst = !lead.mayBeChance || others.every(({ mayBeChance }) => mayBeChance);
   return (isLeadFirst ? [lead, ...others] : [lead, ...others].sort(byPlan)).slice(0, CANDIDATES_MAX);
 }

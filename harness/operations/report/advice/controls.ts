@@ -8,6 +8,7 @@ import type { Judgement } from "../../../model/judging/judgement.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import type { InvariantId } from "../../../model/run/invariant.ts";
 import { isSuccess, withinRetention } from "../../../model/run/responses.ts";
+import { isUuid } from "../../../model/text/ids.ts";
 import { effectCounter, likelyEffectCounter } from "../../judge/evidence/effects/effect-counts.ts";
 import { falseRefusals } from "../../judge/ledger/false-refusals.ts";
 import { keysAlike } from "../failures/keys-alike.ts";
@@ -15,8 +16,6 @@ import { CREDENTIAL_SCENARIO, isBefore, isInvalid, isSameRequest, isSameResponse
 
 /** `longest`: the length of the longest key that succeeded. */
 type KeyOddity = { readonly is: "no-uuid" } | { readonly is: "too-long"; readonly longest: number };
-
-const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 
 export interface Controls {
   /**
@@ -143,9 +142,9 @@ function acceptedKeysIn(history: History, endpoint: string): readonly string[] {
 }
 
 function oddityAmong(accepted: readonly string[], key: string | null): KeyOddity | undefined {
-  if (key === null || accepted.length === 0 || UUID.test(key)) return undefined;
+  if (key === null || accepted.length === 0 || isUuid(key)) return undefined;
   const longest = accepted.reduce((most, { length }) => Math.max(most, length), 0);
-  if (accepted.every((one) => UUID.test(one))) return { is: "no-uuid" };
+  if (accepted.every(isUuid)) return { is: "no-uuid" };
   return key.length > longest ? { is: "too-long", longest } : undefined;
 }
 

@@ -1,5 +1,5 @@
 /** Finds the attempts that executed a duplicated operation, from their responses and the effect counts. */
-import { grouped } from "../../../core/grouped.ts";
+import { firstOfEach, grouped } from "../../../core/grouped.ts";
 import type { Recorded } from "../../../model/run/history.ts";
 import { endpointOf, hasResponse, isMarkedReplay } from "../../../model/run/responses.ts";
 import { isDuring, triggerOfFault } from "../../../report/failures/active-faults.ts";
@@ -25,7 +25,7 @@ const ID = /\d|.[A-Z]/;
  */
 export function executions(incident: Incident): readonly Recorded[] {
   if (incident.violation.kind === "several-results") return incident.witnesses;
-  const found = [...grouped(freshSuccesses(incident), bodyOf).values()].map(([first]) => first);
+  const found = firstOfEach(freshSuccesses(incident), bodyOf);
   const shapeOf = (one: Recorded): string => bodyOf(one).replace(/[\w-]+/g, (word) => (ID.test(word) ? "" : word));
   const byRequest = [...grouped(found, ({ attempt }) => attempt.fingerprint).values()];
   const isAlike = byRequest.every((same) => new Set(same.map(shapeOf)).size === 1);

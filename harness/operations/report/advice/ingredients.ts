@@ -4,7 +4,8 @@ import { INGREDIENTS, type Ingredient, type Recipe } from "../../../model/run/re
 import type { Tally } from "../../../model/run/tally.ts";
 import { triggerOfFault } from "../../../report/failures/active-faults.ts";
 import { TRIGGERS, type Trigger } from "../../../report/failures/trigger.ts";
-import { hasOtherCredential, hasTimedOut, hasUnknownOutcome, isSameRequest, overlap } from "./attempts.ts";
+import { isTimeout } from "../../judge/evidence/excuses/errors.ts";
+import { hasOtherCredential, hasUnknownOutcome, isSameRequest, overlap } from "./attempts.ts";
 import { neededIngredients } from "./experiment.ts";
 import type { Incident } from "./incident.ts";
 import { talliesOf } from "./tallies.ts";
@@ -41,7 +42,7 @@ export function mayBeChance(incident: Incident): boolean {
   const isUsual = violation.harm === "twice" && isOfJob(incident) && controls.repeatsJobsWithoutFault();
   if (faults.length > 0 && aimed.length === 0 && mayBeOfAnother(incident)) return true;
   if (aimed.some(({ fault }) => !isUsual || fault === "slow-worker")) return false;
-  return isOfJob(incident) || (faults.length === 0 && attempts.some(hasTimedOut));
+  return isOfJob(incident) || (faults.length === 0 && attempts.some(isTimeout));
 }
 
 /** Whether the harm is attributed only by time, while operations with other faults were in flight. */

@@ -4,6 +4,7 @@ import type { Recorded } from "../../../model/run/history.ts";
 import type { PlainWrite } from "../../../model/run/plain-write.ts";
 import { isSuccess } from "../../../model/run/responses.ts";
 import type { TracedStatement } from "../../../model/run/trace.ts";
+import { onlyInserts } from "../../../model/text/sql.ts";
 import { orderOf } from "../../../report/reported-interleaving.ts";
 import { deedsOf } from "../../../report/trace/deeds.ts";
 import {
@@ -247,8 +248,7 @@ function bothHold(all: readonly Statement[], first: Statement, second: Statement
     return rowsOf(same.step) === 0 ? passage("ignored", same) : null;
   if (/^update |\bdo update\b/.test(other.step.text) && other.step.at < second.step.at)
     return passage("taken-over", other);
-  const isPlainInsert = /^insert /.test(other.step.text) && !/\bupdate\b/.test(other.step.text);
-  return isPlainInsert && one.step.text === other.step.text ? passage("not-unique", other) : null;
+  return onlyInserts(other.step.text) && one.step.text === other.step.text ? passage("not-unique", other) : null;
 }
 
 /** Compares by prefix, because only the start of a fault-free write is stored. */

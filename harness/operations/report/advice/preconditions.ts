@@ -1,7 +1,8 @@
 /** Preconditions that the recorded statements must meet before a repair may suggest changing them. */
 import { parseJson } from "../../../core/json.ts";
 import { isSuccess } from "../../../model/run/responses.ts";
-import { isFunction, isLasting, rowsOf, takesLock } from "../../../report/trace/timeline.ts";
+import { takesLock } from "../../../model/text/sql.ts";
+import { isFunction, isLasting, rowsOf } from "../../../report/trace/timeline.ts";
 import { bodyOf, isBefore, statusOf } from "./attempts.ts";
 import type { Incident } from "./incident.ts";
 import { effectTest, type Statement, statementsBy } from "./key-steps.ts";

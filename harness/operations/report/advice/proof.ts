@@ -7,7 +7,8 @@ import { isRejected } from "../../../model/run/responses.ts";
 import { isUnderLoad } from "../../../model/run/shed-load.ts";
 import { triggerOfFault } from "../../../report/failures/active-faults.ts";
 import { TRIGGERS, type Trigger } from "../../../report/failures/trigger.ts";
-import { hasOtherCredential, hasTimedOut, hasUnknownOutcome, isInvalid, isSameRequest, overlap } from "./attempts.ts";
+import { isTimeout } from "../../judge/evidence/excuses/errors.ts";
+import { hasOtherCredential, hasUnknownOutcome, isInvalid, isSameRequest, overlap } from "./attempts.ts";
 import { executions, freshSuccesses } from "./executions.ts";
 import { type Incident, inOrder } from "./incident.ts";
 
@@ -50,7 +51,7 @@ export function triggerOf(incident: Incident, shown: readonly Recorded[], faults
   const { attempt, outcome } = incident.first;
   if (attempt.condition === "fails" || (outcome.kind === "indeterminate" && outcome.reason === "aborted"))
     return "error";
-  if (shown.some(hasTimedOut)) return "stall";
+  if (shown.some(isTimeout)) return "stall";
   // Also blames an earlier fault that hit none of these attempts, because it may have left bad state.
   const earlier = incident.history.faults.findLast(({ from }) => from <= incident.last.completedAt);
   if (earlier !== undefined && incident.history.interleavings.length === 0) return triggerOfFault(earlier);

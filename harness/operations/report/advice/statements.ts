@@ -7,8 +7,8 @@ import type { PlainWrite } from "../../../model/run/plain-write.ts";
 import { endpointOf } from "../../../model/run/responses.ts";
 import type { TracedStatement } from "../../../model/run/trace.ts";
 import { shortStatement } from "../../../model/text/short-statement.ts";
+import { removesData, takesLock } from "../../../model/text/sql.ts";
 import { orderOf } from "../../../report/reported-interleaving.ts";
-import { takesLock } from "../../../report/trace/timeline.ts";
 import type { Incident } from "./incident.ts";
 import { talliesOf } from "./tallies.ts";
 
@@ -18,8 +18,6 @@ export type KeyStatement = "first-use" | "first-write" | "last-write";
 const WRITE = /^(?:insert(?: ignore)? into|replace into|update|delete from)\s+([\w.$]+)/;
 /** Functions that only take a lock or return an id. The proxy classifies function calls as writes. */
 const STORES_NOTHING = /^select (pg_(?!logical_emit)|get_lock|release_lock)/;
-/** Statements that delete data, such as the release of a lock. */
-const REMOVES = /^(delete|del|unlink) /;
 const QUOTED_CHARACTERS = 160;
 
 const FACTS: Readonly<Record<KeyStatement, string>> = {
@@ -84,7 +82,7 @@ function keyStatementOf(incident: Incident, which: KeyStatement): string | undef
     const steps = incident.history.trace?.steps.filter((step) => step.type === "statement") ?? [];
     return steps.find(({ hasKey, text }) => hasKey && !STORES_NOTHING.test(text))?.text;
   }
-  const writes = writesOf(incident).filter(({ hasKey, text }) => hasKey && !REMOVES.test(text));
+  const writes = writesOf(incident).filter(({ hasKey, text }) => hasKey && !removesData(text));
   // Takes the first table with the key as the key's record. A log or the effect may contain the key too.
   const own = writes.filter((one) => tableOf(one) === tableOf(writes[0] ?? one));
   const start = own.at(which === "first-write" ? 0 : -1)?.text;

@@ -3,6 +3,7 @@
  * correct.
  */
 
+import { situationOf } from "../../../model/run/contract-checks.ts";
 import type { RunFacts } from "../../../model/run/event.ts";
 import { type CellTrial, type ScoreCell, SITUATION_IDS, type SituationId } from "../../../model/run/scorecard.ts";
 import { firstSentence } from "../../../report/first-sentence.ts";
@@ -10,7 +11,7 @@ import type { Report } from "../../../report/report.ts";
 import { columnsOfScenario } from "../../../report/scenario-columns.ts";
 import type { Found } from "../failures/found.ts";
 import { lackIn, leftOutOf, onlyResponses, provesNothing } from "./operation-gaps.ts";
-import { idOf, type OperationTrial } from "./operation-trials.ts";
+import type { OperationTrial } from "./operation-trials.ts";
 
 export const QUESTION_IS_OPEN = "a question is open";
 const RUN_IS_OPEN = "the whole run is inconclusive";
@@ -86,7 +87,7 @@ function openReasonIn(
   { scenarios }: Report,
 ): string | undefined {
   const trial = trials.find(({ open }) => open !== undefined);
-  if (trial) return `${idOf(trial.scenario.history)}: ${trial.open}`;
+  if (trial) return `${situationOf(trial.scenario.history)}: ${trial.open}`;
   const unsent = scenarios.find(
     ({ id, verdict, attempts }) =>
       verdict === "inconclusive" && attempts === 0 && columnsOfScenario(id.replace(/@.*/, "")).includes(column),

@@ -2,6 +2,7 @@
 
 import { grouped } from "../../../core/grouped.ts";
 import type { ScenarioVerdict } from "../../../model/judging/judgement.ts";
+import { situationOf } from "../../../model/run/contract-checks.ts";
 import type { History, OperationRecord } from "../../../model/run/history.ts";
 import type { RelatedGroup } from "../../../model/run/related.ts";
 import { SITUATION_IDS, type SituationId } from "../../../model/run/scorecard.ts";
@@ -35,11 +36,6 @@ export interface OperationTrial extends Placed {
   readonly found: readonly Found[];
   /** Why the trial is undecided. */
   readonly open: string | undefined;
-}
-
-/** The scenario id without the shard label that a merge appends. */
-export function idOf({ scenario }: History): string {
-  return scenario.id.replace(/@.*/, "");
 }
 
 /** `violations` must belong to this scenario. */
@@ -94,7 +90,7 @@ function openReasons({ history, reasons }: ScenarioVerdict): (group: RelatedGrou
 }
 
 function placer(history: History): (operation: OperationRecord) => readonly Placed[] {
-  const name = idOf(history);
+  const name = situationOf(history);
   const columns = columnsOfScenario(name);
   const [first = "retry"] = columns;
   const checksOfRecovery = new Set(history.recoveries.flatMap(({ attempts }) => attempts));

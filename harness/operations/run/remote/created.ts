@@ -8,6 +8,7 @@ import { OF_AN_ATTEMPT } from "../../../model/target/english-words.ts";
 import { learnedStatus, meantStatus } from "../../../model/target/inner-error.ts";
 import type { Outcome } from "../../../model/target/operation.ts";
 import { redacted } from "../../../model/target/secrets.ts";
+import { isDateOrTime } from "../../../model/text/dates.ts";
 import { isSecretName } from "../../../model/text/secret-names.ts";
 import { ID_NAME } from "../../probes/list/page.ts";
 import type { PagedList } from "../../probes/list/paged-list.ts";
@@ -18,8 +19,6 @@ import { throttlingOf } from "./throttling.ts";
 
 type Answered = Pick<Write, "attempt" | "outcome">;
 
-/** Matches a date, or a Unix timestamp in seconds or a smaller unit. */
-const TIME = /^\d{4}-\d\d-\d\d|^[12]\d{9}(\d{3})*(\.\d+)?$/;
 /**
  * If a field is not named like an id, its value must be this long to count as one. Shorter values can match by chance.
  */
@@ -63,7 +62,7 @@ export function idPointers(one: Answered, other: Answered, repeat?: Answered): r
   const isId = (pointer: string): boolean => {
     const text = idIn(one, pointer);
     if (["", key, idIn(other, pointer)].includes(text) || text.includes(reference)) return false;
-    const isOwn = text.length >= ID_CHARACTERS_MIN && !TIME.test(text) && !request.body.includes(text);
+    const isOwn = text.length >= ID_CHARACTERS_MIN && !isDateOrTime(text) && !request.body.includes(text);
     return ID_NAME.test(pointer) || (isOwn && !isSecretName(pointer, false));
   };
   const kinds = [/\/id$/i, ID_NAME, /^/];

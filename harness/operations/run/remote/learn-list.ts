@@ -9,6 +9,7 @@ import { valueAt } from "../../../core/json.ts";
 import { leavesOf } from "../../../core/leaves.ts";
 import type { Headers } from "../../../model/target/operation.ts";
 import type { Target } from "../../../model/target/target.ts";
+import { MONEY } from "../../../model/text/amounts.ts";
 import type { Reading } from "../../../service/stores/reading.ts";
 import { followList } from "../../probes/http.ts";
 import { LAG_MS_MAX, type PagedList } from "../../probes/list/paged-list.ts";
@@ -19,7 +20,6 @@ import { ID_CHARACTERS_MIN, idIn, idPointers, listedOf } from "./created.ts";
 import { meterOf, type Write } from "./meter.ts";
 import { listHeaders, onList } from "./open-list.ts";
 import {
-  AMOUNT,
   bodyOf,
   freeFields,
   MARKER,
@@ -152,9 +152,7 @@ async function withoutMarker(setting: Setting, plain: Sent, row: unknown, id: Id
 async function withOwnAmount(setting: Setting, id: Id) {
   const { stage, send } = setting;
   const { least, most } = TAG_DISTANCE;
-  const field = freeFields(stage.target).find(
-    ({ pointer, value }) => AMOUNT.test(pointer) && Number(value) > 2 * least,
-  );
+  const field = freeFields(stage.target).find(({ pointer, value }) => MONEY.test(pointer) && Number(value) > 2 * least);
   if (field === undefined) return undefined;
   const lower = Number(field.value) - randomInt(least, Math.min(most, Math.ceil(Number(field.value) / 2)));
   const text = lower.toFixed(String(field.value).split(".")[1]?.length ?? 0);

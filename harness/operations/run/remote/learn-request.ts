@@ -7,6 +7,8 @@ import { leavesOf } from "../../../core/leaves.ts";
 import type { Headers } from "../../../model/target/operation.ts";
 import { saysInProgress } from "../../../model/target/retry-signal.ts";
 import type { Target } from "../../../model/target/target.ts";
+import { DECISIVE } from "../../../model/text/amounts.ts";
+import { mayNameId } from "../../../model/text/ids.ts";
 import type { PagedList } from "../../probes/list/paged-list.ts";
 import { learnRefusals } from "../calibration/learn-refusals.ts";
 import { firstCallerOf, isSuccess, type Sent, sendPatiently } from "../calibration/plain-request.ts";
@@ -17,7 +19,7 @@ import { isReplayEqual, withAlreadyDone, withTraceIds } from "./first-repeat.ts"
 import { checkKeyPlace } from "./key-place-check.ts";
 import { type Lesson, learnList, type Send } from "./learn-list.ts";
 import { redirectedTarget } from "./redirect.ts";
-import { DECISIVE, ENDPOINT, outcomeCandidates, withField, withOperation } from "./request-fields.ts";
+import { ENDPOINT, outcomeCandidates, withField, withOperation } from "./request-fields.ts";
 
 /** With the name by which it can be sent again. */
 type Named = Sent & { readonly name: string };
@@ -144,5 +146,5 @@ async function withOutcome(stage: Stage, send: Send, plain: Sent): Promise<Targe
 /** Counts a value in the response. Skips ids, because a sequential id could equal a small number by chance. */
 function timesIn({ outcome }: Sent, wanted: unknown): number {
   const leaves = outcome.kind === "responded" ? leavesOf(parseJson(outcome.body.outline ?? outcome.body.text)) : [];
-  return leaves.filter(({ pointer, value }) => !/id$/i.test(pointer) && String(value) === String(wanted)).length;
+  return leaves.filter(({ pointer, value }) => !mayNameId(pointer) && String(value) === String(wanted)).length;
 }

@@ -9,15 +9,13 @@ import { withValue } from "../../../core/payload-text.ts";
 import { plainText } from "../../../model/target/payload.ts";
 import { otherValueOf } from "../../../model/target/payload-value.ts";
 import type { Target, TargetOperation } from "../../../model/target/target.ts";
+import { DECISIVE } from "../../../model/text/amounts.ts";
 import { isSecretName } from "../../../model/text/secret-names.ts";
 import { ID_NAME } from "../../probes/list/page.ts";
 
 /** The name of the single operation of a `--url` run. */
 export const ENDPOINT = "request";
 export const MARKER = "${operation}";
-export const AMOUNT = /amount|price|total|cents|money/i;
-/** Fields with these names determine the outcome, even if no response shows them. */
-export const DECISIVE = /amount|price|total|quantity|currency|money/i;
 
 /** Changing a field with such a name could affect another person or account. */
 const RECIPIENT = /account|customer|user|recipient|destination|phone|mail|iban|card|\/(to|from)$/i;

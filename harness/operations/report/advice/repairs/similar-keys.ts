@@ -1,6 +1,7 @@
 /** Repairs for a service that confuses keys which look alike. */
 
 import { isMismatch, isSuccess, name } from "../../../../model/run/responses.ts";
+import { UUID_CHARACTERS } from "../../../../model/text/ids.ts";
 import { keysAlike, type Likeness } from "../../failures/keys-alike.ts";
 import { bodyOf, isBefore, isSameRequest, isSameResponse, statusOf } from "../attempts.ts";
 import type { Incident } from "../incident.ts";
@@ -85,12 +86,10 @@ function unusable({ first, attempts, history, controls, invariant }: Incident): 
   };
 }
 
-/** The length of a UUID. Only longer keys count as too long, because a lower limit would break every key. */
-const UUID_CHARACTERS = 36;
-
 function missingRecord({ history, first, attempts, faults }: Incident): Evidence | null {
   const { records, groups } = history;
   const length = first.attempt.key?.length ?? 0;
+  // Only a key that is longer than a UUID counts as too long, because a lower limit would break every key.
   if (length <= UUID_CHARACTERS || !records.known || faults.length > 0 || !isSuccess(history, first)) return null;
   const retry = attempts.find((one) => isBefore(first, one) && isSameRequest(first, one) && !isSuccess(history, one));
   const isByLength = groups.every(({ key }) => records.value.has(key) === key.length < length);

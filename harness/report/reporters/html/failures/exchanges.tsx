@@ -1,5 +1,6 @@
 /** Each request beside the others, with its response. What differs between two responses is marked. */
 import type { VNode } from "preact";
+import { orElse } from "../../../../core/or-else.ts";
 import type { Excerpt, ExcerptRequest } from "../../../failures/excerpt.ts";
 import { anchorOf } from "../anchor.ts";
 import { responseDetail, responseText } from "../words.ts";
@@ -63,9 +64,5 @@ function linesOf({ answer: { headers, body } }: ExcerptRequest): readonly string
 }
 
 function indented(body: string): string {
-  try {
-    return JSON.stringify(JSON.parse(body), null, 2);
-  } catch {
-    return body;
-  }
+  return orElse(() => JSON.stringify(JSON.parse(body), null, 2), body);
 }
