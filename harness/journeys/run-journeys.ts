@@ -55,7 +55,8 @@ export async function runJourneys(step: RelatedStep, service: JourneyContext, fi
   const capacity = new SpareCapacity();
   using keyChecks = new KeyChecks(service, chosen?.scenarios);
   using resumed = new ResumedRun(service, keyChecks);
-  await using target = first?.target.movedTo(service) ?? (await RestorableTarget.open(service));
+  await using target = first?.target ?? (await RestorableTarget.open(service));
+  target.service = service;
   using traces = new TrialTraces(service, only?.trials ?? again?.failures.flat().map(({ plan }) => plan));
   if (first) traces.endIdleTime(first.statements);
   const coverage = service.running.lineHook?.coverage;

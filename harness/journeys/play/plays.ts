@@ -24,7 +24,8 @@ export class Plays {
   restoring: RestoreOptions = {};
   isInstallerOrSignIn = false;
   latest: Play | undefined;
-  readonly #cost = { restarts: 0, restartsMs: 0 };
+  restartCount = 0;
+  #restartsMs = 0;
   readonly #setting: StartSetting;
 
   constructor(setting: StartSetting) {
@@ -36,13 +37,8 @@ export class Plays {
     return this.restoring.restarts === true || this.restoring.aliases === "objects";
   }
 
-  get restartCount(): number {
-    return this.#cost.restarts;
-  }
-
   get hasSlowRestarts(): boolean {
-    const { restarts, restartsMs } = this.#cost;
-    return restarts >= SLOW.restarts && restartsMs > SLOW.ms;
+    return this.restartCount >= SLOW.restarts && this.#restartsMs > SLOW.ms;
   }
 
   /** Whether the route is an installer or a sign-in that needs slow restarts, which it is not worth. */
@@ -59,8 +55,8 @@ export class Plays {
     const from = performance.now();
     const base = await target.state.restore(checkpoint, restoring);
     if (restoring.restarts) {
-      this.#cost.restarts += 1;
-      this.#cost.restartsMs += performance.now() - from;
+      this.restartCount += 1;
+      this.#restartsMs += performance.now() - from;
     }
     target.lastPlayed = name;
     const play = new Play(this.#setting, plan, base, await breaches.rulesFor(plan, base));

@@ -51,6 +51,7 @@ interface Controlling {
 }
 
 export class RouteRun {
+  readonly name: string;
   readonly setting: RouteSetting;
   readonly facts: Facts;
   /** The trials so far, without the baseline runs. */
@@ -73,12 +74,9 @@ export class RouteRun {
 
   constructor(setting: RouteSetting, facts: Facts, findings: Findings) {
     this.findings = findings;
+    this.name = setting.name;
     this.setting = setting;
     this.facts = { ...facts };
-  }
-
-  get name(): string {
-    return this.setting.name;
   }
 
   record(): RouteGroup {

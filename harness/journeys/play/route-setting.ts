@@ -6,6 +6,7 @@ import { CleanBreaches } from "./clean/clean-breaches.ts";
 import { Comparison } from "./clean/comparison.ts";
 import { ControlRuns } from "./clean/control.ts";
 import { Learnt } from "./learnt.ts";
+import type { PlaySetting } from "./play.ts";
 import { Plays } from "./plays.ts";
 import { type FixedRequest, RouteRequests } from "./route-requests.ts";
 import type { RestorableTarget } from "./service/restorable-target.ts";
@@ -24,7 +25,11 @@ export class RouteSetting {
   readonly controlRuns: ControlRuns = new ControlRuns(this);
   readonly breaches: CleanBreaches = new CleanBreaches(this);
 
-  constructor(service: JourneyContext, target: RestorableTarget, main: FixedRequest, checkpoint: Checkpoint) {
+  constructor(
+    { service, target }: Pick<PlaySetting, "service" | "target">,
+    main: FixedRequest,
+    checkpoint: Checkpoint,
+  ) {
     this.name = main.name;
     this.service = service;
     this.target = target;

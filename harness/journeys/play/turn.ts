@@ -36,10 +36,6 @@ export class Turn<Result> {
     }
   }
 
-  get isOver(): boolean {
-    return this.#slice?.isOver() ?? false;
-  }
-
   get postponed(): Slice["postponed"] {
     return this.#slice?.postponed;
   }
@@ -49,13 +45,17 @@ export class Turn<Result> {
     throw new TurnOver();
   }
 
+  yieldIfOver(): void {
+    if (this.#slice?.isOver()) this.yield();
+  }
+
   async play(plan: TrialPlan, work: () => Promise<Result>): Promise<Result> {
     const [id, slice] = [JSON.stringify(plan), this.#slice];
     if (slice === undefined) return work();
     const earlier = slice.earlier.get(id) ?? [];
     if (earlier.length > 0) return earlier.shift() as Result;
     // Each turn plays a trial, because the probes before it may take longer than a turn.
-    if (slice.hasPlayed && this.isOver) this.yield();
+    if (slice.hasPlayed) this.yieldIfOver();
     const result = await work();
     slice.hasPlayed = true;
     slice.onTrial?.();

@@ -7,12 +7,11 @@ import { grouped } from "../../core/grouped.ts";
 import { differencesBetween, isNumeric, type StateChange } from "../../model/run/state-changes.ts";
 import type { TableState } from "../../model/run/store-state.ts";
 import { withoutIds } from "../../model/target/operation.ts";
-import type { JourneyContext } from "../journey-context.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../play/background/polls.ts";
 import { RouteSetting } from "../play/route-setting.ts";
-import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import { type Checkpoint, tablesIn } from "../play/state/checkpoint.ts";
+import type { ProbeSetting } from "./identity/probe.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
 const PLACES_MAX = 12;
@@ -29,8 +28,7 @@ type Result = "filled" | "unchanged" | "changed";
  * `others` are known not to be caches.
  */
 export async function cachesIn(
-  service: JourneyContext,
-  target: RestorableTarget,
+  probed: ProbeSetting,
   all: readonly JourneyRequest[],
   others: readonly string[],
 ): Promise<readonly string[]> {
@@ -46,37 +44,31 @@ export async function cachesIn(
     const later = usable.slice(usable.indexOf(filler) + 1).slice(0, LATER_MAX);
     const results: Result[] = [];
     for (const one of [filler, ...later]) {
-      const setting = new RouteSetting(service, target, one, one === filler ? one.settled : one.before);
+      const setting = new RouteSetting(probed, one, one === filler ? one.settled : one.before);
       if (results.includes("changed")) break;
-      const result = await playWithout(setting, one, place, 0);
+      const result = await playWithout(setting, place, 0);
       // A background job may have run in only one of the two replays, so try again and wait for polling.
-      const mayBeEarly = result === "changed" && target.polls.size > 0;
-      results.push(mayBeEarly ? await playWithout(setting, one, place, POLL_MS_MAX) : result);
+      const mayBeEarly = result === "changed" && probed.target.polls.size > 0;
+      results.push(mayBeEarly ? await playWithout(setting, place, POLL_MS_MAX) : result);
     }
     if (results.includes("filled") && !results.includes("changed")) caches.push(place);
   }
   return caches;
 }
 
-async function playWithout(
-  setting: RouteSetting,
-  request: JourneyRequest,
-  place: string,
-  pollMs: number,
-): Promise<Result> {
-  const { target, checkpoints, plays } = setting;
-  const start = checkpoints.get(undefined) ?? request.before;
-  checkpoints.set(place, without(start, place));
+async function playWithout(setting: RouteSetting, place: string, pollMs: number): Promise<Result> {
+  const { name, target, requests, checkpoints, plays } = setting;
+  checkpoints.set(place, without(plays.checkpointOf(undefined), place));
   const playFrom = async (story: { story?: string }) => {
-    const play = await plays.begin(sequenceTrial("clean", [request.name], story));
-    const [response] = await play.send([request.name], 0);
+    const play = await plays.begin(sequenceTrial("clean", [name], story));
+    const [response] = await play.send([name], 0);
     await target.waits.settle(LATE_MS, pollMs);
     const [end, [outcome]] = [await target.state.checkpoint(), play.outcomes];
     const body = outcome?.kind === "responded" ? withoutIds(outcome.body.text) : "";
     return { base: play.base, end, status: response?.status, body, changes: target.state.changes(play.base, end) };
   };
   const [usual, emptied] = [await playFrom({}), await playFrom({ story: place })];
-  const isSteady = usual.body === withoutIds(request.response.body.text);
+  const isSteady = usual.body === withoutIds(requests.main.response.body.text);
   const hasSameResponse = usual.status === emptied.status && (!isSteady || usual.body === emptied.body);
   const hasSameEffects = differencesBetween(emptied.changes, usual.changes, target.noise.varying).every(
     (one) => one.change.place === place || (one.side === "other" && one.actual?.startsWith("[")),

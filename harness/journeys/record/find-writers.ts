@@ -3,12 +3,12 @@
  * The search runs backwards: a change that a request does not reproduce is the background work of an earlier request.
  */
 
-import type { JourneyContext } from "../journey-context.ts";
 import { type FirstPlays, playFirst, type Recording } from "../play/clean/first-plays.ts";
 import { RouteSetting } from "../play/route-setting.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import type { RestoreOptions } from "../play/service/stored-state.ts";
 import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
+import type { ProbeSetting } from "./identity/probe.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { PAUSES_MS } from "./record-test.ts";
 
@@ -55,8 +55,7 @@ export function stretchesOf(target: RestorableTarget, all: readonly JourneyReque
  * Requests before `stretch` are searched only while a change is unexplained.
  */
 export async function findWriters(
-  service: JourneyContext,
-  target: RestorableTarget,
+  probed: ProbeSetting,
   requests: readonly JourneyRequest[],
   isWanted: (request: JourneyRequest) => boolean,
   stretch: Stretch = requests,
@@ -67,7 +66,7 @@ export async function findWriters(
   for (const [index, request] of [...requests.entries()].reverse()) {
     if (!open && !stretch.includes(request)) continue;
     const { before, after, changes, shape, answer } = request;
-    const hasLateChange = !target.noise.isEqual(target.state.changes(before, after), changes);
+    const hasLateChange = !probed.target.noise.isEqual(probed.target.state.changes(before, after), changes);
     if (hasLateChange) open ??= { end: after, suspects: [] };
     const isUsual = requests.slice(0, index).some((one) => one.shape === shape);
     if (changes.length === 0 ? !open || requests[index - 1]?.shape === shape : !open && (isUsual || !isWanted(request)))
@@ -75,13 +74,13 @@ export async function findWriters(
     if (answer === "untested") {
       writers.push({
         request,
-        setting: new RouteSetting(service, target, request, before),
+        setting: new RouteSetting(probed, request, before),
         problem: "the target file leaves it out",
       });
       if (changes.length > 0) open = undefined;
       continue;
     }
-    const { writer, first } = await playWriter(service, target, request, {}, open?.end);
+    const { writer, first } = await playWriter(probed, request, {}, open?.end);
     if (request.job) {
       // Drop a suspected startup job if it writes nothing now.
       // On a busy machine, the writes that were recorded for the job may have come from a delayed polling loop.
@@ -101,12 +100,12 @@ export async function findWriters(
 }
 
 export async function playWriter(
-  service: JourneyContext,
-  target: RestorableTarget,
+  probed: ProbeSetting,
   request: JourneyRequest,
   restoring: RestoreOptions,
   end = request.settled,
 ): Promise<{ readonly writer: Writer; readonly first: FirstPlays }> {
+  const { target } = probed;
   const { before, responded, settled } = request;
   const recording: Recording = {
     steps: request.steps,
@@ -114,7 +113,7 @@ export async function playWriter(
     lateMs: Math.min(end.atMs - responded.atMs + LATE_MS.more, LATE_MS.most),
   };
   const playWith = async (options: RestoreOptions) => {
-    const setting = new RouteSetting(service, target, request, before);
+    const setting = new RouteSetting(probed, request, before);
     setting.plays.restoring = { ...restoring, ...options };
     return { setting, first: await playFirst(setting, recording) };
   };

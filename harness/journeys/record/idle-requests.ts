@@ -160,10 +160,10 @@ export class IdleRequests {
   }
 
   async #play(copy: HttpRequest, from: Checkpoint, work = (play: Play) => this.#send(play)): Promise<Played> {
-    const [{ service, target }, recorded] = [this.#setting, this.#recorded];
+    const recorded = this.#recorded;
     const request = copy === recorded.request ? copy : (recorded.sign?.(copy) ?? copy);
     keepSecretsOf({ url: request.path, headers: request.headers, body: bodyTextOf(request) });
-    const { plays } = new RouteSetting(service, target, { ...recorded, request }, from);
+    const { plays, target } = new RouteSetting(this.#setting, { ...recorded, request }, from);
     const play = await plays.begin(sequenceTrial("clean", [recorded.name]));
     await work(play);
     const changes = target.state.changes(play.base, await target.state.checkpoint());

@@ -35,9 +35,8 @@ export async function observeIdle(target: RestorableTarget): Promise<readonly st
   const sitesDuring = async (wait: () => Promise<unknown>): Promise<readonly string[]> => {
     const before = await target.state.checkpoint();
     await wait();
-    return differencesBetween(target.state.changes(before, await target.state.checkpoint()), [], {}).map(
-      siteOfDifference,
-    );
+    const changes = target.state.changes(before, await target.state.checkpoint());
+    return differencesBetween(changes, [], {}).map(siteOfDifference);
   };
   target.gate.isUnasked = true;
   const early = await sitesDuring(() => sleep(OBSERVE_MS.least, undefined, { signal: target.service.signal }));

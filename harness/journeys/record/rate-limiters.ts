@@ -5,21 +5,16 @@
 
 import { grouped } from "../../core/grouped.ts";
 import { exactRequest, headersOf } from "../../http/actions/request/exact-request.ts";
-import type { JourneyContext } from "../journey-context.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { RouteSetting } from "../play/route-setting.ts";
-import type { RestorableTarget } from "../play/service/restorable-target.ts";
+import type { ProbeSetting } from "./identity/probe.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
 /** The number of routes to try for each key pattern, because some routes check the credentials before they count. */
 const PROBES_MAX = 3;
 
 /** Resolves to the patterns of the keys, such as `redis:limit:*`. */
-export async function rateLimitersIn(
-  service: JourneyContext,
-  target: RestorableTarget,
-  all: readonly JourneyRequest[],
-): Promise<readonly string[]> {
+export async function rateLimitersIn(probed: ProbeSetting, all: readonly JourneyRequest[]): Promise<readonly string[]> {
   const writes = all
     .filter(({ answer, request }) => answer !== "untested" && request.method !== "GET")
     .flatMap((one) =>
@@ -30,22 +25,17 @@ export async function rateLimitersIn(
   const limiters: string[] = [];
   for (const [place, same] of grouped(writes, (write) => write.place))
     for (const [{ one }] of [...grouped(same, (write) => write.one.route).values()].slice(0, PROBES_MAX))
-      if (!limiters.includes(place) && (await countsRefusals(service, target, one, place))) limiters.push(place);
+      if (!limiters.includes(place) && (await countsRefusals(probed, one, place))) limiters.push(place);
   return limiters;
 }
 
-async function countsRefusals(
-  service: JourneyContext,
-  target: RestorableTarget,
-  recorded: JourneyRequest,
-  place: string,
-): Promise<boolean> {
+async function countsRefusals(probed: ProbeSetting, recorded: JourneyRequest, place: string): Promise<boolean> {
+  const { target } = probed;
   const { name, request, before } = recorded;
   const host = headersOf(request).filter(([header]) => /^host$/i.test(header));
   const empty = exactRequest(request.method, request.path.replace(/\?.*/s, ""), host, new Uint8Array());
-  const play = await new RouteSetting(service, target, { ...recorded, request: empty }, before).plays.begin(
-    sequenceTrial("clean", [name]),
-  );
+  const { plays } = new RouteSetting(probed, { ...recorded, request: empty }, before);
+  const play = await plays.begin(sequenceTrial("clean", [name]));
   // The first request creates the counter, and the second one shows whether it counts.
   await play.send([name], 0);
   const between = await target.state.checkpoint();

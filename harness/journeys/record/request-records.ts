@@ -7,10 +7,9 @@ import { grouped } from "../../core/grouped.ts";
 import { changed } from "../../http/actions/request/exact-request.ts";
 import { differencesBetween, type StateChange, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isSecretHeader } from "../../model/text/secret-names.ts";
-import type { JourneyContext } from "../journey-context.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { RouteSetting } from "../play/route-setting.ts";
-import type { RestorableTarget } from "../play/service/restorable-target.ts";
+import type { ProbeSetting } from "./identity/probe.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 
 /** How many routes must write a table before it may be a request log. A business table has fewer writers. */
@@ -24,8 +23,7 @@ const LATE_MS = 40;
  * or by most routes even when they reject a duplicate.
  */
 export async function requestRecordsIn(
-  service: JourneyContext,
-  target: RestorableTarget,
+  probed: ProbeSetting,
   all: readonly JourneyRequest[],
 ): Promise<readonly string[]> {
   const writing = all.filter(({ changes, answer }) => changes.length > 0 && answer !== "untested");
@@ -33,13 +31,12 @@ export async function requestRecordsIn(
   const ofRefusals = async (requests: readonly JourneyRequest[], state: "before" | "settled") => {
     const sites: string[] = [];
     for (const request of requests.slice(-PROBES_MAX)) {
-      const play = await new RouteSetting(service, target, request, request[state]).plays.begin(
-        sequenceTrial("clean", [request.name]),
-      );
+      const { plays } = new RouteSetting(probed, request, request[state]);
+      const play = await plays.begin(sequenceTrial("clean", [request.name]));
       const [response] = await play.send([request.name], 0);
-      await target.waits.settle(LATE_MS);
+      await probed.target.waits.settle(LATE_MS);
       // Skip the result if a pending job from the checkpoint ran, because its writes do not belong to the request.
-      if (response?.reading === "refusal" && target.gate.job.worker === undefined)
+      if (response?.reading === "refusal" && probed.target.gate.job.worker === undefined)
         sites.push(...sitesOf(await play.look()));
     }
     return sites;

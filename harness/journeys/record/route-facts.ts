@@ -7,14 +7,13 @@ import { baseNameOf, isPattern } from "../../model/run/writes.ts";
 import { type JourneyFile, snapshotNameOf, valueFor } from "../../model/target/journeys.ts";
 import { declaredKeyOf } from "../../model/target/target-dependencies.ts";
 import { covers } from "../../service/mocks/declared-routes.ts";
-import type { JourneyContext } from "../journey-context.ts";
 import { queuesWithVisibleWork } from "../play/background/job-tables.ts";
-import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import { holds, tablesIn } from "../play/state/checkpoint.ts";
 import { cachesIn } from "./cache-experiment.ts";
 import type { Writer } from "./find-writers.ts";
 import { hasFormToken } from "./form-token.ts";
 import { clientIdsOf, suggestsKey } from "./identity/client-ids.ts";
+import type { ProbeSetting } from "./identity/probe.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { isPage } from "./journey-requests.ts";
 import { rateLimitersIn } from "./rate-limiters.ts";
@@ -24,15 +23,11 @@ import { storedEvidence } from "./stored-evidence.ts";
 /** The evidence on which tables are logs, caches, or idempotency keys. All routes of a recorded test share it. */
 export type JourneyRoles = Required<Pick<RouteFacts, "evidence" | "ofEachRequest">>;
 
-export async function rolesIn(
-  service: JourneyContext,
-  target: RestorableTarget,
-  all: readonly JourneyRequest[],
-): Promise<JourneyRoles> {
+export async function rolesIn(probed: ProbeSetting, all: readonly JourneyRequest[]): Promise<JourneyRoles> {
   const stored = storedEvidence(all);
-  const ofEachRequest = await requestRecordsIn(service, target, all);
-  const caches = await cachesIn(service, target, all, stored.holdsKey);
-  const rateLimiters = await rateLimitersIn(service, target, all);
+  const ofEachRequest = await requestRecordsIn(probed, all);
+  const caches = await cachesIn(probed, all, stored.holdsKey);
+  const rateLimiters = await rateLimitersIn(probed, all);
   const repeatLogs = Object.fromEntries(all.flatMap((one) => Object.entries(one.repeatLogs ?? {})));
   return { ofEachRequest, evidence: { ...stored, repeatLogs, caches, rateLimiters, polled: [], transient: [] } };
 }

@@ -42,7 +42,7 @@ export async function evidenceOf(
   { all, writers }: { readonly all: readonly JourneyRequest[]; readonly writers: readonly Writer[] },
 ): Promise<readonly StepEvidence[]> {
   const end = await target.state.checkpoint();
-  const roles = await rolesIn(service, target, all);
+  const roles = await rolesIn({ service, target }, all);
   const found: StepEvidence[] = [];
   for (const [at, one] of writers.entries()) {
     const until = writers[at + 1]?.before ?? end;
@@ -59,7 +59,7 @@ export async function evidenceOf(
       unread: [],
       faultMay: {},
     };
-    const ofRepeat = one.answer === "untested" ? [] : await repeat(new RouteSetting(service, target, one, until));
+    const ofRepeat = one.answer === "untested" ? [] : await repeat(new RouteSetting({ service, target }, one, until));
     const inBoth = (sitesIn: typeof movedIn) => sitesIn(one).filter((site) => sitesIn(one.other).includes(site));
     found.push({ facts, changes, ofRepeat, moved: inBoth(movedIn), states: inBoth(statesIn) });
   }

@@ -10,8 +10,7 @@ import {
 import type { PlaySetting } from "../play.ts";
 import { shardedCountersIn } from "./noise.ts";
 
-type Changes = readonly StateChange[];
-type Compared = Pick<PlaySetting, "target" | "requests">;
+export type Changes = readonly StateChange[];
 
 interface Learning {
   readonly members?: readonly string[];
@@ -19,9 +18,9 @@ interface Learning {
 }
 
 export class Comparison {
-  readonly #setting: Compared;
+  readonly #setting: PlaySetting;
 
-  constructor(setting: Compared) {
+  constructor(setting: PlaySetting) {
     this.#setting = setting;
   }
 

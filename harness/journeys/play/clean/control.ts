@@ -16,8 +16,8 @@ import { expiredTokenIn } from "./expired-token.ts";
 import { isSlight } from "./noise.ts";
 
 /** The extra time that a control run gets to finish its work on a busy machine. */
-const LATE_MS = 500;
-const LOOK_EVERY_MS = 15;
+export const LATE_MS = 500;
+export const LOOK_EVERY_MS = 15;
 
 type Controlled = BaselineSetting & { readonly baselines: Baselines };
 

@@ -3,7 +3,7 @@
  * to check that it is reproducible and to learn its timing, statements, and calls.
  */
 
-import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
+import type { StateDifference } from "../../../model/run/state-changes.ts";
 import { until } from "../../../service/until.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { beforeJob, lastLateStepOf, usualPauseMs } from "../background/pauses.ts";
@@ -12,6 +12,7 @@ import { isSamePoint } from "../gate/point-names.ts";
 import type { RouteSetting } from "../route-setting.ts";
 import { QUIET_MS } from "../service/waits.ts";
 import { confirmedWrites, type Reading, sharesOneProxy, unseenWritesIn } from "./blind-spots.ts";
+import type { Changes } from "./comparison.ts";
 import { learnDoubledCalls } from "./doubled-calls.ts";
 import { isSlight } from "./noise.ts";
 import { changesInWords, likelyCause, refusalInWords } from "./play-difference.ts";
@@ -19,8 +20,6 @@ import { changesInWords, likelyCause, refusalInWords } from "./play-difference.t
 /** The safety margin on top of the longest pause that was measured in the work after a response. */
 const MARGIN = { times: 1.3, ms: 50 };
 const LOOK_EVERY_MS = 15;
-
-type Changes = readonly StateChange[];
 
 export interface Recording {
   /** The recorded changes at the time of the response and at later moments. The last entry includes all background work. */

@@ -22,16 +22,16 @@ interface AbandonedJob extends JobClaim {
 
 export async function endAbandonedJobs(ending: Ending, last: TrialReview): Promise<TrialReview> {
   const { play } = ending;
-  const { claims, end, setting } = play;
+  const { claims, end, setting, target } = play;
   if (!claims || claims.isEmpty || !isWrong(last) || last.isFinal || end.deadJob || end.decline) return last;
   const { redelivers, comesBackMs } = setting.service.target.file.work ?? {};
   const differences = ending.differencesTo(last.nearest);
   // A claim that also finishes its job leaves the same row as in the baseline.
   const abandoned = claims
-    .untouchedIn(await setting.target.state.checkpoint())
+    .untouchedIn(await target.state.checkpoint())
     .filter(({ place }) => differences.some(({ change }) => change.place === place))
     .map((job): AbandonedJob => {
-      const polls = setting.target.polls.statementsOn(baseNameOf(job.place));
+      const polls = target.polls.statementsOn(baseNameOf(job.place));
       const finishing = differences.flatMap(({ change, column }) => (change.place === job.place && column) || []);
       return { ...job, counters: countersOf(job, { polls, finishing }) };
     });
@@ -47,23 +47,23 @@ export async function endAbandonedJobs(ending: Ending, last: TrialReview): Promi
     play.abandonedIn = abandoned[0]?.place;
     return last;
   }
-  const { length } = setting.target.gate.timeline;
+  const { length } = target.gate.timeline;
   const review = await settledReview(ending);
-  if (setting.target.gate.timeline.slice(length).includes(FOUND_JOB)) end.haveJobsEnded = true;
+  if (target.gate.timeline.slice(length).includes(FOUND_JOB)) end.haveJobsEnded = true;
   else play.abandonedIn = abandoned[0]?.place;
   if (end.haveJobsEnded && isWrong(review)) await forgetFurtherAttempts(play, abandoned);
   return ending.review();
 }
 
-async function putBack({ end, setting }: Play, jobs: readonly AbandonedJob[]): Promise<boolean> {
+async function putBack({ end, target }: Play, jobs: readonly AbandonedJob[]): Promise<boolean> {
   if (jobs.some(({ waiting }) => waiting === undefined)) return false;
-  const isWritten = await setting.target.state.rewrite((now) =>
+  const isWritten = await target.state.rewrite((now) =>
     jobs.reduce((state, job) => withCells(state, job, { ...job.waiting, ...countsOf(job) }), now),
   );
   if (!isWritten) return false;
   end.hasRedelivered = true;
-  setting.target.polls.wrote([ANY_TABLE]);
-  setting.target.polls.disturb();
+  target.polls.wrote([ANY_TABLE]);
+  target.polls.disturb();
   return true;
 }
 

@@ -58,12 +58,8 @@ async function hasUnusualLateWrite(
   const { observed, job } = setting.target.gate;
   const isLate = ({ at, isDurable }: ObservedStep) => at.isLate && isDurable;
   const mayBeStray = isWrong(review) && review.hasSurplus && !play.trial.plan.waitsMs;
-  return (
-    mayBeStray &&
-    job.worker === undefined &&
-    observed.some(isLate) &&
-    !(await setting.baselines.of([name])).points.some(isLate)
-  );
+  if (!mayBeStray || job.worker !== undefined || !observed.some(isLate)) return false;
+  return !(await setting.baselines.of([name])).points.some(isLate);
 }
 
 /** Whether the rerun passed through the wrong state of the first run, and then became correct during its longer waits. */

@@ -40,8 +40,9 @@ interface Restorable extends Restartable {
 }
 
 export class StoredState {
+  /** Whether Idemproof has changed the present rows in a way that the service could not. */
+  isEdited = false;
   readonly #target: Restorable;
-  #isEdited = false;
   #spread: Checkpoint["spread"];
 
   constructor(target: Restorable) {
@@ -57,7 +58,7 @@ export class StoredState {
       atMs,
       ...(jobClock.held && { waitingJobs: jobClock.held }),
       states: aliases.fromStores(states),
-      ...(this.#isEdited && { isEdited: this.#isEdited }),
+      ...(this.isEdited && { isEdited: this.isEdited }),
       ...(this.#spread && { spread: this.#spread }),
     };
     jobs.note(checkpoint);
@@ -103,7 +104,7 @@ export class StoredState {
       jobClock.hold(checkpoint.waitingJobs);
       aliases.renew(checkpoint, options.aliases);
       await this.#write(options.skipsIds ? states.map(withSkippedIds) : states);
-      this.#isEdited = checkpoint.isEdited ?? false;
+      this.isEdited = checkpoint.isEdited ?? false;
       this.#spread = checkpoint.spread;
       deadlines.forgetAges();
       polls.forgetWrites();
@@ -122,13 +123,9 @@ export class StoredState {
     return gate.paused(QUIET_MS, write);
   }
 
-  get isEdited(): boolean {
-    return this.#isEdited;
-  }
-
   /** Changes the present rows. Returns false if a store refuses that, as a constraint may. */
   edit(change: (now: Checkpoint) => Checkpoint): Promise<boolean> {
-    this.#isEdited = true;
+    this.isEdited = true;
     return this.rewrite(change);
   }
 

@@ -23,20 +23,16 @@ export async function sendBeforeJob(
 ): Promise<void> {
   const { gate } = play.target;
   const { promise, resolve } = deferred();
-  const timer = setTimeout(
-    resolve,
-    members.reduce(
-      (ms, one) => ms + 3 * play.setting.controlRuns.cleanMsOf(one) + play.setting.learnt.quietMs,
-      DELAY_MS_MAX,
-    ),
-  );
+  const { controlRuns, learnt } = play.setting;
+  const delayMs = members.reduce((ms, one) => ms + 3 * controlRuns.cleanMsOf(one) + learnt.quietMs, DELAY_MS_MAX);
+  const timer = setTimeout(resolve, delayMs);
   gate.pollsWaitFor = promise;
   await until(() => gate.open.flights.size === 0, DELAY_MS_MAX / 4);
   const disarm = at && gate.arm({ at, isAfter: false, onHit: () => promise.then(() => "go") });
   try {
     for (const member of members) {
       await play.send([member], replica);
-      await play.target.waits.settle(play.setting.learnt.quietMs);
+      await play.target.waits.settle(learnt.quietMs);
       // The next request may send the same statement.
       disarm?.();
     }

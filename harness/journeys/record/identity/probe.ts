@@ -74,7 +74,7 @@ function isSameWrite(one: StateChange, other: StateChange): boolean {
 }
 
 export async function sendCopy(
-  { service, target }: ProbeSetting,
+  setting: ProbeSetting,
   recorded: JourneyRequest,
   copy: HttpRequest,
   from: Checkpoint,
@@ -83,7 +83,7 @@ export async function sendCopy(
   const request = copy === recorded.request ? copy : (recorded.sign?.(copy) ?? copy);
   keepSecretsOf({ url: request.path, headers: request.headers, body: bodyTextOf(request) });
   const name = `${recorded.name}, changed`;
-  const { plays } = new RouteSetting(service, target, { ...recorded, name, request }, from);
+  const { plays, target } = new RouteSetting(setting, { ...recorded, name, request }, from);
   const play = await plays.send(sequenceTrial("clean", [name]), (one) => one.send([name], 0));
   // Work that follows the response without a poll would otherwise write into the next play.
   const isLate = !target.noise.isEqual(target.state.changes(recorded.responded, recorded.settled), []);

@@ -26,17 +26,11 @@ export function requestOfJob(job: TimedJob): FixedRequest {
   };
 }
 
-export async function runJob(
-  { service, target }: ProbeSetting,
-  job: TimedJob,
-  from: Checkpoint,
-  replica = 0,
-): Promise<Exchanged> {
+export async function runJob(setting: ProbeSetting, job: TimedJob, from: Checkpoint, replica = 0): Promise<Exchanged> {
   const own = requestOfJob(job);
-  const calls = service.running.dependencies?.log.calls ?? [];
-  const play = await new RouteSetting(service, target, own, from).plays.begin(
-    sequenceTrial("clean", [own.name], { crossesReplicas: true }),
-  );
+  const calls = setting.service.running.dependencies?.log.calls ?? [];
+  const { plays, target } = new RouteSetting(setting, own, from);
+  const play = await plays.begin(sequenceTrial("clean", [own.name], { crossesReplicas: true }));
   const earlierCalls = calls.length;
   await play.send([own.name], replica);
   const responded = job.kind === "polls" ? play.base : await target.state.checkpoint();

@@ -4,9 +4,8 @@ import { grouped } from "../../../core/grouped.ts";
 import type { RouteGap, SuiteGap } from "../../../model/run/route-facts.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import type { SeenCall } from "../../../service/mocks/seen-call.ts";
-import type { JourneyContext } from "../../journey-context.ts";
-import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import { findWriters, type Stretch, type Writer } from "../find-writers.ts";
+import type { ProbeSetting } from "../identity/probe.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import { type RecordedTest, sequenceOf } from "../record-test.ts";
 
@@ -30,8 +29,7 @@ export class SuiteGaps {
 
   /** Finds the writing requests within each sequence. A request that does not play clean becomes a gap. */
   async cleanWriters(
-    service: JourneyContext,
-    target: RestorableTarget,
+    probed: ProbeSetting,
     all: readonly JourneyRequest[],
     isWanted: (request: JourneyRequest) => boolean,
     stretch: Stretch,
@@ -40,14 +38,14 @@ export class SuiteGaps {
     const isFirst = (request: JourneyRequest) => all.find(({ shape }) => shape === request.shape) === request;
     const isChosen = (request: JourneyRequest) => isFirst(request) && isWanted(request);
     for (const part of grouped(stretch, ({ inSuite }) => inSuite?.sequence).values())
-      for (const writer of await findWriters(service, target, sequenceOf(part[0], all), isChosen, part)) {
+      for (const writer of await findWriters(probed, sequenceOf(part[0], all), isChosen, part)) {
         const { request } = writer;
         // The owner's answer decides what such a route means for the run.
         if (writer.problem === undefined || request.answer === "untested" || request.answer === "once")
           writers.push(writer);
         // At a later recording, the route has its own record, which says what it lacks.
         else if (all === this.#first)
-          this.#gaps.push({ route: request.route, reason: redacted(writer.problem, service.secrets) });
+          this.#gaps.push({ route: request.route, reason: redacted(writer.problem, probed.service.secrets) });
       }
     return writers;
   }

@@ -174,10 +174,9 @@ function hasKeyOfContract({ request, contract }: JourneyRoute): boolean {
 }
 
 async function obstacleOf(route: KeyedRoute): Promise<string | undefined> {
-  const { contract, request } = route;
-  if (contract !== undefined && !hasKeyOfContract(route))
-    return `it is not in ${placeInWords(contract.key)}, where the contract has it`;
-  if (request.response.status >= 400) return `the test got ${request.response.status} there`;
+  if (route.contract !== undefined && !hasKeyOfContract(route))
+    return `it is not in ${placeInWords(route.contract.key)}, where the contract has it`;
+  if (route.request.response.status >= 400) return `the test got ${route.request.response.status} there`;
   if (await acceptsFreshKey(route)) return undefined;
   await route.run.control();
   return "the service refuses a copy with a new key, as it does if the key is signed";

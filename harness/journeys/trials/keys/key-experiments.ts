@@ -105,7 +105,7 @@ export function acceptsSecond(route: KeyedRoute, first: Sent = {}): Promise<bool
  * writes and calls from last to first.
  */
 export async function holdPoints(route: JourneyRoute): Promise<readonly HandlerPoint[]> {
-  const { points } = await handlerOf(route.run, route.run.name);
+  const { points } = await handlerOf(route.run, route.name);
   const canBeHeld = (at: HandlerPoint) => at.statement && !at.isLate && !at.isImplicit;
   const held = points.filter(({ at }) => canBeHeld(at) && at.kind !== "read");
   const effect = await effectPoint(route);

@@ -58,7 +58,7 @@ export async function playWithKey<Value>(route: KeyedRoute, work: (play: KeyPlay
   const known = new Set(route.requests.keys());
   const results: Value[] = [];
   try {
-    await route.plays.send(sequenceTrial("clean", [route.run.name]), async (play) =>
+    await route.plays.send(sequenceTrial("clean", [route.name]), async (play) =>
       results.unshift(await work(new KeyPlay(route, play))),
     );
     return results[0] as Value;
@@ -138,11 +138,10 @@ export class KeyPlay {
     const before = await this.#effects();
     const got = await this.send(sent);
     if (got.reading !== "success") return describe(got.outcome);
-    const { name, baselines, comparison } = this.#route;
     const isSame = first !== undefined && isReplay(got, first);
     // The first request's background job may still be writing, so new writes do not prove that the retry ran.
-    const hasJob = (await baselines.of([name])).points.some(({ at }) => at.isLate);
-    if (!(isSame && hasJob) && !comparison.isEqual(before, await this.#effects())) return "runs";
+    const hasJob = (await this.#route.baselines.of([this.#route.name])).points.some(({ at }) => at.isLate);
+    if (!(isSame && hasJob) && !this.#route.comparison.isEqual(before, await this.#effects())) return "runs";
     return isSame ? "the first response" : describe(got.outcome);
   }
 

@@ -39,9 +39,8 @@ export const otherRoute: KeyScenario = {
   isPromised: ({ scope }) => isDocumented(scope.endpoint),
   families: ["other-route"],
   async play(route) {
-    const { request, all } = route;
-    const keyedAlike = all.filter((one) => one.key && one.onceBy === request.onceBy);
-    const others = keyedAlike.filter((one) => one.route !== request.route && haveOneUser(one, request));
+    const keyedAlike = route.all.filter((one) => one.key && one.onceBy === route.request.onceBy);
+    const others = keyedAlike.filter((one) => one.route !== route.request.route && haveOneUser(one, route.request));
     if (others.length === 0) return { notChecked: "its user sends a key to no other route" };
     const byRoute = grouped(others, (one) => one.route);
     const turnOf = (one: (typeof others)[number]): number => byRoute.get(one.route)?.indexOf(one) ?? 0;

@@ -8,16 +8,15 @@ import { messageOf } from "../../../core/fail.ts";
 import { grouped } from "../../../core/grouped.ts";
 import { bodyTextOf } from "../../../http/actions/request/exact-request.ts";
 import { hasText } from "../../../model/run/row-search.ts";
-import type { StateChange } from "../../../model/run/state-changes.ts";
 import { until } from "../../../service/until.ts";
-import type { JourneyContext } from "../../journey-context.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../play/background/polls.ts";
+import type { Changes } from "../../play/clean/comparison.ts";
+import { LATE_MS, LOOK_EVERY_MS } from "../../play/clean/control.ts";
 import { mayFillCache } from "../../play/clean/noise.ts";
 import { isSamePoint } from "../../play/gate/point-names.ts";
 import type { Play } from "../../play/play.ts";
 import { RouteSetting } from "../../play/route-setting.ts";
-import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import { changedRows, tablesIn } from "../../play/state/checkpoint.ts";
 import { isCredentialOf } from "../../record/credential-headers.ts";
 import { latestWorkMs } from "../../record/find-writers.ts";
@@ -26,21 +25,13 @@ import { PAUSES_MS } from "../../record/record-test.ts";
 
 /** A clone compares all rows at each restore, because it shares none with the checkpoint. More would slow down each play. */
 const ROWS_MAX = 5_000;
-/** The extra time that a control run gets to finish its work on a busy machine. */
-const LATE_MS = 500;
-const LOOK_EVERY_MS = 15;
-
-type Changes = readonly StateChange[];
 
 interface Control {
   readonly play: Play;
   readonly steps: readonly ObservedStep[];
 }
 
-export interface Copy {
-  readonly service: JourneyContext;
-  readonly target: RestorableTarget;
-}
+export type Copy = Pick<RouteSetting, "service" | "target">;
 
 export class Clone {
   /** Whether the service has accepted a request, and so may remember rows of the first environment. */
@@ -96,13 +87,12 @@ export class Clone {
 
   /** Whether the request gets its recorded status, and makes its calls and its own writes. Values are compared later. */
   async #repeats(request: JourneyRequest, keepsTimes: boolean): Promise<boolean> {
-    const { service, target } = this.#own;
-    const setting = new RouteSetting(service, target, request, request.before);
+    const setting = new RouteSetting(this.#own, request, request.before);
     setting.plays.restoring = { keepsTimes };
     const lasting = request.changes.filter((one) => !one.expires && !mayFillCache(request, one));
     const control = await controlRun(setting, request, (actual) => hasPlaces(actual, lasting));
     const { play } = control;
-    const early = target.state.changes(request.before, request.responded);
+    const early = setting.target.state.changes(request.before, request.responded);
     const needed = lasting.filter((one) => one.kind === "call" || hasPlaces(early, [one]));
     this.isUsed ||= play.open.length === 0;
     this.#controls.set(request, control);
@@ -113,7 +103,7 @@ export class Clone {
 
 /** Copies what the first environment knows about a route. A control must agree in the clone before any trial. */
 function clonedSetting({ name, requests, plays, learnt, baselines }: RouteSetting, own: Copy): RouteSetting {
-  const clone = new RouteSetting(own.service, own.target, requests.main, plays.checkpointOf(undefined));
+  const clone = new RouteSetting(own, requests.main, plays.checkpointOf(undefined));
   const { keptTimes, replicas, quietMs, varyingFields, results } = learnt;
   Object.assign(clone.learnt, { keptTimes, replicas, quietMs, varyingFields, results });
   Object.assign(clone.plays, { restoring: plays.restoring, isInstallerOrSignIn: plays.isInstallerOrSignIn });

@@ -116,11 +116,11 @@ export class JourneyRun {
     onRecorded(distinct.filter(({ name }) => this.agenda.listOf(name).depth !== "repeat").length);
     this.#waiting = await Promise.all(
       distinct.map((request) => {
-        const setting = new RouteSetting(this.service, this.target, request, request.before);
+        const setting = new RouteSetting(this, request, request.before);
         return this.#madeOf({ request, setting, problem: NOT_BEGUN }, all);
       }),
     );
-    this.#roles = await rolesIn(this.service, this.target, withoutJobs(all));
+    this.#roles = await rolesIn(this, withoutJobs(all));
     // Wait for background work from the experiments on table roles, so that it does not end up in the first baseline.
     await this.target.waits.settle(latestWorkMs(this.target, all));
     const survey = new Survey(stretchesOf(this.target, all), (one) => this.#isSelected(one));
@@ -261,9 +261,9 @@ export class JourneyRun {
     const shown = this.#waiting.find(({ request }) => stretch.includes(request));
     if (shown) this.service.trialWatch?.tell(`clean plays: ${shown.run.name}`, "clean plays");
     const writers = await (this.gaps
-      ? this.gaps.cleanWriters(this.service, this.target, all, isWanted, stretch)
-      : findWriters(this.service, this.target, all, isWanted, stretch));
-    this.#roles ??= await rolesIn(this.service, this.target, withoutJobs(all));
+      ? this.gaps.cleanWriters(this, all, isWanted, stretch)
+      : findWriters(this, all, isWanted, stretch));
+    this.#roles ??= await rolesIn(this, withoutJobs(all));
     for (const writer of writers) {
       const { request } = writer;
       // Keep the existing route if this request was already analysed while tracing a delayed write,

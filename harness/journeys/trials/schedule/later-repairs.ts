@@ -11,12 +11,11 @@ import { type JourneyRoute, laterThan } from "../journey-route.ts";
  * task come last, because the report must ask the user about a repair by such a request.
  */
 export function laterRepairsOf(route: JourneyRoute): readonly Healer[] {
-  const { request, all } = route;
   const healers = laterThan(route).flatMap((one): Healer | [] => {
     if (one.onceBy === "event" || (one.isScheduled && !one.isOnlyNamedAsTask)) return one;
     const sender = one.isScheduled ? "scheduler" : "provider";
-    if (sender === "provider" && !(mayBeEvent(one, all) && isAboutCall(request, one))) return [];
-    const message = `after a fault or a race, ${request.route} leaves wrong data until ${one.route} comes`;
+    if (sender === "provider" && !(mayBeEvent(one, route.all) && isAboutCall(route.request, one))) return [];
+    const message = `after a fault or a race, ${route.request.route} leaves wrong data until ${one.route} comes`;
     return { ...one, doubt: gapOf(route, "errors", senderQuestion(route, one, sender, message)) };
   });
   return healers.sort((one, other) => Number("doubt" in one) - Number("doubt" in other));

@@ -42,8 +42,7 @@ export async function* recoveredByRestarts(journey: JourneyRun, routes: readonly
     const isIncurable = (isRefused && expiredTokenIn(route.request.request)) || hasHelped.get(isRefused) === false;
     if (!isOpen || isIncurable) continue;
     // Try without a restart first, because the restart for the previous route may have fixed this one too.
-    const again =
-      hasHelped.get(isRefused) && (await playWriter(journey.service, journey.target, route.request, {})).writer;
+    const again = hasHelped.get(isRefused) && (await playWriter(journey, route.request, {})).writer;
     const writer = again && again.problem === undefined ? again : await afterRestart(journey, route);
     if (!hasHelped.has(isRefused)) hasHelped.set(isRefused, writer.problem === undefined);
     if (writer.problem !== undefined) continue;
@@ -71,11 +70,11 @@ async function afterRestart(journey: JourneyRun, route: JourneyRoute): Promise<W
   return writer;
 }
 
-async function onFreshProcess({ service, target }: JourneyRun, { request }: JourneyRoute): Promise<Writer> {
-  service.trialWatch?.tell(`${request.name} differs from its recording, so the service restarts`);
-  await target.state.restore(request.before, { restarts: true });
-  const { writer } = await playWriter(service, target, request, {});
+async function onFreshProcess(journey: JourneyRun, { request }: JourneyRoute): Promise<Writer> {
+  journey.service.trialWatch?.tell(`${request.name} differs from its recording, so the service restarts`);
+  await journey.target.state.restore(request.before, { restarts: true });
+  const { writer } = await playWriter(journey, request, {});
   // If even a fresh process refuses the request, more restarts do not help.
   if (writer.problem === undefined || writer.isRefused) return writer;
-  return (await playWriter(service, target, request, { restarts: true })).writer;
+  return (await playWriter(journey, request, { restarts: true })).writer;
 }

@@ -34,7 +34,7 @@ export const tryDeadlocks: Phase = async ({ run }, extent) =>
 
 export const tryThrottles: Phase = async (route, extent) => {
   const calls = await callsOf(route, { ...extent, triesJob: true });
-  const plans = calls.map((at) => faultTrial(route.run.name, { id: "call-failed", form: "throttle", at }));
+  const plans = calls.map((at) => faultTrial(route.name, { id: "call-failed", form: "throttle", at }));
   await tryAll(route.run, withoutTriedJobs(plans, extent));
 };
 
@@ -103,7 +103,7 @@ export const tryDisconnects: Phase = async (route, extent) => {
   const chosen = [...new Set([...calls, (await claimedPoint(route)) ?? []].flat())];
   const strict = promisesOf(route)?.levels["no-blind-reexecution"] === "must" && ({ isStrict: true } as const);
   for (const at of chosen)
-    await route.run.try(faultTrial(route.run.name, { id: "response-lost", form: "disconnect", at, ...strict }));
+    await route.run.try(faultTrial(route.name, { id: "response-lost", form: "disconnect", at, ...strict }));
 };
 
 /**
@@ -116,7 +116,7 @@ export const tryOutages: Phase = async (route, extent) => {
   if (at === undefined || standInOf(route, at)?.facts.atMostOnce) return;
   const { afterFailedJob } = settingsOf(route);
   const strict = afterFailedJob === "released" && ({ isStrict: true } as const);
-  const played = await route.run.try(faultTrial(route.run.name, { id: "call-failed", form: "outage", at, ...strict }));
+  const played = await route.run.try(faultTrial(route.name, { id: "call-failed", form: "outage", at, ...strict }));
   if (afterFailedJob !== undefined || played?.play.end.deadJob?.isTold !== false) return;
   if (await hasAllCalls(route, played.play, at)) return;
   noteLife(route, { deadJob: at.place });

@@ -28,7 +28,7 @@ export async function failsBesideCleanup(route: JourneyRoute): Promise<boolean> 
 }
 
 export async function cleanupPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
-  const { name } = route.run;
+  const { name } = route;
   const pauses = await pausesOf(route);
   const during = (members: readonly string[], words: string, more: Pick<TrialPlan, "cleanup" | "expects">) =>
     pauses.map((at) =>

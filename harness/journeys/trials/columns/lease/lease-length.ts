@@ -58,7 +58,7 @@ export const tryLeaseLength: Phase = async (route, { isQuick }) => {
  * Undefined if both commit together.
  */
 export async function claimedPoint(route: JourneyRoute): Promise<HandlerPoint | undefined> {
-  const held = leasePoints(await handlerOf(route.run, route.run.name), false).map(({ at }) => at);
+  const held = leasePoints(await handlerOf(route.run, route.name), false).map(({ at }) => at);
   const effect = await effectPoint(route);
   return held.find((at) => at === effect) ?? held.find(({ kind }) => kind === "call") ?? held[0];
 }

@@ -35,14 +35,13 @@ export async function payloadPlans(route: JourneyRoute): Promise<readonly TrialP
 
 /** Plans trials that send this request with an idempotency key that an earlier request has used. */
 export function usedKeyPlans(route: JourneyRoute): readonly TrialPlan[] {
-  const { request, all } = route;
-  const owners = unsettled(route, isShared(route, "caller") ? [] : keyOwners(request, all), {
+  const owners = unsettled(route, isShared(route, "caller") ? [] : keyOwners(route.request, route.all), {
     ...RECORDED,
     what: "keys of other requests",
     idOf: ({ owner }) => `the key of ${owner.name}`,
   });
   return owners.map(({ owner: { name, key = "" } }) => {
-    const other = join(route, { ...withKey(request, `with the key of ${name}`, key), keyOwner: name });
+    const other = join(route, { ...withKey(route.request, `with the key of ${name}`, key), keyOwner: name });
     return sequenceTrial("variation", [other], { expects: [[], [other]] });
   });
 }
@@ -66,17 +65,16 @@ function fieldsIn({ requests }: JourneyRoute, plans: readonly TrialPlan[]): read
 }
 
 async function bodyPlans(route: JourneyRoute, varied: readonly string[]): Promise<readonly TrialPlan[]> {
-  const { request, contract } = route;
   const plans: TrialPlan[] = [];
-  const bodies = unsettled(route, otherBodies(request, donorsIn(route), varied), {
+  const bodies = unsettled(route, otherBodies(route.request, donorsIn(route), varied), {
     ...RECORDED,
     what: "recorded bodies",
     idOf: ({ other }) => other.name,
   });
   for (const { donor, other } of bodies) {
     const effect = await effectAlone(route, other);
-    const mayWorkLater = effect === "refused" && donor.request.path === request.request.path;
-    const later = mayWorkLater && contract?.fingerprint !== "none" ? inPlaceOf(route, donor, other) : [];
+    const mayWorkLater = effect === "refused" && donor.request.path === route.request.request.path;
+    const later = mayWorkLater && route.contract?.fingerprint !== "none" ? inPlaceOf(route, donor, other) : [];
     const rule = ruleOfBody(effect);
     if (rule === undefined) plans.push(planOf(route, join(route, other)));
     else if (later.length > 0) plans.push(...later);

@@ -104,7 +104,7 @@ async function raceForLast(route: JourneyRoute, extent: Extent, maker?: JourneyR
  * Logs, caches, and idempotency-key tables do not count.
  */
 async function readsWhatItWrites(route: JourneyRoute, isWanted: (place: string) => boolean): Promise<boolean> {
-  const { points, trial } = await route.baselines.of([route.run.name]);
+  const { points, trial } = await route.baselines.of([route.name]);
   const { records } = route.run;
   const places = trial.end.changes.map(({ place }) => place).filter((one) => isWanted(one) && !records.includes(one));
   const reads = points.flatMap((one) => (one.at.kind === "read" || hasQuery(one) ? one.tables : []));

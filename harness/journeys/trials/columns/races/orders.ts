@@ -3,12 +3,10 @@
  * The comparison decides at how many points `--quick` pauses them in a race.
  */
 
-import type { StateChange } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
+import type { Changes } from "../../../play/clean/comparison.ts";
 import { sets } from "../../experiments/rivals/conflicts.ts";
-
-type Changes = readonly StateChange[];
 
 /**
  * How the result of request A and then B compares with that of B and then A:

@@ -33,8 +33,7 @@ const ONE_CUSTOMER = "the test has one customer, and no sign-up to repeat. Add a
 const MET_BEFORE = implied("met-in-other-race", "the two requests have met there in their race for another row");
 
 export async function tryPair(route: JourneyRoute, { other, conflicts }: Pair, extent: Extent): Promise<Outcome> {
-  const { request } = route;
-  const isOwn = other === request;
+  const isOwn = other === route.request;
   const races = new Races(route, extent);
   if (isOwn) await races.ofSecondOperations();
   const ends: ConflictEnd[] = [];

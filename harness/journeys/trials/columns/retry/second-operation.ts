@@ -115,7 +115,7 @@ function haveSameResult({ comparison }: JourneyRoute, one: CleanPlay, other: Cle
 }
 
 async function mismatchPlans(route: JourneyRoute, second: FixedRequest): Promise<readonly TrialPlan[]> {
-  const { trial } = await route.baselines.of([route.run.name, join(route, second)], {}, { isPatient: true });
+  const { trial } = await route.baselines.of([route.name, join(route, second)], {}, { isPatient: true });
   return trial.end.mismatchedCalls && route.run.judge.runsAgain(route.run.record(), trial) ? [planOf(trial.sent)] : [];
 }
 

@@ -8,13 +8,12 @@ import { askAboutUserHeaders } from "./user-headers.ts";
 import { otherUserPlans, secondCredentialPlans } from "./user-plans.ts";
 
 export async function tryOtherUsers(route: JourneyRoute): Promise<void> {
-  const { run } = route;
   const id = "its key from another user";
   if (!hasOwnKey(route)) return noteUnplayed(route, "user", id, whyNoKey(route));
   if (isShared(route, "caller")) noteUnplayed(route, "user", id, "the contract lets users share their keys");
   else {
-    await tryAll(run, await otherUserPlans(route));
+    await tryAll(route.run, await otherUserPlans(route));
     await askAboutUserHeaders(route);
   }
-  if (!run.hasFailed("repeat")) await tryAll(run, await secondCredentialPlans(route));
+  if (!route.run.hasFailed("repeat")) await tryAll(route.run, await secondCredentialPlans(route));
 }

@@ -132,7 +132,7 @@ function storesOwner({ request, run: { records } }: JourneyRoute): boolean {
 
 /** Whether `other` has an effect of its own when it is sent after the recorded request. */
 async function takesEffect(route: JourneyRoute, other: FixedRequest): Promise<boolean> {
-  const { trial } = await route.baselines.of([route.run.name, join(route, other)]);
+  const { trial } = await route.baselines.of([route.name, join(route, other)]);
   return route.run.judge.runsAgain(route.run.record(), trial);
 }
 

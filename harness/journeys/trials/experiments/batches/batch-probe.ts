@@ -18,8 +18,8 @@ export interface BatchProbe {
 }
 
 export function batchProbe(route: JourneyRoute, envelope: Envelope, hasJob: boolean): BatchProbe {
-  const { request, service, target, requests, checkpoints, learnt, plays } = route;
-  const setting = new RouteSetting(service, target, requests.main, checkpoints.get(undefined) ?? request.before);
+  const { request, requests, checkpoints, learnt, plays } = route;
+  const setting = new RouteSetting(route, requests.main, checkpoints.get(undefined) ?? request.before);
   setting.learnt.quietMs = learnt.quietMs;
   setting.plays.restoring = plays.restoring;
   const copies = new Map<string, string>();

@@ -84,7 +84,7 @@ async function playOrders(two: TwoFlows): Promise<ReadyFlows | string> {
 export async function inTurn(two: TwoFlows, side: Side, edit?: () => Promise<boolean>): Promise<Order> {
   const { route, flow, story } = two;
   let order: Order | undefined;
-  await route.plays.send(sequenceTrial("clean", [route.run.name], { story }), async (play) => {
+  await route.plays.send(sequenceTrial("clean", [route.name], { story }), async (play) => {
     order = [running(two, play, side), running(two, play, side === "first" ? "second" : "first")];
     if (edit && !(await edit())) return;
     for (const one of order) if ((await one.send(flow.steps)).stop) return;

@@ -28,7 +28,6 @@ export async function atLimits(
   route: JourneyRoute,
   { rivals, built }: Pick<NonNullable<Meeting["ready"]>, "rivals" | "built">,
 ): Promise<readonly Rivals[]> {
-  const { facts } = route.run;
   const members = [rivals.anchor, rivals.rival] as const;
   const stored = await storedOf(route, { members, from: rivals.start });
   if (stored.checked.length === 0 && !stored.numbers.remainders?.length) return [];
@@ -40,7 +39,7 @@ export async function atLimits(
   };
   const routes = members.map((name) => route.requests.named(name).route);
   const limits = await limitsOf(route, {
-    name: { id: routes.join(" with "), partner: routes.find((one) => one !== facts.route) },
+    name: { id: routes.join(" with "), partner: routes.find((one) => one !== route.run.facts.route) },
     stored,
     moves: stored.checked,
     amounts,

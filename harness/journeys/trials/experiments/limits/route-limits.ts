@@ -33,7 +33,6 @@ export async function limitsOf(
   route: JourneyRoute,
   { name, stored, moves, ...probe }: Wanted,
 ): Promise<readonly Limit[]> {
-  const { candidates } = route.run;
   const { searches, levels, ignored } = memoryOf(route.run);
   const { members, from, hasRoom, tables, numbers } = stored;
   const id = JSON.stringify([name, members, from.story, route.plays.restoring]);
@@ -60,7 +59,7 @@ export async function limitsOf(
   const unreached = hasRoom && found.limits.length === 0 ? countedInRedis(stored.steps, numbers.changes) : [];
   const unchecked = numbers.moves.flatMap((move) => (ids.includes(move.id) ? [] : move.id));
   accountFor(
-    candidates,
+    route.run.candidates,
     name,
     { free: areIgnored ? ids : found.free, open: [...found.open, ...unreached], unchecked },
     ids,

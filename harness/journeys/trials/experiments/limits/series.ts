@@ -25,7 +25,7 @@ export type SeriesKind = Pick<AfterRepeats, "raised" | "objects">;
 /** Recreates the checkpoint and the requests of a saved trial that starts after a series of requests. */
 export async function prepareSeries(route: JourneyRoute, limit: AfterRepeats): Promise<void> {
   const series = await seriesOf(route, limit);
-  if (series === null) throw new Failure("usage", `${route.run.name} can no longer be varied: run all of it again`);
+  if (series === null) throw new Failure("usage", `${route.name} can no longer be varied: run all of it again`);
   const { one, other, ...start } = await startAfter(route, series, limit);
   if (limit.edit) await route.baselines.of([one, other], start);
 }
@@ -35,7 +35,7 @@ export async function storedOfSeries(route: JourneyRoute, series: Series, start:
   const { nth, from } = series;
   const { repeats, objects } = start;
   // Use the recorded request as the first of the two, not a copy. Other trials can then reuse its cached baseline runs.
-  if (repeats === 0) return storedOf(route, { members: [route.run.name, join(route, nth(objects ? 2 : 1))], from });
+  if (repeats === 0) return storedOf(route, { members: [route.name, join(route, nth(objects ? 2 : 1))], from });
   const { one, other, ...after } = await startAfter(route, series, { repeats, hasRoom: true });
   return storedOf(route, { members: [one, other], from: after });
 }

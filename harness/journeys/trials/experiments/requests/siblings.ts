@@ -60,7 +60,7 @@ export async function distinctSiblingsOf(route: JourneyRoute, request: JourneyRe
     [() => one, ...withNewValues(one)].map((nth) => (number) => withNewKey({ ...one, ...nth(number) }, number));
   const ways = request.key === undefined || isSealed(request) ? [] : waysOf(route.request);
   for (const [at, nth] of ways.entries()) {
-    const { play, trial } = await route.baselines.of([route.run.name, join(route, nth(1))]);
+    const { play, trial } = await route.baselines.of([route.name, join(route, nth(1))]);
     const { length } = itemsIn(writtenRows(route.request));
     const addsItem = length > 0 && itemsIn(play.rows).length > length;
     if (play.open.length === 0 && (addsItem || route.run.judge.runsAgain(route.run.record(), trial)))

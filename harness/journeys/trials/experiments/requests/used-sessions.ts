@@ -36,7 +36,6 @@ type Pair = readonly [first: string, second: string];
  * If so, the report notes the skipped race.
  */
 export async function isRefusedForSession(route: JourneyRoute, pair: Pair, start: Start = {}): Promise<boolean> {
-  const { omitted, facts } = route.run;
   const { play } = await route.baselines.of(pair, start);
   const [[first, refusal], second] = [play.outcomes, route.requests.named(pair[1])];
   if (String(play.open) !== second.name || first?.kind !== "responded" || refusal?.kind !== "responded") return false;
@@ -45,8 +44,8 @@ export async function isRefusedForSession(route: JourneyRoute, pair: Pair, start
   const inOwnSession = (before: readonly string[]) => succeedsInOwnSession(route, before, second, tokens, start);
   // If the second request works alone in a fresh session, but not after the first, a real limit refuses it too.
   if (!(await inOwnSession([pair[0]])) && (await inOwnSession([]))) return false;
-  omitted.add(
-    `${facts.route} did not race with another request of its session, because its response ends that session`,
+  route.run.omitted.add(
+    `${route.run.facts.route} did not race with another request of its session, because its response ends that session`,
   );
   return true;
 }

@@ -44,7 +44,7 @@ export async function buildRival(route: JourneyRoute, setup: Setup): Promise<Bui
 
 /** Registers the checkpoint before a recorded request. */
 export function startBefore(route: JourneyRoute, name: string): { readonly story?: string } {
-  if (name === route.run.name) return {};
+  if (name === route.name) return {};
   route.checkpoints.set(`before ${name}`, recordingOf(route).named(name).before);
   return { story: `before ${name}` };
 }

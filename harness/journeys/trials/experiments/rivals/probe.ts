@@ -94,8 +94,8 @@ export class Probe {
     // The first request of the race no longer works after we prepared the second one. If the preparation changed the
     // row that both use, they cannot race. Otherwise the cause may be unrelated to that row: for example, a new sign-in
     // may have ended the first request's session.
-    const [{ status } = { status: 0 }] = (await this.#route.baselines.of([rivals.anchor], rivals.start)).trial.end
-      .responses;
+    const { trial } = await this.#route.baselines.of([rivals.anchor], rivals.start);
+    const [{ status } = { status: 0 }] = trial.end.responses;
     if (status !== 401 && built.sent.some((one) => this.#meets(writtenRows(one)))) return { is: "apart" };
     return { is: "unready", problem: `${anchor.request.route} no longer worked after the setup of its rival` };
   }
@@ -127,11 +127,11 @@ export class Probe {
   async #anchorWorks(rivals: Rivals): Promise<boolean> {
     const { anchor, start } = rivals;
     const alone = await this.#route.baselines.of([anchor], start);
+    const { request } = this.#candidate.anchor;
     const isUntouched = this.#candidate.setup.prerequisites.length === 0;
-    if (isUntouched && alone.play.open.length > 0)
-      throw new UnsteadyRival(this.#candidate.anchor.request.route, rivals);
+    if (isUntouched && alone.play.open.length > 0) throw new UnsteadyRival(request.route, rivals);
     // A request with a background job need not have written the contested row yet, because the job may write it later.
-    const hasJob = this.#candidate.anchor.request.steps.some(({ at }) => at.isLate);
+    const hasJob = request.steps.some(({ at }) => at.isLate);
     return hasWorked(alone) && (isUntouched || hasJob || this.#meets(alone.play.rows));
   }
 

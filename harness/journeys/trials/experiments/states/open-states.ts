@@ -42,11 +42,10 @@ function kindsOf(route: JourneyRoute): readonly ObjectKind[] {
 }
 
 export function noteUnreached(route: JourneyRoute, all: readonly Explored[], situation: SituationId): void {
-  const { candidates } = route.run;
-  for (const { cut } of kindsOf(route)) candidates.leaveRest(cut, situation);
+  for (const { cut } of kindsOf(route)) route.run.candidates.leaveRest(cut, situation);
   if (situation === "retry" && all.length > 0) settleAlikeRequests(route);
   for (const { walker, search } of all.filter((one) => one.search.bound))
-    candidates.leaveOpen(
+    route.run.candidates.leaveOpen(
       { situation, id: `the further states of ${walker.kind.name}` },
       `the search of ${walker.kind.name} stopped at ${search.bound}. Split its requests among several journeys`,
     );

@@ -117,12 +117,11 @@ export class Sender {
   }
 
   async #playAt(checkpoint: Checkpoint, options: RestoreOptions): Promise<Play> {
-    const { name, requests, checkpoints, plays } = this.route;
     const open = this.#open;
     this.#open = undefined;
-    const isUntouched = open?.playCount === this.#playCount && open.play.setting.requests === requests;
+    const isUntouched = open?.playCount === this.#playCount && open.play.setting.requests === this.route.requests;
     if (isUntouched && open.checkpoint === checkpoint) return open.play;
-    checkpoints.set(STORY, checkpoint);
-    return plays.begin(sequenceTrial("clean", [name], { story: STORY }), options);
+    this.route.checkpoints.set(STORY, checkpoint);
+    return this.route.plays.begin(sequenceTrial("clean", [this.route.name], { story: STORY }), options);
   }
 }

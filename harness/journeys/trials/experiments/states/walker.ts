@@ -85,7 +85,7 @@ export class Walker {
     if (this.#start) return this.#start;
     const { sender, kind } = this;
     for (const action of kind.actions.filter((one) => !this.supplies.has(one))) {
-      if (sender.route.run.turn.isOver) sender.route.run.turn.yield();
+      sender.route.run.turn.yieldIfOver();
       const { supplies, limit } = await measureAction(sender, kind, action, this.saved);
       this.supplies.set(action, supplies);
       this.limits.set(action, limit);
@@ -101,7 +101,7 @@ export class Walker {
 
   async #send(from: Visit, step: Step): Promise<Passage | undefined> {
     const { sender } = this;
-    if (sender.route.run.turn.isOver) sender.route.run.turn.yield();
+    sender.route.run.turn.yieldIfOver();
     const { action, way } = step;
     const earlier = from.path.filter((one) => one.step.action === action);
     const use =
