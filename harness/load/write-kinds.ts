@@ -2,7 +2,7 @@
  * The kinds of write that the operations of a load make, including their handlers and jobs. They are taken from the
  * samples.
  */
-import { grouped } from "../core/grouped.ts";
+import { firstOfEach, grouped } from "../core/grouped.ts";
 import type { WriteKind } from "../model/run/controls.ts";
 import { isPattern } from "../model/run/writes.ts";
 import { kindOfWork } from "../operations/probes/tables/lateness.ts";
@@ -24,7 +24,7 @@ export function writeKindsOf(samples: readonly SeenSample[]): readonly SampledWr
       2 * same.length > own.length ? { ...same[0], isOfJob: same.some(({ isOfJob }) => isOfJob) } : [],
     ),
   );
-  return [...grouped(usual, (one) => `${one.isOfJob} ${writeText(one)}`).values()].map(([first]) => first);
+  return firstOfEach(usual, (one) => `${one.isOfJob} ${writeText(one)}`);
 }
 
 /** Describes a kind of write, such as "an update of orders (status)". */

@@ -1,5 +1,5 @@
 /** Plans the faults of a journey load that target a specific database write or outgoing call. */
-import { grouped } from "../../core/grouped.ts";
+import { firstOfEach } from "../../core/grouped.ts";
 import { isPattern } from "../../model/run/writes.ts";
 import type { Aim } from "../aimed-faults.ts";
 import { type SampledWrite, writeText } from "../write-kinds.ts";
@@ -36,5 +36,5 @@ function writesOf(steps: readonly JourneyStep[], { changes, roles }: ReadyJourne
   const commits = steps
     .flatMap(({ places }) => all.findLast(({ table }) => places.includes(table) && roles.isEffect(table)) ?? [])
     .map((one) => ({ ...one, isCommit: true }));
-  return [...grouped([...all, ...commits], writeText).values()].map(([first]) => first);
+  return firstOfEach([...all, ...commits], writeText);
 }

@@ -17,6 +17,7 @@ import { slotsIn, templatesOf } from "../../http/actions/templates.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
 import { AMOUNT } from "../../model/text/amounts.ts";
 import { epochMsOf, TIME } from "../../model/text/dates.ts";
+import { UUID } from "../../model/text/ids.ts";
 
 interface Exchange {
   readonly request: HttpRequest;
@@ -41,7 +42,7 @@ interface Offered {
 }
 
 const WHOLE_TIME = new RegExp(`^(?:${TIME.source})$`);
-const WORD = /([\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|[a-z\d]+)/i;
+const WORD = new RegExp(`(${UUID}|[a-z0-9]+)`, "i");
 const SHORT = /^-?[\d.]{1,6}$/;
 /** Fields with such a name get a new value for each user from the first try on. */
 const OF_A_USER = /mail|user|login|customer|account|tenant|member|owner|phone|nonce/i;

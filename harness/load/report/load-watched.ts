@@ -1,5 +1,6 @@
 /** Merges and formats the lists of tables, dependencies, and queries in which a load looked for effects. */
 
+import { firstOfEach } from "../../core/grouped.ts";
 import { counted } from "../../report/reporters/counted.ts";
 import { isQuestion, questionLines } from "../../report/reporters/questions.ts";
 import { remarkText, unjudgedRemarks } from "../../report/reporters/remarks.ts";
@@ -17,7 +18,7 @@ export function joinedWatched(one: Watched, other: Watched): Watched {
   const union = (list: "tables" | "dependencies" | "queries" | "omitted"): string[] => [
     ...new Set([...one[list], ...other[list]]),
   ];
-  const footprints = distinct(
+  const footprints = firstOfEach(
     [...(one.footprints ?? []), ...(other.footprints ?? [])],
     ({ operation, name, role }) => `${operation} ${name} ${role}`,
   );
@@ -37,7 +38,7 @@ export function joinedWatched(one: Watched, other: Watched): Watched {
  * kinds.
  */
 export function joinedWarnings(all: readonly Warning[]): Warning[] {
-  return distinct(
+  return firstOfEach(
     all.flatMap((one) => one.joins ?? one),
     ({ name, harms, message }) => (name === undefined ? message.replaceAll(/\d+|(?<=\w)s\b/g, "") : `${name} ${harms}`),
   );
@@ -104,10 +105,4 @@ function defaultLimitLines({ steps, thresholds, result }: LoadReport): readonly 
   const limit = steps.find(({ kind, keepsUp, missed }) => kind === "rate" && keepsUp && isDefault(missed))?.missed;
   if (limit === undefined || result !== "pass") return [];
   return [`${limit} is a default limit, which does not fail a load. To enforce it: --threshold '${limit}'`];
-}
-
-function distinct<One>(all: readonly One[], keyOf: (one: One) => string): One[] {
-  const first = new Map<string, One>();
-  for (const one of all) if (!first.has(keyOf(one))) first.set(keyOf(one), one);
-  return [...first.values()];
 }

@@ -5,6 +5,7 @@
 import { readdirSync, type Stats, statSync } from "node:fs";
 import { isAbsolute, join, relative } from "node:path";
 import { Failure } from "../../core/fail.ts";
+import { orElse } from "../../core/or-else.ts";
 import type { Mount, Project } from "./project.ts";
 
 export interface PlannedMount {
@@ -135,19 +136,11 @@ function isWithin(folder: string, path: string): boolean {
 }
 
 function factsOf(path: string): Stats | undefined {
-  try {
-    return statSync(path);
-  } catch {
-    // The path is missing, or only a database's system user may read it.
-    return undefined;
-  }
+  // The path is missing, or only a database's system user may read it.
+  return orElse(() => statSync(path), undefined);
 }
 
 /** Lists a folder. Returns an empty list if the folder cannot be read. */
 export function entriesOf(folder: string) {
-  try {
-    return readdirSync(folder, { withFileTypes: true });
-  } catch {
-    return [];
-  }
+  return orElse(() => readdirSync(folder, { withFileTypes: true }), []);
 }

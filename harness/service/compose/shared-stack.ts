@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { Failure } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import { passwordIn } from "../../model/target/secrets.ts";
+import { SECRET_OF_CONTAINER } from "../../model/text/secret-names.ts";
 import { unlessAborted } from "../abort.ts";
 import { LABEL } from "../containers/container.ts";
 import type { EnvironmentOptions } from "../environment-options.ts";
@@ -17,7 +18,6 @@ import { Stack } from "./stack.ts";
 
 /** The timeout for removing a stack. A busy Docker engine needs about a second per container. */
 const REMOVE_MS = 120_000;
-const SECRET_NAME = /PASS|SECRET|TOKEN|KEY$/i;
 /** Shorter secrets are not redacted, because that would make the logs unreadable. */
 const SECRET_LENGTH_MIN = 6;
 
@@ -76,7 +76,7 @@ export class SharedStack {
 function secretsIn({ services, secrets = {} }: Project): readonly string[] {
   const variables = Object.values(services).flatMap((service) => Object.entries(variablesOf(service)));
   const texts = [
-    ...variables.flatMap(([name, text]) => (SECRET_NAME.test(name) ? [text] : passwordIn(text))),
+    ...variables.flatMap(([name, text]) => (SECRET_OF_CONTAINER.test(name) ? [text] : passwordIn(text))),
     ...Object.values(secrets).flatMap(({ content }) => content ?? []),
   ];
   return [...new Set(texts)]

@@ -8,6 +8,7 @@ import { join } from "node:path";
 import type { Duplex, Readable, Writable } from "node:stream";
 import { pathToFileURL } from "node:url";
 import { messageOf } from "../../core/fail.ts";
+import { orElse } from "../../core/or-else.ts";
 import { correctSearch, type EngineSearch } from "./engine-search.ts";
 
 interface Container {
@@ -140,11 +141,7 @@ function corrected(path: string): EngineSearch {
 }
 
 function resolved(place: string | URL): string | null {
-  try {
-    return createRequire(place).resolve(NAME);
-  } catch {
-    return null;
-  }
+  return orElse(() => createRequire(place).resolve(NAME), null);
 }
 
 /**

@@ -7,6 +7,7 @@ import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "no
 import { copyFile, mkdir, readdir } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
 import { Failure } from "../../core/fail.ts";
+import { orElse } from "../../core/or-else.ts";
 import { copyBaseOf } from "../../core/user-paths.ts";
 import type { Variables } from "../../model/run/controls.ts";
 import type { NewCalls } from "../../model/target/selection.ts";
@@ -81,12 +82,8 @@ export class LineHook implements Disposable {
    * has ended.
    */
   get isLoaded(): boolean {
-    try {
-      return readdirSync(join(this.#directory, "loaded")).length > 0;
-    } catch {
-      // The folder may be gone, because an environment can be removed before its trials are written to the history.
-      return false;
-    }
+    // The folder may be gone, because an environment can be removed before its trials are written to the history.
+    return orElse(() => readdirSync(join(this.#directory, "loaded")).length > 0, false);
   }
 
   /** Makes each process that starts from now on report when it first runs one of these newly added function calls. */

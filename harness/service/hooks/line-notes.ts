@@ -3,6 +3,7 @@
  * unchanged.
  */
 import { z } from "zod";
+import { orElse } from "../../core/or-else.ts";
 import type { StepSource } from "../../model/run/trace.ts";
 
 const origin = {
@@ -45,12 +46,8 @@ export type LineNote = z.output<typeof lineNote>;
 
 export function notesIn(lines: readonly string[]): readonly LineNote[] {
   return lines.flatMap((line) => {
-    try {
-      return lineNote.safeParse(JSON.parse(line)).data ?? [];
-    } catch {
-      // Skip the line. It may be incomplete because the process was killed.
-      return [];
-    }
+    // Skip the line. It may be incomplete because the process was killed.
+    return orElse(() => lineNote.safeParse(JSON.parse(line)).data ?? [], []);
   });
 }
 

@@ -1,6 +1,7 @@
 /** Finds the objects that a call to the user's own mock refers to. Calls that share none are treated as independent. */
 import { unescape as unescaped } from "node:querystring";
 import { bodyFields, type Fields, fieldText, formFields } from "../../model/client/request-fields.ts";
+import { ID_IN_CALL } from "../../model/text/ids.ts";
 import { digestOf } from "../processor/keyed-request.ts";
 import type { Incoming, Reply } from "../processor/processor-server.ts";
 import type { SeenCall } from "./seen-call.ts";
@@ -8,8 +9,6 @@ import type { SeenCall } from "./seen-call.ts";
 const NAMING_FIELD = /([/_-](id|ids\/\d+|ref|reference|key|number|email|account|sku)|[a-z](Id|ID|Ref|Reference))$/;
 const REFERENCE =
   /ref(erence)?(_?(id|no|number))?$|external|idempot|metadata|(order|request|transaction|correlation)_?(id|no|number)$/i;
-/** Matches a likely id: a value with a digit that is not a time, an amount, or a sentence. */
-const LONG_ID = /^(?!\d{4}-\d\d-\d\d|[\d.]+$)(?=.*\d)[\w.:@-]{8,200}$/;
 
 export interface Subject {
   readonly route: string;
@@ -60,5 +59,7 @@ export function bearsOn(write: Subject, names: ReadonlySet<string>, call: Subjec
 
 function namesIn(fields: Fields): ReadonlyMap<string, string> {
   const all = [...fields.keys()].map((pointer) => [pointer, fieldText(fields, pointer) ?? ""] as const);
-  return new Map(all.filter(([pointer, value]) => value !== "" && (NAMING_FIELD.test(pointer) || LONG_ID.test(value))));
+  return new Map(
+    all.filter(([pointer, value]) => value !== "" && (NAMING_FIELD.test(pointer) || ID_IN_CALL.test(value))),
+  );
 }

@@ -2,6 +2,7 @@
 import { randomInt } from "node:crypto";
 import { parseJson } from "../../core/json.ts";
 import type { DependencyFile, DocumentedRoute } from "../../model/target/target-dependencies.ts";
+import { isUuid } from "../../model/text/ids.ts";
 import type { Incoming } from "../processor/processor-server.ts";
 import { idDigits, seededBytes } from "./id-source.ts";
 import { type Executed, type Handler, newId } from "./preset.ts";
@@ -9,7 +10,6 @@ import { type Executed, type Handler, newId } from "./preset.ts";
 type Fields = Readonly<Record<string, unknown>>;
 
 const ID = /^id$|_id$|[a-z](Id|ID)$/;
-const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 /** The range of generated numeric ids. They fit a 32-bit column, and are too long to match another value by chance. */
 const NUMBERS = { from: 100_000_000, to: 1_000_000_000 };
 let lastNumber = randomInt(NUMBERS.from, NUMBERS.to);
@@ -69,7 +69,7 @@ function executed({ status, type, body }: DocumentedRoute, sent: Fields, isRead:
 }
 
 function idLike(example: unknown): string | number {
-  if (typeof example === "string") return UUID.test(example) ? newUuid() : newId("id");
+  if (typeof example === "string") return isUuid(example) ? newUuid() : newId("id");
   const seeded = seededBytes();
   if (seeded !== null) return NUMBERS.from + (seeded.readUInt32BE() % (NUMBERS.to - NUMBERS.from));
   lastNumber += 1;

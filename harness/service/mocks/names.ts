@@ -2,9 +2,10 @@
  * Finds the strings in a text that can identify an operation: Idemproof's markers, UUIDs, hashes, and other long ids.
  */
 import { unescape as decoded } from "node:querystring";
+import { UUID } from "../../model/text/ids.ts";
 import type { Incoming } from "../processor/processor-server.ts";
 
-const WORDS = /ip[0-9a-f]{8}-[0-9a-fw][0-9a-f]{15}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[a-z0-9]{12,}/g;
+const WORDS = new RegExp(`ip[0-9a-f]{8}-[0-9a-fw][0-9a-f]{15}|${UUID}|[a-z0-9]{12,}`, "g");
 /**
  * Only this much text is searched. A call or a response may carry a large document, and ids are usually near the start.
  */

@@ -1,11 +1,11 @@
 /** Records the calls to the user's own mock, and its responses. A restore does not reset this record. */
 import { randomBytes, randomInt, randomUUID } from "node:crypto";
 import type { KeyPlace } from "../../model/target/target-dependencies.ts";
+import { isUuid } from "../../model/text/ids.ts";
 import type { Incoming, Reply } from "../processor/processor-server.ts";
 import { bearsOn, type Subject } from "./call-subject.ts";
 import { forwardedReply } from "./declared-routes.ts";
 
-const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 /**
  * The prefix of a key that is always kept. Beyond it, the suffix replaces the end, because providers limit a key's
  * length.
@@ -101,7 +101,5 @@ export class OwnServer implements Disposable {
 export function otherLike(key: string): string {
   if (/^\d+$/.test(key)) return key.replace(/\B\d/g, () => String(randomInt(10)));
   const suffix = randomBytes(SUFFIX_BYTES).toString("hex");
-  return UUID.test(key)
-    ? randomUUID()
-    : key.slice(0, Math.max(KEPT_KEY_CHARACTERS, key.length - suffix.length)) + suffix;
+  return isUuid(key) ? randomUUID() : key.slice(0, Math.max(KEPT_KEY_CHARACTERS, key.length - suffix.length)) + suffix;
 }

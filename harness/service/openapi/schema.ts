@@ -1,6 +1,7 @@
 /** The fields that a JSON schema describes, and a value that fits it. */
 import { sample } from "openapi-sampler";
 import { isMap, pointerTo } from "../../core/json.ts";
+import { orElse } from "../../core/or-else.ts";
 import { listOf, mapOf } from "./document.ts";
 import type { Written } from "./written.ts";
 
@@ -68,12 +69,8 @@ export function sampleOf(schema: unknown, fields: keyof typeof SAMPLE_LEVELS_MAX
     skipNonRequired: fields === "required",
     maxSampleDepth: SAMPLE_LEVELS_MAX[fields],
   };
-  try {
-    return JSON.parse(JSON.stringify(sample(mapOf(schema), options)));
-  } catch {
-    // The caller falls back to an empty body, which the user can see and replace.
-    return undefined;
-  }
+  // The caller falls back to an empty body, which the user can see and replace.
+  return orElse(() => JSON.parse(JSON.stringify(sample(mapOf(schema), options))), undefined);
 }
 
 /** The example of a body or a parameter. */

@@ -1,5 +1,6 @@
 /** Reads the CPU time, state, and children of processes from Linux's `/proc`. */
 import { readdirSync, readFileSync } from "node:fs";
+import { orElse } from "../../core/or-else.ts";
 
 /** Linux reports times in hundredths of a second, whatever its own tick is. */
 const TICK_MS = 10;
@@ -57,11 +58,7 @@ function membersOf(group: number): readonly string[] {
 
 /** The numbered entries of a folder in `/proc`: processes, threads, or descriptors. */
 export function idsIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder).filter((name) => /^\d+$/.test(name));
-  } catch {
-    return [];
-  }
+  return orElse(() => readdirSync(folder).filter((name) => /^\d+$/.test(name)), []);
 }
 
 /**

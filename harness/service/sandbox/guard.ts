@@ -180,9 +180,5 @@ async function addressesOf(hosts: ReadonlySet<string>): Promise<readonly string[
 }
 
 function programOf(thread: number): string {
-  try {
-    return readFileSync(`/proc/${thread}/comm`, "utf8").trim();
-  } catch {
-    return `process ${thread}`;
-  }
+  return orElse(() => readFileSync(`/proc/${thread}/comm`, "utf8").trim(), `process ${thread}`);
 }

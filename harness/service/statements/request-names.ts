@@ -6,9 +6,10 @@
 import { NameIndex, type NameOwner } from "../../model/run/name-index.ts";
 import { namesOfKey } from "../../model/target/key-forms.ts";
 import type { Attempt } from "../../model/target/operation.ts";
+import { UUID } from "../../model/text/ids.ts";
 
 /** Matches Idemproof's operation markers, UUIDs, and hashes. */
-const NAMES = /ip[0-9a-f]{8}-[0-9a-f]{16}|[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{32,128}/gi;
+const NAMES = new RegExp(`ip[0-9a-f]{8}-[0-9a-f]{16}|${UUID}|[0-9a-f]{32,128}`, "gi");
 /**
  * The minimum length of an id that identifies a request. A shorter id may equal an amount or another value by chance.
  */

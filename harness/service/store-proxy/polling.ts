@@ -3,6 +3,7 @@
  * would never end.
  */
 import type { Side } from "../../model/run/interleaving.ts";
+import { changesRows } from "../../model/text/sql.ts";
 import { rowsIn } from "./held-session.ts";
 import { lockedBy, publishes, type Statement } from "./statement.ts";
 
@@ -67,5 +68,5 @@ function roundOf(
 }
 
 function hasChangedRows({ statement, result }: FinishedStep): boolean {
-  return /^(insert|update|delete|merge)\b/.test(statement.text) && (rowsIn(result) ?? 0) > 0;
+  return changesRows(statement.text) && (rowsIn(result) ?? 0) > 0;
 }

@@ -3,12 +3,13 @@
  * runs in production.
  */
 import type { StatementFault } from "../../model/run/statement-fault.ts";
+import { ROW_LOCK, startsTransaction } from "../../model/text/sql.ts";
 import type { Statement } from "./statement.ts";
 
 /** The isolation levels at which PostgreSQL can report a serialization failure. */
 export type SnapshotLevel = "repeatable read" | "serializable";
 
-const WAITS_FOR_ROWS = /\b(for (no key |key )?(update|share)|lock in share mode)\b(?!.*\b(skip locked|nowait)\b)/;
+const WAITS_FOR_ROWS = new RegExp(String.raw`(${ROW_LOCK.source})(?!.*\b(skip locked|nowait)\b)`);
 const WAITS_FOR_ADVISORY_LOCK = /\bpg_advisory_(xact_)?lock(_shared)?\(/;
 /** Matches the built-in SQL functions that write to no table. */
 const WRITES_NO_TABLE = /^pg_|_lock$|_locks$|^(set_config|nextval|setval)$/;
@@ -17,7 +18,7 @@ export function sqlFaults(statement: Statement, level?: SnapshotLevel): readonly
   const { kind, text } = statement;
   // Inject no fault into a batch that starts with `begin`. A real error would follow the `begin`, which the proxy
   // cannot send separately.
-  if (/^(begin|start)\b/.test(text)) return [];
+  if (startsTransaction(text)) return [];
   if (kind === "commit")
     return level === "serializable" ? ["write-refused", "serialization-failure"] : ["write-refused"];
   const writes = mayWrite(statement);

@@ -5,6 +5,7 @@
 import type { Socket } from "node:net";
 import type { SecureContext } from "node:tls";
 import type { Refusal } from "../../model/run/statement-fault.ts";
+import { startsTransaction } from "../../model/text/sql.ts";
 import type { Command, Dialect, DialectClass, Part } from "./dialect.ts";
 import type { HeldSession, SentStatement, SessionEvents, Step, StepResult } from "./held-session.ts";
 import { COMMIT, isEnd, lockedBy } from "./statement.ts";
@@ -228,7 +229,7 @@ export class ProxiedSession implements HeldSession {
 
   #snapshotOf({ statement }: Part): Step["snapshot"] {
     const { isAutocommit = true, usesSnapshots } = this.#dialect;
-    const isInTransaction = this.isInTransaction || !isAutocommit || /^(begin|start)\b/.test(statement.text);
+    const isInTransaction = this.isInTransaction || !isAutocommit || startsTransaction(statement.text);
     if (!isInTransaction || this.#hasRead || isEnd(statement)) return undefined;
     return usesSnapshots ? "taken" : "by-default";
   }

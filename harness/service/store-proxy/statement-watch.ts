@@ -4,6 +4,7 @@
  */
 
 import type { Refusal } from "../../model/run/statement-fault.ts";
+import { ROW_LOCK } from "../../model/text/sql.ts";
 import type { HeldSession, Step, StepResult } from "./held-session.ts";
 import { rowsIn } from "./held-session.ts";
 import type { StoreProxy } from "./store-proxy.ts";
@@ -146,7 +147,7 @@ export function placeWrittenBy({ step, name }: Passing, result: StepResult): str
   if (kind !== "write" || step.isSplitCommit || isIdle) return undefined;
   if (namesKeys) return `${step.session.database} (${text.replace(/ .*/s, "")})`;
   // A locking `select` is classed as a write only because of its lock. Its function calls are assumed not to write.
-  const callsWriter = calls.length > 0 && !/\bfor (no key |key )?(update|share)\b|\block in share mode\b/.test(text);
+  const callsWriter = calls.length > 0 && !ROW_LOCK.test(text);
   if (/^select\b/.test(text)) return callsWriter ? `${calls.join(", ")}()` : undefined;
   return writes[0] ?? shortName(name);
 }

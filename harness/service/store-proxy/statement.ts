@@ -5,6 +5,7 @@
 
 import { onceForText } from "../../core/once-for.ts";
 import { afterMark, afterQuotes, lineEnd, withQuotedParts } from "../../core/quoted.ts";
+import { changesRows, ROW_LOCK } from "../../model/text/sql.ts";
 import { isPlainFunction, readsNoData } from "./sql-builtins.ts";
 import { type SqlNames, sqlNames } from "./sql-names.ts";
 import { READ_BYTES_MAX } from "./unreadable.ts";
@@ -47,8 +48,6 @@ const ROLLBACK = /^(rollback|abort)\b(?!.*\bto\b)/;
 const SAVEPOINT = /^(savepoint|release|rollback\b.*\bto)\b/;
 
 const QUERY = /^[( ]*(select|with|values|table)\b|^set @/;
-const CHANGE = /^(insert|update|delete|merge)\b/;
-const ROW_LOCK = /\bfor (no key |key )?(update|share)\b|\block in share mode\b/;
 
 /** A cache, because a service sends the same few statements often. */
 const known = new Map<string, Statement>();
@@ -91,7 +90,7 @@ function read(sql: string): Statement {
   if (COMMITS.test(text)) return { ...nothing, kind: "commit" };
   if (ROLLBACK.test(text)) return { ...nothing, kind: "rollback" };
   const names = sqlNames(text);
-  const isUnderstood = QUERY.test(text) || (CHANGE.test(text) && names.writes.length > 0);
+  const isUnderstood = QUERY.test(text) || (changesRows(text) && names.writes.length > 0);
   return statementOf(text, names, { isUnderstood, takesLocks: ROW_LOCK.test(text) });
 }
 

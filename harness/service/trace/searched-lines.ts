@@ -7,6 +7,7 @@ import { onceFor } from "../../core/once-for.ts";
 import type { SourceLine } from "../../core/source-line.ts";
 import type { Trace, TracedStep } from "../../model/run/trace.ts";
 import type { Target } from "../../model/target/target.ts";
+import { isDataStatement } from "../../model/text/sql.ts";
 import { handlerFinder } from "../hooks/jvm-handlers.ts";
 import { repositoryOf } from "../hooks/line-hook.ts";
 
@@ -15,7 +16,6 @@ export interface Text {
   readonly text: string;
 }
 
-const SQL = /^(select|with|insert|update|delete|merge|replace|call) /;
 const TOKEN = /\$\d+|\w+|[^\s"`]/g;
 /** Matches what source code may have between two SQL tokens: white space, quotes, and string concatenation. */
 const GAP = '(?:[\\s"`+]|\\\\[nt"]|::\\w+)*';
@@ -44,7 +44,8 @@ export function withHandler(trace: Trace, route: string, target: Target): Trace 
 export function withSearchedLines(steps: readonly TracedStep[], target: Target): readonly TracedStep[] {
   if (target.file.start?.lines === false || steps.some(({ source }) => source)) return steps;
   return steps.map((step) => {
-    const text = step.type === "call" ? step.route : step.type === "statement" && SQL.test(step.text) && step.text;
+    const text =
+      step.type === "call" ? step.route : step.type === "statement" && isDataStatement(step.text) && step.text;
     const line = text ? finders(target)(text) : undefined;
     return line ? { ...step, source: [line], isSearched: true } : step;
   });

@@ -1,7 +1,7 @@
 /** Reads the line hook's notes, and picks the most useful source lines for each statement. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { grouped } from "../../core/grouped.ts";
+import { firstOfEach, grouped } from "../../core/grouped.ts";
 import { CALLERS_MAX, lineText, type Source, type SourceLine } from "../../core/source-line.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { LineNote } from "../hooks/line-notes.ts";
@@ -78,7 +78,7 @@ export class SentLines {
 
   #sourceOf(sent: Sent): Source {
     const lines = this.#withOwnFrame(this.#withoutDetours(this.#withoutWrappers(sent)));
-    const source = [...grouped(lines, lineText).values()].map(([first]) => first);
+    const source = firstOfEach(lines, lineText);
     // Stop at a line that cannot be read. Its file may be build output that exists only in the project's copy.
     const unknown = source.findIndex((one) => !isInstalled(one) && this.#linesOf(one.file)[one.line - 1] === undefined);
     return unknown < 0 ? source : source.slice(0, unknown);

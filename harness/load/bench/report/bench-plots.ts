@@ -33,7 +33,7 @@ export function percentilesPlot({ targets }: BenchReport): string {
  * Maps a percentile to a logarithmic x position. p90, p99, and p99.9 are equally far apart, because the tail matters
  * most.
  */
-function nines(share: number): number {
+export function nines(share: number): number {
   return -Math.log10(1 - share);
 }
 

@@ -3,6 +3,7 @@
  * only set the order and the field names, so this works for any language. An experiment picks the right shape.
  */
 import { isMap } from "../../../core/json.ts";
+import { distinct } from "../../../http/samples/sample.ts";
 import type { SourceText } from "../../../model/target/target.ts";
 import type { FixedResponse } from "../../../model/target/target-dependencies.ts";
 import { bodyWith, listIn } from "./found-body.ts";
@@ -141,8 +142,4 @@ export function likelyEmptyList(sources: readonly SourceText[], route: string): 
   const words = wordsNear(sources, route);
   const [body] = foundBodies(route, words);
   return route.startsWith("GET ") && words.readsList && listIn(body) ? bodyWith(body, []) : undefined;
-}
-
-function distinct<Value>(all: readonly Value[]): readonly Value[] {
-  return [...new Map(all.map((one) => [JSON.stringify(one), one])).values()];
 }

@@ -1,6 +1,7 @@
 /** The objects that calls have created at a mock. Each has the fields of its call and of its response. */
 import { isMap, parseJson, stepsOf } from "../../../core/json.ts";
 import { bodyFields, type Fields, fieldText } from "../../../model/client/request-fields.ts";
+import { AMOUNT } from "../../../model/text/amounts.ts";
 import type { Incoming } from "../../processor/processor-server.ts";
 import { type SavedEntries, SavedMap } from "../../processor/saved-map.ts";
 import type { Executed } from "../preset.ts";
@@ -152,7 +153,7 @@ function nested(fields: Fields): Members {
   };
   return [...fields.keys()].filter(Boolean).reduce((all, pointer) => {
     const text = fieldText(fields, pointer);
-    const isAmount = /amount|quantity/i.test(pointer) && /^\d+$/.test(text ?? "");
+    const isAmount = AMOUNT.test(pointer) && /^\d+$/.test(text ?? "");
     return put(all, stepsOf(pointer), isAmount ? Number(text) : text) as Members;
   }, {});
 }

@@ -5,14 +5,14 @@
 import { NameIndex, type NameOwner } from "../../../model/run/name-index.ts";
 import { CLOCK_MARGIN_MS } from "../../../model/run/tolerances.ts";
 import type { Attempt, Outcome } from "../../../model/target/operation.ts";
+import { startsWithDate } from "../../../model/text/dates.ts";
+import { UUID, UUID_CHARACTERS } from "../../../model/text/ids.ts";
 
-const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g;
+const UUIDS = new RegExp(UUID, "g");
 /** Matches a hash or a UUID in plain hex, even after a prefix such as the `\x` of a binary column. */
 const HEX = /[0-9a-f]{32,}/gi;
 /** Words need at least 12 characters, because shorter ones can match by chance. */
 const WORD = /[\w-]{12,}/g;
-/** Matches dates and numeric timestamps, which are not ids. */
-const TIME = /^(\d{4}-\d\d-\d\d|\d{1,15}$)/;
 /** Only this many characters at the start of a text are searched for ids. */
 const SEARCHED_CHARACTERS = 16_384;
 
@@ -27,9 +27,10 @@ function markerOf(runId: string | null): RegExp {
 export function idsIn(whole: string): readonly string[] {
   const ids: string[] = [];
   for (const word of whole.slice(0, SEARCHED_CHARACTERS).match(WORD) ?? []) {
-    if (!/\d/.test(word) || TIME.test(word)) continue;
+    // Dates and numeric timestamps are not ids.
+    if (!/\d/.test(word) || /^\d{1,15}$/.test(word) || startsWithDate(word)) continue;
     ids.push(word);
-    if (word.length > 36) ids.push(...(word.match(UUID) ?? []));
+    if (word.length > UUID_CHARACTERS) ids.push(...(word.match(UUIDS) ?? []));
     for (const hex of word.match(HEX) ?? []) if (hex.toLowerCase() !== word) ids.push(hex.toLowerCase());
   }
   return ids;

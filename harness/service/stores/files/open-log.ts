@@ -1,6 +1,7 @@
 /** Decides which folders of an environment are watched. */
 import { realpathSync } from "node:fs";
 import { dirname, join, sep } from "node:path";
+import { orElse } from "../../../core/or-else.ts";
 import { FILE_TABLE } from "../../../model/run/writes.ts";
 import type { ServiceFolder } from "../../running-target.ts";
 import type { ChangeLog } from "../changes/change-log.ts";
@@ -58,9 +59,5 @@ export async function openFileLog({
 }
 
 export function realOf(path: string): string {
-  try {
-    return realpathSync.native(path);
-  } catch {
-    return path;
-  }
+  return orElse(() => realpathSync.native(path), path);
 }

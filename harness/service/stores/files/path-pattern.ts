@@ -1,6 +1,7 @@
 /** Gives all files of one kind the same name: ids, numbers, dates, and hashes in a path become `*`. */
+import { UUID } from "../../../model/text/ids.ts";
 
-const UUID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/gi;
+const UUIDS = new RegExp(UUID, "gi");
 const DATE = /(?<![0-9a-z])20\d\d[-_./]?[01]\d(?:[-_./]?[0-3]\d(?:[-_T][0-2]\d)?)?(?![0-9a-z])/gi;
 const EXTENSIONS = /(?:\.(?:[a-z]{1,7}|[a-z][a-z0-9]{2}))*$/i;
 /**
@@ -32,7 +33,7 @@ export function hasFixedName(path: string): boolean {
 function starred(name: string): string {
   const [stem, extensions] = split(name);
   if (MIXED_CASE_ID.test(stem)) return `*${extensions}`;
-  const plain = stem.replace(UUID, "0");
+  const plain = stem.replace(UUIDS, "0");
   if (!/\d/.test(plain)) return name;
   const isRandom = /[a-z]/.test(plain) && /[A-Z]/.test(plain.replace(/\dT\d|\dZ/g, ""));
   return `${isRandom ? "" : (PREFIX.exec(plain)?.[0] ?? "")}*${extensions}`;

@@ -1,5 +1,6 @@
 /** The columns, keys, and references of the tables in the session's database, and their values as texts. */
 import { grouped } from "../../../core/grouped.ts";
+import { withUuidDashes } from "../../../model/text/ids.ts";
 import type { TableShape, Values } from "../changes/change-log.ts";
 import { withGuessedReferences } from "../guessed-references.ts";
 import type { MysqlSession } from "./session.ts";
@@ -70,6 +71,6 @@ function textOf(value: unknown, type: string): string | null {
   const hex = value.toString("hex");
   if (type.startsWith("bit(")) return BigInt(`0x0${hex}`).toString();
   // Pad with zeros, because the binary log drops the trailing zero bytes of fixed-length values.
-  if (type === "uuid") return hex.padEnd(32, "0").replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");
+  if (type === "uuid") return withUuidDashes(hex.padEnd(32, "0"));
   return hex.padEnd(2 * Number(/^binary\((\d+)/.exec(type)?.[1] ?? 0), "0");
 }

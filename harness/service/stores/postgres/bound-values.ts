@@ -1,4 +1,5 @@
 /** The values of a Bind message as text, so that a key or an id can be found however the driver encodes it. */
+import { withUuidDashes } from "../../../model/text/ids.ts";
 import { readText } from "../../store-proxy/unreadable.ts";
 
 const BINARY = 1;
@@ -34,5 +35,5 @@ function readingsOf(bytes: Buffer): readonly string[] {
   if (bytes.length === 8) return [String(bytes.readBigInt64BE())];
   if (bytes.length < UUID_BYTES || bytes.length > HASH_BYTES_MAX) return [];
   const hex = bytes.toString("hex");
-  return bytes.length === UUID_BYTES ? [hex, hex.replace(/^(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-")] : [hex];
+  return bytes.length === UUID_BYTES ? [hex, withUuidDashes(hex)] : [hex];
 }

@@ -4,6 +4,7 @@
  * the same way.
  */
 import type { Refusal } from "../../../model/run/statement-fault.ts";
+import { startsTransaction } from "../../../model/text/sql.ts";
 import { wholeOf } from "../../store-proxy/batch.ts";
 import type { Command, Dialect, Part } from "../../store-proxy/dialect.ts";
 import type { StepResult } from "../../store-proxy/held-session.ts";
@@ -136,7 +137,7 @@ export class PostgresDialect implements Dialect {
     const identity = `${statement.text} ${group.parameters}`;
     this.usesSnapshots ||= SNAPSHOT_LEVELS.test(group.parameters);
     const isAtOnce = (): boolean =>
-      this.#state === "I" && group.end !== "H" && !this.#canSplit(group) && !/^(begin|start)\b/.test(statement.text);
+      this.#state === "I" && group.end !== "H" && !this.#canSplit(group) && !startsTransaction(statement.text);
     const command: Command = {
       statement,
       identity,

@@ -3,6 +3,7 @@
  * statement.
  */
 import { loadModule, type Node, parseSync, type RawStmt, type TransactionStmtKind } from "libpg-query";
+import { orElse } from "../../../core/or-else.ts";
 import { statementsIn } from "../../store-proxy/batch.ts";
 import type { SqlNames } from "../../store-proxy/sql-names.ts";
 import {
@@ -111,12 +112,8 @@ function transactionKindOf(node: Node): StatementKind | undefined {
 
 function parsed(sql: string): readonly RawStmt[] | null {
   if (SLOW_TO_SCAN.test(sql)) return null;
-  try {
-    return parseSync(sql).stmts ?? [];
-  } catch {
-    // The caller treats unparsed SQL as a statement that may do anything.
-    return null;
-  }
+  // The caller treats unparsed SQL as a statement that may do anything.
+  return orElse(() => parseSync(sql).stmts ?? [], null);
 }
 
 type Found = Record<keyof SqlNames, string[]> & { takesLocks: boolean; createsTable: boolean };

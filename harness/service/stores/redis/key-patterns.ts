@@ -2,9 +2,10 @@
  * Groups Redis keys by pattern. For example, `balance:42` and `balance:43` become two rows of the table `balance:*`.
  */
 import { SUFFIXED_KEY } from "../../../model/run/suffixed-keys.ts";
+import { UUID } from "../../../model/text/ids.ts";
 
 const USUAL_KEY = "00000000-0000-0000-0000-000000000000";
-const UUID_OR_HASH = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|[0-9a-f]{24,}/i;
+const UUID_OR_HASH = new RegExp(`${UUID}|[0-9a-f]{24,}`, "i");
 /**
  * Matches the fixed words that a programmer puts in a key. Anything else is data, and must not be written to the run's
  * history.

@@ -7,6 +7,7 @@ import { endOf, Hover, pointsOf } from "../../../report/charts/chart-slices.tsx"
 import { rateText } from "../../../report/load-words.ts";
 import { microsText } from "../answer.ts";
 import type { BenchClass } from "../bench-class.ts";
+import { nines } from "../bench-plots.ts";
 import { type BenchPoint, type BenchTarget, SAMPLES_MIN } from "../bench-report.ts";
 import { measuredIn, millis, signed } from "../bench-words.ts";
 import { classIn, containsZero } from "../key-cost.ts";
@@ -23,13 +24,6 @@ const LOOKS: Readonly<Record<BenchClass, Omit<Line, "points">>> = {
  * The curve ends at this quantile, because the few slower requests would flatten the rest of it. The table shows them.
  */
 const SHARE_MAX = 0.99;
-
-/**
- * Maps a percentile to a logarithmic x position. p0, p90, and p99 are equally far apart, because the tail matters most.
- */
-function nines(share: number): number {
-  return -Math.log10(1 - share);
-}
 
 export function PercentileChart({ target }: { target: BenchTarget }): VNode {
   const lines = measuredIn(target.classes)
