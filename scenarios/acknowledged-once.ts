@@ -4,7 +4,7 @@
  */
 
 import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, numbered } from "../harness/operations/plan/attempts.ts";
 import { placedAt, underFaults } from "../harness/operations/plan/fault-steps.ts";
 import { both, either } from "../harness/operations/plan/need.ts";
 import { failpoint, REFUSABLE_WRITES, SHORT_LEASE } from "../harness/operations/plan/needs.ts";
@@ -29,7 +29,7 @@ const scenario: Scenario = {
   needs: [either(failpoint([PHASE]), REFUSED_WRITES)],
 
   plan(context) {
-    const { callers, endpoints, samples } = context;
+    const { endpoints, samples } = context;
     const able = endpoints.filter(({ phases }) => phases.includes(PHASE));
     const local = able.find(({ isDownstream }) => !isDownstream);
     const charging = able.find(({ isDownstream }) => isDownstream);
@@ -37,11 +37,7 @@ const scenario: Scenario = {
     const clients = (endpoint: Endpoint | undefined, word: string): readonly AttemptPlan[] => {
       if (endpoint === undefined) return [];
       const { name } = endpoint;
-      return numbered(Math.min(samples, SAMPLES_MAX), {
-        operation: `${name}-${word}`,
-        endpoint: name,
-        caller: callers[0],
-      });
+      return numbered(Math.min(samples, SAMPLES_MAX), attemptAt(context, name, `${name}-${word}`));
     };
     return [
       ...clients(local, "once").flatMap((client) => firedAndRead([client])),

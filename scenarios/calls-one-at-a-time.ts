@@ -3,7 +3,7 @@
  * operation, even without a marker, key, or id.
  */
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies, times } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, copies, times } from "../harness/operations/plan/attempts.ts";
 import { barrierOf } from "../harness/operations/plan/bursts.ts";
 import { CALLS } from "../harness/operations/plan/needs.ts";
 
@@ -18,12 +18,12 @@ const scenario: Scenario = {
   needs: [CALLS],
 
   plan(context) {
-    const { endpoints, callers, samples, replicas, bursts } = context;
+    const { endpoints, samples, replicas, bursts } = context;
     return endpoints
       .filter(({ calls }) => calls !== undefined)
       .flatMap(({ name: endpoint }) =>
         times(samples, (sample): readonly Step[] => {
-          const retried = { operation: `${endpoint}-retried-${sample}`, endpoint, caller: callers[0] };
+          const retried = attemptAt(context, endpoint, `${endpoint}-retried-${sample}`);
           const raced = { ...retried, operation: `${endpoint}-raced-${sample}` };
           return [
             { do: "send", attempts: copies(1 + replicas, retried) },

@@ -5,10 +5,11 @@
  */
 
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { abortedAfter, numbered, onReplica, slowly, started } from "../harness/operations/plan/attempts.ts";
+import { abortedAfter, attemptAt, numbered, onReplica, slowly, started } from "../harness/operations/plan/attempts.ts";
 import { forCalls } from "../harness/operations/plan/call-cells.ts";
 import { processorWill, underFaults } from "../harness/operations/plan/fault-steps.ts";
-import { keyOf } from "../harness/operations/plan/keys.ts";
+import { amidSlowRequests } from "../harness/operations/plan/holders.ts";
+import { withOtherPayload } from "../harness/operations/plan/keys.ts";
 import { need, needed } from "../harness/operations/plan/need.ts";
 import { SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/operations/plan/needs.ts";
 import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
@@ -51,7 +52,7 @@ const scenario: Scenario = {
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
     const many = (operation: string): readonly AttemptPlan[] =>
-      numbered(keysAtOnce(context, KEYS), { operation, endpoint: endpoint.name, caller: context.callers[0] });
+      numbered(keysAtOnce(context, KEYS), attemptAt(context, endpoint.name, operation));
     const otherPayloads = (attempts: readonly AttemptPlan[]): readonly AttemptPlan[] =>
       endpoint.fields.length === 0 ? [] : attempts.map(withOtherPayload);
     // Each group of operations spans only one restart, so that its stored responses do not expire during the test.
@@ -94,10 +95,6 @@ const scenario: Scenario = {
   },
 };
 
-function withOtherPayload({ operation, ...attempt }: AttemptPlan): AttemptPlan {
-  return { ...attempt, operation: `${operation}-other`, key: keyOf(operation), payload: { kind: "other" } };
-}
-
 /** The old version begins these operations, and the new version finishes them or finds them finished. */
 function unfinished(
   context: PlanContext,
@@ -116,21 +113,17 @@ function unfinished(
       ...started(onReplica(LATER, abortedAfter(CLIENT_TIMEOUT_MS, held))),
       { do: "join" },
     ]),
-    ...(context.canPause ? frozenHolder(slowly(frozen), [...frozen, ...held], slowMs) : []),
+    ...(context.canPause ? frozenHolder(frozen, [...frozen, ...held], slowMs) : []),
     ...(held.length > 0 ? [{ do: "persist", attempts: onReplica(FIRST, held) } as const] : []),
     { do: "send", attempts: [...onReplica(LATER, held), ...onReplica(FIRST, inFlight)] },
   ];
 }
 
 function heldKeys(context: PlanContext): readonly AttemptPlan[] {
-  const { endpoints, hasProcessor, callers } = context;
+  const { endpoints, hasProcessor } = context;
   const endpoint = endpoints.find(({ isDownstream }) => isDownstream);
   if (endpoint === undefined || !hasProcessor) return [];
-  return numbered(keysAtOnce(forCalls(context), KEYS), {
-    operation: "held",
-    endpoint: endpoint.name,
-    caller: callers[0],
-  });
+  return numbered(keysAtOnce(forCalls(context), KEYS), attemptAt(context, endpoint.name, "held"));
 }
 
 function frozenHolder(
@@ -139,13 +132,9 @@ function frozenHolder(
   slowMs: number,
 ): readonly Step[] {
   return [
-    { do: "start", attempts: onReplica(LATER, holders) },
-    { do: "wait", ms: Math.ceil(slowMs / 2) },
-    {
-      do: "during",
-      fault: { fault: "pause-replica", replica: LATER },
-      steps: [{ do: "persist", attempts: onReplica(FIRST, elsewhere) }],
-    },
+    ...amidSlowRequests(holders, slowMs, { fault: "pause-replica", replica: LATER }, [
+      { do: "persist", attempts: onReplica(FIRST, elsewhere) },
+    ]),
     { do: "join" },
   ];
 }

@@ -6,7 +6,7 @@
  */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { abortedAfter, numbered } from "../harness/operations/plan/attempts.ts";
+import { abortedAfter, attemptAt, numbered } from "../harness/operations/plan/attempts.ts";
 import { forCalls, hasUnnamedCalls } from "../harness/operations/plan/call-cells.ts";
 import { processorWill, underFaults } from "../harness/operations/plan/fault-steps.ts";
 import { needed } from "../harness/operations/plan/need.ts";
@@ -41,7 +41,7 @@ const scenario: Scenario = {
     const endpoint = needed(context.endpoints.find(({ isDownstream }) => isDownstream));
     const retentionMs = needed(context.contract.retentionMs);
     const many = (operation: string): readonly AttemptPlan[] =>
-      numbered(keysAtOnce(forCalls(context), KEYS), { operation, endpoint: endpoint.name, caller: context.callers[0] });
+      numbered(keysAtOnce(forCalls(context), KEYS), attemptAt(context, endpoint.name, operation));
     const askedAgain = many("asked-again");
     const givenUp = isQuick(context) || hasUnnamedCalls(context) ? [] : many("given-up");
     const all = [...askedAgain, ...givenUp];

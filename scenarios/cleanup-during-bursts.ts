@@ -1,7 +1,7 @@
 /** The target deletes expired records while new requests claim keys. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { copies, numbered, times } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, copies, numbered, times } from "../harness/operations/plan/attempts.ts";
 import { burstOfKeys } from "../harness/operations/plan/bursts.ts";
 import { needed } from "../harness/operations/plan/need.ts";
 import { retentionUpTo, SLOW } from "../harness/operations/plan/needs.ts";
@@ -25,11 +25,7 @@ const scenario: Scenario = {
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
     const retentionMs = needed(context.contract.retentionMs);
-    const plain = (operation: string): AttemptPlan => ({
-      operation,
-      endpoint: endpoint.name,
-      caller: context.callers[0],
-    });
+    const plain = (operation: string): AttemptPlan => attemptAt(context, endpoint.name, operation);
     return [
       {
         do: "start",

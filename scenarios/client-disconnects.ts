@@ -1,7 +1,7 @@
 /** The client disconnects while the handler is running and retries later, as it would after a timeout. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { numbered } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, numbered } from "../harness/operations/plan/attempts.ts";
 import { barrierOf } from "../harness/operations/plan/bursts.ts";
 import { needed } from "../harness/operations/plan/need.ts";
 import { SLOW } from "../harness/operations/plan/needs.ts";
@@ -17,11 +17,7 @@ const scenario: Scenario = {
 
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
-    const attempts = numbered(context.samples * 4, {
-      operation: "aborted",
-      endpoint: endpoint.name,
-      caller: context.callers[0],
-    });
+    const attempts = numbered(context.samples * 4, attemptAt(context, endpoint.name, "aborted"));
     const aborted = attempts.map(
       (attempt, index): AttemptPlan => ({
         ...attempt,

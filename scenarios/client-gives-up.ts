@@ -6,7 +6,7 @@
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { abortedAfter, times } from "../harness/operations/plan/attempts.ts";
+import { abortedAfter, attemptAt, times } from "../harness/operations/plan/attempts.ts";
 import { placedAt, processorWill, underFaults } from "../harness/operations/plan/fault-steps.ts";
 import { endpointNeed, needed } from "../harness/operations/plan/need.ts";
 import { PROCESSOR, SHORT_LEASE } from "../harness/operations/plan/needs.ts";
@@ -49,9 +49,7 @@ const scenario: Scenario = {
     const endpoint = needed(context.endpoints.find(isReconciled));
     const leaseMs = assumedLeaseMs(context.contract);
     const named = (operation: string): AttemptPlan => ({
-      operation,
-      endpoint: endpoint.name,
-      caller: context.callers[0],
+      ...attemptAt(context, endpoint.name, operation),
       stopsAtSuccess: true,
     });
     const phases = PHASES.filter((phase) => endpoint.phases.includes(phase));

@@ -4,13 +4,14 @@
  */
 
 import type { FaultStep } from "../harness/model/run/fault.ts";
-import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered, slowly, started } from "../harness/operations/plan/attempts.ts";
+import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
+import { attemptAt, numbered, slowly, started } from "../harness/operations/plan/attempts.ts";
 import { atEachDatabase } from "../harness/operations/plan/each-database.ts";
 import { placedAt, underFaults } from "../harness/operations/plan/fault-steps.ts";
 import { need } from "../harness/operations/plan/need.ts";
 import { POSTGRES } from "../harness/operations/plan/needs.ts";
 import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
+import { operationsBefore } from "../harness/operations/plan/store-fault.ts";
 
 const PHASE = "claimed";
 /**
@@ -41,29 +42,17 @@ const scenario: Scenario = {
 };
 
 function round(context: PlanContext, fault: FaultStep, mark: string): readonly Step[] {
-  const { callers, endpoints, samples } = context;
-  const caller = callers[0];
-  const completed = endpoints.flatMap(({ name }) =>
-    numbered(samples, { operation: `${name}${mark}`, endpoint: name, caller }),
-  );
+  const { completed, running, begin } = operationsBefore(context, mark);
   // These operations are sent right before the crash, to detect commits that are acknowledged before they reach the
   // disk.
-  const lastResponded = numbered(LAST_RESPONDED, {
-    operation: `last-answered${mark}`,
-    endpoint: endpoints[0].name,
-    caller,
-  });
+  const lastResponded = numbered(LAST_RESPONDED, attemptAt(context, context.endpoints[0].name, `last-answered${mark}`));
   const before = [...completed, ...lastResponded];
   const slow = slowEndpoint(context);
-  const running: readonly AttemptPlan[] =
-    slow === null ? [] : [{ operation: `at-work${mark}`, endpoint: slow.name, caller }];
   const held = slow?.phases.includes(PHASE) ? placedAt(PHASE, { fault: "delay", ms: LATE_MS }, running) : [];
   return [
     { do: "persist", attempts: completed },
     ...underFaults(held, [
-      ...started(slowly(running)),
-      ...(held.length > 0 ? [{ do: "until-fired" } as const] : []),
-      ...(held.length === 0 && slow !== null ? [{ do: "wait", ms: Math.ceil(slow.slowMs / 2) } as const] : []),
+      ...(held.length > 0 ? [...started(slowly(running)), { do: "until-fired" } as const] : begin),
       { do: "send", attempts: lastResponded },
       { do: "during", fault, steps: [] },
       { do: "join" },

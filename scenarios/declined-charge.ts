@@ -3,7 +3,7 @@
 import type { ProcessorBehaviour } from "../harness/model/run/fault.ts";
 import { siteOf } from "../harness/model/run/outbound.ts";
 import type { Endpoint, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered, onReplica } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, numbered, onReplica } from "../harness/operations/plan/attempts.ts";
 import { forCalls } from "../harness/operations/plan/call-cells.ts";
 import { processorWill, underFaults } from "../harness/operations/plan/fault-steps.ts";
 import { needed } from "../harness/operations/plan/need.ts";
@@ -23,10 +23,10 @@ const scenario: Scenario = {
   needs: [PROCESSOR],
 
   plan(context) {
-    const { callers, endpoints, samples } = forCalls(context);
+    const { endpoints, samples } = forCalls(context);
     const endpoint = needed(endpoints.find(({ isDownstream }) => isDownstream));
     const retriedAfter = (behaviour: ProcessorBehaviour, operation: string): readonly Step[] => {
-      const attempts = numbered(samples, { operation, endpoint: endpoint.name, caller: callers[0] });
+      const attempts = numbered(samples, attemptAt(context, endpoint.name, operation));
       const onOneReplica = onReplica(REPLICA, attempts);
       return [
         ...underFaults(processorWill(behaviour, attempts), [{ do: "start", attempts: onOneReplica }, { do: "join" }]),

@@ -1,7 +1,7 @@
 /** The client disconnects while the processor handles its charge, and retries at once. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { abortedAfter, numbered } from "../harness/operations/plan/attempts.ts";
+import { abortedAfter, attemptAt, numbered } from "../harness/operations/plan/attempts.ts";
 import { forCalls } from "../harness/operations/plan/call-cells.ts";
 import { processorWill, underFaults } from "../harness/operations/plan/fault-steps.ts";
 import { needed } from "../harness/operations/plan/need.ts";
@@ -24,9 +24,9 @@ const scenario: Scenario = {
   needs: [PROCESSOR],
 
   plan(context) {
-    const { callers, endpoints, samples } = forCalls(context);
+    const { endpoints, samples } = forCalls(context);
     const endpoint = needed(endpoints.find(({ isDownstream }) => isDownstream));
-    const attempts = numbered(samples, { operation: "aborted", endpoint: endpoint.name, caller: callers[0] });
+    const attempts = numbered(samples, attemptAt(context, endpoint.name, "aborted"));
     return [
       ...underFaults(processorWill({ do: "late", ms: CALL_MS }, attempts), [
         { do: "start", attempts: abortedAfter(CLIENT_TIMEOUT_MS, attempts) },

@@ -1,7 +1,7 @@
 /** Duplicates arrive while the first request is still running. This is the longest window for a race. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { copies, times } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, copies, times } from "../harness/operations/plan/attempts.ts";
 import { burstOfKeys } from "../harness/operations/plan/bursts.ts";
 import { needed } from "../harness/operations/plan/need.ts";
 import { SLOW } from "../harness/operations/plan/needs.ts";
@@ -24,15 +24,10 @@ const scenario: Scenario = {
 
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
-    const { rounds, bursts, callers } = context;
+    const { rounds, bursts } = context;
     const keys = keysAtOnce(context, KEYS_AT_ONCE);
     const perKey = Math.max(2, Math.floor((bursts.at(-1) ?? 2) / keys));
-    const slow = (name: string): AttemptPlan => ({
-      operation: name,
-      endpoint: endpoint.name,
-      caller: callers[0],
-      condition: "slow",
-    });
+    const slow = (name: string): AttemptPlan => ({ ...attemptAt(context, endpoint.name, name), condition: "slow" });
     return times(Math.ceil(rounds / keys), (round) => [
       burstOfKeys(context, round, keys, (name) => copies(perKey, slow(name))),
       { do: "send" as const, attempts: times(keys, (number) => slow(`r${round}-k${number}`)) },

@@ -5,7 +5,7 @@
  */
 
 import type { Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered, slowly, times } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, numbered, slowly, times } from "../harness/operations/plan/attempts.ts";
 import { needed } from "../harness/operations/plan/need.ts";
 import { SLOW } from "../harness/operations/plan/needs.ts";
 import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
@@ -40,12 +40,12 @@ const scenario: Scenario = {
 
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
-    const { rounds, callers } = context;
+    const { rounds } = context;
     // A quick run uses fewer keys, because the interleaving scenarios find such a race between statements
     // deterministically.
     const keys = keysAtOnce(context, context.isCoreOnly ? KEYS / 2 : KEYS, 1 + WAVES);
     const steps = times(Math.max(ROUNDS_MIN, Math.ceil(rounds / PLAIN_ROUNDS)), (round): readonly Step[] => {
-      const attempts = slowly(numbered(keys, { operation: `r${round}`, endpoint: endpoint.name, caller: callers[0] }));
+      const attempts = slowly(numbered(keys, attemptAt(context, endpoint.name, `r${round}`)));
       const wave: readonly Step[] = [
         { do: "start", attempts },
         { do: "wait", ms: BETWEEN_WAVES_MS },

@@ -1,7 +1,7 @@
 /** The most important scenario: many duplicates of one request at the same moment, on all replicas. */
 
-import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies, times } from "../harness/operations/plan/attempts.ts";
+import type { Scenario, Step } from "../harness/model/run/scenario.ts";
+import { attemptAt, copies, times } from "../harness/operations/plan/attempts.ts";
 import { barrierOf } from "../harness/operations/plan/bursts.ts";
 
 /**
@@ -30,14 +30,14 @@ const scenario: Scenario = {
   yield: 1,
 
   plan(context) {
-    const { rounds, bursts, endpoints, callers } = context;
+    const { rounds, bursts, endpoints } = context;
     const largest = Math.max(...bursts);
     const roundsOfLargest = Math.max(
       context.isCoreOnly ? 1 : Math.min(rounds, LARGEST_ROUNDS_MIN),
       Math.floor(rounds / 2),
     );
     const race = (operation: string, endpoint: string, size: number, round: number): readonly Step[] => {
-      const attempt: AttemptPlan = { operation, endpoint, caller: callers[0] };
+      const attempt = attemptAt(context, endpoint, operation);
       return [
         { do: "burst", barrier: barrierOf(context, round), attempts: copies(size, attempt) },
         { do: "send", attempts: [attempt, attempt] },

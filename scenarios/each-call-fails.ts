@@ -3,7 +3,7 @@
 import { type CallPoint, mayBeRequired, phaseOfCall, siteOf } from "../harness/model/run/outbound.ts";
 import { hasLongLease } from "../harness/model/run/retry-policy.ts";
 import type { Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, copies } from "../harness/operations/plan/attempts.ts";
 import { callCell, forCalls } from "../harness/operations/plan/call-cells.ts";
 import { callOutages } from "../harness/operations/plan/call-outages.ts";
 import { type Cell, failing, killed } from "../harness/operations/plan/fault-cells.ts";
@@ -44,7 +44,7 @@ function isLeftOut({ noun, nth }: CallPoint): boolean {
  * Omits most faults at the operation's main call (`usualCall`), because the processor scenarios already inject them.
  */
 function injectionsOf(context: PlanContext, endpoint: Endpoint): readonly Injection[] {
-  const { isCoreOnly, contract, callers } = context;
+  const { isCoreOnly, contract } = context;
   return (endpoint.calls ?? []).flatMap((call, index) => {
     const site = siteOf(call);
     const isOther = site !== endpoint.usualCall;
@@ -64,7 +64,7 @@ function injectionsOf(context: PlanContext, endpoint: Endpoint): readonly Inject
       cells.map((cell) => {
         const phase = phaseOfCall(position, index);
         const operation = `${endpoint.name} ${phase}: ${cell.name}`;
-        return { cell, phase, attempt: { operation, endpoint: endpoint.name, caller: callers[0] } };
+        return { cell, phase, attempt: attemptAt(context, endpoint.name, operation) };
       });
     return [...at("after", after), ...at("before", isOther && (!isCoreOnly || mayBeRequired(call)) ? before : [])];
   });

@@ -4,8 +4,8 @@
  */
 
 import { requestsIn } from "../harness/model/run/recipe.ts";
-import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { atStatements, placesFor } from "../harness/operations/plan/at-statements.ts";
+import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
+import { atStatements, placesFor, readAndRetried } from "../harness/operations/plan/at-statements.ts";
 import { endpointNeed } from "../harness/operations/plan/need.ts";
 import { SHORT_LEASE } from "../harness/operations/plan/needs.ts";
 
@@ -34,12 +34,7 @@ const scenario: Scenario = {
     const injections = context.endpoints.flatMap((endpoint) =>
       atStatements(context, endpoint, "reply-lost", placesFor(endpoint, "reply-lost"), trials),
     );
-    const attempts = requestsIn(injections);
-    const retries: readonly Step[] = [
-      { do: "observe" },
-      { do: "persist", attempts, only: "begun" },
-      { do: "send", attempts, only: "begun" },
-    ];
+    const retries = readAndRetried(requestsIn(injections));
     return [{ do: "while-fired", injections, inTime: retries }, ...retries];
   },
 };

@@ -4,8 +4,8 @@
  * Statements that take locks also end in a deadlock or a serialization failure, which many targets do retry.
  */
 
-import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { conflictsAt } from "../harness/operations/plan/at-statements.ts";
+import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
+import { conflictsAt, readAndRetried } from "../harness/operations/plan/at-statements.ts";
 import { either, need } from "../harness/operations/plan/need.ts";
 import { REFUSABLE_WRITES, SHORT_LEASE } from "../harness/operations/plan/needs.ts";
 import { refusedInTurn } from "../harness/operations/plan/refused-in-turn.ts";
@@ -41,13 +41,9 @@ const scenario: Scenario = {
       // state behind.
       const isShort = context.isCoreOnly && also.length > 0;
       const clientsOf = (attempt: AttemptPlan, moment = 0) => (isShort && moment === 1 ? [attempt] : withTwin(attempt));
-      return refusedInTurn(context, endpoint, retried, { clientsOf, also });
+      return refusedInTurn(context, endpoint, readAndRetried, { clientsOf, also });
     });
   },
 };
-
-function retried(attempts: readonly AttemptPlan[]): readonly Step[] {
-  return [{ do: "observe" }, { do: "persist", attempts, only: "begun" }, { do: "send", attempts, only: "begun" }];
-}
 
 export default scenario;

@@ -1,7 +1,7 @@
 /** The same request written in other ways, as another version of the client's library might write it. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { times } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, times } from "../harness/operations/plan/attempts.ts";
 import { endpointNeed } from "../harness/operations/plan/need.ts";
 import { repeatsOf } from "../harness/operations/plan/quick-run.ts";
 
@@ -22,11 +22,11 @@ const scenario: Scenario = {
   ],
 
   plan(context) {
-    const { endpoints, callers } = context;
+    const { endpoints } = context;
     const spelled = endpoints.filter(({ spellings }) => spellings.length > 0);
     return spelled.flatMap(({ name: endpoint, spellings }) =>
       times(repeatsOf(context), (sample) => {
-        const first: AttemptPlan = { operation: `${endpoint}-${sample}`, endpoint, caller: callers[0] };
+        const first = attemptAt(context, endpoint, `${endpoint}-${sample}`);
         const again = spellings.map(
           (spelling): AttemptPlan => ({ ...first, payload: { kind: "spelling", ...spelling } }),
         );

@@ -6,8 +6,9 @@
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { LAST_STATEMENTS_MS } from "../harness/model/run/tolerances.ts";
-import { copies, numbered, onReplica, slowly, times } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, copies, numbered, onReplica, times } from "../harness/operations/plan/attempts.ts";
 import { furtherSlowGroups } from "../harness/operations/plan/further-endpoints.ts";
+import { amidSlowRequests } from "../harness/operations/plan/holders.ts";
 import { needed } from "../harness/operations/plan/need.ts";
 import { PAUSE, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/operations/plan/needs.ts";
 import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
@@ -47,8 +48,7 @@ const scenario: Scenario = {
     const endpoint = needed(slowEndpoint(context));
     const pauses = Math.max(1, Math.floor(context.samples / 2));
     const size = keysAtOnce(context, KEYS_PER_PAUSE);
-    const keysOf = (operation: string) =>
-      numbered(size, { operation, endpoint: endpoint.name, caller: context.callers[0] });
+    const keysOf = (operation: string) => numbered(size, attemptAt(context, endpoint.name, operation));
     const groups = [
       ...times(pauses, (pause) => ({ attempts: keysOf(`p${pause}-held`), slowMs: endpoint.slowMs })),
       ...furtherSlowGroups(context, endpoint, size),
@@ -72,27 +72,21 @@ function onePause(
   const elsewhere = onReplica(OTHER_REPLICA, held);
   const racers = elsewhere.flatMap((attempt) => copies(RACERS_PER_KEY, attempt));
   return [
-    { do: "start", attempts: onReplica(PAUSED_REPLICA, slowly(held)) },
-    { do: "wait", ms: Math.ceil(slowMs / 2) },
-    {
-      do: "during",
-      fault: { fault: "pause-replica", replica: PAUSED_REPLICA },
-      steps: [
-        // These get "in progress", which proves that the frozen holder still has the keys.
-        {
-          do: "burst",
-          barrier: "last-body-byte",
-          mayMiss: true,
-          ...(!context.holdsDuplicates && { meetsHolders: true }),
-          attempts: elsewhere,
-        },
-        { do: "send", attempts: onReplica(OTHER_REPLICA, unrelated) },
-        { do: "wait", ms: leaseMs + LAST_STATEMENTS_MS, sinceFault: true },
-        { do: "burst", barrier: "last-body-byte", attempts: racers },
-        { do: "persist", attempts: elsewhere },
-        { do: "observe" },
-      ],
-    },
+    ...amidSlowRequests(held, slowMs, { fault: "pause-replica", replica: PAUSED_REPLICA }, [
+      // These get "in progress", which proves that the frozen holder still has the keys.
+      {
+        do: "burst",
+        barrier: "last-body-byte",
+        mayMiss: true,
+        ...(!context.holdsDuplicates && { meetsHolders: true }),
+        attempts: elsewhere,
+      },
+      { do: "send", attempts: onReplica(OTHER_REPLICA, unrelated) },
+      { do: "wait", ms: leaseMs + LAST_STATEMENTS_MS, sinceFault: true },
+      { do: "burst", barrier: "last-body-byte", attempts: racers },
+      { do: "persist", attempts: elsewhere },
+      { do: "observe" },
+    ]),
     { do: "join" },
     { do: "wait", ms: AFTERMATH_MS },
     { do: "send", attempts: [...held, ...elsewhere] },

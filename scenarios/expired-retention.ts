@@ -4,7 +4,7 @@
  */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { numbered, onReplica, times } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, numbered, onReplica, times } from "../harness/operations/plan/attempts.ts";
 import { furtherEndpoints } from "../harness/operations/plan/further-endpoints.ts";
 import { keyOf } from "../harness/operations/plan/keys.ts";
 import { needed } from "../harness/operations/plan/need.ts";
@@ -24,18 +24,16 @@ const scenario: Scenario = {
   needs: [retentionUpTo(RETENTION_MS_MAX)],
 
   plan(context) {
-    const { samples, endpoints, callers, contract, replicas } = context;
+    const { samples, endpoints, contract, replicas } = context;
     const retentionMs = needed(contract.retentionMs);
     const charging = endpoints.find(({ isDownstream }) => isDownstream) ?? endpoints[0];
     const many = (operation: string): readonly AttemptPlan[] => [
-      ...numbered(samples * 2, { operation, endpoint: endpoints[0].name, caller: callers[0] }).map((attempt, index) =>
+      ...numbered(samples * 2, attemptAt(context, endpoints[0].name, operation)).map((attempt, index) =>
         index % 2 === 1 ? { ...attempt, endpoint: charging.name } : attempt,
       ),
-      ...furtherEndpoints(context, endpoints[0], charging).map(({ name }) => ({
-        operation: `${name}-${operation}`,
-        endpoint: name,
-        caller: callers[0],
-      })),
+      ...furtherEndpoints(context, endpoints[0], charging).map(({ name }) =>
+        attemptAt(context, name, `${name}-${operation}`),
+      ),
     ];
     const retried = many("retried");
     // No contract says whether a replay extends retention, so these keys are not used again before it has expired.

@@ -4,7 +4,7 @@
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies, times } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, copies, times } from "../harness/operations/plan/attempts.ts";
 import { barrierOf } from "../harness/operations/plan/bursts.ts";
 import { either } from "../harness/operations/plan/need.ts";
 import { FAILURE, INVALID } from "../harness/operations/plan/needs.ts";
@@ -22,7 +22,7 @@ const scenario: Scenario = {
   needs: [either(INVALID, FAILURE)],
 
   plan(context) {
-    const { endpoints, callers, rounds } = context;
+    const { endpoints, rounds } = context;
     const invalid = endpoints.find(({ hasInvalid }) => hasInvalid);
     const failing = endpoints.find(({ canFail }) => canFail);
     const burst = (round: number, attempt: AttemptPlan): readonly Step[] => [
@@ -39,20 +39,10 @@ const scenario: Scenario = {
     return times(Math.max(ROUNDS_MIN, Math.ceil(rounds / 5)), (round) => [
       ...(invalid === undefined
         ? []
-        : burst(round, {
-            operation: `invalid-${round}`,
-            endpoint: invalid.name,
-            caller: callers[0],
-            payload: { kind: "invalid" },
-          })),
+        : burst(round, { ...attemptAt(context, invalid.name, `invalid-${round}`), payload: { kind: "invalid" } })),
       ...(failing === undefined
         ? []
-        : burst(round, {
-            operation: `failing-${round}`,
-            endpoint: failing.name,
-            caller: callers[0],
-            condition: "fails",
-          })),
+        : burst(round, { ...attemptAt(context, failing.name, `failing-${round}`), condition: "fails" })),
     ]).flat();
   },
 };

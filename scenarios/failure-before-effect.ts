@@ -4,7 +4,7 @@
  */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { times } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, times } from "../harness/operations/plan/attempts.ts";
 import { furtherEndpoints } from "../harness/operations/plan/further-endpoints.ts";
 import { needed } from "../harness/operations/plan/need.ts";
 import { FAILURE } from "../harness/operations/plan/needs.ts";
@@ -18,11 +18,11 @@ const scenario: Scenario = {
   needs: [FAILURE],
 
   plan(context) {
-    const { samples, endpoints, callers } = context;
+    const { samples, endpoints } = context;
     const endpoint = needed(endpoints.find(({ canFail }) => canFail));
     const further = furtherEndpoints(context, endpoint).filter(({ canFail }) => canFail);
     const attempts = [...times(samples, () => endpoint), ...further].map(({ name }, index) => {
-      const plain: AttemptPlan = { operation: `s${index + 1}`, endpoint: name, caller: callers[0] };
+      const plain = attemptAt(context, name, `s${index + 1}`);
       const failing: AttemptPlan = { ...plain, condition: "fails" };
       return [failing, failing, plain, plain];
     });

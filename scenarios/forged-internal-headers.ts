@@ -4,7 +4,7 @@
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { times } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, times } from "../harness/operations/plan/attempts.ts";
 import { need } from "../harness/operations/plan/need.ts";
 import { repeatsOf } from "../harness/operations/plan/quick-run.ts";
 
@@ -30,15 +30,11 @@ const scenario: Scenario = {
   ],
 
   plan(context) {
-    const { endpoints, callers } = context;
+    const { endpoints } = context;
     const { internalHeaders } = context.contract;
     return times(repeatsOf(context), (sample) =>
       internalHeaders.map((header, index): Step => {
-        const plain: AttemptPlan = {
-          operation: `s${sample}-header-${index + 1}`,
-          endpoint: endpoints[0].name,
-          caller: callers[0],
-        };
+        const plain = attemptAt(context, endpoints[0].name, `s${sample}-header-${index + 1}`);
         const forged: AttemptPlan = { ...plain, forged: [header] };
         const retried: AttemptPlan = { ...plain, operation: `${plain.operation}-retried` };
         return {

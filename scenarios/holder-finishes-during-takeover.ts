@@ -5,17 +5,16 @@
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { numbered, onReplica, otherReplica } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, numbered, onReplica } from "../harness/operations/plan/attempts.ts";
 import { placesAt } from "../harness/operations/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { takeover } from "../harness/operations/plan/holders.ts";
 import { failpoint, SHORT_LEASE, TAKEOVER } from "../harness/operations/plan/needs.ts";
 import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
 
 const HOLDING = "claimed";
 const TAKING_OVER = "taking-over";
 const OLD_REPLICA = 0;
-/** The safety margin added when waiting for a lease to expire. */
-const TAKEOVER_MS = 100;
 /**
  * Both delays count from the end of the lease. The old holder resumes while the retry is paused at its takeover, and
  * finishes before the retry continues.
@@ -38,21 +37,17 @@ const scenario: Scenario = {
     const places = placesAt(context, [TAKING_OVER]).filter(({ endpoint }) => endpoint.phases.includes(HOLDING));
     const leaseMs = assumedLeaseMs(context.contract);
     const attempts = places.flatMap(({ endpoint: { name } }) =>
-      numbered(keysAtOnce(context, context.samples, places.length), {
-        operation: name,
-        endpoint: name,
-        caller: context.callers[0],
-      }),
+      numbered(keysAtOnce(context, context.samples, places.length), attemptAt(context, name, name)),
     );
     return [
       ...underFaults(placedAt(HOLDING, { fault: "delay", ms: leaseMs + OLD_GOES_ON_MS }, attempts), [
         { do: "start", attempts: onReplica(OLD_REPLICA, attempts) },
         // Waits until each request has claimed its key, which starts its lease.
         { do: "until-fired" },
-        ...underFaults(placedAt(TAKING_OVER, { fault: "delay", ms: NEW_IS_HELD_MS }, attempts), [
-          { do: "wait", ms: leaseMs + TAKEOVER_MS },
-          { do: "persist", attempts: onReplica(otherReplica(context), attempts) },
-        ]),
+        ...underFaults(
+          placedAt(TAKING_OVER, { fault: "delay", ms: NEW_IS_HELD_MS }, attempts),
+          takeover(context, attempts),
+        ),
         { do: "join" },
       ]),
       { do: "send", attempts },

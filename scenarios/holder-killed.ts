@@ -4,9 +4,10 @@
  */
 
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { atAllEndpoints, numbered, onReplica, slowly, times } from "../harness/operations/plan/attempts.ts";
+import { atAllEndpoints, attemptAt, numbered, onReplica, times } from "../harness/operations/plan/attempts.ts";
 import { hasNoPhaseAfterEffect } from "../harness/operations/plan/core-faults.ts";
 import { furtherSlowGroups } from "../harness/operations/plan/further-endpoints.ts";
+import { amidSlowRequests } from "../harness/operations/plan/holders.ts";
 import { either, need } from "../harness/operations/plan/need.ts";
 import { RESTART, SHORT_LEASE, SLOW } from "../harness/operations/plan/needs.ts";
 import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
@@ -14,6 +15,7 @@ import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 import { warmUp } from "../harness/operations/plan/warm-up.ts";
 
 const KILLED_REPLICA = 0;
+const KILL = { fault: "kill-replica", replica: KILLED_REPLICA } as const;
 const KEYS_PER_KILL = 6;
 /** The number of operations that the leading client completes before the kill. */
 const LEAD = 2;
@@ -40,7 +42,7 @@ const scenario: Scenario = {
     const endpoint = slowEndpoint(context);
     if (endpoint === null) return times(context.samples, (kill) => amidRequests(context, kill)).flat();
     const kills = times(Math.ceil(context.samples / 3), (kill) => {
-      const plain = { operation: `kill${kill}`, endpoint: endpoint.name, caller: context.callers[0] };
+      const plain = attemptAt(context, endpoint.name, `kill${kill}`);
       return oneKill(numbered(keysAtOnce(context, KEYS_PER_KILL), plain), endpoint.slowMs);
     });
     const further = furtherSlowGroups(context, endpoint, keysAtOnce(context, KEYS_PER_KILL));
@@ -61,13 +63,7 @@ const scenario: Scenario = {
 
 function oneKill(attempts: readonly AttemptPlan[], slowMs: number): readonly Step[] {
   return [
-    { do: "start", attempts: onReplica(KILLED_REPLICA, slowly(attempts)) },
-    { do: "wait", ms: Math.ceil(slowMs / 2) },
-    {
-      do: "during",
-      fault: { fault: "kill-replica", replica: KILLED_REPLICA },
-      steps: [{ do: "join" }, { do: "observe" }],
-    },
+    ...amidSlowRequests(attempts, slowMs, KILL, [{ do: "join" }, { do: "observe" }]),
     { do: "persist", attempts },
     { do: "send", attempts },
     { do: "observe" },
@@ -86,7 +82,7 @@ function amidRequests(context: PlanContext, kill: number): readonly Step[] {
   const attempts = [...lead, ...busy.flat()];
   const killing: readonly Step[] = [
     { do: "send", attempts: lead },
-    { do: "during", fault: { fault: "kill-replica", replica: KILLED_REPLICA }, steps: [{ do: "observe" }] },
+    { do: "during", fault: KILL, steps: [{ do: "observe" }] },
   ];
   return [
     { do: "together", lanes: [killing, ...busy.map((own): readonly Step[] => [{ do: "send", attempts: own }])] },

@@ -5,6 +5,7 @@
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { type KEY_FAMILIES, SUFFIX_WORDS } from "../harness/model/run/suffixed-keys.ts";
+import { attemptAt } from "../harness/operations/plan/attempts.ts";
 import { barrierOf } from "../harness/operations/plan/bursts.ts";
 import { UNIQUE } from "../harness/operations/plan/keys.ts";
 import { need } from "../harness/operations/plan/need.ts";
@@ -33,12 +34,10 @@ const scenario: Scenario = {
   ],
 
   plan(context) {
-    const { endpoints, callers } = context;
+    const { endpoints } = context;
     const suffixes = context.isCoreOnly ? SUFFIXES.slice(0, scaled(context, SUFFIXES.length, 2)) : SUFFIXES;
     const withKey = (operation: string, key: string): AttemptPlan => ({
-      operation,
-      endpoint: endpoints[0].name,
-      caller: callers[0],
+      ...attemptAt(context, endpoints[0].name, operation),
       key,
     });
     /** The plain key, and the same key with each suffix. */

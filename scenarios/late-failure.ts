@@ -6,16 +6,15 @@
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, Endpoint, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered, onReplica, otherReplica } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, numbered, onReplica } from "../harness/operations/plan/attempts.ts";
 import { forCalls } from "../harness/operations/plan/call-cells.ts";
 import { placedAt, processorWill, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { TAKEOVER_MS, takeover } from "../harness/operations/plan/holders.ts";
 import { endpointNeed, needed } from "../harness/operations/plan/need.ts";
 import { FAILURE, SHORT_LEASE, TAKEOVER } from "../harness/operations/plan/needs.ts";
 
 const PHASE = "claimed";
 const HOLDER_REPLICA = 0;
-/** The safety margin added when waiting for a lease to expire. */
-const TAKEOVER_MS = 100;
 /**
  * The old holder is delayed this much longer than the lease, so that the other attempt has finished before it fails.
  */
@@ -49,14 +48,14 @@ const scenario: Scenario = {
   ],
 
   plan(context) {
-    const { callers, endpoints, samples } = context;
+    const { endpoints, samples } = context;
     const endpoint = needed(endpoints.find(canFailLate));
     const leaseMs = assumedLeaseMs(context.contract);
-    const attempts = numbered(samples, { operation: "late", endpoint: endpoint.name, caller: callers[0] });
+    const attempts = numbered(samples, attemptAt(context, endpoint.name, "late"));
     return [
       ...underFaults(
         placedAt(PHASE, { fault: "delay", ms: leaseMs + BEYOND_LEASE_MS }, attempts),
-        failingHolders(context, attempts, leaseMs),
+        failingHolders(context, attempts),
       ),
       { do: "persist", attempts },
       { do: "send", attempts },
@@ -70,29 +69,28 @@ function canFailLate({ phases, canFail }: Endpoint): boolean {
   return canFail && phases.includes(PHASE);
 }
 
-function failingHolders(context: PlanContext, attempts: readonly AttemptPlan[], leaseMs: number): readonly Step[] {
+function failingHolders(context: PlanContext, attempts: readonly AttemptPlan[]): readonly Step[] {
   const failing = attempts.map((attempt): AttemptPlan => ({ ...attempt, condition: "fails" }));
   return [
     { do: "start", attempts: onReplica(HOLDER_REPLICA, failing) },
-    { do: "wait", ms: leaseMs + TAKEOVER_MS },
-    { do: "persist", attempts: onReplica(otherReplica(context), attempts) },
+    ...takeover(context, attempts),
     { do: "join" },
   ];
 }
 
 function duringCall(context: PlanContext, leaseMs: number): readonly Step[] {
-  const { callers, endpoints, hasProcessor, samples } = context;
+  const { endpoints, hasProcessor, samples } = context;
   const endpoint = endpoints.find(
     ({ phases, canFail, isDownstream }) => isDownstream && canFail && phases.includes(PHASE),
   );
   if (endpoint === undefined || !hasProcessor) return [];
-  const attempts = numbered(samples, { operation: "during-call", endpoint: endpoint.name, caller: callers[0] });
+  const attempts = numbered(samples, attemptAt(context, endpoint.name, "during-call"));
   return underFaults(
     [
       ...placedAt(PHASE, { fault: "delay", ms: leaseMs + IN_CALL_MS }, attempts),
       ...processorWill({ do: "late", ms: CALL_MS }, attempts),
     ],
-    [...failingHolders(context, attempts, leaseMs), { do: "send", attempts }],
+    [...failingHolders(context, attempts), { do: "send", attempts }],
   );
 }
 

@@ -1,6 +1,7 @@
 /** Sends keys that collide in a store that ignores case, truncates long keys, or compares only a prefix. */
 
 import type { AttemptPlan, PlanContext, Scenario } from "../harness/model/run/scenario.ts";
+import { attemptAt } from "../harness/operations/plan/attempts.ts";
 import { bodyOf, keyOf, UNIQUE } from "../harness/operations/plan/keys.ts";
 
 const scenario: Scenario = {
@@ -11,11 +12,9 @@ const scenario: Scenario = {
   yield: 40,
 
   plan(context) {
-    const { endpoints, callers } = context;
+    const { endpoints } = context;
     const withKey = (operation: string, key: string): AttemptPlan => ({
-      operation,
-      endpoint: endpoints[0].name,
-      caller: callers[0],
+      ...attemptAt(context, endpoints[0].name, operation),
       key,
     });
     const attempts = similarKeys(context).map((key, index) => withKey(`similar-${index + 1}`, key));

@@ -2,6 +2,7 @@
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { malformedKeys } from "../harness/model/target/malformed-key.ts";
+import { attemptAt } from "../harness/operations/plan/attempts.ts";
 import { UNIQUE } from "../harness/operations/plan/keys.ts";
 import { need } from "../harness/operations/plan/need.ts";
 
@@ -22,15 +23,9 @@ const scenario: Scenario = {
   ],
 
   plan(context) {
-    const { endpoints, callers } = context;
+    const { endpoints } = context;
     const attempts = malformedKeys(context.contract, `k-${UNIQUE}`).map(
-      ({ malformed, key }): AttemptPlan => ({
-        operation: malformed,
-        endpoint: endpoints[0].name,
-        caller: callers[0],
-        key,
-        malformed,
-      }),
+      ({ malformed, key }): AttemptPlan => ({ ...attemptAt(context, endpoints[0].name, malformed), key, malformed }),
     );
     return [{ do: "send", attempts: [...attempts, ...attempts] }];
   },

@@ -2,7 +2,7 @@
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/operations/plan/attempts.ts";
-import { keyOf } from "../harness/operations/plan/keys.ts";
+import { withOtherPayload } from "../harness/operations/plan/keys.ts";
 import { needed } from "../harness/operations/plan/need.ts";
 import { OUTCOME } from "../harness/operations/plan/needs.ts";
 
@@ -20,12 +20,7 @@ const scenario: Scenario = {
     const endpoint = needed(endpoints.find(({ fields }) => fields.length > 0));
     return times(samples, (sample) => {
       const first: AttemptPlan = { operation: `s${sample}`, endpoint: endpoint.name, caller: callers[0] };
-      const other: AttemptPlan = {
-        ...first,
-        operation: `s${sample}-other`,
-        key: keyOf(`s${sample}`),
-        payload: { kind: "other" },
-      };
+      const other = withOtherPayload(first);
       return { do: "send" as const, attempts: [first, other, other, first, first] };
     });
   },

@@ -1,9 +1,9 @@
 /** Two payloads race for one key. One of them may win, and the other must not get its response. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
-import { copies, times } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, copies, times } from "../harness/operations/plan/attempts.ts";
 import { burstOfKeys } from "../harness/operations/plan/bursts.ts";
-import { keyOf } from "../harness/operations/plan/keys.ts";
+import { withOtherPayload } from "../harness/operations/plan/keys.ts";
 import { need, needed } from "../harness/operations/plan/need.ts";
 import { SLOW } from "../harness/operations/plan/needs.ts";
 import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
@@ -35,21 +35,11 @@ const scenario: Scenario = {
 
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
-    const { rounds, bursts, callers } = context;
+    const { rounds, bursts } = context;
     const keys = keysAtOnce(context, KEYS_AT_ONCE);
     const each = Math.max(1, Math.floor((bursts.at(-1) ?? 2) / keys / 2));
-    const first = (name: string): AttemptPlan => ({
-      operation: name,
-      endpoint: endpoint.name,
-      caller: callers[0],
-      condition: "slow",
-    });
-    const other = (name: string): AttemptPlan => ({
-      ...first(name),
-      operation: `${name}-other`,
-      key: keyOf(name),
-      payload: { kind: "other" },
-    });
+    const first = (name: string): AttemptPlan => ({ ...attemptAt(context, endpoint.name, name), condition: "slow" });
+    const other = (name: string): AttemptPlan => withOtherPayload(first(name));
     return times(Math.ceil(rounds / keys), (round) => {
       const names = times(keys, (number) => `r${round}-k${number}`);
       return [

@@ -7,7 +7,7 @@
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, numbered } from "../harness/operations/plan/attempts.ts";
 import { DELIVERIES } from "../harness/operations/plan/needs.ts";
 import { groupNeed, groupSteps } from "../harness/operations/plan/trials/related.ts";
 
@@ -24,11 +24,11 @@ const scenario: Scenario = {
   needs: [{ ...DELIVERIES, unmet: (context) => (context.groups ? groupNeed("inOrder") : DELIVERIES).unmet(context) }],
 
   plan(context) {
-    const { endpoints, callers, groups } = context;
+    const { endpoints, groups } = context;
     if (groups !== undefined) return groupSteps("inOrder", context);
     const receiving = endpoints.filter(({ delivery }) => delivery !== null);
     return receiving.flatMap(({ name: endpoint }): readonly Step[] => {
-      const messages = numbered(MESSAGES, { operation: endpoint, endpoint, caller: callers[0] });
+      const messages = numbered(MESSAGES, attemptAt(context, endpoint, endpoint));
       const newestFirst = messages.map((one, index): AttemptPlan => ({ ...one, signedMsAgo: index * APART_MS }));
       return [{ do: "send", attempts: [...newestFirst, ...newestFirst.toReversed()] }, { do: "observe" }];
     });

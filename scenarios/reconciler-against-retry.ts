@@ -10,7 +10,7 @@
 import type { FaultStep } from "../harness/model/run/fault.ts";
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { abortedAfter, copies, numbered, times } from "../harness/operations/plan/attempts.ts";
+import { abortedAfter, attemptAt, copies, numbered, times } from "../harness/operations/plan/attempts.ts";
 import { placedAt, processorWill, underFaults } from "../harness/operations/plan/fault-steps.ts";
 import { needed } from "../harness/operations/plan/need.ts";
 import { PROCESSOR, SHORT_LEASE } from "../harness/operations/plan/needs.ts";
@@ -47,11 +47,7 @@ const scenario: Scenario = {
   plan(context) {
     const endpoint = needed(context.endpoints.find(({ isDownstream }) => isDownstream));
     const leaseMs = assumedLeaseMs(context.contract);
-    const named = (operation: string): AttemptPlan => ({
-      operation,
-      endpoint: endpoint.name,
-      caller: context.callers[0],
-    });
+    const named = (operation: string): AttemptPlan => attemptAt(context, endpoint.name, operation);
     const raced = numbered(keysAtOnce(context, KEYS), named("raced"));
     const undecided = [named("undecided")];
     const reconcilerIsLate = (phase: string, attempt: AttemptPlan): readonly Step[] =>

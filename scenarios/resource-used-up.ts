@@ -3,7 +3,7 @@
  * this before it looks up the key refuses the duplicate of an operation that succeeded.
  */
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies, times } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, copies, times } from "../harness/operations/plan/attempts.ts";
 import { barrierOf } from "../harness/operations/plan/bursts.ts";
 import { SETUP } from "../harness/operations/plan/needs.ts";
 
@@ -17,13 +17,13 @@ const scenario: Scenario = {
   needs: [SETUP],
 
   plan(context) {
-    const { endpoints, callers, samples, bursts, replicas } = context;
+    const { endpoints, samples, bursts, replicas } = context;
     const size = bursts[1] ?? bursts[0];
     return endpoints
       .filter(({ hasSetup }) => hasSetup)
       .flatMap(({ name: endpoint, slowMs }) =>
         times(samples, (sample): readonly Step[] => {
-          const alone: AttemptPlan = { operation: `${endpoint}-s${sample}`, endpoint, caller: callers[0] };
+          const alone = attemptAt(context, endpoint, `${endpoint}-s${sample}`);
           const racing = { ...alone, operation: `${alone.operation}-race` };
           return [
             { do: "send", attempts: copies(1 + replicas, alone) },

@@ -1,7 +1,7 @@
 /** Restarts every process of the service, to find responses that were stored only in memory. */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { numbered, onReplica, times } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, numbered, onReplica, times } from "../harness/operations/plan/attempts.ts";
 import { everyPlaceAt } from "../harness/operations/plan/failpoints.ts";
 import { RESTART } from "../harness/operations/plan/needs.ts";
 
@@ -14,7 +14,7 @@ const scenario: Scenario = {
   needs: [RESTART],
 
   plan(context) {
-    const { callers, endpoints, replicas, samples } = context;
+    const { endpoints, replicas, samples } = context;
     // A quick run skips the kill if `fault-after-commit` already kills a replica, because a restart is the slowest step
     // of a run.
     const skipsKill = context.isCoreOnly && replicas > 1 && everyPlaceAt(context, ["committed"]).length > 0;
@@ -22,11 +22,7 @@ const scenario: Scenario = {
     // Use at least two clients, so that one stops at its success and one retries after the restart.
     const attemptsOf = (number: number): readonly AttemptPlan[] =>
       endpoints.flatMap(({ name }) =>
-        numbered(Math.max(2, Math.ceil(samples / replicas)), {
-          operation: `${name}-${number}`,
-          endpoint: name,
-          caller: callers[0],
-        }),
+        numbered(Math.max(2, Math.ceil(samples / replicas)), attemptAt(context, name, `${name}-${number}`)),
       );
     // The clients retry after each restart: on a busy machine, several restarts can outlast a short retention.
     const restarts = numbers.map((number): readonly Step[] => {

@@ -5,7 +5,7 @@
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { numbered } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, numbered } from "../harness/operations/plan/attempts.ts";
 import { hasUnnamedCalls } from "../harness/operations/plan/call-cells.ts";
 import { placedAt, processorWill, underFaults } from "../harness/operations/plan/fault-steps.ts";
 import { needed } from "../harness/operations/plan/need.ts";
@@ -29,11 +29,10 @@ const scenario: Scenario = {
   plan(context) {
     const endpoint = needed(context.endpoints.find(({ phases }) => phases.includes(PHASE)));
     const leaseMs = assumedLeaseMs(context.contract);
-    const attempts = numbered(hasUnnamedCalls(context) ? 1 : context.samples * 2, {
-      operation: "resumed",
-      endpoint: endpoint.name,
-      caller: context.callers[0],
-    });
+    const attempts = numbered(
+      hasUnnamedCalls(context) ? 1 : context.samples * 2,
+      attemptAt(context, endpoint.name, "resumed"),
+    );
     // Makes the processor decline every second operation, because a retry must also resume after a decline.
     const declined =
       context.hasProcessor && endpoint.usualCall === undefined ? attempts.filter((_, index) => index % 2 === 1) : [];

@@ -5,7 +5,7 @@
  */
 
 import type { AttemptPlan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies, numbered, times } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, copies, numbered, times } from "../harness/operations/plan/attempts.ts";
 import { barrierOf } from "../harness/operations/plan/bursts.ts";
 import { either } from "../harness/operations/plan/need.ts";
 import { FAILURE, REFUSABLE_WRITES, SHORT_LEASE } from "../harness/operations/plan/needs.ts";
@@ -30,7 +30,7 @@ const scenario: Scenario = {
   needs: [either(FAILURE, REFUSABLE_WRITES), SHORT_LEASE],
 
   plan(context) {
-    const { endpoints, callers } = context;
+    const { endpoints } = context;
     const failing = endpoints.find(({ canFail }) => canFail);
     const rounds = isQuick(context) ? QUICK_ROUNDS : ROUNDS;
     if (failing === undefined) {
@@ -45,11 +45,7 @@ const scenario: Scenario = {
       ).flat();
     }
     return times(rounds, (round): readonly Step[] => {
-      const attempts = numbered(keysAtOnce(context, KEYS), {
-        operation: `r${round}`,
-        endpoint: failing.name,
-        caller: callers[0],
-      });
+      const attempts = numbered(keysAtOnce(context, KEYS), attemptAt(context, failing.name, `r${round}`));
       const first = attempts.map((attempt): AttemptPlan => ({ ...attempt, condition: "fails" }));
       return [{ do: "start", attempts: first }, { do: "join" }, ...retriedAtOnce(context, round, attempts)];
     }).flat();

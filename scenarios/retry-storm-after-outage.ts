@@ -5,7 +5,15 @@
 
 import type { FaultStep } from "../harness/model/run/fault.ts";
 import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { abortedAfter, atAllEndpoints, copies, numbered, slowly, times } from "../harness/operations/plan/attempts.ts";
+import {
+  abortedAfter,
+  atAllEndpoints,
+  attemptAt,
+  copies,
+  numbered,
+  slowly,
+  times,
+} from "../harness/operations/plan/attempts.ts";
 import { underFaults } from "../harness/operations/plan/fault-steps.ts";
 import { either } from "../harness/operations/plan/need.ts";
 import { link, RESTART, SHORT_LEASE } from "../harness/operations/plan/needs.ts";
@@ -53,13 +61,12 @@ function outagesOf({ replicas, canKill, links }: PlanContext): readonly Outage[]
 }
 
 function oneOutage(context: PlanContext, { name, faults }: Outage): readonly Step[] {
-  const { endpoints, callers } = context;
+  const { endpoints } = context;
   const slow = slowEndpoint(context);
-  const running = numbered(keysAtOnce(context, KEYS_AT_WORK), {
-    operation: `${name}-at-work`,
-    endpoint: (slow ?? endpoints[0]).name,
-    caller: callers[0],
-  });
+  const running = numbered(
+    keysAtOnce(context, KEYS_AT_WORK),
+    attemptAt(context, (slow ?? endpoints[0]).name, `${name}-at-work`),
+  );
   const all = [...running, ...atAllEndpoints(context, keysAtOnce(context, KEYS_LATER), `${name}-later`)];
   const timingOut: readonly Step[] = [{ do: "start", attempts: abortedAfter(CLIENT_TIMEOUT_MS, all) }, { do: "join" }];
   return [

@@ -1,7 +1,7 @@
 /** A client retries while its first request is still running. Then it waits as long as Retry-After says. */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { numbered } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, numbered } from "../harness/operations/plan/attempts.ts";
 import { needed } from "../harness/operations/plan/need.ts";
 import { SLOW } from "../harness/operations/plan/needs.ts";
 import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
@@ -17,9 +17,7 @@ const scenario: Scenario = {
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
     const attempts = numbered(keysAtOnce(context, context.samples * 2), {
-      operation: "in-flight",
-      endpoint: endpoint.name,
-      caller: context.callers[0],
+      ...attemptAt(context, endpoint.name, "in-flight"),
       condition: "slow",
     });
     return [

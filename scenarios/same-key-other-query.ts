@@ -1,6 +1,7 @@
 /** Sends one key to the same route twice: without a query string, and with one that changes the outcome. */
 
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
+import { attemptAt } from "../harness/operations/plan/attempts.ts";
 import { rivalsInTurnAndRacing } from "../harness/operations/plan/bursts.ts";
 import { bodyOf, keyOf } from "../harness/operations/plan/keys.ts";
 import { endpointNeed, needed } from "../harness/operations/plan/need.ts";
@@ -21,10 +22,10 @@ const scenario: Scenario = {
   ],
 
   plan(context) {
-    const { endpoints, callers } = context;
+    const { endpoints } = context;
     const endpoint = needed(endpoints.find(({ query }) => query !== null));
     return rivalsInTurnAndRacing(context, (name): readonly AttemptPlan[] => {
-      const first: AttemptPlan = { operation: name, endpoint: endpoint.name, caller: callers[0] };
+      const first = attemptAt(context, endpoint.name, name);
       const second = {
         ...first,
         operation: `${name}-query`,

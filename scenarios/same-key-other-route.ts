@@ -1,7 +1,8 @@
 /** One key for two different operations of the same API, or one event for two endpoints of a receiver. */
 
-import type { AttemptPlan, Plan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
+import type { Plan, PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
 import type { Subscriber } from "../harness/model/target/fan-out.ts";
+import { attemptAt } from "../harness/operations/plan/attempts.ts";
 import { rivalsInTurnAndRacing } from "../harness/operations/plan/bursts.ts";
 import { bodyOf, keyOf } from "../harness/operations/plan/keys.ts";
 import { need, needed } from "../harness/operations/plan/need.ts";
@@ -29,7 +30,7 @@ const scenario: Scenario = {
     const other = needed(endpoints[1]);
     if (one.subscribers !== undefined && context.contract.scope.endpoint === "undocumented") return fanOut(context);
     return rivalsInTurnAndRacing(context, (name) => [
-      { operation: name, endpoint: one.name, caller: callers[0] },
+      attemptAt(context, one.name, name),
       {
         operation: `${name}-other`,
         ...bodyOf(context, name),
@@ -51,13 +52,13 @@ function fanOut(context: PlanContext): Plan {
   );
   if (steps.length === 0) return { skip: "the target file names no two endpoints that can get the same event" };
   // Add an ordinary event, so that there is something to judge if the endpoints correctly refuse each other's events.
-  const control = { operation: "control", endpoint: context.endpoints[0].name, caller: context.callers[0] };
+  const control = attemptAt(context, context.endpoints[0].name, "control");
   return [...steps, { do: "send", attempts: [control] }];
 }
 
 function afterSubscriber(context: PlanContext, endpoint: string, subscriber: Subscriber): Step {
   const operation = `${endpoint}-after-${subscriber.endpoint}`;
-  const own: AttemptPlan = { operation, endpoint, caller: context.callers[0] };
+  const own = attemptAt(context, endpoint, operation);
   const first = { ...own, operation: `${operation}-first`, endpoint: subscriber.endpoint, key: keyOf(operation) };
   if (!subscriber.mustHandle) {
     // One effect is enough: the first endpoint may handle the event in place of the second.

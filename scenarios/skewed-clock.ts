@@ -5,8 +5,9 @@
  */
 
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies, numbered, onReplica, slowly, times } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, copies, numbered, onReplica, slowly, times } from "../harness/operations/plan/attempts.ts";
 import { barrierOf } from "../harness/operations/plan/bursts.ts";
+import { amidSlowRequests } from "../harness/operations/plan/holders.ts";
 import { need, needed } from "../harness/operations/plan/need.ts";
 import { PAUSE, SHORT_LEASE, SLOW, TWO_REPLICAS } from "../harness/operations/plan/needs.ts";
 import { isQuick } from "../harness/operations/plan/quick-run.ts";
@@ -44,7 +45,7 @@ const scenario: Scenario = {
   plan(context) {
     const endpoint = needed(slowEndpoint(context));
     const many = (operation: string): readonly AttemptPlan[] =>
-      numbered(keysAtOnce(context, KEYS), { operation, endpoint: endpoint.name, caller: context.callers[0] });
+      numbered(keysAtOnce(context, KEYS), attemptAt(context, endpoint.name, operation));
     const completed = many("answered-by-right");
     const heldByRight = many("held-by-right");
     const heldByWrong = many("held-by-wrong");
@@ -73,13 +74,10 @@ const scenario: Scenario = {
       ),
       // Freezes the replica with the wrong clock while it holds keys, because it may have computed their lease expiry
       // from that clock.
-      { do: "start", attempts: onReplica(WRONG_REPLICA, slowly(frozen)) },
-      { do: "wait", ms: Math.ceil(endpoint.slowMs / 2) },
-      {
-        do: "during",
-        fault: { fault: "pause-replica", replica: WRONG_REPLICA },
-        steps: [{ do: "persist", attempts: onReplica(RIGHT_REPLICA, frozen) }, { do: "observe" }],
-      },
+      ...amidSlowRequests(frozen, endpoint.slowMs, { fault: "pause-replica", replica: WRONG_REPLICA }, [
+        { do: "persist", attempts: onReplica(RIGHT_REPLICA, frozen) },
+        { do: "observe" },
+      ]),
       { do: "join" },
       { do: "send", attempts: [...onReplica(WRONG_REPLICA, frozen), ...onReplica(RIGHT_REPLICA, frozen)] },
     ];

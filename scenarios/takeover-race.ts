@@ -5,9 +5,10 @@
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { abortedAfter, copies, numbered, onReplica, slowly, times } from "../harness/operations/plan/attempts.ts";
+import { abortedAfter, copies, numbered, onReplica, times } from "../harness/operations/plan/attempts.ts";
 import { placesAt } from "../harness/operations/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { amidSlowRequests } from "../harness/operations/plan/holders.ts";
 import { both, either, needed } from "../harness/operations/plan/need.ts";
 import { failpoint, RESTART, SHORT_LEASE, SLOW, TAKEOVER, TWO_REPLICAS } from "../harness/operations/plan/needs.ts";
 import { isQuick, leavesClaims } from "../harness/operations/plan/quick-run.ts";
@@ -71,18 +72,12 @@ function hungHolders(attempts: readonly AttemptPlan[], leaseMs: number): readonl
  */
 function killedHolders(attempts: readonly AttemptPlan[], slowMs: number, leaseMs: number): readonly Step[] {
   return [
-    { do: "start", attempts: onReplica(KILLED_REPLICA, slowly(attempts)) },
-    { do: "wait", ms: Math.ceil(slowMs / 2) },
-    {
-      do: "during",
-      fault: { fault: "kill-replica", replica: KILLED_REPLICA },
-      steps: [
-        // Show now that the keys are held: the other replica tells these requests to wait. Later may be too late,
-        // because the restart can outlast the lease.
-        { do: "burst", barrier: "last-body-byte", mayMiss: true, attempts: onReplica(OTHER_REPLICA, attempts) },
-        { do: "join" },
-      ],
-    },
+    ...amidSlowRequests(attempts, slowMs, { fault: "kill-replica", replica: KILLED_REPLICA }, [
+      // Show now that the keys are held: the other replica tells these requests to wait. Later may be too late,
+      // because the restart can outlast the lease.
+      { do: "burst", barrier: "last-body-byte", mayMiss: true, attempts: onReplica(OTHER_REPLICA, attempts) },
+      { do: "join" },
+    ]),
     // The restart took an unknown part of the lease. This assumes half of it.
     ...race(attempts, leaseMs / 2),
   ];

@@ -4,7 +4,7 @@
  */
 
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { atAllEndpoints, numbered } from "../harness/operations/plan/attempts.ts";
+import { atAllEndpoints, attemptAt, numbered } from "../harness/operations/plan/attempts.ts";
 import { scaled, wavesOf } from "../harness/operations/plan/sizes.ts";
 
 const CLIENTS = 100;
@@ -22,12 +22,12 @@ const scenario: Scenario = {
 
   plan(context) {
     const attempts = atAllEndpoints(context, scaled(context, CLIENTS), "crowd");
-    const { endpoints, callers } = context;
+    const { endpoints } = context;
     return [
       ...wavesOf(attempts, context.crowdMax).map((wave) => ({ do: "persist" as const, attempts: wave })),
       {
         do: "send",
-        attempts: numbered(NEWCOMERS, { operation: "newcomer", endpoint: endpoints[0].name, caller: callers[0] }),
+        attempts: numbered(NEWCOMERS, attemptAt(context, endpoints[0].name, "newcomer")),
       },
       // Retries each unfinished operation only once more. Retrying for longer could outlast the retention, which would
       // hide a stored refusal.

@@ -1,40 +1,26 @@
 /** Kills and restarts the process that runs a job, between each two of the job's durable steps. */
-import type { Scenario } from "../harness/model/run/scenario.ts";
-import { lateCallPhases, phasesAt, spread, WORK, workPlan } from "../harness/operations/plan/work-faults.ts";
+import { lateCallPhases, phasesAt, spread, workScenario } from "../harness/operations/plan/work-faults.ts";
 
 const KILLS_MAX = { quick: 4, usual: 16 };
 
-const scenario: Scenario = {
+export default workScenario({
   id: "work-killed",
   title: "The worker is killed in the middle of a job",
   requirement: "The job of a killed worker comes back, and repeats no step that it had finished",
-  exercises: [],
-  faulty: true,
-  usesStoreProxy: true,
-  usesWork: true,
   yield: 4,
-  needs: [WORK],
 
-  plan(context) {
-    const { isCoreOnly } = context;
+  faultsOf({ steps }, { isCoreOnly }, endpoint) {
     const most = KILLS_MAX[isCoreOnly ? "quick" : "usual"];
-    return workPlan(
-      context,
-      ({ steps }, endpoint) => {
-        // Find the job's first statement. By then the worker has taken the job, even from a queue that Idemproof cannot
-        // observe.
-        const first = steps.findIndex(({ isPoll, isCommit }) => !isPoll && !isCommit);
-        const taken = steps.slice(0, first).some(({ isPublished }) => isPublished) ? -1 : first;
-        const statements = [
-          ...phasesAt("before", "work", steps, (_, index) => index === taken),
-          ...phasesAt("after", "work", steps, ({ isPublished }) => isPublished),
-        ];
-        const calls = spread(lateCallPhases(endpoint, "after"), isCoreOnly ? 2 : most);
-        return [...spread(statements, most), ...calls].map((phase) => ({ phase, fault: { fault: "kill-worker" } }));
-      },
-      "the work has no statement or call at which a fault can be placed",
-    );
+    // Find the job's first statement. By then the worker has taken the job, even from a queue that Idemproof cannot
+    // observe.
+    const first = steps.findIndex(({ isPoll, isCommit }) => !isPoll && !isCommit);
+    const taken = steps.slice(0, first).some(({ isPublished }) => isPublished) ? -1 : first;
+    const statements = [
+      ...phasesAt("before", "work", steps, (_, index) => index === taken),
+      ...phasesAt("after", "work", steps, ({ isPublished }) => isPublished),
+    ];
+    const calls = spread(lateCallPhases(endpoint, "after"), isCoreOnly ? 2 : most);
+    return [...spread(statements, most), ...calls].map((phase) => ({ phase, fault: { fault: "kill-worker" } }));
   },
-};
-
-export default scenario;
+  nothing: "the work has no statement or call at which a fault can be placed",
+});

@@ -2,36 +2,24 @@
  * Two polling workers find the same job. The first worker's query result is delayed until the second has had time to
  * poll. No lease can expire meanwhile, because the first has not committed a claim yet.
  */
-import type { Scenario } from "../harness/model/run/scenario.ts";
 import { quietMsOf } from "../harness/model/run/work.ts";
-import { phasesAt, SEVERAL_WORKERS, spread, WORK, workPlan } from "../harness/operations/plan/work-faults.ts";
+import { phasesAt, SEVERAL_WORKERS, spread, workScenario } from "../harness/operations/plan/work-faults.ts";
 
 const HOLDS_MAX = { quick: 2, usual: 6 };
 
-const scenario: Scenario = {
+export default workScenario({
   id: "work-two-workers",
   title: "Two workers find the same job",
   requirement: "If two workers look for a job at the same time, only one of them does its work",
-  exercises: [],
-  faulty: true,
-  usesStoreProxy: true,
-  usesWork: true,
   yield: 2,
-  needs: [WORK, SEVERAL_WORKERS],
+  needs: [SEVERAL_WORKERS],
 
-  plan(context) {
-    return workPlan(
-      context,
-      (work) => {
-        const { steps } = work;
-        const claim = steps.findIndex(({ isPublished }) => isPublished);
-        const phases = phasesAt("after", "work", steps, ({ hasRival }, index) => hasRival && index < claim);
-        const fault = { fault: "slow-worker", ms: quietMsOf(work) } as const;
-        return spread(phases, HOLDS_MAX[context.isCoreOnly ? "quick" : "usual"]).map((phase) => ({ phase, fault }));
-      },
-      "a worker takes its job in one command, which no other worker can interrupt",
-    );
+  faultsOf(work, context) {
+    const { steps } = work;
+    const claim = steps.findIndex(({ isPublished }) => isPublished);
+    const phases = phasesAt("after", "work", steps, ({ hasRival }, index) => hasRival && index < claim);
+    const fault = { fault: "slow-worker", ms: quietMsOf(work) } as const;
+    return spread(phases, HOLDS_MAX[context.isCoreOnly ? "quick" : "usual"]).map((phase) => ({ phase, fault }));
   },
-};
-
-export default scenario;
+  nothing: "a worker takes its job in one command, which no other worker can interrupt",
+});

@@ -6,7 +6,7 @@
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { PlanContext, Scenario, Step } from "../harness/model/run/scenario.ts";
-import { copies, onReplica } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, copies, onReplica } from "../harness/operations/plan/attempts.ts";
 import { forCalls } from "../harness/operations/plan/call-cells.ts";
 import { type Place, placesAt } from "../harness/operations/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/operations/plan/fault-steps.ts";
@@ -52,7 +52,7 @@ const scenario: Scenario = {
 function onePause(context: PlanContext, places: readonly Place[]): readonly Step[] {
   const leaseMs = assumedLeaseMs(context.contract);
   const fired = places.flatMap(({ endpoint: { name }, phase }) => {
-    const first = { operation: `${name} ${phase}`, endpoint: name, caller: context.callers[0] };
+    const first = attemptAt(context, name, `${name} ${phase}`);
     // Add a twin operation only at the first phase. At later phases, the first holder's locks could block the twin.
     const hasTwin = phase === "claimed" && (forCalls(context).inFlightMax ?? Infinity) >= 2 * places.length;
     return (hasTwin ? withTwin(first) : [first]).map((attempt) => ({ phase, attempt }));

@@ -5,10 +5,11 @@
 
 import { assumedLeaseMs } from "../harness/model/run/retry-policy.ts";
 import type { Scenario } from "../harness/model/run/scenario.ts";
-import { numbered, onReplica } from "../harness/operations/plan/attempts.ts";
+import { attemptAt, numbered, onReplica } from "../harness/operations/plan/attempts.ts";
 import { forCalls, hasUnnamedCalls } from "../harness/operations/plan/call-cells.ts";
 import { placesAt } from "../harness/operations/plan/failpoints.ts";
 import { placedAt, underFaults } from "../harness/operations/plan/fault-steps.ts";
+import { takeover } from "../harness/operations/plan/holders.ts";
 import { needed } from "../harness/operations/plan/need.ts";
 import { failpoint, SHORT_LEASE, TWO_REPLICAS } from "../harness/operations/plan/needs.ts";
 import { whileReconcilerIsBusy } from "../harness/operations/plan/reconciler.ts";
@@ -18,9 +19,6 @@ import { warmUp } from "../harness/operations/plan/warm-up.ts";
 const BEFORE_CALL = ["claimed", "intent-recorded"];
 const AFTER_CALL = "downstream-called";
 const OLD_REPLICA = 0;
-const NEW_REPLICA = 1;
-/** The safety margin added when waiting for a lease to expire. */
-const TAKEOVER_MS = 100;
 /**
  * Delays as multiples of the lease. The old holder resumes during the new lease, and the new holder is delayed for
  * almost all of that lease.
@@ -46,11 +44,10 @@ const scenario: Scenario = {
     const leaseMs = assumedLeaseMs(context.contract);
     const fired = places.map(({ endpoint: { name }, phase }) => ({
       phase,
-      attempts: numbered(keysAtOnce(context, forCalls(context).samples, places.length), {
-        operation: `${name} ${phase}`,
-        endpoint: name,
-        caller: context.callers[0],
-      }),
+      attempts: numbered(
+        keysAtOnce(context, forCalls(context).samples, places.length),
+        attemptAt(context, name, `${name} ${phase}`),
+      ),
     }));
     const attempts = fired.flatMap((one) => one.attempts);
     const delay = (leases: number) => ({ fault: "delay", ms: Math.ceil(leases * leaseMs) }) as const;
@@ -59,10 +56,7 @@ const scenario: Scenario = {
       [
         { do: "start", attempts: onReplica(OLD_REPLICA, attempts) },
         { do: "until-fired" },
-        ...underFaults(placedAt(AFTER_CALL, delay(NEW_DELAY_LEASES), attempts), [
-          { do: "wait", ms: leaseMs + TAKEOVER_MS },
-          { do: "persist", attempts: onReplica(NEW_REPLICA, attempts) },
-        ]),
+        ...underFaults(placedAt(AFTER_CALL, delay(NEW_DELAY_LEASES), attempts), takeover(context, attempts)),
         { do: "join" },
       ],
     );

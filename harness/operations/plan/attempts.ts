@@ -6,20 +6,22 @@ export function times<Value>(count: number, make: (number: number) => Value): re
   return Array.from({ length: count }, (_, index) => make(index + 1));
 }
 
+/** The plain request of an operation, sent by the first caller. */
+export function attemptAt({ callers }: PlanContext, endpoint: string, operation: string): AttemptPlan {
+  return { operation, endpoint, caller: callers[0] };
+}
+
 /** The first attempts of `count` operations: `paid-1`, `paid-2`, and so on. */
 export function numbered(count: number, attempt: AttemptPlan): readonly AttemptPlan[] {
   return times(count, (number) => ({ ...attempt, operation: `${attempt.operation}-${number}` }));
 }
 
 /** Like `numbered`, but spreads the operations over all endpoints, round-robin. */
-export function atAllEndpoints(
-  { endpoints, callers }: PlanContext,
-  count: number,
-  operation: string,
-): readonly AttemptPlan[] {
+export function atAllEndpoints(context: PlanContext, count: number, operation: string): readonly AttemptPlan[] {
+  const { endpoints } = context;
   return times(count, (number) => {
     const endpoint = endpoints[number % endpoints.length] ?? endpoints[0];
-    return { operation: `${operation}-${number}`, endpoint: endpoint.name, caller: callers[0] };
+    return attemptAt(context, endpoint.name, `${operation}-${number}`);
   });
 }
 

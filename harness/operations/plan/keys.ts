@@ -21,3 +21,8 @@ export function bodyOf(
 ): Pick<AttemptPlan, "reference"> {
   return repeatsReference ? { reference: operation } : {};
 }
+
+/** Another operation that reuses the key of `first` with a different payload. */
+export function withOtherPayload(first: AttemptPlan): AttemptPlan {
+  return { ...first, operation: `${first.operation}-other`, key: keyOf(first.operation), payload: { kind: "other" } };
+}

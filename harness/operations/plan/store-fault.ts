@@ -14,7 +14,7 @@ export const needsEffectsElsewhere = need(
 
 export function storeFaultSteps(context: PlanContext, step: FaultStep): readonly Step[] {
   return atEachDatabase(context, step, (fault, mark) => {
-    const { completed, running, begin } = operationsOf(context, mark);
+    const { completed, running, begin } = operationsBefore(context, mark);
     return [
       { do: "persist", attempts: completed },
       ...begin,
@@ -27,7 +27,7 @@ export function storeFaultSteps(context: PlanContext, step: FaultStep): readonly
 /** Like `storeFaultSteps`, but for a failover, which happens when the fault ends. Writes during the fault are lost. */
 export function failoverSteps(context: PlanContext, step: FaultStep): readonly Step[] {
   return atEachDatabase(context, step, (fault, mark) => {
-    const { completed, running, begin } = operationsOf(context, mark);
+    const { completed, running, begin } = operationsBefore(context, mark);
     const late = completed.map((attempt) => ({ ...attempt, operation: `late-${attempt.operation}` }));
     return [
       { do: "persist", attempts: completed },
@@ -44,7 +44,7 @@ interface Operations {
   readonly begin: readonly Step[];
 }
 
-function operationsOf(context: PlanContext, mark: string): Operations {
+export function operationsBefore(context: PlanContext, mark: string): Operations {
   const { callers, endpoints, samples } = context;
   const caller = callers[0];
   const completed = endpoints.flatMap(({ name }) =>

@@ -5,8 +5,9 @@
 
 import type { FaultStep } from "../../model/run/fault.ts";
 import { phaseOfPoint } from "../../model/run/outbound.ts";
-import type { AttemptPlan, Endpoint, Need, Plan, PlanContext, Step } from "../../model/run/scenario.ts";
+import type { AttemptPlan, Endpoint, Need, PlanContext, Scenario, Step } from "../../model/run/scenario.ts";
 import { phaseOfWork, quietMsOf, type Work, type WorkPosition, type WorkStep } from "../../model/run/work.ts";
+import { attemptAt } from "./attempts.ts";
 
 export interface WorkFault {
   readonly fault: FaultStep;
@@ -15,7 +16,14 @@ export interface WorkFault {
   readonly isOvertaken?: true;
 }
 
-export const WORK: Need = {
+interface WorkScenario
+  extends Pick<Scenario, "id" | "title" | "requirement" | "yield" | "isLong" | "isCore" | "needs"> {
+  readonly faultsOf: (work: Work, context: PlanContext, endpoint: Endpoint) => readonly WorkFault[];
+  /** The skip reason to use if there are no faults to inject. */
+  readonly nothing: string;
+}
+
+const WORK: Need = {
   text: "`start`, and work after the response",
   unmet({ endpoints, canKill }) {
     if (endpoints.some(({ work }) => work !== undefined)) return null;
@@ -65,25 +73,27 @@ export function spread<One>(all: readonly One[], most: number): readonly One[] {
   return all.filter((_, index) => chosen.has(index));
 }
 
-/** `nothing` is the skip reason to use if there are no faults to inject. */
-export function workPlan(
-  { endpoints, callers }: PlanContext,
-  faultsOf: (work: Work, endpoint: Endpoint) => readonly WorkFault[],
-  nothing: string,
-): Plan {
-  const steps = endpoints.flatMap((endpoint) => {
-    const { name, work } = endpoint;
-    if (work === undefined) return [];
-    return faultsOf(work, endpoint).flatMap((one) => {
-      const attempt = {
-        operation: `${name} ${one.phase}: ${one.fault.fault}${one.isOvertaken ? ", overtaken" : ""}`,
-        endpoint: name,
-        caller: callers[0],
-      };
-      return stepsOf(one, attempt, work);
-    });
-  });
-  return steps.length > 0 ? [{ do: "settle", quietMs: 0 }, ...steps] : { skip: nothing, kind: "no-such-step" };
+/** Builds a scenario that injects faults into the work of each operation. */
+export function workScenario({ faultsOf, nothing, needs = [], ...facts }: WorkScenario): Scenario {
+  return {
+    ...facts,
+    exercises: [],
+    faulty: true,
+    usesStoreProxy: true,
+    usesWork: true,
+    needs: [WORK, ...needs],
+    plan(context) {
+      const steps = context.endpoints.flatMap((endpoint) => {
+        const { name, work } = endpoint;
+        if (work === undefined) return [];
+        return faultsOf(work, context, endpoint).flatMap((one) => {
+          const operation = `${name} ${one.phase}: ${one.fault.fault}${one.isOvertaken ? ", overtaken" : ""}`;
+          return stepsOf(one, attemptAt(context, name, operation), work);
+        });
+      });
+      return steps.length > 0 ? [{ do: "settle", quietMs: 0 }, ...steps] : { skip: nothing, kind: "no-such-step" };
+    },
+  };
 }
 
 /**
