@@ -116,9 +116,9 @@ function settingOf(service: ScriptedService, own: JourneyRequest) {
     checkpoints,
     name: own.name,
     target,
-    service: { secrets: [] },
+    service: { secrets: [], target: { file: {} } },
     learnt: {},
-    comparison: { differences },
+    comparison: { differences, varying: {} },
     plays: {
       begin,
       restoring: {},
