@@ -12,7 +12,8 @@ import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
 import { holds } from "../../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
-import { clientCopyOf, takeValues } from "../rivals/client-copies.ts";
+import { clientCopyOf, renewableValuesOf, takeValues } from "../requests/client-copies.ts";
+import { UNUSED_KEY } from "../requests/variants.ts";
 import type { Recording } from "../rivals/recording.ts";
 import type { Choice } from "./bookings.ts";
 import type { Flow } from "./flows.ts";
@@ -32,13 +33,10 @@ export function renewedValues(
   const own = [...setup.map((name) => recording.named(name)), ...steps];
   const end = (own.at(-1) as JourneyRequest).settled;
   const values = own.flatMap((request) =>
-    recording.actionOf(request).uses.flatMap((use) => {
-      const { variable, recorded, slot } = use;
-      if (!("kind" in variable) || (variable.kind === "constant" && isNumeric(recorded))) return [];
-      if (recorded === request.key) return variable;
-      if (recording.credentialsOf(request).includes(use) && variable.kind !== "constant")
-        return renews === "nothing" ? [] : variable;
-      if (variable.firstStep !== recording.before(request).length) return [];
+    renewableValuesOf(recording, request).flatMap(({ variable, recorded, slot, isKey, isCredential }) => {
+      if (variable.kind === "constant" && isNumeric(recorded)) return [];
+      if (isKey) return variable;
+      if (isCredential) return renews === "nothing" ? [] : variable;
       // The request that first sends a value may only read, as when it checks whether a user name is free. So look for
       // the value in the data that is stored after the customer's last request.
       const isStoredLater = () => !holds(request.before, recorded) && holds(end, recorded) && !/^\d{4}-/.test(recorded);
@@ -132,8 +130,8 @@ export class FlowClient {
     if (uses.some((use) => use.slot.kind !== "header" && this.#given(step, use) === null)) return undefined;
     return clientCopyOf(this.#recording, step, {
       customerOf: this.#second?.customerOf,
-      replaces: this.#second?.replaces ?? step,
-      isNewOperation: this.#second !== undefined,
+      replaces: this.#second?.replaces,
+      keyNumber: this.#second && UNUSED_KEY,
       textOf: (use) => this.#textOf(step, use),
       isGiven: (use) => this.#given(step, use) !== undefined,
     });

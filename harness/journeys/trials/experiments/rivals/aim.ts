@@ -1,5 +1,5 @@
 /** Finds the values that make a request refer to another row of the same table, such as another product. */
-import { replyOf, takenText, type UserValues } from "../../../../http/actions/action.ts";
+import type { UserValues } from "../../../../http/actions/action.ts";
 import type { Use } from "../../../../http/actions/recorded-actions.ts";
 import { isDistinct, likenessOf } from "../../../../http/actions/value-sources.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
@@ -7,6 +7,7 @@ import { isNamedAsQuantity } from "../../../../model/run/usual-names.ts";
 import { isSpreadId } from "../../../play/state/spread-ids.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { storedFormsOf } from "../../../record/stored-ids.ts";
+import { takeValues } from "../requests/client-copies.ts";
 import type { Recording, UsedRow } from "./recording.ts";
 
 /** The score of a value that certainly refers to a row. A match based only on a similar field name scores less. */
@@ -28,10 +29,7 @@ export function aimedValues(recording: Recording, action: JourneyRequest, from: 
   // Also use the values from the response that created the target row, such as the ids of an order's items.
   // The loop above can miss them, because the database may store them in another format.
   if (from.creator && from.creator !== to.creator && from.creator.route === to.creator?.route)
-    for (const taken of recording.actionOf(from.creator).takes) {
-      const value = takenText(replyOf(to.creator.response), taken);
-      if (value !== null) values.set(taken, value);
-    }
+    takeValues(recording, from.creator, to.creator.response, values);
   return values;
 }
 

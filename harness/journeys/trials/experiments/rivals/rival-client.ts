@@ -9,8 +9,9 @@ import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { clientCopyOf, renewableValuesOf, takeValues } from "../requests/client-copies.ts";
+import { UNUSED_KEY } from "../requests/variants.ts";
 import { aimedValues } from "./aim.ts";
-import { clientCopyOf, takeValues } from "./client-copies.ts";
 import { upserts } from "./conflicts.ts";
 import type { Recording } from "./recording.ts";
 import type { Setup } from "./setups.ts";
@@ -32,25 +33,19 @@ export class RivalClient {
     const from = setup.aim && recording.rowAt(this.#action, setup.aim.from);
     const to = setup.aim && recording.rowAt(this.#anchor, setup.aim.to);
     this.#aimed = from && to ? aimedValues(recording, this.#action, from, to) : new Map();
-    for (const { variable } of setup.isNewCustomer ? recording.credentialsOf(this.#action) : [])
-      if ("kind" in variable && variable.kind !== "constant") this.#values.set(variable, variable.next());
+    for (const { variable, isCredential } of setup.isNewCustomer ? renewableValuesOf(recording, this.#action) : [])
+      if (isCredential) this.#values.set(variable, variable.next());
   }
 
   /** Gives the request a new key, and new values of these kinds. Returns whether it has any such value. */
   renew(request: JourneyRequest, kinds: readonly ClientValue["kind"][]): boolean {
     const recording = this.#recording;
-    const credentials = recording.credentialsOf(request);
     // Keep the ids that the other racing request sends too, because they name the object that both use.
     const common = request === this.#action && request !== this.#anchor ? recording.actionOf(this.#anchor).uses : [];
-    const own = recording.actionOf(request).uses.flatMap((use) => {
-      const { variable } = use;
-      if (!("kind" in variable) || !kinds.includes(variable.kind) || credentials.includes(use)) return [];
-      const isFirst = variable.firstStep === recording.before(request).length;
-      return use.recorded === request.key || (isFirst && common.every((one) => one.variable !== variable))
-        ? variable
-        : [];
-    });
-    for (const variable of own) this.#values.set(variable, variable.next());
+    const own = renewableValuesOf(recording, request)
+      .filter(({ variable, isCredential }) => kinds.includes(variable.kind) && !isCredential)
+      .filter(({ variable, isKey }) => isKey || common.every((one) => one.variable !== variable));
+    for (const { variable } of own) this.#values.set(variable, variable.next());
     this.#renewed.add(request);
     return own.length > 0;
   }
@@ -75,7 +70,7 @@ export class RivalClient {
     return clientCopyOf(this.#recording, recorded, {
       customerOf: this.#setup.customerOf,
       replaces: this.#action,
-      isNewOperation: this.#renewed.has(recorded),
+      keyNumber: this.#renewed.has(recorded) ? UNUSED_KEY : undefined,
       textOf: (use) => this.#textOf(use),
     });
   }

@@ -8,8 +8,8 @@ import { isSealed } from "../../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { isLikeEvent } from "../../columns/races/possible-events.ts";
 import { newerThan } from "../bounds/newer-event.ts";
-import { copyOf, withCredentialsOf, withNewKey } from "../requests/variants.ts";
-import { filledRequest } from "../rivals/client-copies.ts";
+import { clientCopyOf, filledRequest, renewableValuesOf } from "../requests/client-copies.ts";
+import { withCredentialsOf } from "../requests/variants.ts";
 import type { Recording } from "../rivals/recording.ts";
 import type { Sample } from "./object-kinds.ts";
 import type { Position } from "./position.ts";
@@ -45,16 +45,10 @@ export function newOperation(recording: Recording, position: Position, sample: S
     const isUnused = position.object?.id === object?.id && trail.every((one) => one.recorded !== recorded);
     return isUnused ? { copy: recorded, chosen } : undefined;
   }
-  const { uses } = recording.actionOf(recorded);
   const naming = [object, part].flatMap((one) => one?.naming.map(({ use }) => use.variable) ?? []);
-  for (const use of uses) {
-    const { variable } = use;
-    if (!("kind" in variable) || variable.kind === "constant" || naming.includes(variable)) continue;
-    const isOwn = variable.firstStep === recording.before(recorded).length && wish.renews.includes(variable.kind);
-    const isNew = recording.credentialsOf(recorded).includes(use)
-      ? wish.isNewCustomer
-      : isOwn || use.recorded === recorded.key;
-    if (isNew) chosen.set(variable, variable.next());
+  for (const { variable, isKey, isCredential } of renewableValuesOf(recording, recorded)) {
+    const isNew = isCredential ? wish.isNewCustomer : isKey || wish.renews.includes(variable.kind);
+    if (isNew && variable.kind !== "constant" && !naming.includes(variable)) chosen.set(variable, variable.next());
   }
   const textOf = (use: Use): string =>
     wish.versions?.get(use.variable) ??
@@ -62,25 +56,23 @@ export function newOperation(recording: Recording, position: Position, sample: S
       ? wish.amount.text
       : (chosen.get(use.variable) ?? valueAt(recording, position, sample, use)));
   const { customer } = wish;
-  const filled = filledRequest(recording, recorded, textOf);
   const theirs = (one: JourneyRequest) =>
     !recording.all.includes(one)
       ? one.request
       : filledRequest(recording, one, (use) => valueAt(recording, position, { request: one, object: undefined }, use));
-  const own = customer ? withCredentialsOf({ ...customer, request: theirs(customer) }, filled) : filled;
-  const keyUse = uses.find((one) => one.recorded === recorded.key);
-  const key = keyUse ? textOf(keyUse) : recorded.key;
   // Make each event newer than the previous one, because a service may rightly drop an older event.
   const isEvent = (one: JourneyRequest): boolean => isLikeEvent(one, recording.all);
   const last = isEvent(recorded) && trail.findLast((one) => one.role === "action" && isEvent(one.recorded));
-  const request = last ? newerThan({ request: own, key }, last.sent.request, wish.label) : own;
-  const copy = { ...recorded, request, key };
-  // The code above does not renew an idempotency key that is a small number or part of a header. Renew it here.
-  const isGiven =
-    keyUse && ("source" in keyUse.variable || naming.includes(keyUse.variable) || wish.versions?.has(keyUse.variable));
-  const lacksKey = key !== undefined && key === recorded.key && !isGiven;
-  const signed = lacksKey ? withNewKey(copy, FIRST_KEY + trail.length) : copyOf(copy, "again", request);
-  return { copy: { ...recorded, ...signed }, chosen };
+  const copy = clientCopyOf(recording, recorded, {
+    keyNumber: FIRST_KEY + trail.length,
+    textOf,
+    isGiven: ({ variable }) => naming.includes(variable) || Boolean(wish.versions?.has(variable)),
+    edit: ({ request, key }) => {
+      const own = customer ? withCredentialsOf({ ...customer, request: theirs(customer) }, request) : request;
+      return last ? newerThan({ request: own, key }, last.sent.request, wish.label) : own;
+    },
+  });
+  return { copy, chosen };
 }
 
 /**

@@ -1,30 +1,35 @@
-/** Copies recorded requests with new values, for the second client of a race. */
+/**
+ * Builds a second request from the action of a recorded one, as a client would. Rivals, flows, and the search of states
+ * only choose the values. Numbered copies that a saved trial must find again are exact edits, in variants.ts.
+ */
 
 import { replyOf, requestFor, takenText, type UserValues } from "../../../../http/actions/action.ts";
 import type { Use } from "../../../../http/actions/recorded-actions.ts";
 import { exactRequest } from "../../../../http/actions/request/exact-request.ts";
 import type { HttpRequest, Responded } from "../../../../model/target/operation.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
-import { copyOf, UNUSED_KEY, withCredentialsOf, withNewKey } from "../requests/variants.ts";
-import type { Recording } from "./recording.ts";
+import type { Recording } from "../rivals/recording.ts";
+import { copyOf, withCredentialsOf, withNewKey } from "./variants.ts";
 
 interface Client {
   /**
    * The name of any recorded request of the customer to act as. A copied request gets this customer's credentials if
    * the original came from the same customer as the request `replaces`.
    */
-  readonly customerOf: string | undefined;
-  readonly replaces: JourneyRequest;
-  /** Whether the copy needs a new idempotency key. */
-  readonly isNewOperation: boolean;
+  readonly customerOf?: string | undefined;
+  readonly replaces?: JourneyRequest | undefined;
+  /** Set if the copy needs a new idempotency key. It numbers a key that `textOf` leaves as it was. */
+  readonly keyNumber: number | undefined;
   textOf(use: Use): string;
   /** Whether a response gave this value to the client, although the value came from no response in the recording. */
   isGiven?(use: Use): boolean;
+  /** Makes the last changes. The copy is then signed again even if it has not changed. */
+  edit?(copy: JourneyRequest): HttpRequest;
 }
 
 /** Copies a recorded request with this client's values. Returns the recorded request itself if no value differs. */
 export function clientCopyOf(recording: Recording, recorded: JourneyRequest, client: Client): JourneyRequest {
-  const { customerOf, replaces, textOf } = client;
+  const { customerOf, replaces = recorded, keyNumber, textOf, edit } = client;
   const customer = customerOf && recording.haveOneCustomer(recorded, replaces) && recording.named(customerOf);
   const filled = filledRequest(recording, recorded, textOf);
   const request = customer
@@ -32,11 +37,24 @@ export function clientCopyOf(recording: Recording, recorded: JourneyRequest, cli
     : filled;
   const ofKey = recording.actionOf(recorded).uses.find((one) => one.recorded === recorded.key);
   const copy = { ...recorded, request, key: ofKey ? textOf(ofKey) : recorded.key };
+  if (edit) copy.request = edit(copy);
   const isIssued = ofKey !== undefined && ("source" in ofKey.variable || client.isGiven?.(ofKey));
   // The code above does not renew an idempotency key that is a small number or part of a header. Renew it here.
   const hasOldKey = copy.key !== undefined && copy.key === recorded.key && !isIssued;
-  if (client.isNewOperation && hasOldKey) return { ...recorded, ...withNewKey(copy, UNUSED_KEY) };
-  return request === recorded.request ? recorded : { ...recorded, ...copyOf(copy, "again", request) };
+  if (keyNumber !== undefined && hasOldKey) return { ...recorded, ...withNewKey(copy, keyNumber) };
+  return request === recorded.request && !edit ? recorded : { ...recorded, ...copyOf(copy, "again", copy.request) };
+}
+
+/** Lists the values that a client may renew: the request's key, its credentials, and those that it is first to send. */
+export function renewableValuesOf(recording: Recording, request: JourneyRequest) {
+  return recording.actionOf(request).uses.flatMap((use) => {
+    const { variable } = use;
+    if (!("kind" in variable)) return [];
+    const isKey = use.recorded === request.key;
+    const isCredential = variable.kind !== "constant" && recording.credentialsOf(request).includes(use);
+    const isFirst = variable.firstStep === recording.before(request).length;
+    return isKey || isCredential || isFirst ? { ...use, variable, isKey, isCredential } : [];
+  });
 }
 
 /** Adds to `values` the values of this response that later requests send, such as a new id or a token. */
