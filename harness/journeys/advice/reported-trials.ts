@@ -4,8 +4,8 @@ import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { RESPONSE } from "../../model/run/wrong-place.ts";
 import type { ReportedRoute, ReportedTrial } from "../../report/reported-route.ts";
 import type { Assessment } from "../judge/assessment.ts";
+import { assessmentsOf } from "../judge/counted-trials.ts";
 import { writesOnce } from "../judge/right-ends.ts";
-import { assessmentsOf } from "../judge/route-tallies.ts";
 import { undecidedIn } from "../judge/scorecard.ts";
 import { wrongPlacesOf } from "../judge/wrong-places.ts";
 

@@ -16,10 +16,10 @@ import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import { rowWordsOf } from "../../model/run/writes.ts";
 import { resourceNameOf, rowNameOf } from "../../report/failures/resource-name.ts";
+import { amountsOf, wordsOf } from "../judge/counted-trials.ts";
 import { isSurplus } from "../judge/differences.ts";
 import { amountIn } from "../judge/roles/rank.ts";
 import { shownAmountIn } from "../judge/roles/shown-difference.ts";
-import { amountsOf, wordsOf } from "../judge/route-tallies.ts";
 import { hasPassedLimit, hasSuccess, hasTwoWinners, type Outcome } from "./outcome.ts";
 
 const FAULTS = {

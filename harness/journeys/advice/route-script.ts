@@ -18,7 +18,7 @@ import {
 import { DATABASE } from "../../report/scripts/database-client.ts";
 import { isRace, type ScriptDraft } from "../../report/scripts/draft.ts";
 import type { Check, ScriptPlan } from "../../report/scripts/runtime.ts";
-import { assessmentsOf } from "../judge/route-tallies.ts";
+import { assessmentsOf } from "../judge/counted-trials.ts";
 import type { FailedTrial } from "./failed-trial.ts";
 import { queriesFor } from "./harm-query.ts";
 

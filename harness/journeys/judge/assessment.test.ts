@@ -7,10 +7,10 @@ import { describe, expect, test } from "vitest";
 import { FAULT, group, KEYED, played, REFUSES, row, set } from "../../dev/testing/trial-sketch.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
+import { countedTrials } from "./counted-trials.ts";
 import { recoveryQuestions } from "./recovery-question.ts";
 import { isProved } from "./route-defects.ts";
 import { reviewTrial } from "./route-judge.ts";
-import { countedTrials } from "./route-tallies.ts";
 import { routeObstacles } from "./scorecard.ts";
 
 const order = () => row("orders", { total: "30" });

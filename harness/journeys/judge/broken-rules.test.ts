@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { group, KEYED, played, row } from "../../dev/testing/trial-sketch.ts";
+import { countedTrials } from "./counted-trials.ts";
 import { reviewTrial } from "./route-judge.ts";
-import { countedTrials } from "./route-tallies.ts";
 
 const order = () => row("orders", { total: "30" });
 const CLEAN = { A201: [order()] };

@@ -240,7 +240,7 @@ describe("a status that a kill leaves", () => {
   const withStatus = (status: string, unread: string[] = []) => {
     const trial = played("A500 A201", [state(), run(status), run("done")], KILL, { isSecondPlay: true });
     const judged = route([state(), run("done")], { ...listing("sync_history"), unread }, undefined, [trial]);
-    return `${ruling(judged, trial)} ${JSON.stringify([weighedTrials(judged).map(({ tallies }) => tallies), routeNotes(judged)])}`;
+    return `${ruling(judged, trial)} ${JSON.stringify([weighedTrials(judged).map(({ wrong }) => wrong), routeNotes(judged)])}`;
   };
 
   test.each(["running", "releasing_lost_items"])("is asked about as %s, also in a log that is read", (status) => {

@@ -5,7 +5,7 @@
 import type { Question } from "../../model/run/footprint.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { isWrong } from "./assessment.ts";
-import { assessmentsOf } from "./route-tallies.ts";
+import { assessmentsOf } from "./counted-trials.ts";
 
 /**
  * Describes the first trial that left unfinished work, such as

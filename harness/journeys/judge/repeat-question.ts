@@ -8,12 +8,12 @@ import type { Question } from "../../model/run/footprint.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { differenceInWords, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isWrong } from "./assessment.ts";
+import { assessmentsOf, choicesAt, routeLineOf } from "./counted-trials.ts";
 import { isListedIn } from "./differences.ts";
 import { writesOfRepeat } from "./right-ends.ts";
 import { doubtAboutCall } from "./roles/calls.ts";
 import { movesAmount } from "./roles/quantities.ts";
 import { shownAmountIn } from "./roles/shown-difference.ts";
-import { assessmentsOf, choicesAt, routeLineOf } from "./route-tallies.ts";
 import { isUnanswered, unansweredRepeat } from "./unanswered-repeat.ts";
 
 export function questionedRepeat(group: RouteGroup): StateDifference | undefined {

@@ -7,11 +7,11 @@ import { type Defect, FACTORS, type Place } from "../../model/judging/place.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type StateChange, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { assess, isWrong, levelOf } from "./assessment.ts";
+import { assessmentsOf } from "./counted-trials.ts";
 import { answeredOnce } from "./open-answer.ts";
 import { writesOfRequest } from "./right-ends.ts";
 import { isOtherNumber, quantitiesIn } from "./roles/quantities.ts";
 import { promisesOnce } from "./roles/roles.ts";
-import { assessmentsOf } from "./route-tallies.ts";
 
 const PLANTED_DEFECTS = ["second", "missing"] as const;
 

@@ -7,11 +7,11 @@ import type { RouteGroup } from "../../model/run/route-group.ts";
 import { differenceInWords, siteOfDifference } from "../../model/run/state-changes.ts";
 import { gapsIn } from "../../model/run/watch-gaps.ts";
 import { isWrong } from "./assessment.ts";
+import { assessmentsOf } from "./counted-trials.ts";
 import { isExtraRow, isListedIn } from "./differences.ts";
 import { cleanOf, writesOfRepeat, writesOfRequest } from "./right-ends.ts";
 import { isInbox, roleOf } from "./roles/roles.ts";
 import { strandedStatusIn } from "./roles/stranded-status.ts";
-import { assessmentsOf } from "./route-tallies.ts";
 
 export function routeFootprints(group: RouteGroup): WatchedTables["footprints"] {
   const all = writesOfRequest(group);

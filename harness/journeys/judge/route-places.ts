@@ -5,13 +5,13 @@ import { extended } from "../../model/run/extended.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { type RouteGroup, type RouteTrial, replacingRoute, routeGroupsIn } from "../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
+import { choicesAt } from "./counted-trials.ts";
 import { isListedIn } from "./differences.ts";
 import { isJobRow } from "./queue-rows.ts";
 import { isOfEachTry } from "./right-ends.ts";
 import { isOtherNumber } from "./roles/quantities.ts";
 import { isCounted, promisesOnce, type Role, roleOf } from "./roles/roles.ts";
 import { notedDefects, planted, reactionTo, victimsIn, writesBySite } from "./route-defects.ts";
-import { choicesAt } from "./route-tallies.ts";
 
 const REASON_BY_ROLE: Readonly<Record<Role["kind"], string>> = {
   keys: "it is a record of keys, which may differ while a repeat is safe",

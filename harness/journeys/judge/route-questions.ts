@@ -89,10 +89,13 @@ export function askedSubjectsOf(
     group,
     writesOfRepeat(group).map(({ change }) => change),
   );
-  const tallies = weighedTrials(group).flatMap(({ tallies }) => tallies);
+  const sites = weighedTrials(group).flatMap(({ wrong, harm }) => [
+    ...wrong.flatMap(({ site, isProof }) => (withFailures || !isProof ? site : [])),
+    ...(withFailures && harm ? [group.facts.route] : []),
+  ]);
   return [
     ...questions.map(({ name }) => ({ name, subject: "" })),
     ...ofRepeat.flatMap(({ name }) => booked.map(({ place }) => ({ name, subject: place }))),
-    ...tallies.flatMap(({ site, isProof }) => (withFailures || !isProof ? { name: site, subject: "a trial" } : [])),
+    ...sites.map((name) => ({ name, subject: "a trial" })),
   ];
 }

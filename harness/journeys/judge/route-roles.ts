@@ -4,10 +4,10 @@
  */
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { isNumeric, siteOfDifference } from "../../model/run/state-changes.ts";
+import { assessmentsOf } from "./counted-trials.ts";
 import { isListedIn } from "./differences.ts";
 import { writesOfRepeat, writesOfRequest, writesOnce } from "./right-ends.ts";
 import { isColumnRole, isCounted, type Role, roleOf } from "./roles/roles.ts";
-import { assessmentsOf } from "./route-tallies.ts";
 
 export interface NamedRole extends Role {
   /** The name of the table or column that has this role. */

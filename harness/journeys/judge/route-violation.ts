@@ -11,10 +11,10 @@ import type { Harm } from "../../model/target/harm.ts";
 import { repeatInWords } from "../../model/target/journeys.ts";
 import type { Assessment } from "./assessment.ts";
 import { brokenRulesText } from "./broken-rules.ts";
+import { amountsOf, routeLineOf, wordsOf } from "./counted-trials.ts";
 import { byHarm } from "./roles/rank.ts";
 import { isOfState, mainDifference, withStatisticsLast } from "./roles/shown-difference.ts";
 import { strandedStatusAt } from "./roles/stranded-status.ts";
-import { amountsOf, routeLineOf, wordsOf } from "./route-tallies.ts";
 
 const OTHERS_NAMED_MAX = 3;
 

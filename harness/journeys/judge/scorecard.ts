@@ -23,12 +23,12 @@ import {
 import type { TrialIdentity } from "../../model/run/trial-identity.ts";
 import { type MissedGap, missedGap, situationOfTrial } from "../../model/run/trial-situation.ts";
 import { changedRepeatQuestion } from "./changed-repeat.ts";
+import { assessmentsOf, routeLineOf } from "./counted-trials.ts";
 import { callQuestions, routeQuestions } from "./repeat-question.ts";
 import { cleanOf } from "./right-ends.ts";
 import { promisesOnce } from "./roles/roles.ts";
 import { isProved, victimsIn } from "./route-defects.ts";
 import { routeJudge } from "./route-judge.ts";
-import { assessmentsOf, routeLineOf } from "./route-tallies.ts";
 import { findingInWords, type TrialResult, trialResults } from "./trial-results.ts";
 
 /** The id of a placeholder that stands for all trials of one scorecard cell (one route in one situation). */

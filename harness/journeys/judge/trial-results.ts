@@ -9,12 +9,12 @@ import type { CellState } from "../../model/run/scorecard.ts";
 import { differenceInWords, siteOfDifference } from "../../model/run/state-changes.ts";
 import { type MissedGap, RATE_LIMITED } from "../../model/run/trial-situation.ts";
 import { type Assessment, isWrong, levelOf } from "./assessment.ts";
+import { assessmentsOf, countedTrials } from "./counted-trials.ts";
 import { isSurplus } from "./differences.ts";
 import { hasUnclearRefusal } from "./mixed-operations.ts";
 import { SECOND_CALL } from "./open-answer.ts";
 import { OF_WHOLE_ROUTE } from "./policy.ts";
 import { providerDoubtIn } from "./provider-doubts.ts";
-import { assessmentsOf, countedTrials } from "./route-tallies.ts";
 
 const SLOW_RIVAL =
   "the second request was too slow to run during a pause of the first. Shorten its delays for the test";

@@ -1,13 +1,19 @@
-/** Names the harm of each counted trial, and the differences that may be harm. */
+/** Names the harm of each counted trial, and asks about the differences that may be harm. */
 
+import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
-import { harmsOf, type Told } from "../../model/judging/harm.ts";
+import { harmsOf, type Told, WEIGHTS } from "../../model/judging/harm.ts";
 import type { Question } from "../../model/run/footprint.ts";
+import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
-import type { Tally } from "../../model/run/tally.ts";
+import { siteOfDifference } from "../../model/run/state-changes.ts";
 import type { Harm } from "../../model/target/harm.ts";
-import type { Assessment } from "./assessment.ts";
-import { countedTrials, talliesOf } from "./route-tallies.ts";
+import type { Assessment, WeighedDifference } from "./assessment.ts";
+import { amountsOf, choicesAt, countedTrials, routeLineOf, wordsOf } from "./counted-trials.ts";
+import { isSurplus } from "./differences.ts";
+import { fallbackChoices } from "./fallbacks.ts";
+import { OF_WHOLE_ROUTE } from "./policy.ts";
+import { strandedStatusAt } from "./roles/stranded-status.ts";
 
 export interface WeighedTrial {
   readonly group: RouteGroup;
@@ -15,38 +21,95 @@ export interface WeighedTrial {
   readonly assessment: Assessment;
   /** What the trial's client believes at the end. */
   readonly told: Told;
-  readonly tallies: readonly Tally[];
   /** The worst harm, if the trial has failed. */
   readonly harm: Harm | undefined;
-  /** If it has failed, the harm at each wrong place. Otherwise `doubts` has the harms that the user must decide. */
-  readonly proved: readonly HarmAt[];
-  readonly doubts: readonly HarmAt[];
+  readonly wrong: readonly WrongSite[];
+  /** If it has failed, the harm at each site that proves it. Otherwise `doubts` has those that the user must decide. */
+  readonly proved: readonly (WrongSite & { readonly harm: Harm })[];
+  readonly doubts: WeighedTrial["proved"];
 }
 
-interface HarmAt extends Pick<Question, "message" | "choices"> {
+/** A table, column, call, or route at which a trial differs. Without `isProof`, it only raises a question. */
+interface WrongSite extends Pick<Question, "message" | "choices"> {
   readonly site: string;
-  readonly harm: Harm;
+  readonly work: keyof typeof WEIGHTS;
+  readonly isProof: boolean;
 }
+
+const SWEEP = { when: "if a sweep ends it within a time, such as 60 s", line: "work: { comesBackMs: 60000 }" };
 
 export const weighedTrials = onceFor((group: RouteGroup): readonly WeighedTrial[] =>
   countedTrials(group).map(([trial, assessment]) => {
-    const told = assessment.response?.level === "failure" ? assessment.response.told : "success";
-    const tallies = talliesOf(group, trial, assessment);
-    // The baseline counts as one execution.
-    const account = { told, must: Number(told !== "refusal-after-failure"), may: 1, accepted: 0 };
-    const [harm] = harmsOf({ ...account, tallies });
-    const harmsAt = tallies.flatMap((tally): HarmAt | [] => {
-      const { site, isProof, amounts, choices } = tally;
-      const [own] = harmsOf({ ...account, tallies: [{ ...tally, isProof: true }] });
-      if (!own || !amounts || !choices || isProof !== (harm !== undefined)) return [];
-      const { sent, what, found, after, expected } = amounts;
-      return {
-        site,
-        harm: own,
-        message: `after ${sent}, ${what} is ${found}. After ${after} it is ${expected}`,
-        choices,
-      };
+    const { response, differences } = assessment;
+    const { told, work } = response?.level === "failure" ? response : ({ told: "success", work: "equal" } as const);
+    const serious = differences.filter(({ level }) => level !== "note");
+    const bySite = grouped(serious, ({ difference, level }) => `${level} ${siteOfDifference(difference)}`);
+    const wrong = [
+      ...[...bySite.values()].map(([first]) => wrongState(group, trial, assessment, first)),
+      ...(response?.level === "question" ? [wrongReplay(group, trial, response.field ?? "")] : []),
+    ];
+    const harm = worstHarm(told, [...wrong.flatMap((one) => (one.isProof ? one.work : [])), work]);
+    const harms = wrong.flatMap((one) => {
+      const own = one.isProof === (harm !== undefined) && worstHarm(told, [one.work]);
+      return own ? { ...one, harm: own } : [];
     });
-    return { group, trial, assessment, told, tallies, harm, proved: harm ? harmsAt : [], doubts: harm ? [] : harmsAt };
+    return { group, trial, assessment, told, harm, wrong, proved: harm ? harms : [], doubts: harm ? [] : harms };
   }),
 );
+
+/** The baseline counts as one execution. */
+function worstHarm(told: Told, works: readonly WrongSite["work"][]): Harm | undefined {
+  const tallies = works.map((work) => ({ ...WEIGHTS[work], isProof: true }));
+  return harmsOf({ told, must: Number(told !== "refusal-after-failure"), may: 1, accepted: 0, tallies })[0];
+}
+
+/** Builds the question about a replay whose amount differs from the first response, which could mislead the client. */
+function wrongReplay(group: RouteGroup, { words }: RouteTrial, field: string): WrongSite {
+  const { route, journey, volatile = [] } = group.facts;
+  const line = `journeys.${journey}.volatile: ${JSON.stringify([...volatile, field])}`;
+  return {
+    site: route,
+    work: "lacking",
+    isProof: false,
+    message: `after ${words}, ${field} in a response is another value. After one request it is always the same`,
+    choices: [
+      { when: "if a replay must have the first value", line: routeLineOf(group, "once") },
+      { when: "if the field may change", line },
+    ],
+  };
+}
+
+function wrongState(
+  group: RouteGroup,
+  trial: RouteTrial,
+  assessment: Assessment,
+  weighed: WeighedDifference,
+): WrongSite {
+  const [{ difference, level, rule, because }, { clean }] = [weighed, assessment];
+  const isOfRoute = OF_WHOLE_ROUTE.includes(rule);
+  // If the closest baseline sent no request, extra rows after a fault are a partial execution, and not a duplicate.
+  const isPart = trial.fault !== undefined && clean.sent.length === 0;
+  const stranded = level === "question" ? strandedStatusAt(group, trial, difference) : undefined;
+  const { what, found, expected } = stranded ?? amountsOf(difference, assessment);
+  return {
+    site: isOfRoute ? group.facts.route : siteOfDifference(difference),
+    work: isSurplus(difference) && !isPart ? "surplus" : "lacking",
+    isProof: level === "failure",
+    message: `after ${plainPlaces(wordsOf(trial, assessment))}, ${what} is ${found}. After ${clean.words} it is ${expected}`,
+    choices: isOfRoute
+      ? routeChoices(group, because)
+      : rule === "fallback"
+        ? fallbackChoices(group, trial)
+        : [
+            ...choicesAt(group, difference, trial.fault !== undefined),
+            ...(stranded && !group.hasWaited ? [SWEEP] : []),
+          ],
+  };
+}
+
+function routeChoices(group: RouteGroup, because: string | undefined): Question["choices"] {
+  return [
+    { when: "if that must not happen", line: routeLineOf(group, "once") },
+    { when: `if ${because}`, line: routeLineOf(group, "untested") },
+  ];
+}

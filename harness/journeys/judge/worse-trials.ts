@@ -5,7 +5,7 @@
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { isSameDisturbance, isSameTrial, type TrialId, trialIdOf } from "../../model/run/trial-id.ts";
 import { placeOfWrong } from "../../model/run/wrong-place.ts";
-import { assessmentsOf } from "./route-tallies.ts";
+import { assessmentsOf } from "./counted-trials.ts";
 import { wrongPlacesOf } from "./wrong-places.ts";
 
 /** How one trial has left one table or call. */

@@ -12,18 +12,20 @@ import type { Harm } from "../target/harm.ts";
  */
 export type Told = "success" | "success-and-refusal" | "refusal" | "refusal-after-failure" | "rejection" | "open";
 
-export interface Account {
+type Count = Pick<Tally, "least" | "most" | "may" | "unstored" | "isProof">;
+
+export interface Account<Counted extends Count = Tally> {
   readonly told: Told;
   /** `must` is the number of acknowledged executions. `may` is the number of distinct requests. */
   readonly must: number;
   readonly may: number;
   /** If a request was refused: the number of executions that other requests with this marker explain. */
   readonly accepted: number;
-  readonly tallies: readonly Tally[];
+  readonly tallies: readonly Counted[];
 }
 
 /** Returns the harms, worst first. A false refusal and a duplicate effect can occur together. */
-export function harmsOf(account: Account): readonly Harm[] {
+export function harmsOf(account: Account<Count>): readonly Harm[] {
   const proofs = account.tallies.filter(({ isProof }) => isProof);
   const harms: Harm[] = [];
   if (proofs.some((tally) => isTwice(tally, account))) harms.push("twice");
@@ -47,7 +49,7 @@ export function harmsOf(account: Account): readonly Harm[] {
   }
 }
 
-export function isTwice(tally: Tally, { may }: Account): boolean {
+export function isTwice(tally: Count, { may }: Account<Count>): boolean {
   return tally.least > (tally.may ?? may);
 }
 
@@ -55,7 +57,7 @@ export function isTwice(tally: Tally, { may }: Account): boolean {
  * Whether an acknowledged effect is missing. That includes a response with the id of a nonexistent row, even if a retry
  * created another row.
  */
-export function isLost({ most, unstored }: Tally, { must }: Account): boolean {
+export function isLost({ most, unstored }: Count, { must }: Account<Count>): boolean {
   return most < must || (unstored !== undefined && must > 0);
 }
 

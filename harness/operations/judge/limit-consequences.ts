@@ -2,16 +2,11 @@
  * Excuses the violations that follow from a documented limit. For example, if an operation may take effect twice, its
  * retries cannot all get the first response.
  */
-import { type Verdict, type Violation, verdictOf } from "../../model/run/invariant.ts";
-
-interface Judged {
-  readonly verdict: Verdict;
-  /** The violations that the service documents as known limits. */
-  readonly limited: readonly { readonly violation: Violation }[];
-}
+import type { Check } from "../../model/judging/check.ts";
+import { verdictOf } from "../../model/run/invariant.ts";
 
 /** Removes the broken promises of a key that has a documented harm. Other harms of that key are kept. */
-export function withoutConsequences<Check extends Judged>(checks: readonly Check[]): readonly Check[] {
+export function withoutConsequences(checks: readonly Check[]): readonly Check[] {
   const keys = new Set(checks.flatMap(({ limited }) => limited.map(({ violation }) => violation.key)));
   return checks.map((check) => {
     const { verdict } = check;

@@ -1,15 +1,9 @@
 /** Rows that violate a rule always prevent a pass, even if their scenario was cut short and not judged. */
-import type { History } from "../../model/run/history.ts";
+import type { ScenarioVerdict } from "../../model/judging/judgement.ts";
 import type { Result } from "../../model/run/invariant.ts";
 import { goneText, rowsText } from "../../model/run/owner-rules.ts";
 
-interface Judged {
-  readonly history: History;
-  readonly result: Result;
-  readonly checks: readonly { readonly invariant: { readonly id: string }; readonly verdict: { result: Result } }[];
-}
-
-export function unjudgedRowReasons(scenarios: readonly Judged[]): readonly string[] {
+export function unjudgedRowReasons(scenarios: readonly ScenarioVerdict[]): readonly string[] {
   const isTold = scenarios.some(({ checks }) =>
     checks.some(({ invariant, verdict }) => invariant.id === "owner-rules-hold" && isFound(verdict.result)),
   );
@@ -21,7 +15,7 @@ export function unjudgedRowReasons(scenarios: readonly Judged[]): readonly strin
 }
 
 /** One note for each rule that was violated only temporarily. */
-export function goneRowNotes(scenarios: readonly Pick<Judged, "history">[]): readonly string[] {
+export function goneRowNotes(scenarios: readonly Pick<ScenarioVerdict, "history">[]): readonly string[] {
   const gone = readingsIn(scenarios).flatMap((reading) => reading.gone ?? []);
   const longest = new Map(gone.toSorted((one, other) => one.lastedMs - other.lastedMs).map((one) => [one.rule, one]));
   return [...longest.values()].map(goneText);
@@ -32,6 +26,6 @@ function isFound(result: Result): boolean {
 }
 
 /** Removes duplicates, because the scenarios of an environment share one list of readings. */
-function readingsIn(scenarios: readonly Pick<Judged, "history">[]) {
+function readingsIn(scenarios: readonly Pick<ScenarioVerdict, "history">[]) {
   return [...new Set(scenarios.map(({ history }) => history.ruleReadings ?? []))].flat();
 }

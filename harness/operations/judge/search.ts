@@ -2,19 +2,16 @@
  * Combines the batches of a `fuzz` run. It selects the failure to report, and checks whether the search ran long enough
  * for a pass.
  */
+
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
+import type { ScenarioVerdict } from "../../model/judging/judgement.ts";
 import type { History } from "../../model/run/history.ts";
-import type { Result, Verdict, Violation } from "../../model/run/invariant.ts";
+import type { Violation } from "../../model/run/invariant.ts";
 import { faultOf, type Sequence, sequenceIndexOf } from "../../model/run/sequence.ts";
 import { SEQUENCES_MIN } from "../../model/run/tolerances.ts";
 
-interface Judged {
-  readonly history: History;
-  readonly result: Result;
-  readonly reasons: readonly string[];
-  readonly checks: readonly { readonly invariant: { readonly id: string }; readonly verdict: Verdict }[];
-}
+type Judged = Pick<ScenarioVerdict, "history" | "result" | "reasons" | "checks">;
 
 /**
  * The harms that need no confirmation run, because stored effects or responses prove them. Other harms depend on

@@ -1,28 +1,18 @@
-/**
- * Selects the trials that count toward a route's verdict, tallies their extra and missing effects, and suggests
- * settings that answer open questions.
- */
+/** Selects the trials that count toward a route's verdict, and suggests settings that answer open questions. */
 
-import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
-import { WEIGHTS } from "../../model/judging/harm.ts";
 import { answerLine } from "../../model/run/answer-line.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import { routeAt } from "../../model/run/outbound.ts";
 import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference, valueInWords } from "../../model/run/state-changes.ts";
-import type { Tally } from "../../model/run/tally.ts";
 import { choicesFor, lineFor } from "../../model/run/writes.ts";
 import type { RouteAnswer } from "../../model/target/route-answer.ts";
-import { type Assessment, assess, isWrong, type WeighedDifference } from "./assessment.ts";
-import { isSurplus } from "./differences.ts";
-import { callRuleLine, fallbackChoices } from "./fallbacks.ts";
-import { FORMER_NOTES, OF_WHOLE_ROUTE } from "./policy.ts";
+import { type Assessment, assess, isWrong } from "./assessment.ts";
+import { callRuleLine } from "./fallbacks.ts";
+import { FORMER_NOTES } from "./policy.ts";
 import { doubtAboutCall, moneyIn } from "./roles/calls.ts";
-import { strandedStatusAt } from "./roles/stranded-status.ts";
-
-const SWEEP = { when: "if a sweep ends it within a time, such as 60 s", line: "work: { comesBackMs: 60000 }" };
 
 /** Judges every trial of a route except the baselines, and caches the results. */
 export const assessmentsOf = onceFor((group: RouteGroup): ReadonlyMap<RouteTrial, Assessment> => {
@@ -95,78 +85,6 @@ export function choicesAt(group: RouteGroup, difference: StateDifference, isAfte
       ? { when: "if a fault may lose it", line: `dependencies.${dependency}.atMostOnce: true` }
       : { when: "if each request is a new one", line: routeLineOf(group, "allowed") };
   return [...choices, other];
-}
-
-/** The extra and missing effects of a trial, by place. */
-export function talliesOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment): readonly Tally[] {
-  const { response, differences } = assessment;
-  const serious = differences.filter(({ level }) => level !== "note");
-  const bySite = grouped(serious, ({ difference, level }) => `${level} ${siteOfDifference(difference)}`);
-  const ofState = [...bySite.values()].map(([first]) => tallyOf(group, trial, assessment, first));
-  const work = response?.level === "failure" ? response.work : "equal";
-  const asked = response?.level === "question" ? [replayTally(group, trial, response.field ?? "")] : [];
-  return [...ofState, ...asked, { source: "query", site: group.name, ...WEIGHTS[work], isProof: true, isMain: false }];
-}
-
-/** Builds the question about a replay whose amount differs from the first response, which could mislead the client. */
-function replayTally(group: RouteGroup, { words }: RouteTrial, field: string): Tally {
-  const { route, journey, volatile = [] } = group.facts;
-  return {
-    source: "table",
-    site: route,
-    ...WEIGHTS.lacking,
-    isProof: false,
-    isMain: false,
-    amounts: {
-      what: `${field} in a response`,
-      found: "another value",
-      expected: "always the same",
-      sent: words,
-      after: "one request",
-    },
-    choices: [
-      { when: "if a replay must have the first value", line: routeLineOf(group, "once") },
-      {
-        when: "if the field may change",
-        line: `journeys.${journey}.volatile: ${JSON.stringify([...volatile, field])}`,
-      },
-    ],
-  };
-}
-
-function tallyOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment, weighed: WeighedDifference): Tally {
-  const [{ difference, level, rule, because }, { clean }] = [weighed, assessment];
-  const isOfRoute = OF_WHOLE_ROUTE.includes(rule);
-  // If the closest baseline sent no request, extra rows after a fault are a partial execution, and not a duplicate.
-  const isPart = trial.fault !== undefined && clean.sent.length === 0;
-  const stranded = level === "question" ? strandedStatusAt(group, trial, difference) : undefined;
-  return {
-    source: difference.change.kind === "call" ? "call" : "table",
-    site: isOfRoute ? group.facts.route : siteOfDifference(difference),
-    ...WEIGHTS[isSurplus(difference) && !isPart ? "surplus" : "lacking"],
-    isProof: level === "failure",
-    isMain: false,
-    amounts: {
-      ...(stranded ?? amountsOf(difference, assessment)),
-      sent: plainPlaces(wordsOf(trial, assessment)),
-      after: clean.words,
-    },
-    choices: isOfRoute
-      ? routeChoices(group, because)
-      : rule === "fallback"
-        ? fallbackChoices(group, trial)
-        : [
-            ...choicesAt(group, difference, trial.fault !== undefined),
-            ...(stranded && !group.hasWaited ? [SWEEP] : []),
-          ],
-  };
-}
-
-function routeChoices(group: RouteGroup, because: string | undefined): Question["choices"] {
-  return [
-    { when: "if that must not happen", line: routeLineOf(group, "once") },
-    { when: `if ${because}`, line: routeLineOf(group, "untested") },
-  ];
 }
 
 /** Describes the trial, and appends "then a repeat" if its final retry caused the harm. */
