@@ -1,6 +1,6 @@
 /** Adds the results of the idempotency contract checks to a route's row in the report. */
 
-import { grouped } from "../../core/grouped.ts";
+import { firstOfEach, grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
 import { type Check, weight } from "../../model/judging/check.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
@@ -75,7 +75,7 @@ function isBrokenOn(route: string, { verdict, history }: Check): boolean {
 
 /** Describes the violated invariants. Each is listed once, under the first scenario that violates it. */
 function brokenInWords(checks: readonly Check[]): string {
-  const firsts = [...grouped(checks, ({ invariant }) => invariant.id).values()].map(([first]) => first);
+  const firsts = firstOfEach(checks, ({ invariant }) => invariant.id);
   return [...grouped(firsts, ({ history }) => situationOf(history))]
     .map(([id, same]) => `${situationInWords(id)} (${same.map(({ invariant }) => invariant.id).join(", ")})`)
     .join(", ");

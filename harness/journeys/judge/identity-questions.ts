@@ -1,6 +1,6 @@
 /** Asks what a route promises, where its trials have shown a behaviour that is right under only one meaning. */
 
-import { grouped } from "../../core/grouped.ts";
+import { firstOfEach, grouped } from "../../core/grouped.ts";
 import { answerLine } from "../../model/run/answer-line.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
@@ -18,7 +18,7 @@ export function identityQuestions(groups: readonly RouteGroup[]): readonly Quest
   );
   const ofRepeats = groups.flatMap(({ facts }) => changedRepeatQuestion(facts) ?? []);
   const all = [...ofRepeats, ...aboutIgnoredFields(groups), ...ofKeys, ...ofGaps];
-  return [...grouped(all, ({ name }) => name).values()].map(([first]) => first);
+  return firstOfEach(all, ({ name }) => name);
 }
 
 function aboutIgnoredFields(groups: readonly RouteGroup[]): readonly Question[] {

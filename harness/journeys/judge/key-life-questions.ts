@@ -3,7 +3,7 @@
  * key. One answer covers all routes of a recorded test.
  */
 import { DAY_MS } from "../../core/duration.ts";
-import { grouped } from "../../core/grouped.ts";
+import { firstOfEach } from "../../core/grouped.ts";
 import { spanText } from "../../core/span-text.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
@@ -11,7 +11,7 @@ import type { RouteGroup } from "../../model/run/route-group.ts";
 export function keyLifeQuestions(groups: readonly RouteGroup[]): readonly Question[] {
   const keptMsOf = ({ facts }: RouteGroup): number => facts.keyLife?.forgotten?.keptMs ?? DAY_MS;
   const all = groups.toSorted((one, other) => keptMsOf(one) - keptMsOf(other)).flatMap(questionsOf);
-  return [...grouped(all, ({ choices }) => choices[0]?.line).values()].map(([first]) => first);
+  return firstOfEach(all, ({ choices }) => choices[0]?.line);
 }
 
 function questionsOf({ facts: { route, journey, keyLife = {} } }: RouteGroup): readonly Question[] {

@@ -2,7 +2,7 @@
  * The self-check: plants a fake defect in the data of a passed trial.
  * A route passes only if the judge would catch such a defect.
  */
-import { grouped } from "../../core/grouped.ts";
+import { firstOfEach } from "../../core/grouped.ts";
 import { type Defect, FACTORS, type Place } from "../../model/judging/place.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type StateChange, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
@@ -51,7 +51,7 @@ export function notedDefects(group: RouteGroup, victim: RouteTrial, write: State
 
 /** Returns one write of the baseline for each table or column. */
 export function writesBySite(group: RouteGroup): readonly StateDifference[] {
-  return [...grouped(writesOfRequest(group), siteOfDifference).values()].map(([first]) => first);
+  return firstOfEach(writesOfRequest(group), siteOfDifference);
 }
 
 /**

@@ -1,6 +1,6 @@
 /** Collects the informational notes about a route, which the report shows beside its failures and questions. */
 
-import { grouped } from "../../core/grouped.ts";
+import { firstOfEach, grouped } from "../../core/grouped.ts";
 import type { WatchedTables } from "../../model/run/footprint.ts";
 import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
@@ -50,7 +50,7 @@ export function routeNotes(group: RouteGroup): Record<"notes" | "serverErrors", 
       ...(response ? [{ topic: response.kind, text: `after ${words}, ${response.actual}` }] : []),
     ];
   });
-  const distinct = [...grouped(all, ({ topic }) => topic).values()].map(([first]) => first);
+  const distinct = firstOfEach(all, ({ topic }) => topic);
   const remarks = (group.facts.remarks ?? []).map((text) => `${group.facts.route}: ${text}`);
   return {
     notes: [

@@ -8,6 +8,7 @@ import { type Verdict, type Violation, verdictOf } from "../../model/run/invaria
 import { hasResponse, isMarkedReplay, isSuccess, type RecordedResponse } from "../../model/run/responses.ts";
 import { excerpt, withoutIds } from "../../model/target/operation.ts";
 import { namesTheKey, saysInProgress } from "../../model/target/retry-signal.ts";
+import { UUID } from "../../model/text/ids.ts";
 import { hasDeclinedCall } from "./evidence/calls/declines.ts";
 import { plainOperations, refusalOf } from "./evidence/responses/final-refusal.ts";
 import { falseRefusals } from "./ledger/false-refusals.ts";
@@ -18,7 +19,7 @@ export type Exhaustion = ReadonlySet<string>;
 /**
  * Matches an ordinary random key. Other keys, such as very long ones, may be refused for their format or may collide.
  */
-const RANDOM_KEY = /^([\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|[\da-f]{16,32})$/;
+const RANDOM_KEY = new RegExp(`^(${UUID}|[0-9a-f]{16,32})$`);
 
 export function refusalsOfNewOperations(history: History): readonly string[] {
   // Each trial of a journey restores a checkpoint, so it uses up no quota.

@@ -1,11 +1,12 @@
 /** Suggests a fix for a timed job that deletes an idempotency key too early. */
 
 import { isCommand } from "../../../model/target/command.ts";
+import { deletesRows } from "../../../model/text/sql.ts";
 import { note } from "../../../report/trace/timeline.ts";
 import type { Repair, Seen } from "./seen.ts";
 
 export function eagerCleanup({ statements, trial }: Seen): Repair {
-  const deletes = statements.filter(({ step }) => /\b(delete|truncate)\b/.test(step.text));
+  const deletes = statements.filter(({ step }) => deletesRows(step.text));
   const deed = deletes.find(({ makers }) => makers.some(({ attempt }) => isCommand(attempt.request))) ?? deletes[0];
   const key = trial.kind === "repeat" ? "a key that is only seconds old" : "the key of a request that still runs";
   return {

@@ -2,6 +2,7 @@
 
 import type { Recorded } from "../../../model/run/history.ts";
 import { type StateDifference, siteOfDifference, valueInWords } from "../../../model/run/state-changes.ts";
+import { whereClauseOf } from "../../../model/text/sql.ts";
 import { type Deed, isAt, isChange, isLasting, isStatement, mark, note } from "../../../report/trace/timeline.ts";
 import type { Mark } from "../../judge/roles/ignored-mark.ts";
 import type { Repair } from "./seen.ts";
@@ -19,7 +20,7 @@ export function markRepair(
   const unchanged = updates.find((one) => isLate(one) && !isChange(one));
   // An update that changed no row counts as a status check only if its `where` clause names the status column.
   // The row count alone proves nothing, because MySQL also reports zero rows if the new value equals the old one.
-  const guard = unchanged && mentions(unchanged, marked.column, /^.*?( where |$)/) ? unchanged : undefined;
+  const guard = unchanged && mentions(unchanged, marked.column, whereClauseOf) ? unchanged : undefined;
   const effect = writesOf(again, deeds).findLast((one) => isLate(one) && isLasting(one));
   const notes = [
     first && note(first.step, () => `this sets ${site}`),
@@ -45,12 +46,10 @@ export function markRepair(
 /** Finds the statements that made this change, preferring those that name the column. */
 function writesOf({ change, column = "" }: StateDifference, deeds: readonly Deed[]): readonly Deed[] {
   const there = deeds.filter((one) => isAt(one, [change.place]));
-  const named = there.filter((one) => column !== "" && mentions(one, column, / where .*/));
+  const named = there.filter((one) => column !== "" && mentions(one, column, (text) => text.replace(/ where .*/, "")));
   return named.length > 0 ? named : there;
 }
 
-function mentions(deed: Deed, column: string, without: RegExp): boolean {
-  return (
-    isStatement(deed) && deed.step.text.replace(without, "").toLowerCase().split(/\W+/).includes(column.toLowerCase())
-  );
+function mentions(deed: Deed, column: string, partOf: (text: string) => string): boolean {
+  return isStatement(deed) && partOf(deed.step.text).toLowerCase().split(/\W+/).includes(column.toLowerCase());
 }

@@ -1,6 +1,7 @@
 /** Suggests fixes for a request that takes effect again when it is retried. */
 
 import { JOB_AFTER_ITS_END, RETRY_AT_LIMIT } from "../../../model/run/trial-identity.ts";
+import { upsertClauseOf } from "../../../model/text/sql.ts";
 import {
   type Deed,
   isAt,
@@ -91,7 +92,7 @@ export function unrecordedRequest(seen: Seen): Repair | undefined {
   const isLookup = (one: Statement): boolean =>
     one.step.kind === "read"
       ? one.step.hasKey === true
-      : one.step.writes.length > 0 && (!isChange(one) || /\b(do update|on duplicate)\b/.test(one.step.text));
+      : one.step.writes.length > 0 && (!isChange(one) || upsertClauseOf(one.step.text) !== undefined);
   const isAccepted = trial.end.responses.every(({ reading }) => reading === "success");
   const hasRunTwice = violation.harm === "twice" && trial.sent.length >= 2 && isAccepted;
   if (!again || !hasRunTwice || last.some(isLookup)) return undefined;

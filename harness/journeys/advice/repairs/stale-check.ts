@@ -3,6 +3,7 @@ import { byRanks } from "../../../core/by-ranks.ts";
 import { lineText } from "../../../core/source-line.ts";
 import { isRaceForLimit } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
+import { setClauseOf, whereClauseOf } from "../../../model/text/sql.ts";
 import { isIncrement, loadsRelation, type StaleRead, staleReads } from "../../../report/trace/stale-reads.ts";
 import { isAt, isLasting, isSameActor, rowsOf } from "../../../report/trace/timeline.ts";
 import { isSurplus } from "../../judge/differences.ts";
@@ -135,10 +136,10 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
  * Whether the read finds a value unused, and both requests then store it, as when both rename a row to the same name.
  */
 function takesFreeValue({ read, missed, write }: Pick<StaleCheck, "read" | "missed" | "write">): boolean {
-  const columnsIn = (text = ""): readonly string[] => text.match(/\w+(?= ?= ?[$?])/g) ?? [];
-  const sought = columnsIn(/ where (.*)/.exec(read.step.text)?.[1]);
+  const columnsIn = (text: string): readonly string[] => text.match(/\w+(?= ?= ?[$?])/g) ?? [];
+  const sought = columnsIn(whereClauseOf(read.step.text));
   const setsSought = (one: Statement | undefined): boolean =>
-    columnsIn(/^update .*? set (.*?) where /.exec(one?.step.text ?? "")?.[1]).some((name) => sought.includes(name));
+    columnsIn(setClauseOf(one?.step.text ?? "")).some((name) => sought.includes(name));
   return rowsOf(read.step) === 0 && setsSought(missed) && setsSought(write);
 }
 

@@ -3,6 +3,7 @@
  * Their failures seldom harm anyone, so they raise a question and do not fail the run.
  */
 import type { RouteGroup } from "../../../model/run/route-group.ts";
+import { NAMES_PASSWORD } from "../../../model/text/secret-names.ts";
 import { writesOnce } from "../right-ends.ts";
 import type { Comparison } from "../violation.ts";
 import { promisesOnce } from "./roles.ts";
@@ -28,6 +29,6 @@ export function hasCopiedSession({ group, trial, clean }: Comparison): boolean {
 }
 
 function makesAccount(group: RouteGroup): boolean {
-  const hasPassword = (cells: object): boolean => Object.keys(cells).some((column) => /passw/i.test(column));
+  const hasPassword = (cells: object): boolean => Object.keys(cells).some((column) => NAMES_PASSWORD.test(column));
   return !promisesOnce(group) && writesOnce(group).some(({ kind, cells }) => kind === "insert" && hasPassword(cells));
 }

@@ -4,6 +4,7 @@ import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { StateDifference } from "../../../model/run/state-changes.ts";
 import { isNamedAsQuantity, isState } from "../../../model/run/usual-names.ts";
+import { whereClauseOf } from "../../../model/text/sql.ts";
 import { isExtraRow } from "../differences.ts";
 import { isNamedAsCode } from "./names.ts";
 import { hasClearQuantity, isKnownQuantity, quantitiesIn } from "./quantities.ts";
@@ -23,9 +24,7 @@ export function withStatisticsLast(
   { trace }: ConfirmedTrial,
 ): readonly StateDifference[] {
   const tested = new Set(
-    trace?.steps.flatMap((step) =>
-      step.type === "statement" ? step.text.replace(/^.*?( where |$)/, "").split(/\W+/) : [],
-    ),
+    trace?.steps.flatMap((step) => (step.type === "statement" ? whereClauseOf(step.text).split(/\W+/) : [])),
   );
   const isNamedSo = ({ change }: StateDifference): boolean => STATISTICS.test(change.place);
   const isCounter = (one: StateDifference): boolean =>

@@ -3,7 +3,7 @@
  * checks, and compares the results with those under `neutral`, which promises nothing.
  */
 
-import { grouped } from "../../../core/grouped.ts";
+import { firstOfEach } from "../../../core/grouped.ts";
 import { ietf07 } from "../../../model/contracts/ietf-07.ts";
 import { contracts } from "../../../model/contracts/list.ts";
 import { neutral } from "../../../model/contracts/neutral.ts";
@@ -98,7 +98,7 @@ function differencesIn(judged: Judgement, ofRun: Judgement): readonly Difference
       return violation ? [{ check: check.invariant.id, failsRun, violation }] : [];
     });
   const worstFirst = found.toSorted((one, other) => Number(other.failsRun) - Number(one.failsRun));
-  return [...grouped(worstFirst, ({ check }) => check).values()].map(([first]) => first);
+  return firstOfEach(worstFirst, ({ check }) => check);
 }
 
 /** The header that carries the key, or null. A history can only be judged under contracts that use the same header. */

@@ -1,7 +1,7 @@
 /** Lists the rows, sums, and calls of each group of related messages at which the self-check can plant a defect. */
 
 import { counted } from "../../../core/counted.ts";
-import { grouped } from "../../../core/grouped.ts";
+import { firstOfEach } from "../../../core/grouped.ts";
 import { allExcused, type Defect, FACTORS, type Place, type Victim } from "../../../model/judging/place.ts";
 import { extended } from "../../../model/run/extended.ts";
 import type { RunHistory } from "../../../model/run/history.ts";
@@ -54,7 +54,7 @@ export function groupPlaces(recorded: RunHistory): readonly Place[] {
         };
       });
       // If several flows write to a place, the first one is used.
-      return [...grouped(places, ({ name }) => name).values()].map(([first]) => first);
+      return firstOfEach(places, ({ name }) => name);
     }),
   );
 }

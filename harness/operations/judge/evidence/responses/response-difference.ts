@@ -4,6 +4,7 @@
  */
 
 import { isMap, parseJson, pointerTo, valueAt } from "../../../../core/json.ts";
+import { orElse } from "../../../../core/or-else.ts";
 import { sameSteadyBody, steadyBody } from "../../../../model/run/response-values.ts";
 import { type Contract, matchesAny, matchesByCode } from "../../../../model/target/contract.ts";
 import { type Body, EXCERPT_CHARACTERS, type Responded, sameBody } from "../../../../model/target/operation.ts";
@@ -97,11 +98,7 @@ export function plainText(text: string): string {
 
 /** Canonical JSON. Undefined if the value is not JSON or is nested too deeply. */
 function plainest(value: unknown): string | undefined {
-  try {
-    return JSON.stringify(value, (_, inner: unknown) => (isMap(inner) ? sorted(inner) : inner));
-  } catch {
-    return undefined;
-  }
+  return orElse(() => JSON.stringify(value, (_, inner: unknown) => (isMap(inner) ? sorted(inner) : inner)), undefined);
 }
 
 function sorted(value: object): object {

@@ -12,6 +12,7 @@ import { isSuccess, ownContractOf, type RecordedResponse, withinRetention } from
 import { RESULT_SAMPLES_MAX, UNNAMED_ID_VALUES_MIN } from "../../../../model/run/tolerances.ts";
 import { OF_A_RESULT, OF_A_STATE, OF_AN_ATTEMPT } from "../../../../model/target/english-words.ts";
 import { sameBody } from "../../../../model/target/operation.ts";
+import { ID_IN_RESPONSE } from "../../../../model/text/ids.ts";
 import { jobOf } from "../effects/jobs.ts";
 import { groupsWithOwnKey } from "../keys/key-group.ts";
 
@@ -24,9 +25,6 @@ export interface SeveralResults {
 }
 
 type Ids = ReadonlyMap<string, string>;
-
-/** Matches an opaque id, as opposed to a time, an amount, or a word. */
-const OPAQUE = /^(?!.*\d\d:\d\d)(?=.*\d)(?=.*[a-z])\S{8,}$/i;
 
 /** Finds successes of one key that have different result ids. Returns null if there is at most one result. */
 export function severalResults(history: History, group: KeyGroup): SeveralResults | null {
@@ -162,7 +160,7 @@ export function idsIn(
     !sent.has(value) && !value.includes(reference) && !value.includes(key ?? reference);
   return new Map(
     values.flatMap(([field, value]) =>
-      value && isOwn(value) && !OF_AN_ATTEMPT.test(field) && (isIdName(field) || OPAQUE.test(value))
+      value && isOwn(value) && !OF_AN_ATTEMPT.test(field) && (isIdName(field) || ID_IN_RESPONSE.test(value))
         ? [[field, value]]
         : [],
     ),
