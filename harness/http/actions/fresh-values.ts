@@ -4,8 +4,8 @@
  */
 import { randomInt, randomUUID } from "node:crypto";
 import { epochMsOf } from "../../model/text/dates.ts";
+import { isUuid } from "../../model/text/ids.ts";
 
-export const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i;
 /** This many characters at the end of a word hold the counter. */
 const COUNT_CHARACTERS = 8;
 const LETTERS = "abcdefghijklmnopqrstuvwxyz";
@@ -22,7 +22,7 @@ let count = randomInt(10_000_000, 20_000_000);
  * longer.
  */
 export function freshWord(word: string): () => string {
-  if (UUID.test(word)) return randomUUID;
+  if (isUuid(word)) return randomUUID;
   const kept = word.slice(0, -COUNT_CHARACTERS);
   return () => kept + String(++count);
 }
@@ -32,7 +32,7 @@ export function freshWord(word: string): () => string {
  * letters.
  */
 export function freshText(text: string): () => string {
-  if (UUID.test(text) || /^\+?\d+$/.test(text)) return freshWord(text);
+  if (isUuid(text) || /^\+?\d+$/.test(text)) return freshWord(text);
   const letters = /[a-z]/.test(text) ? LETTERS : LETTERS.toUpperCase();
   const alphabet = /\d(@|$)/.test(text) ? DIGITS : letters;
   const suffix = (): string =>

@@ -1,7 +1,7 @@
 /** Learns how the service says no, right after the recording. The stores are then in an undefined state. */
 
 import { fieldText } from "../../core/field.ts";
-import { grouped } from "../../core/grouped.ts";
+import { firstOfEach } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
 import { isAboutAccount } from "../../http/actions/request/routes.ts";
 import { ADMITS_FAILURE, MAY_BE_DONE } from "../../model/target/english-words.ts";
@@ -69,7 +69,7 @@ function writersAmong(all: readonly JourneyRequest[]): readonly JourneyRequest[]
       ? 0
       : new Set(changes.map(({ place }) => place)).size + Number(key !== undefined);
   const sorted = writers.sort((one, other) => rankOf(other) - rankOf(one));
-  return [...grouped(sorted, ({ route }) => route).values()].map(([first]) => first);
+  return firstOfEach(sorted, ({ route }) => route);
 }
 
 async function learnEnvelope(setting: ProbeSetting, all: readonly JourneyRequest[], samples: Samples): Promise<void> {

@@ -3,7 +3,7 @@
  * such as a request log or a call counter, by experiment and not by table names.
  */
 
-import { grouped } from "../../core/grouped.ts";
+import { firstOfEach, grouped } from "../../core/grouped.ts";
 import { changed } from "../../http/actions/request/exact-request.ts";
 import { differencesBetween, type StateChange, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isSecretHeader } from "../../model/text/secret-names.ts";
@@ -57,10 +57,6 @@ export async function requestRecordsIn(
       ...common.filter((site) => ofRepeats.includes(site)),
     ]),
   ];
-}
-
-function firstOfEach(requests: readonly JourneyRequest[], kindOf: (one: JourneyRequest) => unknown) {
-  return [...grouped(requests, kindOf).values()].map(([first]) => first);
 }
 
 function atLeast(times: number, sites: readonly string[]): readonly string[] {

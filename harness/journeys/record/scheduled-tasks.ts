@@ -11,8 +11,8 @@ import { snakeCased } from "../../core/snake-cased.ts";
 import { fieldsOf, headersOf } from "../../http/actions/request/exact-request.ts";
 import { isNumeric } from "../../model/run/state-changes.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
+import { mayNameId, RANDOM_ID } from "../../model/text/ids.ts";
 import { changedRows, tablesIn } from "../play/state/checkpoint.ts";
-import { RANDOM_ID } from "../play/state/row-cells.ts";
 import { isCredentialOf } from "./credential-headers.ts";
 import { idFieldsOf } from "./id-fields.ts";
 import { type ProbeSetting, probeOf } from "./identity/probe.ts";
@@ -99,7 +99,7 @@ function writesAboutStoredRows({ before, settled, changes }: JourneyRequest, isR
 function isNamedAsTask({ request, route, before, settled }: JourneyRequest): boolean {
   const fields = [...fieldsOf(request)];
   if (route.includes(":id") || !TASK_NAME.test(snakeCased(route))) return false;
-  const ids = fields.flatMap(([name, value]) => (/id$/i.test(name) || value.match(RANDOM_ID) ? value : []));
+  const ids = fields.flatMap(([name, value]) => (mayNameId(name) || value.match(RANDOM_ID) ? value : []));
   const namesRow = changedRows(before, settled).some((row) => row.before !== undefined && ids.includes(row.id));
   return (fields.length === 0 || /run|cron|internal/.test(route)) && !namesRow;
 }

@@ -3,7 +3,7 @@
  * own pace, because an empty poll of one queue says nothing about another.
  */
 import { TIME } from "../../../model/text/dates.ts";
-import { RANDOM_ID } from "../state/row-cells.ts";
+import { RANDOM_ID } from "../../../model/text/ids.ts";
 
 /** A statement that repeats faster than this is a loop inside a job, and not polling. */
 export const PERIOD_MS_MIN = 15;

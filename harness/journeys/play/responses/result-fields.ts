@@ -11,6 +11,7 @@ import { SMALL_NUMBER_MAX } from "../../../model/run/tolerances.ts";
 import { byNearness, isVolatileField, traceFieldsOf } from "../../../model/run/trace-ids.ts";
 import type { Outcome } from "../../../model/target/operation.ts";
 import { WHOLE_TIME } from "../../../model/text/dates.ts";
+import { UUID } from "../../../model/text/ids.ts";
 import type { ChangedRow, Checkpoint } from "../state/checkpoint.ts";
 import { tablesIn } from "../state/checkpoint.ts";
 import { idColumnsOf, LONG_ID_CHARACTERS } from "../state/references.ts";
@@ -18,7 +19,7 @@ import { ID_FIELD, ID_OF_A_TRY, valuesOf } from "./readings.ts";
 
 const FIELDS_MAX = 12;
 /** A UUID, or an id with a prefix, as a provider gives it. A token or a hash may rightly change with time. */
-const ID_FORM = /^([\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}|[a-z]{2,8}_[\w-]{10,40})$/i;
+const ID_FORM = new RegExp(String.raw`^(${UUID}|[a-z]{2,8}_[\w-]{10,40})$`, "i");
 
 /** The responses of a play, and the rows that it has changed. */
 interface Observed {

@@ -12,10 +12,11 @@ import { differingIds, firstOf, withEdits } from "../../../model/run/layered-row
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
 import { withRowMap } from "../../../model/run/table-state.ts";
 import type { HttpRequest, Outcome, Responded } from "../../../model/target/operation.ts";
+import { isOpaqueId } from "../../../model/text/ids.ts";
 import { type Checkpoint, holds } from "../state/checkpoint.ts";
 import { type Rename, renamedOutcome, renamedRequest, renaming, textOf } from "./renaming.ts";
 
-const RANDOM = /^(?!\d{4}-\d\d-\d\d)(?=.*[a-z])(?=.*\d)[\w-]{20,}$/i;
+const RANDOM_CHARACTERS_MIN = 20;
 const CHANGED_CHARACTERS = 12;
 /** A service may store only the hash of a token. */
 const FORMS = [(text: string) => text, (text: string) => hash("sha256", text, "hex")];
@@ -97,7 +98,8 @@ export class Aliases {
       for (const value of this.#issued.keys()) if (headers.includes(value)) this.#issued.set(value, "customers");
       const isNew = (value: string) => FORMS.some((form) => holds(settled, form(value)) && !holds(before, form(value)));
       for (const { value } of offersIn(replyOf(response)))
-        if (RANDOM.test(value) && !sent.includes(value) && isNew(value)) this.#issued.set(value, "objects");
+        if (isOpaqueId(value, RANDOM_CHARACTERS_MIN) && !sent.includes(value) && isNew(value))
+          this.#issued.set(value, "objects");
     }
     return this.#issued;
   }

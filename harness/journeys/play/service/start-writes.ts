@@ -5,8 +5,8 @@
 import { CELL_CHARACTERS_MAX } from "../../../model/run/large-cells.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import { withoutIds } from "../../../model/target/operation.ts";
+import { RANDOM_ID } from "../../../model/text/ids.ts";
 import { type ChangedRow, type Checkpoint, changedRows } from "../state/checkpoint.ts";
-import { RANDOM_ID } from "../state/row-cells.ts";
 
 interface Write {
   readonly place: string;

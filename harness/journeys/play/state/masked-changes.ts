@@ -9,11 +9,12 @@ import { hashed } from "../../../model/target/personal-data.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { isShortSecret } from "../../../model/target/short-secrets.ts";
 import { epochMsOf, TIME } from "../../../model/text/dates.ts";
+import { RANDOM_ID } from "../../../model/text/ids.ts";
 import { isSecretOrCardField, isTokenField } from "../../../model/text/secret-names.ts";
 import { type ChangedRow, type Checkpoint, changedRows, holds } from "./checkpoint.ts";
 import type { Deadlines } from "./deadlines.ts";
 import { referencesAmong } from "./references.ts";
-import { cellsOf, RANDOM_ID } from "./row-cells.ts";
+import { cellsOf } from "./row-cells.ts";
 import { isMoney, isUnixTime, unixTimeInWords } from "./unix-times.ts";
 
 /** The values that are shown unhashed: a single word, a recent date, or a placeholder. Other text may be personal data. */

@@ -8,8 +8,9 @@ import { isLargeCell } from "../../../model/run/large-cells.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
 import { WHOLE_TIME } from "../../../model/text/dates.ts";
+import { RANDOM_ID } from "../../../model/text/ids.ts";
 import type { ChangedRow } from "./checkpoint.ts";
-import { cellsOf, RANDOM_ID } from "./row-cells.ts";
+import { cellsOf } from "./row-cells.ts";
 
 /** A shorter text may equal an id by chance. */
 export const LONG_ID_CHARACTERS = 8;

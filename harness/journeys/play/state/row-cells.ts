@@ -3,8 +3,7 @@ import { parseJson } from "../../../core/json.ts";
 import { onceForText } from "../../../core/once-for.ts";
 import { bodyFields, fieldText } from "../../../model/client/request-fields.ts";
 import type { Row } from "../../../model/run/store-state.ts";
-
-export const RANDOM_ID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?=\d*[a-f])[\da-f]{20,}/gi;
+import { RANDOM_ID } from "../../../model/text/ids.ts";
 
 /** Gives each value of a JSON column its own cell, even if the JSON is nested in a string. */
 export function cellsOf(row: Row): Row {

@@ -3,10 +3,16 @@
 import { differingIds, withEdits } from "../../../model/run/layered-rows.ts";
 import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
 import { withRowMap } from "../../../model/run/table-state.ts";
-import { DATE_AND_SECONDS, epochMsOf, SECONDS_DIGITS, TIME, WHOLE_TIME } from "../../../model/text/dates.ts";
+import {
+  DATE_AND_SECONDS,
+  epochMsOf,
+  SECONDS_DIGITS,
+  TIME,
+  WHOLE_DATE,
+  WHOLE_TIME,
+} from "../../../model/text/dates.ts";
 import { isMoney } from "./unix-times.ts";
 
-export const WHOLE_DATE = /^\d{4}-\d\d-\d\d$/;
 const TIME_IN_JSON = new RegExp(`(?<=":\\s?"?)(?:${TIME.source})(?="?\\s*[,}])`, "g");
 const FIELD_CHARACTERS_MAX = 40;
 /** In every time zone, an hour begins at a multiple of this. */

@@ -3,9 +3,9 @@
 import { scrambled } from "../../../core/scrambled.ts";
 import { snakeCased } from "../../../core/snake-cased.ts";
 import { isNumeric } from "../../../model/run/state-changes.ts";
-import { isCardField, isSecretField } from "../../../model/text/secret-names.ts";
+import { CLIENT_MADE_ID, RANDOM_ID } from "../../../model/text/ids.ts";
+import { isCardField, isSecretField, NAMES_PASSWORD } from "../../../model/text/secret-names.ts";
 import { type Checkpoint, changedRows, holds, tablesIn } from "../../play/state/checkpoint.ts";
-import { RANDOM_ID } from "../../play/state/row-cells.ts";
 import { isSpreadId } from "../../play/state/spread-ids.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import { DISTINCT_CHARACTERS, partsOf, type RequestPart } from "./request-parts.ts";
@@ -19,8 +19,6 @@ const SUGGESTS_ID = /(^|_)(ref|reference|seq|sequence|txn?|transaction|external)
 const LABEL = /(name|title|slug|login|handle|phone|mobile|sku|code|version|time|timestamp|_at)$/;
 const OF_CALLER =
   /auth|api-?key|access|session|cookie|secret|[cx]srf|sign|hmac|tenant|user|account|org|customer|merchant/i;
-/** One word with a digit or of great length, which is neither a date nor a decimal or small number. */
-const OPAQUE = /^(?!\d{4}-\d\d-\d\d|[\d.-]{0,8}$|\d+\.\d+$|\w+:\/\/)(?=.*\d|.{16})[\w.:/+=|#-]{4,255}$/;
 const CHANGED_CHARACTERS = 6;
 
 /** Lists the ids that first appear in this request, the most likely key first. */
@@ -31,12 +29,12 @@ export function clientIdsOf({
 }: Pick<JourneyRequest, "request" | "route" | "before">): readonly RequestPart[] {
   const parts = partsOf(request, route);
   // The unique value beside a password names an account.
-  const hasPassword = parts.some(({ place, name }) => place === "field" && /passw/i.test(name));
+  const hasPassword = parts.some(({ place, name }) => place === "field" && NAMES_PASSWORD.test(name));
   const ids = parts.filter((part) => {
     const text = String(part.value);
     if (isOfCaller(part) || typeof part.value === "boolean" || !/[a-z\d]/i.test(text)) return false;
     if (isNamedAsId(part)) return !namesStoredObject(part, before);
-    const isId = isRandom(part) || (OPAQUE.test(text) && !LABEL.test(snakeCased(part.name)));
+    const isId = isRandom(part) || (CLIENT_MADE_ID.test(text) && !LABEL.test(snakeCased(part.name)));
     return isId && !hasPassword && !holds(before, text.match(RANDOM_ID)?.[0] ?? JSON.stringify(text));
   });
   const rankOf = (part: RequestPart): number => [suggestsKey, isNamedAsId, isRandom].filter((has) => has(part)).length;
@@ -64,7 +62,7 @@ export function uniqueValuesOf(one: JourneyRequest, all: readonly JourneyRequest
   return partsOf(one.request, one.route).filter((part) => {
     const text = String(part.value);
     if (!unique.has(text) || known.has(part.value)) return false;
-    if (!OPAQUE.test(text)) return isCountedByClient(part, one, all);
+    if (!CLIENT_MADE_ID.test(text)) return isCountedByClient(part, one, all);
     return (
       (part.place === "header" ? isOwnHeader(part) : !isOfCaller(part)) && !holds(one.before, JSON.stringify(text))
     );

@@ -12,6 +12,7 @@ import type { RepeatLogs } from "../../../model/run/role-evidence.ts";
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import { isRecordTable } from "../../../model/run/usual-names.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
+import { mayNameId } from "../../../model/text/ids.ts";
 import { type JourneyRequest, withEvidence } from "../journey-requests.ts";
 import { EVENT_ROUTE } from "../once-evidence.ts";
 import { bisect } from "./bisect.ts";
@@ -157,8 +158,7 @@ function mayNameObject(key: RequestPart, one: JourneyRequest, all: readonly Jour
   if (OBJECT_FIELD.test(snakeCased(key.name))) return true;
   if (key.place === "header" || suggestsKey(key)) return false;
   const hasAmount = partsOf(one.request, one.route).some(
-    ({ place, name, value }) =>
-      place === "field" && name !== key.name && isNumeric(String(value)) && !/id$/i.test(name),
+    ({ place, name, value }) => place === "field" && name !== key.name && isNumeric(String(value)) && !mayNameId(name),
   );
   const isUsedBy = ({ request, route, changes }: JourneyRequest): boolean =>
     route !== one.route && changes.length > 0 && partsOf(request, route).some(({ value }) => value === key.value);

@@ -10,6 +10,7 @@ import { changed, headersOf, withReplaced } from "../../../http/actions/request/
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import { isNamedAsQuantity } from "../../../model/run/usual-names.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
+import { mayNameId } from "../../../model/text/ids.ts";
 
 /** HTTP clients and proxies set these headers by themselves. */
 const OF_TRANSPORT =
@@ -100,7 +101,7 @@ export function quantitiesOf({
   );
   return fieldParts(request).flatMap(({ name, value }) => {
     const size = Number(value);
-    const isBooked = size > 1 && !/id$/i.test(name) && (moves.has(size) || moves.has(2 * size));
+    const isBooked = size > 1 && !mayNameId(name) && (moves.has(size) || moves.has(2 * size));
     return isNumeric(String(value)) && (isBooked || isNamedAsQuantity(name)) ? size : [];
   });
 }

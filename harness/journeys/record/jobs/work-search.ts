@@ -7,6 +7,7 @@ import { gistOf } from "../../../model/target/command.ts";
 import { type JourneyFile, valueFor } from "../../../model/target/journeys.ts";
 import { describe, excerpt } from "../../../model/target/operation.ts";
 import { plainAnswerOf } from "../../../model/target/route-answer.ts";
+import { deletesRows } from "../../../model/text/sql.ts";
 import { ANY_TABLE } from "../../play/background/polls.ts";
 import { type Checkpoint, changedRows } from "../../play/state/checkpoint.ts";
 import type { ProbeSetting } from "../identity/probe.ts";
@@ -186,7 +187,7 @@ export class WorkSearch {
     for (const { at, tables } of steps.filter((one) => !one.at.isLate)) {
       const { name = "" } = at.statement ?? {};
       this.statements.add(name);
-      if (/\b(delete|truncate)\b/.test(name)) for (const table of tables) this.deletesFrom.add(table);
+      if (deletesRows(name)) for (const table of tables) this.deletesFrom.add(table);
     }
     for (const { place, after } of changedRows(before, settled)) if (!after) this.deletesFrom.add(baseNameOf(place));
     if (outcome?.kind !== "responded") this.failure = "it did not end";

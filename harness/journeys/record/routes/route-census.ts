@@ -3,7 +3,7 @@
  * The list comes from the web framework's router, or else from the OpenAPI document, or else from the source code.
  */
 
-import { grouped } from "../../../core/grouped.ts";
+import { firstOfEach } from "../../../core/grouped.ts";
 import type { RouteList } from "../../../model/run/route-list.ts";
 import { isJobName } from "../../../model/run/timed-job.ts";
 import { type JourneyFile, snapshotNameOf } from "../../../model/target/journeys.ts";
@@ -111,7 +111,7 @@ export class RouteCensus {
       withoutEnvironment(redacted(segment, this.#service.secrets)) === segment ? segment : ":secret";
     const all = listed.routes.map((one) => ({ ...one, route: one.route.replaceAll(/(?<=\/)[^/]+/g, hidden) }));
     const keyOf = ({ route }: ServiceRoute): string => route.split(" ").reverse().join(" ");
-    const routes = [...grouped(all, ({ route }) => shapeOf(route)).values()].map(([first]) => first);
+    const routes = firstOfEach(all, ({ route }) => shapeOf(route));
     return { ...listed, routes: routes.sort((one, other) => (keyOf(one) < keyOf(other) ? -1 : 1)) };
   }
 

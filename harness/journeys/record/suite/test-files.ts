@@ -1,5 +1,6 @@
 import { type Dirent, readdirSync, readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { orElse } from "../../../core/or-else.ts";
 import type { Target } from "../../../model/target/target.ts";
 import type { SourceFile } from "../../../service/source/project-files.ts";
 
@@ -36,12 +37,8 @@ export function usesInProcessClient(files: readonly SourceFile[]): boolean {
 }
 
 function entriesIn(folder: string): readonly Dirent[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true });
-  } catch {
-    // The folder belongs to another user, so the suite cannot read it either.
-    return [];
-  }
+  // The folder belongs to another user, so the suite cannot read it either.
+  return orElse(() => readdirSync(folder, { withFileTypes: true }), []);
 }
 
 function textAt(path: string): string {

@@ -3,6 +3,7 @@
  * is a `Setup`, which names the requests to send first. The lists are in the order in which a run tries them.
  */
 
+import { distinct } from "../../../http/samples/sample.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { type Depth, prerequisitesOf } from "../experiments/rivals/prerequisites.ts";
 import type { Recording } from "../experiments/rivals/recording.ts";
@@ -74,8 +75,4 @@ function isKeyedSuccess({ key, response }: JourneyRequest): boolean {
 
 function setupOf(anchor: JourneyRequest, action: JourneyRequest, steps: readonly JourneyRequest[]): Setup {
   return { anchor: anchor.name, action: action.name, prerequisites: steps.map(({ name }) => name) };
-}
-
-function distinct(setups: readonly Setup[]): readonly Setup[] {
-  return [...new Map(setups.map((one) => [JSON.stringify(one), one])).values()];
 }

@@ -5,7 +5,7 @@
  */
 
 import { messageOf } from "../../../core/fail.ts";
-import { grouped } from "../../../core/grouped.ts";
+import { firstOfEach } from "../../../core/grouped.ts";
 import { bodyTextOf } from "../../../http/actions/request/exact-request.ts";
 import { hasText } from "../../../model/run/row-search.ts";
 import { until } from "../../../service/until.ts";
@@ -132,10 +132,8 @@ function samplesOf(all: readonly JourneyRequest[]): readonly JourneyRequest[] {
   const played = all.filter(({ answer, outcome }) => answer !== "untested" && outcome?.kind === "responded");
   const userOf = (one: JourneyRequest): string =>
     String(Object.entries(one.request.headers).filter(([name]) => isCredentialOf(one, name)));
-  const firsts = (some: readonly JourneyRequest[], keyOf: (one: JourneyRequest) => string) =>
-    [...grouped(some, keyOf).values()].map(([first]) => first);
   const ofUsers = played.filter((one) => userOf(one) !== "" && one.changes.length > 0);
-  return [...new Set([...firsts(ofUsers, userOf), ...firsts(played, ({ shape }) => shape)])];
+  return [...new Set([...firstOfEach(ofUsers, userOf), ...firstOfEach(played, ({ shape }) => shape)])];
 }
 
 /** Unlike the control runs between trials, this one ignores no further difference. It also shows how jobs end here. */

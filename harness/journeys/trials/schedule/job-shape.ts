@@ -5,10 +5,11 @@
 
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { TIME } from "../../../model/text/dates.ts";
+import { RANDOM_ID } from "../../../model/text/ids.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import { ANY_TABLE } from "../../play/background/polls.ts";
 import type { ChangedRow } from "../../play/state/checkpoint.ts";
-import { cellsOf, RANDOM_ID } from "../../play/state/row-cells.ts";
+import { cellsOf } from "../../play/state/row-cells.ts";
 
 export interface JobRun {
   /** The database statements and outgoing calls of the job. */

@@ -1,7 +1,7 @@
 /** Holds the state of one recorded test (a "journey") in one environment: its recording, its routes, and their trials. */
 
 import { counted } from "../../../core/counted.ts";
-import { grouped } from "../../../core/grouped.ts";
+import { firstOfEach } from "../../../core/grouped.ts";
 import { suggestion } from "../../../core/nearest-name.ts";
 import { unreadBodies } from "../../../http/actions/request/request-content.ts";
 import type { RouteGap } from "../../../model/run/route-facts.ts";
@@ -112,7 +112,7 @@ export class JourneyRun {
     const all = await this.#recordRequests();
     await this.onRequests?.(all);
     const writing = all.filter((one) => one.changes.length > 0 && isWanted(one));
-    const distinct = [...grouped(writing, ({ shape }) => shape).values()].map(([first]) => first);
+    const distinct = firstOfEach(writing, ({ shape }) => shape);
     onRecorded(distinct.filter(({ name }) => this.agenda.listOf(name).depth !== "repeat").length);
     this.#waiting = await Promise.all(
       distinct.map((request) => {

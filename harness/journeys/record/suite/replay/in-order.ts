@@ -6,7 +6,7 @@
  * If the service refuses a request there, that request gets another try on empty stores.
  */
 
-import { grouped } from "../../../../core/grouped.ts";
+import { firstOfEach, grouped } from "../../../../core/grouped.ts";
 import { exactRequest, fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import type { RequestLinks, TextResponse } from "../../../../model/run/suite-requests.ts";
 import type { LoggedRequest, NamedRequest } from "../harvest.ts";
@@ -75,7 +75,7 @@ export class OrderedReplay {
       .flatMap((same) =>
         READS.test(this.#at(same[0]).method)
           ? same.slice(0, LIMITS.reads)
-          : [...grouped(same, idOf).values()].map(([first]) => first).slice(0, LIMITS.writes),
+          : firstOfEach(same, idOf).slice(0, LIMITS.writes),
       )
       .sort((one, other) => one - other);
   }

@@ -1,10 +1,11 @@
 /** Signs the tokens and sessions of a request with another key, and makes them new. Tests often have a key of their own. */
 import { createHash, createHmac } from "node:crypto";
 import { inflateSync } from "node:zlib";
+import { orElse } from "../../../../core/or-else.ts";
 import type { Row } from "../../../../model/run/store-state.ts";
+import { JWT, signedJwt } from "../../../../model/text/jwt.ts";
 import type { NamedRequest, SuiteRequest } from "../harvest.ts";
 
-const JWT = /(?<![\w-])(eyJ[\w-]+)\.(eyJ[\w-]+)\.[\w-]+/g;
 /** Flask's session, or Flask-WTF's token, which begins as a JSON string does. */
 const ITSDANGEROUS = /(?<![\w.-])(\.?(?:ey|eJ|I)[\w-]+)\.[\w-]{6}\.[\w-]{27}(?![\w.-])/g;
 /** The cookie of express-session and cookie-parser. */
@@ -24,14 +25,15 @@ export function signedAgain<Request extends NamedRequest & Partial<SuiteRequest>
   nowMs = Date.now(),
 ): Request {
   const seconds = Math.floor(nowMs / 1000);
+  // A text that only looks like a token stays as it is.
   const inText = (text: string): string =>
     text
-      .replace(JWT, (token, head, claims) => orSame(token, () => jwt(head, claims, key, seconds) ?? token))
+      .replace(JWT, (token) => orElse(() => jwt(token, key, seconds), token))
       .replace(ITSDANGEROUS, (_, payload) => itsdangerous(payload, key, seconds))
-      .replace(EXPRESS, (cookie, id) => orSame(cookie, () => expressCookie(id, key)));
+      .replace(EXPRESS, (cookie, id) => orElse(() => expressCookie(id, key), cookie));
   const users = Object.values(request.rows?.tables ?? {}).flatMap((rows) => rows.filter((row) => row["password"]));
   const inCell = (column: string, cell: string): string =>
-    column === "session_data" ? orSame(cell, () => djangoSession(cell, key, users) ?? cell) : inText(cell);
+    column === "session_data" ? orElse(() => djangoSession(cell, key, users) ?? cell, cell) : inText(cell);
   const inRow = (row: Row): Row => mapped(row, (cell, column) => cell && inCell(column, cell));
   return {
     ...request,
@@ -43,15 +45,13 @@ export function signedAgain<Request extends NamedRequest & Partial<SuiteRequest>
   };
 }
 
-/** Signs a JWT (RFC 7519). Returns undefined if its algorithm is not an HMAC. */
-function jwt(head: string, payload: string, key: string, seconds: number): string | undefined {
+/** Signs a JWT (RFC 7519). It stays as it is if it has no signature by an HMAC. */
+function jwt(token: string, key: string, seconds: number): string {
+  const [head = "", payload = "", signature] = token.split(".");
   const [{ alg }, claims] = [head, payload].map((part) => JSON.parse(Buffer.from(part, "base64url").toString()));
-  if (!/^HS(256|384|512)$/.test(alg)) return undefined;
+  if (!signature || !/^HS(256|384|512)$/.test(alg)) return token;
   if (typeof claims.exp === "number") claims.exp = Math.max(claims.exp, seconds + LIFE_SECONDS);
-  const signed = `${head}.${Buffer.from(JSON.stringify(claims)).toString("base64url")}`;
-  return `${signed}.${createHmac(`sha${alg.slice(2)}`, key)
-    .update(signed)
-    .digest("base64url")}`;
+  return signedJwt(head, claims, alg.slice(2), key);
 }
 
 function itsdangerous(payload: string, key: string, seconds: number): string {
@@ -79,15 +79,6 @@ function djangoSession(text: string, key: string, users: readonly Row[]): string
   if (password) session._auth_user_hash = sign(DJANGO_SALTS.user, password).digest("hex");
   const signed = `${Buffer.from(JSON.stringify(session), "latin1").toString("base64url")}:${time}`;
   return `${signed}:${sign(DJANGO_SALTS.session, signed).digest("base64url")}`;
-}
-
-/** A text that only looks like a token stays as it is. */
-function orSame(text: string, change: () => string): string {
-  try {
-    return change();
-  } catch {
-    return text;
-  }
 }
 
 function mapped<Value>(all: Readonly<Record<string, Value>>, change: (value: Value, name: string) => Value) {

@@ -7,6 +7,7 @@ import { grouped } from "../../../../core/grouped.ts";
 import { routeAt } from "../../../../model/run/outbound.ts";
 import type { StateChange } from "../../../../model/run/state-changes.ts";
 import type { HandlerPoint } from "../../../../model/run/trial-plan.ts";
+import { PRICE } from "../../../../model/text/amounts.ts";
 import { faultTrial, loopRuleOf, type ObservedStep } from "../../../plans/route-plans.ts";
 import type { Play } from "../../../play/play.ts";
 import type { Played } from "../../../play/trial-player.ts";
@@ -27,7 +28,6 @@ import { deadlockTrials } from "./candidates.ts";
 const ACCEPTED = 202;
 const PAYMENT = /charge|pay|capture|debit|transfer|refund|authori[sz]|withdraw/i;
 const NOTICE = /mail|sms|message|notif|event|hook|receipt|track/i;
-const AMOUNT = /amount|cents|total|price/i;
 
 export const tryDeadlocks: Phase = async ({ run }, extent) =>
   tryAll(run, withoutTriedJobs(deadlockTrials(await handlerOf(run, run.name), extent.isQuick), extent));
@@ -141,7 +141,7 @@ function standInOf({ service }: JourneyRoute, { place }: HandlerPoint) {
 
 function isPayment({ place, cells }: StateChange): boolean {
   return (
-    !NOTICE.test(place) && (PAYMENT.test(routeAt(place).route) || Object.keys(cells).some((one) => AMOUNT.test(one)))
+    !NOTICE.test(place) && (PAYMENT.test(routeAt(place).route) || Object.keys(cells).some((one) => PRICE.test(one)))
   );
 }
 

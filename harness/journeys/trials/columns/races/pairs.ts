@@ -1,6 +1,6 @@
 /** Chooses the requests with which a route races. They come from the whole recording, even if `--route` is set. */
 
-import { grouped } from "../../../../core/grouped.ts";
+import { firstOfEach } from "../../../../core/grouped.ts";
 import { onceFor } from "../../../../core/once-for.ts";
 import { isListed } from "../../../../model/run/writes.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
@@ -39,7 +39,7 @@ export function pairsAmong(request: JourneyRequest, facts: ConflictFacts): reado
     .map(pairWith)
     .filter(({ conflicts }) => conflicts.length > 0)
     .sort((one, other) => rankOf(one) - rankOf(other));
-  const pairs = [...grouped(closest, ({ other }) => other.shape).values()].map(([first]) => first);
+  const pairs = firstOfEach(closest, ({ other }) => other.shape);
   const near = pairs.filter(
     ({ other, conflicts }) =>
       other.shape !== request.shape && conflicts.some(({ kind }) => kind === "column" || kind === "job"),

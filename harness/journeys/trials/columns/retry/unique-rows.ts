@@ -7,6 +7,7 @@ import { grouped } from "../../../../core/grouped.ts";
 import { snakeCased } from "../../../../core/snake-cased.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
+import { startsWithDate } from "../../../../model/text/dates.ts";
 import { changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
 import { isNamedAsId, isRandom, objectIdsOf } from "../../../record/identity/client-ids.ts";
 import type { RequestPart } from "../../../record/identity/request-parts.ts";
@@ -20,7 +21,6 @@ import { join, laterThan } from "../../journey-route.ts";
 /** How many recorded requests per route are sent to see whether a duplicated row breaks the routes that read it. */
 const READERS_MAX = 2;
 const NAME_WORDS_MAX = 2;
-const DATE = /^\d{4}-\d\d-\d\d/;
 
 export async function noteUniqueRow(route: JourneyRoute): Promise<void> {
   const { request, run, requests, baselines, comparison } = route;
@@ -58,7 +58,7 @@ function sentSlotIn({ request, route }: JourneyRequest): string | undefined {
 }
 
 function isFuture({ value }: { readonly value: unknown }): boolean {
-  return DATE.test(String(value)) && Date.parse(String(value)) > Date.now();
+  return startsWithDate(String(value)) && Date.parse(String(value)) > Date.now();
 }
 
 function signOfUniqueRow(request: JourneyRequest, place: string): string | undefined {

@@ -1,12 +1,13 @@
 /** Plans a request alone if it seems to repeat a step: it has equal calls or bookings, or twice its amount. */
 
 import { isDeepStrictEqual } from "node:util";
-import { grouped } from "../../../../core/grouped.ts";
+import { firstOfEach, grouped } from "../../../../core/grouped.ts";
 import type { EffectBound, EffectPattern } from "../../../../model/run/effect-bound.ts";
 import { EFFECT } from "../../../../model/run/effect-bound.ts";
 import type { StateChange } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { TIME } from "../../../../model/text/dates.ts";
+import { mayNameId } from "../../../../model/text/ids.ts";
 import { changedRows } from "../../../play/state/checkpoint.ts";
 import { partsOf, quantitiesOf } from "../../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
@@ -58,7 +59,7 @@ export async function equalEffectPlans(route: JourneyRoute): Promise<readonly Bo
 
 /** An import has thousands of bookings in one table, so a search takes each table or column only once. */
 export function onePerSite(effects: readonly EffectPattern[]): readonly EffectPattern[] {
-  return [...grouped(effects, ({ place, column }) => `${place} ${column}`).values()].map(([first]) => first);
+  return firstOfEach(effects, ({ place, column }) => `${place} ${column}`);
 }
 
 function equalOnesIn(changes: readonly StateChange[]): readonly StateChange[] {
@@ -70,7 +71,7 @@ function equalOnesIn(changes: readonly StateChange[]): readonly StateChange[] {
 function asksFor({ request, route }: JourneyRequest, count: number): boolean {
   const fields = partsOf(request, route).filter((one) => one.place === "field");
   const items = fields.map(({ name, value }) => `${name.replace(/\d+/g, "")}=${value}`);
-  const hasCount = fields.some(({ name, value }) => String(value) === String(count) && !/id$/i.test(name));
+  const hasCount = fields.some(({ name, value }) => String(value) === String(count) && !mayNameId(name));
   return hasCount || new Set(items).size < items.length;
 }
 

@@ -3,8 +3,9 @@
 import { DAY_MS } from "../../../../core/duration.ts";
 import { isState } from "../../../../model/run/usual-names.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
-import { epochMsOf, WHOLE_TIME } from "../../../../model/text/dates.ts";
-import { shifted, WHOLE_DATE } from "../../../play/state/stored-times.ts";
+import { epochMsOf, WHOLE_DATE, WHOLE_TIME } from "../../../../model/text/dates.ts";
+import { mayNameId } from "../../../../model/text/ids.ts";
+import { shifted } from "../../../play/state/stored-times.ts";
 import type { RequestPart } from "../../../record/identity/request-parts.ts";
 import { partsOf } from "../../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
@@ -27,7 +28,7 @@ export function newerThan(
 function nextValueOf({ place, name, value }: RequestPart, theirs: readonly RequestPart[]): string | undefined {
   const own = String(value);
   // An id may look like a counter or a Unix time.
-  if (/id$/i.test(name) || ![COUNTER, WHOLE_DATE, WHOLE_TIME].some((form) => form.test(own))) return undefined;
+  if (mayNameId(name) || ![COUNTER, WHOLE_DATE, WHOLE_TIME].some((form) => form.test(own))) return undefined;
   const same = theirs.filter((one) => one.place === place && one.name === name);
   const other = String(same[0]?.value);
   if (WHOLE_DATE.test(own))

@@ -6,9 +6,9 @@
 import { isDeepStrictEqual } from "node:util";
 import type { EffectBound, EffectPattern } from "../../../../model/run/effect-bound.ts";
 import { EFFECT } from "../../../../model/run/effect-bound.ts";
-import { WHOLE_TIME } from "../../../../model/text/dates.ts";
+import { WHOLE_DATE, WHOLE_TIME } from "../../../../model/text/dates.ts";
+import { mayNameId } from "../../../../model/text/ids.ts";
 import { changedRows } from "../../../play/state/checkpoint.ts";
-import { WHOLE_DATE } from "../../../play/state/stored-times.ts";
 import type { RequestPart } from "../../../record/identity/request-parts.ts";
 import { DISTINCT_CHARACTERS, partsOf, quantitiesOf } from "../../../record/identity/request-parts.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
@@ -102,7 +102,7 @@ function reportOneObject(one: JourneyRequest, other: JourneyRequest): boolean {
   const ids = ours.filter(
     ({ place, name, value }) =>
       place === "field" &&
-      (/id$/i.test(name) || String(value).length >= DISTINCT_CHARACTERS) &&
+      (mayNameId(name) || String(value).length >= DISTINCT_CHARACTERS) &&
       /\d/.test(String(value)) &&
       !WHOLE_TIME.test(String(value)) &&
       !WHOLE_DATE.test(String(value)),

@@ -5,11 +5,11 @@
 
 import { snakeCased } from "../../../../core/snake-cased.ts";
 import { replyOf, takenText, type UserValues } from "../../../../http/actions/action.ts";
-import { UUID } from "../../../../http/actions/fresh-values.ts";
 import type { ClientValue, Use } from "../../../../http/actions/recorded-actions.ts";
 import type { SecondCustomer } from "../../../../model/run/flows.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
+import { isUuid } from "../../../../model/text/ids.ts";
 import { holds } from "../../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { clientCopyOf, renewableValuesOf, takeValues } from "../requests/client-copies.ts";
@@ -42,7 +42,7 @@ export function renewedValues(
       const isStoredLater = () => !holds(request.before, recorded) && holds(end, recorded) && !/^\d{4}-/.test(recorded);
       if (variable.kind === "constant" && !isStoredLater()) return [];
       const isOwn =
-        variable.kind === "id" || UUID.test(recorded) || (variable.kind === "name" && !steps.includes(request));
+        variable.kind === "id" || isUuid(recorded) || (variable.kind === "name" && !steps.includes(request));
       const isPerson = recorded.includes("@") || PERSON.test(snakeCased(slot.name));
       return isOwn || renews === "texts" || (renews === "person" && isPerson) ? variable : [];
     }),

@@ -13,6 +13,7 @@ import { slotsIn } from "../../../../http/actions/templates.ts";
 import { likenessOf } from "../../../../http/actions/value-sources.ts";
 import { words } from "../../../../model/run/usual-names.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
+import { mayNameId } from "../../../../model/text/ids.ts";
 import { valuesOf } from "../../../play/responses/readings.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { type JointChoice, jointChoice } from "./joint-choice.ts";
@@ -176,7 +177,7 @@ function offerFor({ request, response, route }: Giver, { slot, recorded }: Sent)
     const isListed = source.value?.match(LIST_INDEX) && (isId(name) || /\d$/.test(source.value));
     const isOfRoute = likenessOf(slot.name, route.slice(route.lastIndexOf("/"))) > 0;
     if (PROPOSAL.test(snakeCased(name)))
-      return isOfRoute || (isReference && !/id$/i.test(slot.name) && slot.kind !== "path");
+      return isOfRoute || (isReference && !mayNameId(slot.name) && slot.kind !== "path");
     return Boolean(isListed) && isOfRoute;
   };
   return equal.find(({ name }) => isSameName(name)) ?? equal.find(fits);

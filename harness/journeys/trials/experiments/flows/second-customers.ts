@@ -4,7 +4,7 @@
  * both customers share, such as a user account, an event, or a company.
  */
 
-import { grouped } from "../../../../core/grouped.ts";
+import { firstOfEach } from "../../../../core/grouped.ts";
 import type { SecondCustomer } from "../../../../model/run/flows.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { isState } from "../../../../model/run/usual-names.ts";
@@ -41,7 +41,7 @@ export function secondCustomersOf(flow: Flow, recording: Recording): readonly Se
     }),
   );
   const idOf = (one: SecondCustomer) => String([one.setup, one.customerOf, renewedValues(flow, one, recording).length]);
-  return [...grouped(all, idOf).values()].map(([first]) => first).filter((one) => !onlyRepeats(flow, one, recording));
+  return firstOfEach(all, idOf).filter((one) => !onlyRepeats(flow, one, recording));
 }
 
 /**

@@ -1,6 +1,7 @@
 /** Decides from a request's statements whether it may check a number that another request changes. */
 
 import { baseNameOf, isInRedis } from "../../../../model/run/writes.ts";
+import { whereClauseOf } from "../../../../model/text/sql.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
 import { hasQuery, hidesReads } from "../../../plans/route-plans.ts";
 import { ANY_TABLE } from "../../../play/background/polls.ts";
@@ -25,7 +26,7 @@ export function mayCheck(steps: Steps, move: Move, changes: Changes): boolean {
   const lists = own.filter((one) => isQuery(one) && !filtersBy(one, namesOf(row, changes)));
   // A query may notice an updated row if it filters by a changed column, as when it lists the active devices.
   if (row.before)
-    return lists.some((one) => mayShow(one, move) && conditionOf(one).split(/\W+/).some(isChangedIn(row)));
+    return lists.some((one) => mayShow(one, move) && whereClauseOf(textOf(one)).split(/\W+/).some(isChangedIn(row)));
   if (steps.some(hidesReads)) return true;
   const queries = own.filter(isQuery);
   if (queries.length > 0 && !queries.some((one) => mayShow(one, move))) return false;
@@ -69,7 +70,7 @@ function namesOf({ table, place, after = {} }: ChangedRow, { ours, both }: Chang
 }
 
 function filtersBy(query: ObservedStep, columns: readonly string[]): boolean {
-  const compared: readonly string[] = conditionOf(query).match(/\w+(?= ?(=|\bin\b))/g) ?? [];
+  const compared: readonly string[] = whereClauseOf(textOf(query)).match(/\w+(?= ?(=|\bin\b))/g) ?? [];
   return columns.some((column) => compared.includes(sqlNameOf(column)));
 }
 
@@ -128,10 +129,6 @@ function on(steps: Steps, place: string): Steps {
 
 function textOf({ at }: ObservedStep): string {
   return at.statement?.name ?? "";
-}
-
-function conditionOf(query: ObservedStep): string {
-  return /\bwhere\b.*/s.exec(textOf(query))?.[0] ?? "";
 }
 
 function sqlNameOf(column: string): string {

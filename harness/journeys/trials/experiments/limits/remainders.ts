@@ -7,9 +7,9 @@ import { grouped } from "../../../../core/grouped.ts";
 import { onceFor } from "../../../../core/once-for.ts";
 import type { Row, TableState } from "../../../../model/run/store-state.ts";
 import { withRows } from "../../../../model/run/table-state.ts";
+import { startsWithDate } from "../../../../model/text/dates.ts";
 import type { ChangedRow, Checkpoint } from "../../../play/state/checkpoint.ts";
 import { type Changes, isSharedRow } from "./moves.ts";
-import { DATE } from "./row-copies.ts";
 
 export interface Remainder {
   readonly id: string;
@@ -54,7 +54,7 @@ export function withFewer(now: Checkpoint, { row, others }: Remainder, count: nu
 
 /** Returns the cells that the request has changed, to copy them to other rows. It omits times and unique values. */
 function newCellsOf({ before = {}, after = {}, table }: ChangedRow): Row {
-  const isOwn = (column: string) => DATE.test(before[column] ?? "") || table.unique?.includes(column);
+  const isOwn = (column: string) => startsWithDate(before[column] ?? "") || table.unique?.includes(column);
   return Object.fromEntries(
     Object.entries(after).filter(([column, cell]) => cell !== before[column] && !isOwn(column)),
   );

@@ -3,12 +3,12 @@
 import { createHash } from "node:crypto";
 import { isId } from "../../../../http/actions/origins.ts";
 import type { Row } from "../../../../model/run/store-state.ts";
+import { startsWithDate } from "../../../../model/text/dates.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 import { type Changes, isSharedRow } from "./moves.ts";
 
 /** Added to a numeric id, such as `user_id`, so that a copied row refers to an id that no request uses. */
 const UNUSED_IDS = 1_000_000;
-export const DATE = /^\d{4}-\d\d-\d\d/;
 const ITEM_PART = /\d{4}-\d\d-\d\d[\d:.+TZ -]*|(?<!\\)[\w.-]+/g;
 const FRESH_CHARACTERS = 10;
 
@@ -24,7 +24,7 @@ export function copierOf(row: ChangedRow, changes: Changes, isOneRoute: boolean)
   const [ours, theirs, both] = [ofPlace(changes.ours), ofPlace(changes.theirs), ofPlace(changes.both ?? [])];
   const added = changes.ours.filter(({ before }) => !before);
   const renewals = Object.entries(after).flatMap(([column, text]): (readonly [string, (nth: number) => string])[] => {
-    if (text === null || DATE.test(text)) return [];
+    if (text === null || startsWithDate(text)) return [];
     const countIn = (rows: readonly ChangedRow[]) => rows.filter((one) => one.after?.[column] === text).length;
     const isUnique = [...table.key, ...(table.unique ?? [])].includes(column);
     const isReference = table.types?.[column] === "id" || isId(column);
@@ -67,7 +67,7 @@ export function ownersOf({ place, table, after = {} }: ChangedRow, { ours, their
 export function itemCopy(item: string, other: string, nth: number): string {
   const common: readonly string[] = other.match(ITEM_PART) ?? [];
   return item.replace(ITEM_PART, (part, at: number) => {
-    if (common.includes(part) || DATE.test(part) || item.startsWith('":', at + part.length)) return part;
+    if (common.includes(part) || startsWithDate(part) || item.startsWith('":', at + part.length)) return part;
     if (/^\d+$/.test(part)) return String(BigInt(part) + BigInt(UNUSED_IDS + nth));
     return /^(true|false|null|-?[\d.]+)$/.test(part) ? part : freshText(part, nth);
   });

@@ -1,12 +1,13 @@
 /** Identifies the user behind a request's credentials, and obtains a second credential for that user. */
 
-import { parseJson, valueAt } from "../../../../core/json.ts";
+import { valueAt } from "../../../../core/json.ts";
 import { onceFor } from "../../../../core/once-for.ts";
 import { changed, fieldsOf, headersOf } from "../../../../http/actions/request/exact-request.ts";
 import { bodyFields, fieldText } from "../../../../model/client/request-fields.ts";
 import { SECOND_CREDENTIAL } from "../../../../model/run/key-use.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Responded } from "../../../../model/target/operation.ts";
+import { claimsIn } from "../../../../model/text/jwt.ts";
 import { keepSecretsOf } from "../../../../service/recorded-secrets.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { FixedRequest } from "../../../play/route-requests.ts";
@@ -28,11 +29,11 @@ const SIGN_IN = /log_?-?in|sign_?-?in|session|token|auth(enticate)?$/i;
  */
 export function userOf(request: JourneyRequest, all: readonly JourneyRequest[]): string | undefined {
   const credentials = credentialsOf(request);
-  const [, claims = ""] = /\beyJ[\w-]+\.([\w-]+)\./.exec(String(credentials)) ?? [];
+  const [claims] = claimsIn(String(credentials));
   const [, basic] = /\bBasic (\S+)/.exec(String(credentials)) ?? [];
   const issuer = issuerOf(request, all);
   const names = [
-    valueAt(parseJson(Buffer.from(claims, "base64url").toString()), "/sub") ?? (issuer && userIn(issuer)),
+    valueAt(claims, "/sub") ?? (issuer && userIn(issuer)),
     basic && Buffer.from(basic, "base64").toString().split(":")[0],
     ...credentials.flatMap(([name, value]) =>
       isCredentialHeader(name) && /^x-(?!.*(key|token|secret|auth|sess))/i.test(name) ? value : [],

@@ -6,6 +6,7 @@ import { changed, fieldsOf, withReplaced } from "../../../../http/actions/reques
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
+import { mayNameId } from "../../../../model/text/ids.ts";
 import { changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
 import { isSpreadId } from "../../../play/state/spread-ids.ts";
 import { DISTINCT_CHARACTERS, partsOf } from "../../../record/identity/request-parts.ts";
@@ -35,7 +36,7 @@ export function forSameRow(one: Naming, other: Naming): HttpRequest | undefined 
   // A small id may equal an amount, so replace it only in the path, or in a field that is named as an id.
   if (segments.includes(theirs.sent))
     return changed(request, { path: segments.with(segments.lastIndexOf(theirs.sent), sent).join("") });
-  const field = partsOf(request, "").find(({ name, value }) => /id$/i.test(name) && value === Number(theirs.sent));
+  const field = partsOf(request, "").find(({ name, value }) => mayNameId(name) && value === Number(theirs.sent));
   return field?.setIn(request, Number(sent)) ?? withReplaced(request, theirs.sent, sent);
 }
 

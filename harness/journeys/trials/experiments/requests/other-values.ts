@@ -6,6 +6,7 @@ import { DAY_MS } from "../../../../core/duration.ts";
 import { snakeCased } from "../../../../core/snake-cased.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { SourceText } from "../../../../model/target/target.ts";
+import { startsWithDate } from "../../../../model/text/dates.ts";
 
 /** Limits the candidates from each source of values, so that one long list does not crowd out the others. */
 const VALUES_MAX = 3;
@@ -120,7 +121,7 @@ function computedFrom(value: string): readonly string[] {
     const numbers = [Number(value) - 1, Number(value) * 2, Number(value) / 2];
     return numbers.map((one) => one.toFixed(Math.min(value.split(".")[1]?.length ?? 0, 20)));
   }
-  const day = /^\d{4}-\d\d-\d\d/.test(value) ? Date.parse(value.slice(0, 10)) : Number.NaN;
+  const day = startsWithDate(value) ? Date.parse(value.slice(0, 10)) : Number.NaN;
   if (!Number.isNaN(day))
     return [1, -1].map((days) => new Date(day + days * DAY_MS).toISOString().slice(0, 10) + value.slice(10));
   return value.includes("@") || nudged(value) === value ? [`x${value}`] : [];

@@ -4,8 +4,8 @@ import { snakeCased } from "../../../../core/snake-cased.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { WHOLE_TIME } from "../../../../model/text/dates.ts";
+import { RANDOM_ID } from "../../../../model/text/ids.ts";
 import { changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
-import { RANDOM_ID } from "../../../play/state/row-cells.ts";
 import { partsOf, type RequestPart } from "../../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 

@@ -4,9 +4,9 @@
  */
 
 import { fieldsOf, withReplaced } from "../../../../http/actions/request/exact-request.ts";
+import { RANDOM_ID } from "../../../../model/text/ids.ts";
 import type { FixedRequest } from "../../../play/route-requests.ts";
 import { type ChangedRow, holds } from "../../../play/state/checkpoint.ts";
-import { RANDOM_ID } from "../../../play/state/row-cells.ts";
 import { clientIdsOf } from "../../../record/identity/client-ids.ts";
 import { withId } from "../../../record/identity/request-parts.ts";
 import { isSealed } from "../../../record/identity/signers.ts";

@@ -5,6 +5,7 @@
  */
 
 import { baseNameOf, isInRedis } from "../../../../model/run/writes.ts";
+import { setClauseOf, upsertClauseOf } from "../../../../model/text/sql.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
 import { hasQuery, hidesReads } from "../../../plans/route-plans.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
@@ -175,7 +176,7 @@ function columnsOf({ changes }: JourneyRequest, row: UsedRow, { isEffect }: Conf
 /** Whether an update of the request sets this column, even to its old value, as when an ORM saves a whole row. */
 export function sets({ steps }: Pick<JourneyRequest, "steps">, place: string, column: string): boolean {
   return steps.some(({ at, tables }) => {
-    const [, list = ""] = /^update .*? set (.*?)(?: where |$)/.exec(at.statement?.name ?? "") ?? [];
+    const list = setClauseOf(at.statement?.name ?? "");
     return tables.includes(baseNameOf(place)) && list.match(/\w+(?= ?=)/g)?.includes(column.toLowerCase());
   });
 }
@@ -183,7 +184,7 @@ export function sets({ steps }: Pick<JourneyRequest, "steps">, place: string, co
 /** Whether an insert of the request updates the row if it exists. With `column`, that update must name it. */
 export function upserts({ steps }: JourneyRequest, place: string, column?: string): boolean {
   return steps.some(({ at, tables }) => {
-    const [, list] = /\b(?:do|duplicate key) update\b(.*?)(?: returning |$)/s.exec(at.statement?.name ?? "") ?? [];
+    const list = upsertClauseOf(at.statement?.name ?? "");
     const namesColumn = column === undefined || list?.includes(column.toLowerCase());
     return tables.includes(baseNameOf(place)) && list !== undefined && namesColumn;
   });

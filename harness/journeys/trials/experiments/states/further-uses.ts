@@ -4,6 +4,7 @@
  */
 
 import type { Use } from "../../../../http/actions/recorded-actions.ts";
+import { mayNameId } from "../../../../model/text/ids.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
@@ -30,7 +31,7 @@ export function otherCustomerOf(route: JourneyRoute, action: ObjectAction, nth: 
   const idsOf = (one: JourneyRequest): string => {
     const amounts = effectsOf(route, one).moves.map(({ amount = 0 }) => Math.abs(amount));
     const isId = ({ slot, recorded }: Use): boolean =>
-      slot.kind !== "header" && recorded !== one.key && (/id$/i.test(slot.name) || !amounts.includes(Number(recorded)));
+      slot.kind !== "header" && recorded !== one.key && (mayNameId(slot.name) || !amounts.includes(Number(recorded)));
     return String(recording.actionOf(one).uses.flatMap((use) => (isId(use) ? use.recorded : [])));
   };
   const isOwn =

@@ -7,7 +7,7 @@
  * So it only sends each recorded request in each state, with its recorded amounts.
  */
 
-import { grouped } from "../../../../core/grouped.ts";
+import { firstOfEach, grouped } from "../../../../core/grouped.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { type Checkpoint, tablesIn } from "../../../play/state/checkpoint.ts";
 import { type ProbeSetting, sendCopy } from "../../../record/identity/probe.ts";
@@ -52,7 +52,7 @@ export async function statesForJobs(
   const endOf = (one: Reached): string => `${valuesOf(one)} ${writesIn(one.state.changes)}`;
   const recorded = recordedStates(writers, places);
   const ends = new Set(recorded.map(endOf));
-  const queue = [...grouped(recorded, valuesOf).values()].map(([first]) => first);
+  const queue = firstOfEach(recorded, valuesOf);
   const found: Reached[] = [];
   let steps = 0;
   for (const from of queue)

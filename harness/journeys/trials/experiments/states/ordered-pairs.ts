@@ -1,6 +1,6 @@
 /** Finds pairs of requests that both work in a state, but may affect each other, such as "cancel" and "ship". */
 
-import { grouped } from "../../../../core/grouped.ts";
+import { firstOfEach } from "../../../../core/grouped.ts";
 import { hasEffect } from "../../../../model/run/object-states.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { StepEffects } from "../bounds/step-effects.ts";
@@ -31,7 +31,7 @@ export function orderedPairsIn({ states }: Search): readonly (readonly [Passage,
   });
   const idOf = (pair: readonly Passage[]): string =>
     String(pair.map((one) => `${one.step.name} ${workOf(one)}`).sort());
-  return [...grouped(pairs, idOf).values()].map(([first]) => first);
+  return firstOfEach(pairs, idOf);
 }
 
 /**

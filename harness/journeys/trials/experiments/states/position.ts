@@ -1,6 +1,6 @@
 /** An object, such as an order, at one checkpoint, with the requests that led to that checkpoint. */
 
-import { grouped } from "../../../../core/grouped.ts";
+import { firstOfEach, grouped } from "../../../../core/grouped.ts";
 import { rounded } from "../../../../core/rounded.ts";
 import type { Variable } from "../../../../http/actions/action.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
@@ -122,7 +122,7 @@ export function numbersAt(route: JourneyRoute, position: Position, sample: Sampl
     ([site, all]) => [site, Math.abs(rounded(all.reduce((sum, { amount = 0 }) => sum + amount, 0)))] as const,
   );
   const all = [...ownNumbersAt(position, sample), ...others, ...sums];
-  return new Map([...grouped(all, ([site]) => site).values()].map(([first]) => first));
+  return new Map(firstOfEach(all, ([site]) => site));
 }
 
 /** Lists the numbers in the object's row, and in the child row that the request names, such as an order's payment. */
