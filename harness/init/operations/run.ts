@@ -7,8 +7,9 @@ import { setMaxListeners } from "node:events";
 import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type RunOptions, run } from "../../api/run/engine.ts";
+import { run } from "../../api/run/engine.ts";
 import { type EngineChoices, engineOptionsOf } from "../../api/run/engine-options.ts";
+import type { RunWatch } from "../../api/run/journey-engine.ts";
 import { CONCURRENCY, sizeOf } from "../../api/run/run-size.ts";
 import { loadScenarios } from "../../api/scenarios.ts";
 import { interruption } from "../../api/terminal/interruption.ts";
@@ -21,7 +22,6 @@ import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import { runAll, type ScenarioWatch } from "../../operations/run/running-order.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { YamlSource } from "../../target-file/text/yaml-source.ts";
@@ -97,7 +97,7 @@ export async function judged(
   choices: EngineChoices,
   signal: AbortSignal,
   scenarios: readonly Scenario[],
-  watch?: ScenarioWatch,
+  watch?: RunWatch,
 ): Promise<Judgement> {
   const progress = progressOn(process.stderr);
   const directory = await mkdtemp(join(tmpdir(), "idemproof-init-"));
@@ -111,8 +111,7 @@ export async function judged(
       { ...choices, skipAddressCheck: true, timeoutMs: TIMEOUT_MS.most },
       setting,
     );
-    const play: RunOptions["play"] = (stages, all, size) => runAll(stages, all, size, progress, undefined, watch);
-    return await run(target, scenarios, invariants, { ...options, isPlain: true, ...(watch && { play }) });
+    return await run(target, scenarios, invariants, { ...options, isPlain: true, ...(watch && { watch }) });
   } finally {
     progress.end();
   }
