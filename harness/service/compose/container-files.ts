@@ -2,7 +2,8 @@
  * Tracks the files of a compose stack's replicas and workers. Finds the volumes that can be restored, and detects
  * changed files elsewhere.
  */
-import { accessSync, constants } from "node:fs";
+import { constants } from "node:fs";
+import { mayAccess } from "../machine/files.ts";
 import type { StackContainer } from "./stack-container.ts";
 
 export interface Volume {
@@ -70,10 +71,5 @@ async function recentFiles(
 }
 
 function isInReach(folder: string): boolean {
-  try {
-    accessSync(folder, constants.W_OK);
-    return process.getuid?.() === 0;
-  } catch {
-    return false;
-  }
+  return mayAccess(folder, constants.W_OK) && process.getuid?.() === 0;
 }

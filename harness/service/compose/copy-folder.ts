@@ -2,15 +2,16 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { accessSync, constants, type Stats } from "node:fs";
+import { constants, type Stats } from "node:fs";
 import { stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { Failure, messageOf } from "../../core/fail.ts";
+import { entriesOf, mayAccess } from "../machine/files.ts";
 import { PACK_LIMIT } from "../machine/program.ts";
 import { ownEnvironment } from "../process/reaper.ts";
-import { entriesOf, holdsData } from "./mounts.ts";
+import { holdsData } from "./mounts.ts";
 import type { StackContainer } from "./stack-container.ts";
 
 export interface FolderCopy {
@@ -62,21 +63,12 @@ function* pathsIn(root: string, folder: string, omitted: ReadonlySet<string>): G
     const path = `${folder}/${entry.name}`;
     const whole = join(root, path);
     if (entry.isSymbolicLink()) yield path;
-    else if (entry.name === ".git" || omitted.has(whole) || !isReadable(whole)) continue;
+    else if (entry.name === ".git" || omitted.has(whole) || !mayAccess(whole, constants.R_OK)) continue;
     else if (entry.isFile()) yield path;
     else if (entry.isDirectory() && !holdsData(whole)) {
       yield path;
       yield* pathsIn(root, path, omitted);
     }
-  }
-}
-
-function isReadable(path: string): boolean {
-  try {
-    accessSync(path, constants.R_OK);
-    return true;
-  } catch {
-    return false;
   }
 }
 

@@ -2,10 +2,11 @@
  * Replaces the mounts of a stack, so that no container can change a file or a volume of the developer. Volumes and data
  * folders start empty. Other writable mounts are copies. Only read-only mounts stay.
  */
-import { readdirSync, type Stats, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { isAbsolute, join, relative } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
+import { entriesOf } from "../machine/files.ts";
 import type { Mount, Project } from "./project.ts";
 
 export interface PlannedMount {
@@ -86,7 +87,8 @@ function asBind({ volumes = {} }: Project, mount: Mount): Mount {
 function actionFor({ type, source = "", target, read_only }: Mount, owner: MountOwner): PlannedMount["action"] {
   if (type === "volume") return "volume";
   if (type !== "bind") return type === "tmpfs" || type === "image" ? "keep" : "drop";
-  const facts = factsOf(source);
+  // The path may be missing, or only a database's system user may read it.
+  const facts = orElse(() => statSync(source), undefined);
   if (SYSTEM_FOLDER.test(source) || source.endsWith(".sock")) return facts?.isFile() && read_only ? "keep" : "drop";
   if (facts === undefined) return "volume";
   if (facts.isFile()) {
@@ -133,14 +135,4 @@ export function omittedFrom(
 
 function isWithin(folder: string, path: string): boolean {
   return `${path}/`.startsWith(`${folder}/`);
-}
-
-function factsOf(path: string): Stats | undefined {
-  // The path is missing, or only a database's system user may read it.
-  return orElse(() => statSync(path), undefined);
-}
-
-/** Lists a folder. Returns an empty list if the folder cannot be read. */
-export function entriesOf(folder: string) {
-  return orElse(() => readdirSync(folder, { withFileTypes: true }), []);
 }

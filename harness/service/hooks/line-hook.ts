@@ -3,14 +3,14 @@
  * so the hook does nothing until it is switched on.
  */
 
-import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { copyFile, mkdir, readdir } from "node:fs/promises";
 import { delimiter, dirname, join } from "node:path";
 import { Failure } from "../../core/fail.ts";
-import { orElse } from "../../core/or-else.ts";
 import { copyBaseOf } from "../../core/user-paths.ts";
 import type { Variables } from "../../model/run/controls.ts";
 import type { NewCalls } from "../../model/target/selection.ts";
+import { entriesOf } from "../machine/files.ts";
 import type { Reaper } from "../process/reaper.ts";
 import type { StartCommand } from "../process/reaper-messages.ts";
 import { copyPythonHook } from "../python/python-hook.ts";
@@ -83,7 +83,7 @@ export class LineHook implements Disposable {
    */
   get isLoaded(): boolean {
     // The folder may be gone, because an environment can be removed before its trials are written to the history.
-    return orElse(() => readdirSync(join(this.#directory, "loaded")).length > 0, false);
+    return entriesOf(join(this.#directory, "loaded")).length > 0;
   }
 
   /** Makes each process that starts from now on report when it first runs one of these newly added function calls. */

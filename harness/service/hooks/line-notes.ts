@@ -3,7 +3,7 @@
  * unchanged.
  */
 import { z } from "zod";
-import { orElse } from "../../core/or-else.ts";
+import { parseJson } from "../../core/json.ts";
 import type { StepSource } from "../../model/run/trace.ts";
 
 const origin = {
@@ -45,10 +45,8 @@ const lineNote = z.discriminatedUnion("kind", [
 export type LineNote = z.output<typeof lineNote>;
 
 export function notesIn(lines: readonly string[]): readonly LineNote[] {
-  return lines.flatMap((line) => {
-    // Skip the line. It may be incomplete because the process was killed.
-    return orElse(() => lineNote.safeParse(JSON.parse(line)).data ?? [], []);
-  });
+  // Skip a line that is not JSON. It may be incomplete because the process was killed.
+  return lines.flatMap((line) => lineNote.safeParse(parseJson(line)).data ?? []);
 }
 
 /** Empty for a process that is unknown or is neither a replica nor a worker. */

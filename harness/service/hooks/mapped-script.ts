@@ -1,8 +1,8 @@
 /** Maps the functions of a script that Node.js runs back to their source files. */
-import { readFileSync } from "node:fs";
 import { createRequire, type SourceMap } from "node:module";
 import { LineStarts } from "../../core/line-starts.ts";
 import { orElse } from "../../core/or-else.ts";
+import { fileText } from "../machine/files.ts";
 
 const { fileOf, readMap }: import("./node/source-maps.cts").Exports = createRequire(import.meta.url)(
   "./node/source-maps.cjs",
@@ -62,7 +62,7 @@ function keepsLines(path: string, code: string): boolean {
       .map((line) => line.length)
       .join()
       .replace(/(,0)+$/, "");
-  return lengthsOf(orElse(() => readFileSync(path, "utf8"), "")) === lengthsOf(code);
+  return lengthsOf(fileText(path)) === lengthsOf(code);
 }
 
 function originalOf({ line, column }: Position, map: SourceMap): Position | undefined {

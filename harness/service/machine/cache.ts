@@ -36,10 +36,6 @@ export async function cache(
 
 /** Flushes the file to disk. Otherwise a power failure could leave a partial file under the final name. */
 async function store(file: string): Promise<void> {
-  const handle = await open(file);
-  try {
-    await handle.sync();
-  } finally {
-    await handle.close();
-  }
+  await using handle = await open(file);
+  await handle.sync();
 }

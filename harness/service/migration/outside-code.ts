@@ -1,10 +1,11 @@
 /** Finds code outside the project's copy that a migration may run. File sizes and times serve as its fingerprint. */
 
 import { createHash } from "node:crypto";
-import { existsSync, lstatSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { existsSync, lstatSync, readdirSync, statSync } from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
 import { orElse } from "../../core/or-else.ts";
 import { templatesOf } from "../../model/target/target-start.ts";
+import { fileText } from "../machine/files.ts";
 import { holdsOnlyRuns, isSavedOutput, isTargetFile } from "../own-files.ts";
 import { foldersAround, isCommonFolder, isWithin, pathFrom, withoutLinks } from "../sandbox/paths.ts";
 import type { TargetStart } from "../start/target-command.ts";
@@ -44,7 +45,7 @@ export function pathsNamedBy(command: string, start: TargetStart): readonly stri
 /** The existing paths that are mentioned in files matching `NAMING_FILE`. */
 export function pathsNamedIn(files: readonly string[]): readonly string[] {
   const naming = files.filter((path) => NAMING_FILE.test(path));
-  return naming.flatMap((path) => pathsIn(orElse(() => readFileSync(path, "utf8"), "")));
+  return naming.flatMap((path) => pathsIn(fileText(path)));
 }
 
 function pathsIn(text: string): readonly string[] {

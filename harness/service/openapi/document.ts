@@ -8,6 +8,7 @@ import { unescape as percentDecoded } from "node:querystring";
 import { getHeapStatistics } from "node:v8";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { isMap, parseJson } from "../../core/json.ts";
+import { decodedText } from "../machine/files.ts";
 import { referencesIn, resolveReferences } from "./references.ts";
 import type { Written } from "./written.ts";
 import { parseYaml } from "./yaml-pieces.ts";
@@ -92,9 +93,7 @@ async function valueIn(path: string): Promise<unknown> {
 
 async function parsed(bytes: Buffer): Promise<unknown> {
   checkHeap(bytes.length, countOf(bytes, "{[") * HEAP_PER_BRACKET);
-  // Detect UTF-16 by its byte order mark, because PowerShell saves downloads in that encoding.
-  const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
-  const text = new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, "\n");
+  const text = decodedText(bytes);
   try {
     return parseJson(text) ?? parseYaml(text);
   } catch (error) {

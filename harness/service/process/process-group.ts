@@ -1,6 +1,8 @@
 /** Reads the CPU time, state, and children of processes from Linux's `/proc`. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync } from "node:fs";
+import { grouped } from "../../core/grouped.ts";
 import { orElse } from "../../core/or-else.ts";
+import { fileText } from "../machine/files.ts";
 
 /** Linux reports times in hundredths of a second, whatever its own tick is. */
 const TICK_MS = 10;
@@ -32,12 +34,7 @@ export function isGroupStopped(group: number): boolean {
 
 /** The children of each process, including zombies. */
 export function childrenByParent(): ReadonlyMap<number, readonly number[]> {
-  const children = new Map<number, number[]>();
-  for (const pid of idsIn("/proc")) {
-    const parent = Number(statOf(pid)[1]);
-    children.set(parent, [...(children.get(parent) ?? []), Number(pid)]);
-  }
-  return children;
+  return grouped(idsIn("/proc").map(Number), (pid) => Number(statOf(String(pid))[1]));
 }
 
 /** The members of a process group, and all their descendants. */
@@ -58,7 +55,7 @@ function membersOf(group: number): readonly string[] {
 
 /** The numbered entries of a folder in `/proc`: processes, threads, or descriptors. */
 export function idsIn(folder: string): readonly string[] {
-  return orElse(() => readdirSync(folder).filter((name) => /^\d+$/.test(name)), []);
+  return orElse(() => readdirSync(folder), []).filter((name) => /^\d+$/.test(name));
 }
 
 /**
@@ -66,10 +63,6 @@ export function idsIn(folder: string): readonly string[] {
  * exited.
  */
 function statOf(pid: string): readonly string[] {
-  try {
-    const text = readFileSync(`/proc/${pid}/stat`, "latin1");
-    return text.slice(text.lastIndexOf(")") + 2).split(" ");
-  } catch {
-    return [];
-  }
+  const text = fileText(`/proc/${pid}/stat`);
+  return text === "" ? [] : text.slice(text.lastIndexOf(")") + 2).split(" ");
 }

@@ -2,9 +2,10 @@
  * Moves the clock of one process with libfaketime, a library that is loaded before all others. It is looked for where
  * Debian, Ubuntu, Fedora, and a build from source install it.
  */
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Variables } from "../../model/run/controls.ts";
+import { entriesOf } from "../machine/files.ts";
 
 /** With this skew, everything that a target keeps for up to a day appears expired. */
 const SKEW_HOURS = 25;
@@ -37,12 +38,7 @@ function libraryFound(): string | null {
 
 /** The per-architecture library folders of Debian, such as `x86_64-linux-gnu`. */
 function foldersIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true })
-      .filter((entry) => entry.isDirectory() && entry.name.includes("-linux-"))
-      .map(({ name }) => join(folder, name));
-  } catch {
-    // The folder does not exist on every system.
-    return [];
-  }
+  return entriesOf(folder)
+    .filter((entry) => entry.isDirectory() && entry.name.includes("-linux-"))
+    .map(({ name }) => join(folder, name));
 }

@@ -1,6 +1,7 @@
 /** Reads the addresses and paths of a stopped system call from the memory of its process. */
-import { closeSync, openSync, readSync } from "node:fs";
+import { readSync } from "node:fs";
 import { SocketAddress } from "node:net";
+import { withOpenFile } from "../machine/files.ts";
 import type { Endpoint } from "./policy.ts";
 import type { Notification } from "./seccomp.ts";
 
@@ -58,11 +59,7 @@ function textIn(bytes: Buffer): string {
 
 /** Reads another process's memory. The result is shorter than `length` if the mapped memory ends earlier. */
 function memoryOf(thread: number, pointer: bigint, length: number): Buffer {
-  const memory = openSync(`/proc/${thread}/mem`, "r");
-  try {
-    const bytes = Buffer.allocUnsafe(length);
-    return bytes.subarray(0, readSync(memory, bytes, 0, length, pointer));
-  } finally {
-    closeSync(memory);
-  }
+  const bytes = Buffer.allocUnsafe(length);
+  const count = withOpenFile(`/proc/${thread}/mem`, (memory) => readSync(memory, bytes, 0, length, pointer));
+  return bytes.subarray(0, count);
 }

@@ -7,9 +7,9 @@ import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import type { Target } from "../../model/target/target.ts";
+import { projectText } from "../machine/files.ts";
 import { foldersAround, isCommonFolder, isWithin, pathFrom, withoutLinks } from "./paths.ts";
 import { allowedPaths } from "./policy.ts";
-import { textOf } from "./project-search.ts";
 
 /** The parts of the file system to copy. All paths are the user's originals, with symbolic links resolved. */
 export interface Extent {
@@ -85,7 +85,7 @@ function rootOf(directory: string, targetDirectory: string): string {
  * use the user's original files.
  */
 function namedPaths({ file }: Target, directory: string, targetDirectory: string): readonly string[] {
-  const texts = [JSON.stringify(file.start), ...NAMING_FILES.map((name) => textOf(join(directory, name)))];
+  const texts = [JSON.stringify(file.start), ...NAMING_FILES.map((name) => projectText(join(directory, name)))];
   const probes = [file.effects, file.totals, file.records].map((one) => (one && "command" in one ? one.command : ""));
   const paths = [
     ...(texts.join("\n").match(UPWARD_PATH) ?? []).map((path) => resolve(directory, path)),

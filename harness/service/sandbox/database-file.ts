@@ -1,5 +1,7 @@
 /** Recognises the file of an embedded database by its name or its first bytes. */
-import { closeSync, openSync, readSync } from "node:fs";
+import { readSync } from "node:fs";
+import { orElse } from "../../core/or-else.ts";
+import { withOpenFile } from "../machine/files.ts";
 
 const NAME = /(^|[./])(db|db3|sqlite3?|duckdb|mdb|ldb|rdb|bolt)(\.json)?$/i;
 /** Matches the file headers of SQLite, DuckDB, H2, and bbolt. */
@@ -18,14 +20,7 @@ export function isDatabaseFile(path: string): boolean {
 
 /** The first bytes of a file, or an empty string if it cannot be read. */
 function headerOf(path: string): string {
-  let file: number | undefined;
-  try {
-    file = openSync(path, "r");
-    const bytes = Buffer.alloc(HEADER_BYTES);
-    return bytes.toString("latin1", 0, readSync(file, bytes));
-  } catch {
-    return "";
-  } finally {
-    if (file !== undefined) closeSync(file);
-  }
+  const bytes = Buffer.alloc(HEADER_BYTES);
+  const length = orElse(() => withOpenFile(path, (file) => readSync(file, bytes)), 0);
+  return bytes.toString("latin1", 0, length);
 }

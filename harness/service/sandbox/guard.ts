@@ -130,13 +130,9 @@ export class Guard {
   #isProtected(path: string): boolean {
     if (this.#protectedFiles.has(path)) return true;
     if (isWithin(path, this.#paths)) return false;
-    try {
-      const found = lstatSync(path, { throwIfNoEntry: false });
-      return found?.isFile() === true && found.birthtimeMs < this.#since && isDatabaseFile(path);
-    } catch {
-      // The path is not accessible, so the service's system call will fail anyway.
-      return false;
-    }
+    // If the path is not accessible, the service's system call will fail anyway.
+    const found = orElse(() => lstatSync(path, { throwIfNoEntry: false }), undefined);
+    return found?.isFile() === true && found.birthtimeMs < this.#since && isDatabaseFile(path);
   }
 
   #areOwn(listeners: readonly string[]): boolean {

@@ -1,9 +1,10 @@
 /** Reads from `/proc` which sockets listen at an address, and whether they belong to this run. */
 
-import { readFileSync, readlinkSync } from "node:fs";
+import { readlinkSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { basename } from "node:path";
 import { orElse } from "../../core/or-else.ts";
+import { fileText } from "../machine/files.ts";
 import { childrenByParent, idsIn } from "../process/process-group.ts";
 import { endpointAt } from "./call-arguments.ts";
 import { withoutLinks } from "./paths.ts";
@@ -31,7 +32,7 @@ export function listenersOf(pids: readonly number[]): readonly Endpoint[] {
 }
 
 function allListeners(): readonly (Endpoint & { readonly inode: string })[] {
-  const rows = [...`${textOf("/proc/net/tcp")}${textOf("/proc/net/tcp6")}`.matchAll(TCP_LISTEN)];
+  const rows = [...`${fileText("/proc/net/tcp")}${fileText("/proc/net/tcp6")}`.matchAll(TCP_LISTEN)];
   return rows.map(([, address = "", portHex = "", inode = ""]) => ({
     ...endpointAt(Buffer.from(address, "hex").swap32(), Number.parseInt(portHex, 16)),
     inode,
@@ -43,7 +44,7 @@ function allListeners(): readonly (Endpoint & { readonly inode: string })[] {
  * file name.
  */
 export function unixListeners(path: string): readonly string[] {
-  return [...textOf("/proc/net/unix").matchAll(UNIX_SOCKET)].flatMap(([, flags, type, inode = "", bound = ""]) => {
+  return [...fileText("/proc/net/unix").matchAll(UNIX_SOCKET)].flatMap(([, flags, type, inode = "", bound = ""]) => {
     if (flags !== UNIX.listening && type !== UNIX.datagram) return [];
     if (bound.startsWith("/")) return withoutLinks(bound) === path ? inode : [];
     return basename(bound) === basename(path) ? inode : [];
@@ -57,7 +58,7 @@ export function unixListeners(path: string): readonly string[] {
 export function socketsOfRun(): ReadonlySet<string> {
   const children = childrenByParent();
   const below = (pid: number): readonly number[] => (children.get(pid) ?? []).flatMap((one) => [one, ...below(one)]);
-  const isReaper = (pid: number): boolean => textOf(`/proc/${pid}/cmdline`).includes(`\0${process.argv[1]}\0`);
+  const isReaper = (pid: number): boolean => fileText(`/proc/${pid}/cmdline`).includes(`\0${process.argv[1]}\0`);
   return new Set((children.get(process.ppid) ?? []).filter(isReaper).flatMap(below).flatMap(socketsOf));
 }
 
@@ -66,8 +67,4 @@ export function socketsOf(pid: number): readonly string[] {
     const link = orElse(() => readlinkSync(`/proc/${pid}/fd/${descriptor}`), "");
     return /^socket:\[(\d+)\]$/.exec(link)?.[1] ?? [];
   });
-}
-
-function textOf(path: string): string {
-  return orElse(() => readFileSync(path, "utf8"), "");
 }

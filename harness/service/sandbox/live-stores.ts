@@ -7,11 +7,12 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, relative, resolve } from "node:path";
 import { orElse } from "../../core/or-else.ts";
+import { projectText } from "../machine/files.ts";
 import { accepts } from "../network/port.ts";
 import { isDatabaseFile } from "./database-file.ts";
 import { foldersAround, isWithin, withoutLinks } from "./paths.ts";
 import { isLoopback } from "./policy.ts";
-import { filesIn, textOf } from "./project-search.ts";
+import { filesIn } from "./project-search.ts";
 
 /**
  * An existing server or file that the service could write to. `place` is where the project mentions it, such as
@@ -85,7 +86,7 @@ export async function liveStores(
     .map((path) => relative(directory, path))
     .filter((path) => !UNREAD.test(path) || /requirements/.test(path));
   const lines = [
-    ...[...paths, "../.env", "../../.env"].flatMap((path) => linesOf(path, textOf(resolve(directory, path)))),
+    ...[...paths, "../.env", "../../.env"].flatMap((path) => linesOf(path, projectText(resolve(directory, path)))),
     ...Object.entries(copied?.start ?? {}).map(([key, value]) => ({
       path: "start",
       place: `start.${key}`,

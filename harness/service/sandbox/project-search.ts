@@ -3,11 +3,9 @@
  */
 
 import { lookup } from "node:dns/promises";
-import { readFileSync, statSync } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, dirname, join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { orElse } from "../../core/or-else.ts";
 import { allowedBy } from "../../model/target/target-sandbox.ts";
 import { mainFileOf } from "./database-file.ts";
 import { type Block, type Endpoint, isLoopback } from "./policy.ts";
@@ -56,20 +54,6 @@ export async function filesIn(directory: string) {
     ),
   );
   return (await Promise.all(found)).flat();
-}
-
-/**
- * Returns an empty string if the file is missing or too large to hold settings. Handles UTF-16, which PowerShell
- * writes.
- */
-export function textOf(path: string): string {
-  return orElse(() => {
-    const facts = statSync(path);
-    if (!facts.isFile() || facts.size > 2 * LIMITS.fileBytes) return "";
-    const bytes = readFileSync(path);
-    const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
-    return new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, "\n");
-  }, "");
 }
 
 export async function holderOf(block: Exclude<Block, { kind: "unreadable" }>, directory: string): Promise<Holder> {

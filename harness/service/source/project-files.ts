@@ -1,6 +1,7 @@
 /** Read-only access to the files in a project's folder, for `init`. */
-import { type Dirent, existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { type Dirent, existsSync } from "node:fs";
 import { join } from "node:path";
+import { entriesOf, projectText } from "../machine/files.ts";
 
 export interface SourceFile {
   /** The path relative to the project's folder. */
@@ -20,8 +21,6 @@ const TEST = /[._](test|spec|e2e-spec|d|min)\.\w+$|(^|\/)(test_\w+|tests|conftes
 const IMPORTED = /(?<=from ["'])\.\.\/[\w./-]+\.[cm]?[jt]s(?=["'])/g;
 /** Very long lines are removed. They are minified code or data, and would slow down searches. */
 const GENERATED_LINE = /^.{500,}$/gm;
-/** Larger files are assumed to be generated, and are skipped. */
-const FILE_BYTES_MAX = 512 * 1024;
 /** Limits the paths to list, so that `init` stays fast in a huge folder such as a home directory. */
 const PATHS_MAX = 10_000;
 const ABOVE = ["..", "../..", "../../.."];
@@ -49,17 +48,7 @@ export class ProjectFiles {
 
   /** Returns an empty string if there is no such file. It also reads UTF-16, which PowerShell writes. */
   text(path: string): string {
-    try {
-      const file = join(this.directory, path);
-      const facts = statSync(file);
-      if (!facts.isFile() || facts.size > FILE_BYTES_MAX) return "";
-      const bytes = readFileSync(file);
-      const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
-      return new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, "\n");
-    } catch {
-      // A missing file is normal, because a project has only a few of the files that `init` looks for.
-      return "";
-    }
+    return projectText(join(this.directory, path));
   }
 
   /** The parent folders up to the repository root. Empty if the project is that root, or is in no repository. */
@@ -133,12 +122,6 @@ export class ProjectFiles {
   }
 
   #entries(folder: string): readonly Dirent[] {
-    try {
-      const entries = readdirSync(join(this.directory, folder), { withFileTypes: true });
-      return entries.sort((one, other) => (one.name < other.name ? -1 : 1));
-    } catch {
-      // Skips an unreadable folder, such as a database's data folder that belongs to another user.
-      return [];
-    }
+    return entriesOf(join(this.directory, folder)).sort((one, other) => (one.name < other.name ? -1 : 1));
   }
 }

@@ -2,10 +2,10 @@
 import { dirname, join, relative, sep } from "node:path";
 import type { RestorableStore } from "../../model/run/store-state.ts";
 import { FILE_TABLE, isListed } from "../../model/run/writes.ts";
+import { realOf } from "../machine/files.ts";
 import type { RunningTarget } from "../running-target.ts";
 import { DataFiles, isCache, mayBeData } from "./files/data-files.ts";
 import { statOf } from "./files/folder-watch.ts";
-import { realOf } from "./files/open-log.ts";
 import { patternOf } from "./files/path-pattern.ts";
 import { RestorableFolder } from "./files/restorable.ts";
 import { namedStore } from "./named-store.ts";

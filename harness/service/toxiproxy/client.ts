@@ -8,6 +8,7 @@ import { randomBytes } from "node:crypto";
 import { Toxiproxy as Server, type Proxy as ServerProxy } from "toxiproxy-node-client";
 import { HttpClient } from "toxiproxy-node-client/dist/HttpClient.js";
 import { Failure, messageOf } from "../../core/fail.ts";
+import { parseJson, valueAt } from "../../core/json.ts";
 import type { FaultyLink } from "../../model/run/controls.ts";
 import type { ToxiproxyServer } from "./server.ts";
 import { apiFormat } from "./toxic.ts";
@@ -198,13 +199,9 @@ function parsed<Data>(text: string): Data {
 }
 
 function reasonIn(text: string): string {
-  try {
-    const { error } = JSON.parse(text) as { error?: unknown };
-    if (typeof error === "string") return error;
-  } catch {
-    // Some errors of the server are plain text.
-  }
-  return text.trim().slice(0, 400) || "it gave no reason";
+  const error = valueAt(parseJson(text), "/error");
+  // Some errors of the server are plain text.
+  return typeof error === "string" ? error : text.trim().slice(0, 400) || "it gave no reason";
 }
 
 function bracketed(host: string): string {

@@ -25,7 +25,7 @@ const ENGINE_MS = 5_000;
 const PULL_MS = 120_000;
 
 export async function startInDocker(context: StartContext): Promise<ToxiproxyServer> {
-  await checkProgram("docker", context.env);
+  checkProgram("docker", context.env);
   await docker(context, ENGINE_MS, "version");
   const image = imageIn(context.env);
   if (!(await isPresent(context, image))) {

@@ -133,7 +133,7 @@ function waysTo(context: StartContext, releases: Releases): readonly Way[] {
     {
       advice: "put go on PATH, to build it once",
       start: async () => {
-        await checkProgram("go", env);
+        checkProgram("go", env);
         onStep("building Toxiproxy with Go, once: this takes about half a minute");
         const built = await cache(reaper, cached, (directory) => build(directory, context));
         return startFile(built, "built", context);
@@ -147,6 +147,6 @@ function waysTo(context: StartContext, releases: Releases): readonly Way[] {
 }
 
 async function startFile(file: string, origin: Launch["origin"], context: StartContext): Promise<ToxiproxyServer> {
-  await checkProgram(file, context.env);
+  checkProgram(file, context.env);
   return launch(context, { origin, command: (flags) => ({ file, args: flags }) });
 }

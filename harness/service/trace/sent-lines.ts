@@ -9,6 +9,7 @@ import { type NotedSent, notedTexts, type Sent } from "./noted-texts.ts";
 import { withoutPassingLines } from "./passing-lines.ts";
 import type { Text } from "./searched-lines.ts";
 import { subclassesIn, withShownSubclass, withSubclass } from "./subclass-lines.ts";
+import { orElse } from "../../core/or-else.ts";
 
 /** How far from its call a statement's text may be in the source. */
 const NEAR_LINES = { before: 1, after: 3 };
@@ -151,11 +152,8 @@ export class SentLines {
   }
 
   #linesOf(file: string): readonly string[] {
-    try {
-      if (!this.#files.has(file)) this.#files.set(file, readFileSync(join(this.#root, file), "utf8").split("\n"));
-    } catch {
-      this.#files.set(file, []);
-    }
+    const read = () => readFileSync(join(this.#root, file), "utf8").split("\n");
+    if (!this.#files.has(file)) this.#files.set(file, orElse(read, []));
     return this.#files.get(file) ?? [];
   }
 }

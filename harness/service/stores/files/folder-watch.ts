@@ -112,7 +112,7 @@ export class FolderWatch implements Disposable {
 
   #open(folder: string): void {
     if (this.#watchers.size >= FOLDERS_KEPT) this.#makeRoom();
-    try {
+    unlessOutOfReach(() => {
       const watcher = watch(folder, { persistent: false }, (_, name) => {
         events += 1;
         if (name !== null) this.#touched.add(join(folder, name));
@@ -122,9 +122,7 @@ export class FolderWatch implements Disposable {
       });
       this.#watchers.get(folder)?.watcher.close();
       this.#watchers.set(folder, { watcher, inode: statOf(folder)?.ino ?? 0 });
-    } catch (error) {
-      if (!isOutOfReach(error)) throw error;
-    }
+    });
   }
 
   #makeRoom(): void {
@@ -150,27 +148,23 @@ export class FolderWatch implements Disposable {
   }
 }
 
-/** Whether a file error can be ignored: the service may remove a file at any time, and cannot use an unreadable one. */
-export function isOutOfReach(error: unknown): boolean {
-  return ["ENOENT", "ENOTDIR", "EACCES", "EPERM", "ELOOP"].includes((error as NodeJS.ErrnoException).code ?? "");
+/** Ignores some file errors: the service may remove a file at any time, and cannot use an unreadable one. */
+export function unlessOutOfReach<Value>(use: () => Value): Value | undefined {
+  try {
+    return use();
+  } catch (error) {
+    const { code = "" } = error as NodeJS.ErrnoException;
+    if (["ENOENT", "ENOTDIR", "EACCES", "EPERM", "ELOOP"].includes(code)) return undefined;
+    throw error;
+  }
 }
 
 export function statOf(path: string) {
-  try {
-    return lstatSync(path, { throwIfNoEntry: false });
-  } catch (error) {
-    if (isOutOfReach(error)) return undefined;
-    throw error;
-  }
+  return unlessOutOfReach(() => lstatSync(path, { throwIfNoEntry: false }));
 }
 
 function entriesOf(folder: string): readonly Dirent[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true });
-  } catch (error) {
-    if (isOutOfReach(error)) return [];
-    throw error;
-  }
+  return unlessOutOfReach(() => readdirSync(folder, { withFileTypes: true })) ?? [];
 }
 
 function isForeign(folder: string): boolean {

@@ -1,8 +1,7 @@
 /** Decides which folders of an environment are watched. */
-import { realpathSync } from "node:fs";
 import { dirname, join, sep } from "node:path";
-import { orElse } from "../../../core/or-else.ts";
 import { FILE_TABLE } from "../../../model/run/writes.ts";
+import { realOf } from "../../machine/files.ts";
 import type { ServiceFolder } from "../../running-target.ts";
 import type { ChangeLog } from "../changes/change-log.ts";
 import { FileLog } from "./change-log.ts";
@@ -56,8 +55,4 @@ export async function openFileLog({
   if (isWanted || log.lost.length > 0 || log.wasWrittenSince(folder.readyMs)) return log;
   await log[Symbol.asyncDispose]();
   return null;
-}
-
-export function realOf(path: string): string {
-  return orElse(() => realpathSync.native(path), path);
 }

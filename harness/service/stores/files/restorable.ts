@@ -2,14 +2,14 @@
  * Saves and restores the files in a folder that the run owns. SQLite files are only listed, because they are restored
  * separately.
  */
-import { closeSync, openSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import type { RestorableStore, StoreState } from "../../../model/run/store-state.ts";
 import { editedRows, type JoinedTables, NO_TABLES, tablesOf } from "../restoring.ts";
 import type { DataFiles } from "./data-files.ts";
 import { FileOwners } from "./file-owners.ts";
-import { bytesOf } from "./file-reader.ts";
-import { CODE, isOutOfReach, statOf } from "./folder-watch.ts";
+import { isSqlite, readIfThere } from "./file-reader.ts";
+import { CODE, statOf } from "./folder-watch.ts";
 import { isDirect, makeOwnFolder, removeOwnFile, removeOwnFolder, writeOwnFile } from "./own-writes.ts";
 import { editedBytes, partsOf, type SavedFile } from "./saved-file.ts";
 import { SegmentFolders } from "./segment-folders.ts";
@@ -19,7 +19,6 @@ import { SegmentFolders } from "./segment-folders.ts";
  * file.
  */
 const BYTES_MAX = 128 * 2 ** 20;
-const SQLITE = "SQLite format 3\0";
 /** Recognises a SQLite file by name, because it has no header until its first write. */
 const SQLITE_NAME = /\.(db|sqlite)3?$/i;
 
@@ -155,18 +154,12 @@ export class RestorableFolder implements RestorableStore {
     const found = statOf(path);
     if (!found?.isFile() || path.endsWith("-wal") || (found.size === 0 && SQLITE_NAME.test(path))) return null;
     this.#owners.note(path);
-    let descriptor: number | undefined;
-    try {
-      descriptor = openSync(path, "r");
-      const isSqlite = bytesOf({ descriptor, size: found.size }, 0, SQLITE.length).toString("latin1") === SQLITE;
-      if (!isSqlite && found.size <= room) return { bytes: readFileSync(descriptor), mode: found.mode };
-      (isSqlite ? this.#databases : this.#tooLarge).add(path);
+    const loaded = readIfThere(path, (descriptor) => {
+      const isDatabase = isSqlite({ descriptor, size: found.size });
+      if (!isDatabase && found.size <= room) return { bytes: readFileSync(descriptor), mode: found.mode };
+      (isDatabase ? this.#databases : this.#tooLarge).add(path);
       return null;
-    } catch (error) {
-      if (isOutOfReach(error)) return null;
-      throw error;
-    } finally {
-      if (descriptor !== undefined) closeSync(descriptor);
-    }
+    });
+    return loaded ?? null;
   }
 }

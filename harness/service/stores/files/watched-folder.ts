@@ -2,13 +2,13 @@
  * Converts file changes in a folder to row changes. Files that match one name pattern, such as `receipt-*.txt`, form
  * one table.
  */
-import { closeSync, fstatSync, openSync, type Stats } from "node:fs";
+import { fstatSync, type Stats } from "node:fs";
 import { relative, sep } from "node:path";
 import { FILE_TABLE, isListed } from "../../../model/run/writes.ts";
 import { PATH_COLUMN, type RowChange, type TableShape } from "../changes/change-log.ts";
 import { idsIn } from "../changes/operation-names.ts";
-import { bytesOf, type FileReader } from "./file-reader.ts";
-import { FolderWatch, isOutOfReach, statOf } from "./folder-watch.ts";
+import { type FileReader, isSqlite, readIfThere } from "./file-reader.ts";
+import { FolderWatch, statOf } from "./folder-watch.ts";
 import { ENTRY_COLUMN, type EntryChange } from "./known-entries.ts";
 import { LineFile } from "./line-file.ts";
 import { Patterns } from "./path-pattern.ts";
@@ -39,7 +39,6 @@ interface Known {
 
 /** Ignored files: SQLite has its own change log, and the others are process files, not data. */
 const NO_DATA = /(-wal|-shm|-journal|\.(pid|pyc|sqlite3?))$|(^|\/)history\.ndjson$/;
-const SQLITE = "SQLite format 3\0";
 const LINES = /\.(log|ndjson|jsonl)$/;
 /** The total number of bytes that may be read when watching begins. */
 const FIRST_BYTES_MAX = 4 * 2 ** 20;
@@ -118,18 +117,11 @@ export class WatchedFolder implements Disposable {
 
   /** `read` is null if the file is missing or belongs to SQLite. */
   #contentOf(path: string, reader: FileReader) {
-    let descriptor: number | undefined;
-    try {
-      descriptor = openSync(path, "r");
+    const content = readIfThere(path, (descriptor) => {
       const { size, ctimeMs } = fstatSync(descriptor);
-      const isSqlite = bytesOf({ descriptor, size }, 0, SQLITE.length).toString("latin1") === SQLITE;
-      return { read: isSqlite ? null : reader.read({ descriptor, size }), writtenMs: ctimeMs };
-    } catch (error) {
-      if (isOutOfReach(error)) return { read: null, writtenMs: 0 };
-      throw error;
-    } finally {
-      if (descriptor !== undefined) closeSync(descriptor);
-    }
+      return { read: isSqlite({ descriptor, size }) ? null : reader.read({ descriptor, size }), writtenMs: ctimeMs };
+    });
+    return content ?? { read: null, writtenMs: 0 };
   }
 
   #meet(path: string): Known {

@@ -3,10 +3,11 @@
  * services never recover from that.
  */
 import { randomBytes } from "node:crypto";
-import { closeSync, constants, copyFileSync, existsSync, openSync, readSync, rmSync, statSync } from "node:fs";
+import { constants, copyFileSync, existsSync, readSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { withOpenFile } from "../../machine/files.ts";
 
 /** A larger file is not copied. */
 const COPY_BYTES_MAX = 2 ** 28;
@@ -50,9 +51,7 @@ export async function copied(path: string, copy: string, timeoutMs: number): Pro
 export function headOf(path: string, bytes = HEADER_BYTES): Buffer {
   const head = Buffer.alloc(bytes);
   try {
-    const file = openSync(path, "r");
-    readSync(file, head);
-    closeSync(file);
+    withOpenFile(path, (file) => readSync(file, head));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
   }
