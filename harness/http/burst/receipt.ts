@@ -1,4 +1,6 @@
 /** The race receipt: the proof that the attempts of a burst were in flight together. */
+
+import { grouped } from "../../core/grouped.ts";
 import type { Barrier, RaceReceipt } from "../../model/run/event.ts";
 import type { Headers, Micros, Outcome } from "../../model/target/operation.ts";
 
@@ -115,12 +117,7 @@ function clocksOf(arrivals: readonly Arrival[]): ReadonlyMap<number, number> {
  * one group.
  */
 function racesOf<Racer extends { readonly race: string }>(racers: readonly Racer[]): readonly (readonly Racer[])[] {
-  const races = new Map<string, Racer[]>();
-  for (const racer of racers) {
-    const known = races.get(racer.race);
-    if (known) known.push(racer);
-    else races.set(racer.race, [racer]);
-  }
+  const races = grouped(racers, ({ race }) => race);
   const raced = [...races.values()].filter((race) => race.length > 1);
   return raced.length === 0 ? [racers] : raced;
 }

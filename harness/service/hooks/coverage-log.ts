@@ -10,6 +10,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { orElse } from "../../core/or-else.ts";
 import type { Coverage, CoverageWindow } from "../../model/target/selection.ts";
+import { sendSignal } from "../process/send-signal.ts";
 import { until } from "../until.ts";
 import { type CoverageEntry, coverageOf } from "./coverage-entries.ts";
 import type { LineNote } from "./line-notes.ts";
@@ -89,7 +90,7 @@ export class CoverageLog {
     writeFileSync(join(this.folder, "window"), bytes, { flag: "r+" });
     this.#current = number;
     const isDone = (name: string): boolean =>
-      this.#textOf(name, String(number)) === String(number) || !isAlive(Number.parseInt(name, 10));
+      this.#textOf(name, String(number)) === String(number) || !sendSignal(Number.parseInt(name, 10), 0);
     await until(() => awaited.every(isDone), CONFIRMS_WITHIN_MS, LOOK_EVERY_MS);
   }
 
@@ -100,8 +101,4 @@ export class CoverageLog {
   #textOf(name: string, ifMissing = ""): string {
     return orElse(() => readFileSync(join(this.folder, name), "utf8"), ifMissing);
   }
-}
-
-function isAlive(pid: number): boolean {
-  return orElse<boolean>(() => process.kill(pid, 0), false);
 }

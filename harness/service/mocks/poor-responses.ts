@@ -1,6 +1,7 @@
 /** A test may fail because a mock's fixed response lacks a field. This module suggests a better response. */
 
 import { escaped } from "../../core/escaped.ts";
+import { isMap } from "../../core/json.ts";
 import { flowOf } from "../../core/yaml-flow.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { SourceText } from "../../model/target/target.ts";
@@ -135,8 +136,4 @@ function has(body: unknown, [name, ...rest]: readonly string[]): boolean {
 function withField(body: Body, [name = "", ...rest]: readonly string[], value: unknown): Body {
   const inner = body[name];
   return { ...body, [name]: rest.length === 0 ? value : withField(isMap(inner) ? inner : {}, rest, value) };
-}
-
-function isMap(value: unknown): value is Body {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -4,6 +4,7 @@
  */
 import { Failure } from "../../core/fail.ts";
 import type { LinkState } from "../../model/run/scenario.ts";
+import { deferred } from "../deferred.ts";
 import type { EnvironmentOptions } from "../environment-options.ts";
 import type { Reaper } from "../process/reaper.ts";
 import type { Fetching } from "../running-target.ts";
@@ -32,10 +33,7 @@ export function startNetwork(reaper: Reaper, options: EnvironmentOptions): Promi
     let toxiproxy: Toxiproxy | null = null;
     const ended = (): string | null => toxiproxy?.ended() ?? null;
     let latest = "";
-    let hurry = (): void => undefined;
-    const awaited = new Promise<void>((resolveAwaited) => {
-      hurry = resolveAwaited;
-    });
+    const { promise: awaited, resolve: hurry } = deferred();
     const onFetch = (state: string): void => {
       latest = state;
       resolve({

@@ -5,6 +5,7 @@
  */
 import { readdir, readFile, readlink } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
+import { sendSignal } from "./send-signal.ts";
 
 /** The environment variable that tags each process with the id of its run. */
 export const MARKER = "IDEMPROOF_RUN";
@@ -17,7 +18,7 @@ export async function endLeftovers(marker: string, directories: readonly string[
   for (let looks = 0; looks < LOOKS_MAX; looks += 1) {
     const left = await processesOf(marker, directories);
     if (left.length === 0) return;
-    for (const pid of left) kill(pid);
+    for (const pid of left) sendSignal(pid, "SIGKILL");
     await sleep(BETWEEN_LOOKS_MS);
   }
 }
@@ -34,12 +35,4 @@ async function belongsToRun(pid: string, marker: string, directories: readonly s
   if (`\0${environment}\0`.includes(`\0${MARKER}=${marker}\0`)) return true;
   const current = await readlink(`/proc/${pid}/cwd`).catch(() => "");
   return directories.some((directory) => current === directory || current.startsWith(`${directory}/`));
-}
-
-function kill(pid: number): void {
-  try {
-    process.kill(pid, "SIGKILL");
-  } catch {
-    // The process has already exited.
-  }
 }

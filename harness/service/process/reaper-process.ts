@@ -10,12 +10,14 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { noteTokenNews } from "../../model/target/tokens.ts";
 import { isOpenToAll } from "../machine/open-to-all.ts";
+import { retry } from "../retry.ts";
 import type { Confinement } from "../sandbox/confinement.ts";
 import { type CleanupCommand, cleanUp } from "./cleanup-command.ts";
 import { launch } from "./launch.ts";
 import { endLeftovers, MARKER } from "./leftover-processes.ts";
 import { ProcessLog } from "./process-log.ts";
 import type { FromReaper, StartCommand, ToReaper } from "./reaper-messages.ts";
+import { sendSignal } from "./send-signal.ts";
 
 /** A process that was asked to end is killed after this time. */
 const GRACE_MS = 1_000;
@@ -83,7 +85,7 @@ async function carryOut(message: Exclude<ToReaper, { do: "end" | "note-token" }>
     }
     case "signal": {
       const found = kept.get(message.process);
-      if (found && !found.isGone) signalGroup(found.pid, message.signal);
+      if (found && !found.isGone) sendSignal(-found.pid, message.signal);
       reply({ to: message.id, ok: true });
       return;
     }
@@ -155,12 +157,12 @@ async function end(): Promise<void> {
   await Promise.race([Promise.allSettled(starts), sleep(THREAD_MS)]);
   const running = () => [...kept.values()].filter(({ hasExited }) => !hasExited);
   for (const { pid, stopSignal } of running()) {
-    signalGroup(pid, "SIGCONT");
-    signalGroup(pid, stopSignal);
+    sendSignal(-pid, "SIGCONT");
+    sendSignal(-pid, stopSignal);
   }
   for (let waited = 0; running().length > 0 && waited < GRACE_MS; waited += 20) await sleep(20);
   // Kill every remaining process group, because members can outlive their leader.
-  for (const { pid, isGone } of kept.values()) if (!isGone) signalGroup(pid, "SIGKILL");
+  for (const { pid, isGone } of kept.values()) if (!isGone) sendSignal(-pid, "SIGKILL");
   await endLeftovers(marker, [...directories]);
   await Promise.race([Promise.all([...kept.values()].map(({ log }) => log.close())), sleep(LAST_LINES_MS)]);
   for (const left of await Promise.all(cleanups.map(cleanUp))) if (left !== null) reply({ left });
@@ -173,28 +175,13 @@ async function end(): Promise<void> {
 
 /** Polls a process group, and sets `isGone` when it is empty. Until then the kernel cannot reuse its id. */
 function watchGroup(entry: Kept): void {
-  if (signalGroup(entry.pid, 0)) setTimeout(watchGroup, BETWEEN_LOOKS_MS, entry).unref();
+  if (sendSignal(-entry.pid, 0)) setTimeout(watchGroup, BETWEEN_LOOKS_MS, entry).unref();
   else entry.isGone = true;
 }
 
-/** Returns false if the group has no members left. */
-function signalGroup(pid: number, signal: NodeJS.Signals | 0): boolean {
-  try {
-    return process.kill(-pid, signal);
-  } catch {
-    return false;
-  }
-}
-
 async function remove(directory: string): Promise<void> {
-  for (let tries = 0; tries < REMOVE_TRIES; tries += 1) {
-    try {
-      await rm(directory, { recursive: true, force: true });
-      return;
-    } catch {
-      await sleep(100);
-    }
-  }
+  const once = () => rm(directory, { recursive: true, force: true });
+  await retry(once, { pauseMs: 100, triesMax: REMOVE_TRIES }).catch(() => undefined);
 }
 
 function reply(message: FromReaper): void {

@@ -10,6 +10,7 @@ import { excerpt, type HttpRequest, type Outcome } from "../../model/target/oper
 import { redacted } from "../../model/target/secrets.ts";
 import { accepts, freePort } from "../network/port.ts";
 import type { KeptProcess, Reaper } from "../process/reaper.ts";
+import { retry } from "../retry.ts";
 import { withConfigFiles } from "../start/config-files.ts";
 import { likelyFix } from "../start/likely-fix.ts";
 import { Patience } from "../start/patience.ts";
@@ -100,15 +101,12 @@ export interface ReplicaOptions extends CommandOptions {
 
 export async function startReplica(reaper: Reaper, options: ReplicaOptions, number: number): Promise<Replica> {
   const { containers, start, signal, withRetry = (once) => once() } = options;
-  const end = performance.now() + start.readyMs;
-  for (;;) {
-    try {
-      return await withRetry(() => startOnce(reaper, options, number));
-    } catch (error) {
-      if (!containers?.restartsAtStart || !containers.hasEnded(number) || performance.now() > end) throw error;
-      await sleep(RESTART_MS, undefined, { signal });
-    }
-  }
+  return retry(() => withRetry(() => startOnce(reaper, options, number)), {
+    pauseMs: RESTART_MS,
+    withinMs: start.readyMs,
+    isTemporary: () => containers?.restartsAtStart === true && containers.hasEnded(number),
+    signal,
+  });
 }
 
 function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Promise<Replica> {

@@ -2,9 +2,9 @@
  * Starts the replicas of the target. Many applications create missing tables or default rows at startup, and two that do
  * so at once may fail. So the others wait for the first one, unless the schema exists and its start is slow.
  */
-import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
+import { withTimeLimit } from "../../http/burst/time-limit.ts";
 import type { Reaper } from "../process/reaper.ts";
 import { failingTogether } from "../start/failing-together.ts";
 import { type Replica, type ReplicaOptions, startReplica } from "./replica.ts";
@@ -25,7 +25,8 @@ export async function startReplicas(
 ): Promise<readonly [Replica, ...Replica[]]> {
   const numbers = Array.from({ length: options.start.replicas - 1 }, (_, index) => index + 1);
   const starting = startReplica(reaper, options, 0);
-  const isSlow = hasSchema && numbers.length > 0 && (await isPendingAfter(starting, HEAD_START_MS));
+  const isSlow =
+    hasSchema && numbers.length > 0 && (await withTimeLimit(Promise.allSettled([starting]), HEAD_START_MS)) === null;
   // The others may end because of the first one, so no retry blames the line hook for that.
   const { withRetry: _, ...plain } = options;
   const early = isSlow ? numbers.map((number) => startReplica(reaper, plain, number)) : [];
@@ -44,10 +45,6 @@ export async function startReplicas(
     );
   };
   return [first, ...(await settleAll(numbers.map((number) => orFail(startOther(number)))))];
-}
-
-async function isPendingAfter(work: Promise<unknown>, ms: number): Promise<boolean> {
-  return Promise.race([Promise.allSettled([work]).then(() => false), sleep(ms, true, { ref: false })]);
 }
 
 /** Whether the process has exited before it was ready, as after a conflict with another replica. */

@@ -6,6 +6,7 @@ import { lookup } from "node:dns/promises";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, dirname, join, relative } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { firstOfEach } from "../../core/grouped.ts";
 import { allowedBy } from "../../model/target/target-sandbox.ts";
 import { mainFileOf } from "./database-file.ts";
 import { type Block, type Endpoint, isLoopback } from "./policy.ts";
@@ -124,10 +125,6 @@ async function firstNameOf({ host }: Endpoint, names: readonly string[]): Promis
 
 /** The first matching line of each file. */
 function placesOf(lines: readonly Line[]): readonly string[] {
-  const byFile = new Map<string, string>();
-  for (const { place } of lines) {
-    const file = place.replace(/:\d+$/, "");
-    if (!byFile.has(file)) byFile.set(file, place);
-  }
-  return [...byFile.values()].slice(0, LIMITS.places);
+  const firsts = firstOfEach(lines, ({ place }) => place.replace(/:\d+$/, ""));
+  return firsts.slice(0, LIMITS.places).map(({ place }) => place);
 }

@@ -3,6 +3,7 @@
  * previous one.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { grouped } from "../../core/grouped.ts";
 import { SerialQueue } from "../../core/serial-queue.ts";
 import {
   type ChangeLog,
@@ -126,11 +127,7 @@ export class ComparedLog implements ChangeLog {
  * and an insert.
  */
 function changesOf({ shape: table, rows }: TableRows, earlier: readonly Values[]): readonly RowChange[] {
-  const left = new Map<string, Values[]>();
-  for (const row of earlier) {
-    const identity = identityOf(table, row);
-    if (left.get(identity)?.push(row) === undefined) left.set(identity, [row]);
-  }
+  const left = grouped(earlier, (row) => identityOf(table, row));
   const written = rows.flatMap((after): RowChange[] => {
     const before = left.get(identityOf(table, after))?.pop();
     if (before === undefined) return [{ table, kind: "insert", before: null, after }];

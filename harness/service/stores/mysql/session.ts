@@ -1,7 +1,7 @@
 /** A session with a MySQL or MariaDB server. Only this file opens one. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { type Connection, createConnection, type FieldPacket } from "mysql2";
 import { Failure, messageOf } from "../../../core/fail.ts";
+import { withTimeLimit } from "../../../http/burst/time-limit.ts";
 import type { Reading, Row } from "../reading.ts";
 
 const CONNECT_MS = 5_000;
@@ -124,10 +124,7 @@ export class MysqlSession implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    const timer = new AbortController();
-    const late = sleep(END_MS, undefined, { signal: timer.signal }).catch(() => undefined);
-    await Promise.race([new Promise<void>((resolve) => this.#connection.end(() => resolve())), late]);
-    timer.abort();
+    await withTimeLimit(new Promise((resolve) => this.#connection.end(resolve)), END_MS);
     this.#cut();
   }
 }

@@ -1,6 +1,6 @@
 /** What faults can do to a PostgreSQL database while a target uses it. */
-import { setTimeout as sleep } from "node:timers/promises";
 import type { DatabaseControls } from "../../../model/run/controls.ts";
+import { retry } from "../../retry.ts";
 import { failOnce, readyToFail } from "./failing-write.ts";
 import type { PostgresServer } from "./postgres-server.ts";
 import { PostgresSession } from "./session.ts";
@@ -51,19 +51,10 @@ async function crash(url: string, kill: Kill): Promise<() => Promise<void>> {
   const [row] = rows;
   if (row === undefined) throw new Error("PostgreSQL did not report the id of its process");
   await kill(row.pid);
-  return () => recovered(url);
+  return () => retry(() => checkRunning(url), { pauseMs: BETWEEN_LOOKS_MS, withinMs: RECOVERY_MS });
 }
 
-async function recovered(url: string): Promise<void> {
-  const end = performance.now() + RECOVERY_MS;
-  for (;;) {
-    try {
-      await using session = await PostgresSession.open(url);
-      await session.query("select 1");
-      return;
-    } catch (error) {
-      if (performance.now() > end) throw error;
-      await sleep(BETWEEN_LOOKS_MS);
-    }
-  }
+async function checkRunning(url: string): Promise<void> {
+  await using session = await PostgresSession.open(url);
+  await session.query("select 1");
 }

@@ -4,6 +4,7 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../core/fail.ts";
+import { retry } from "../../retry.ts";
 import { SERVER_VARIABLE } from "./existing-server.ts";
 import { openServerSession, suiteRoleOf } from "./server-session.ts";
 import type { PostgresSession } from "./session.ts";
@@ -36,16 +37,10 @@ try {
 /**
  * Retries the drop, because a pooler may hand out a connection that was ended a moment ago, and then end the session.
  */
-async function dropThroughPoolers(database: string, url: string): Promise<void> {
-  for (let tries = 1; ; tries += 1) {
-    try {
-      return await drop(database, url);
-    } catch (error) {
-      if (tries === TRIES_MAX || !/server conn|connection (terminated|was closed|ended)/i.test(messageOf(error)))
-        throw error;
-      await sleep(BETWEEN_LOOKS_MS);
-    }
-  }
+function dropThroughPoolers(database: string, url: string): Promise<void> {
+  const isTemporary = (error: unknown) =>
+    /server conn|connection (terminated|was closed|ended)/i.test(messageOf(error));
+  return retry(() => drop(database, url), { pauseMs: BETWEEN_LOOKS_MS, triesMax: TRIES_MAX, isTemporary });
 }
 
 async function drop(database: string, url: string): Promise<void> {

@@ -103,16 +103,14 @@ class RestorableDatabase implements RestorableStore {
   /** Rolls back if `work` fails, and repeats it if the service has interfered. */
   #attempt<Value>(work: () => Promise<Value>): Promise<Value> {
     return this.#queue.run(async () => {
-      let value: Value | undefined;
       await this.#followSession();
-      await tryAgainOn([...OVERTAKEN, ...NO_FUNCTION], async () => {
+      return tryAgainOn([...OVERTAKEN, ...NO_FUNCTION], async () => {
         await this.#reader.prepare();
-        value = await work().catch(async (error: unknown) => {
+        return work().catch(async (error: unknown) => {
           await this.#session.query("rollback");
           throw error;
         });
       });
-      return value as Value;
     });
   }
 

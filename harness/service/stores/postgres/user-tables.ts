@@ -1,5 +1,6 @@
 /** The tables of the target, and how faults change them while the target is running. */
-import { setTimeout as sleep } from "node:timers/promises";
+
+import { retry } from "../../retry.ts";
 import type { PostgresSession } from "./session.ts";
 
 export interface Table {
@@ -44,16 +45,9 @@ export const BEGIN_WITH_LOCKS = `
 export const DEADLOCK = "40P01";
 
 /** Tries again while the work fails with one of these SQLSTATE codes. */
-export async function tryAgainOn(codes: readonly string[], work: () => Promise<unknown>): Promise<void> {
-  for (let tries = 1; ; tries += 1) {
-    try {
-      await work();
-      return;
-    } catch (error) {
-      if (!codes.includes(sqlStateOf(error)) || tries === TRIES_MAX) throw error;
-      await sleep(BETWEEN_TRIES_MS);
-    }
-  }
+export function tryAgainOn<Value>(codes: readonly string[], work: () => Promise<Value>): Promise<Value> {
+  const isTemporary = (error: unknown): boolean => codes.includes(sqlStateOf(error));
+  return retry(work, { pauseMs: BETWEEN_TRIES_MS, triesMax: TRIES_MAX, isTemporary });
 }
 
 export function sqlStateOf(error: unknown): string {

@@ -8,6 +8,7 @@ import { messageOf } from "../../../core/fail.ts";
 import { SerialQueue } from "../../../core/serial-queue.ts";
 import { unreadWriteText } from "../../../model/run/watch-gaps.ts";
 import type { UnreadWrite } from "../../../model/run/writes.ts";
+import { retry } from "../../retry.ts";
 import type { ChangeLog, Commit, RowRewrite, StoredRow, Values } from "../changes/change-log.ts";
 import { LogMarks } from "../log-marks.ts";
 import type { ChangeLogOptions } from "../store.ts";
@@ -194,14 +195,8 @@ class RedisLog implements ChangeLog {
     }
   }
 
-  async #patiently<Value>(work: () => Promise<Value>): Promise<Value> {
-    for (const end = performance.now() + PATIENCE_MS; ; await sleep(PAUSE_MS, undefined, { signal: this.#signal })) {
-      try {
-        return await work();
-      } catch (error) {
-        if (performance.now() > end) throw error;
-      }
-    }
+  #patiently<Value>(work: () => Promise<Value>): Promise<Value> {
+    return retry(work, { pauseMs: PAUSE_MS, withinMs: PATIENCE_MS, signal: this.#signal });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
