@@ -1,7 +1,7 @@
 /** A server that faults can kill and start again on its port. */
 import { endInWords } from "./process/exit-in-words.ts";
 import type { KeptProcess } from "./process/reaper.ts";
-import { untilReady } from "./start/start-on-free-port.ts";
+import { startOnFreePort, untilReady } from "./start/start-on-free-port.ts";
 
 export interface Restartable {
   readonly name: string;
@@ -21,6 +21,21 @@ export interface RestartableServer {
   /** Ends the server with this signal, does the work, and starts the server again. */
   readonly whileStopped: (signal: NodeJS.Signals, work: () => Promise<void>) => Promise<void>;
   readonly ended: () => string | null;
+}
+
+interface OwnServer extends Pick<Restartable, "name" | "readyMs" | "signal"> {
+  start(port: number): Promise<KeptProcess>;
+  check(port: number): Promise<void>;
+}
+
+/** Starts a server on a free port, which it keeps at each restart. */
+export async function startRestartable({ start, check, ...readiness }: OwnServer) {
+  const { port, process } = await startOnFreePort({
+    ...readiness,
+    start: async (port) => ({ port, process: await start(port) }),
+    check: ({ port }) => check(port),
+  });
+  return { port, ...restartable({ ...readiness, process, start: () => start(port), check: () => check(port) }) };
 }
 
 export function restartable(options: Restartable): RestartableServer {

@@ -9,7 +9,7 @@ import { statOf } from "./files/folder-watch.ts";
 import { patternOf } from "./files/path-pattern.ts";
 import { RestorableFolder } from "./files/restorable.ts";
 import { namedStore } from "./named-store.ts";
-import { FoundDatabases } from "./sqlite/found-databases.ts";
+import { foundDatabases } from "./sqlite/found-databases.ts";
 
 export interface FolderStore {
   readonly store: RestorableStore;
@@ -81,8 +81,8 @@ export async function containerStores(
 function ownFolder(name: string, watch: DataFiles, scratch: string | undefined, options: Options): FolderStore[] {
   const { owners } = options;
   const files = new RestorableFolder(watch);
-  const found = async () => (await files.databases()).map((path) => ({ path, name: `${name}/${watch.nameOf(path)}` }));
-  const databases = new FoundDatabases(found, { ...options, scratch });
+  const found = async () =>
+    (await files.databases()).map((path) => ({ id: path, name: `${name}/${watch.nameOf(path)}` }));
   const tooLarge = "it is too large to keep in memory: use a smaller file";
   return [
     {
@@ -94,7 +94,7 @@ function ownFolder(name: string, watch: DataFiles, scratch: string | undefined, 
             `the binary files in ${join(name, folder)} are restored but not compared, because each write replaces them, as in a search index`,
         ),
     },
-    { store: databases, unrestored: () => databases.unrestored, sqliteFiles: () => files.databases() },
+    { ...foundDatabases(found, { ...options, scratch }), sqliteFiles: () => files.databases() },
   ];
 }
 

@@ -1,7 +1,7 @@
 /** Saves and restores additional databases that the service or an init script created on a server that the run owns. */
 import { messageOf } from "../../core/fail.ts";
 import type { RestorableStore, StoreState } from "../../model/run/store-state.ts";
-import { readJoined, writeJoined } from "./joined-state.ts";
+import { joinedStore } from "./joined-state.ts";
 import { namedStore } from "./named-store.ts";
 
 export interface DatabaseList extends AsyncDisposable {
@@ -19,56 +19,30 @@ export interface DatabaseList extends AsyncDisposable {
 /** The number is limited, because each database needs a connection that the service could otherwise use. */
 const DATABASES_MAX = 20;
 
-export class FurtherDatabases implements RestorableStore {
+/** `owners` records which store first used each table name. See `namedStore`. */
+export function furtherDatabases(list: DatabaseList, owners: Map<string, string>) {
   /** Sentences about the databases that are not restored. */
-  readonly unrestored: string[] = [];
-  readonly #list: DatabaseList;
-  readonly #owners: Map<string, string>;
-  /** The stores by name. Null means that the database cannot be restored. */
-  readonly #stores = new Map<string, Promise<RestorableStore | null>>();
-
-  /** `owners` records which store first used each table name. See `namedStore`. */
-  constructor(list: DatabaseList, owners: Map<string, string>) {
-    this.#list = list;
-    this.#owners = owners;
-  }
-
-  async read(): Promise<StoreState> {
-    return readJoined(await this.#present());
-  }
-
-  async write(state: StoreState): Promise<void> {
-    await writeJoined(await this.#present(), state);
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    for (const store of [this.#list, ...this.#stores.values()]) await (await store)?.[Symbol.asyncDispose]();
-  }
-
-  async #present(): Promise<ReadonlyMap<string, RestorableStore>> {
-    const present = new Map<string, RestorableStore>();
-    for (const name of await this.#list.names()) {
-      if (!this.#stores.has(name)) this.#stores.set(name, this.#open(name));
-      const store = await this.#stores.get(name);
-      if (store) present.set(name, store);
-    }
-    return present;
-  }
-
-  async #open(name: string): Promise<RestorableStore | null> {
+  const unrestored: string[] = [];
+  let count = 0;
+  const open = async (name: string): Promise<RestorableStore | null> => {
+    count += 1;
     const opened =
-      this.#stores.size >= DATABASES_MAX
+      count > DATABASES_MAX
         ? `its server has more than ${DATABASES_MAX} further databases: create fewer for the test`
-        : await this.#list
+        : await list
             .open(name)
             .then(readOnce)
             .catch((error: unknown) => `Idemproof cannot read it (${messageOf(error)})`);
-    const visits = () => this.#list.visitsOf?.(name);
-    if (typeof opened !== "string")
-      return namedStore(`database ${name}`, unlessUnused(opened, visits), this.#owners, name);
-    this.unrestored.push(`the database ${name} is not restored, because ${opened}`);
+    const visits = () => list.visitsOf?.(name);
+    if (typeof opened !== "string") return namedStore(`database ${name}`, unlessUnused(opened, visits), owners, name);
+    unrestored.push(`the database ${name} is not restored, because ${opened}`);
     return null;
-  }
+  };
+  const store = joinedStore(async () => (await list.names()).map((name) => ({ id: name, name })), open);
+  const close = async (): Promise<void> => {
+    for (const one of [list, store]) await one[Symbol.asyncDispose]();
+  };
+  return { ...store, unrestored, [Symbol.asyncDispose]: close };
 }
 
 /** Skips a database that has no table, and has had no other session since its last reading, as is usual for `postgres`. */

@@ -27,7 +27,7 @@ export interface Meters {
 
 type Work = () => Promise<void>;
 
-const nothing: Work = async () => undefined;
+export const nothing: Work = async () => undefined;
 
 /** `before` and `after` run around each request, and are not counted. */
 export async function requestCosts(

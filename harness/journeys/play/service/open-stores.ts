@@ -3,7 +3,7 @@
 import type { RestorableStore } from "../../../model/run/store-state.ts";
 import type { RunContext } from "../../../service/run-context.ts";
 import { containerStores, type FolderStore, folderStores } from "../../../service/stores/folder-stores.ts";
-import { FurtherDatabases } from "../../../service/stores/further-databases.ts";
+import { furtherDatabases } from "../../../service/stores/further-databases.ts";
 import { storeAt } from "../../../service/stores/list.ts";
 import { namedStore } from "../../../service/stores/named-store.ts";
 import { foreignStores, NO_SUPPORT } from "./foreign-stores.ts";
@@ -57,7 +57,7 @@ export async function openStores(
     for (const [name, url] of urls) {
       const list = running.ownServers?.includes(name) && (await storeAt(url)?.databaseList?.(url, signal));
       if (!list) continue;
-      const databases = new FurtherDatabases(list, owners);
+      const databases = furtherDatabases(list, owners);
       further.push(databases);
       servers.set(stores.length, { store: name, isFurther: true });
       stores.push(databases);

@@ -5,7 +5,7 @@
 import { messageOf } from "../../../core/fail.ts";
 import { median } from "../../../core/median.ts";
 import { type Calls, callsBetween, callsOfOne } from "../calls.ts";
-import type { Costs } from "../request-costs.ts";
+import { type Costs, nothing } from "../request-costs.ts";
 import { MysqlSession } from "./session.ts";
 
 /** The status variables for the end of the redo log, in MariaDB and in MySQL. */
@@ -82,5 +82,3 @@ export class MysqlCostMeter implements AsyncDisposable {
     await this.#session[Symbol.asyncDispose]();
   }
 }
-
-async function nothing(): Promise<void> {}

@@ -7,9 +7,8 @@ import { hasImage, startDockerRun } from "../../containers/docker-run.ts";
 import { givenUrl } from "../../databases/given-server.ts";
 import { folderSnapshots } from "../../databases/snapshots.ts";
 import { type KeptProcess, ownEnvironment, type Reaper } from "../../process/reaper.ts";
-import { restartable } from "../../restartable.ts";
+import { startRestartable } from "../../restartable.ts";
 import type { RunningServer, ServerOptions } from "../../server.ts";
-import { startOnFreePort } from "../../start/start-on-free-port.ts";
 import { databaseOnServer } from "./existing-server.ts";
 import { CHARACTER_SET, DATABASE, SERVICE_LOGIN } from "./included.ts";
 import { installedServer } from "./installed.ts";
@@ -28,19 +27,10 @@ export async function startMysql(reaper: Reaper, logs: string, options: ServerOp
     return { url: await databaseOnServer(url, reaper, logs, options), isShared: true, ended: () => null };
   const log = join(logs, "mysql.log");
   const installed = await installedServer(reaper, log, options);
-  const run = installed?.run ?? (await containerStarter(reaper, logs, options));
-  const { port, process } = await startOnFreePort({
+  const { port, restart, whileStopped, ended } = await startRestartable({
     name: "MySQL",
-    start: async (port) => ({ port, process: await run(port) }),
-    check: ({ port }) => createDatabase(port, options.signal),
-    readyMs: READY_MS,
-    signal: options.signal,
-  });
-  const { restart, whileStopped, ended } = restartable({
-    name: "MySQL",
-    process,
-    start: () => run(port),
-    check: () => createDatabase(port, options.signal),
+    start: installed?.run ?? (await containerStarter(reaper, logs, options)),
+    check: (port) => createDatabase(port, options.signal),
     readyMs: READY_MS,
     signal: options.signal,
   });

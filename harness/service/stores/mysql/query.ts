@@ -1,6 +1,6 @@
 /** Runs the target file's queries for effects against MySQL or MariaDB. */
 
-import { QueryFailed } from "../query-failed.ts";
+import { readEach } from "../query-failed.ts";
 import { checkSize, type Reading } from "../reading.ts";
 import { MysqlSession } from "./session.ts";
 
@@ -14,18 +14,11 @@ export async function readMysql(
   await using session = await MysqlSession.open(url, { connectMs: timeoutMs, statementMs: timeoutMs, signal });
   await session.query("set session transaction isolation level repeatable read");
   await session.query("start transaction with consistent snapshot, read only");
-  const readings: Reading[] = [];
-  for (const [index, sql] of queries.entries()) {
+  return await readEach(queries, (sql) => {
     let characters = 0;
-    try {
-      const reading = await session.query(sql, (row, rows) => {
-        characters += JSON.stringify(row).length;
-        checkSize(rows, characters);
-      });
-      readings.push(reading);
-    } catch (error) {
-      throw new QueryFailed(index, error);
-    }
-  }
-  return readings;
+    return session.query(sql, (row, rows) => {
+      characters += JSON.stringify(row).length;
+      checkSize(rows, characters);
+    });
+  });
 }

@@ -5,7 +5,7 @@ import { DAY, testRestoring } from "../../../dev/testing/restorable-contract.ts"
 import type { RestorableStore } from "../../../model/run/store-state.ts";
 import { Reaper } from "../../process/reaper.ts";
 import { StoreProxy } from "../../store-proxy/store-proxy.ts";
-import { FurtherDatabases } from "../further-databases.ts";
+import { furtherDatabases } from "../further-databases.ts";
 import { openDatabaseList } from "./database-list.ts";
 import { MysqlDialect } from "./dialect.ts";
 import { startMysql } from "./mysql.ts";
@@ -77,7 +77,7 @@ test("a reading takes three round trips however many tables have changed, and a 
 
 test("a further database of the server is restored", async () => {
   await run("create database billing; create table billing.fees (n int); insert into billing.fees values (1)");
-  await using further = new FurtherDatabases(await openDatabaseList(url, signal), new Map());
+  await using further = furtherDatabases(await openDatabaseList(url, signal), new Map());
   const first = await further.read();
   await run("insert into billing.fees values (2)");
   await further.write(first);

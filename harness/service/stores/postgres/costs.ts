@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../core/fail.ts";
 import { median } from "../../../core/median.ts";
 import { type Calls, callsBetween, callsOfOne } from "../calls.ts";
-import type { Costs } from "../request-costs.ts";
+import { type Costs, nothing } from "../request-costs.ts";
 import { PostgresSession } from "./session.ts";
 
 /** The first version with `pg_walinspect`. */
@@ -208,8 +208,6 @@ export async function isDurable(url: string): Promise<boolean> {
   const { rows } = await session.query<{ fsync: string }>("show fsync");
   return rows[0]?.fsync === "on";
 }
-
-async function nothing(): Promise<void> {}
 
 /**
  * The average per request, rounded to two decimals. It is negative if the service's cleanup removed more than the

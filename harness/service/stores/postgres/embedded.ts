@@ -13,8 +13,7 @@ import { folderSnapshots, tar } from "../../databases/snapshots.ts";
 import { checkPostgres } from "../../machine/platform.ts";
 import { type KeptProcess, lastLines, ownEnvironment, type Reaper } from "../../process/reaper.ts";
 import type { Owner } from "../../process/reaper-messages.ts";
-import { restartable } from "../../restartable.ts";
-import { startOnFreePort } from "../../start/start-on-free-port.ts";
+import { startRestartable } from "../../restartable.ts";
 import { postgresBinaries, postgresOwner } from "./binaries.ts";
 import { CERTIFICATE_FILES, tlsOf, writeCertificate } from "./certificate.ts";
 import { copyWhileRunning } from "./live-snapshot.ts";
@@ -43,18 +42,12 @@ export async function embeddedPostgres(
   const cluster = await unlessAborted(signal, prepareCluster(reaper, logs, secrets));
   await unlessAborted(signal, template.fill({ ...cluster, initialise: () => initialise(cluster, signal) }));
   const args = ["-D", cluster.data, ...argumentsFor({ ...EMBEDDED_SETTINGS, ...settings })];
-  const run = (port: number): Promise<KeptProcess> => cluster.run("postgres", [...args, "-p", String(port)]);
-  const readiness = { name: "PostgreSQL", readyMs: READY_MS, signal };
-  const { port, process } = await startOnFreePort({
-    ...readiness,
-    start: async (port) => ({ port, process: await run(port) }),
-    check: ({ port }) => createDatabase(port, cluster),
-  });
-  const { whileStopped, ended } = restartable({
-    ...readiness,
-    process,
-    start: () => run(port),
-    check: () => createDatabase(port, cluster),
+  const { port, whileStopped, ended } = await startRestartable({
+    name: "PostgreSQL",
+    start: (port) => cluster.run("postgres", [...args, "-p", String(port)]),
+    check: (port) => createDatabase(port, cluster),
+    readyMs: READY_MS,
+    signal,
   });
   // SIGINT is the fast shutdown: it ends the sessions and writes a checkpoint.
   const stopping = folderSnapshots(reaper, { ...cluster, whileStopped: (work) => whileStopped("SIGINT", work) });

@@ -1,6 +1,6 @@
 /** Runs the target file's queries for effects against PostgreSQL. */
 
-import { QueryFailed } from "../query-failed.ts";
+import { readEach } from "../query-failed.ts";
 import { checkSize, type Reading, type Row } from "../reading.ts";
 import { PostgresSession, statementLimit } from "./session.ts";
 
@@ -26,15 +26,7 @@ export async function readSql(
     signal,
   });
   await session.query(`begin isolation level repeatable read read only; ${statementLimit(timeoutMs)}`);
-  const readings: Reading[] = [];
-  for (const [index, sql] of queries.entries()) {
-    try {
-      readings.push(await fetchAll(session, sql));
-    } catch (error) {
-      throw new QueryFailed(index, error);
-    }
-  }
-  return readings;
+  return await readEach(queries, (sql) => fetchAll(session, sql));
 }
 
 async function fetchAll(session: PostgresSession, sql: string): Promise<Reading> {

@@ -3,7 +3,7 @@ import { countTrips } from "../../../dev/benchmarks/trip-counter.ts";
 import { opened } from "../../../dev/testing/restorable-contract.ts";
 import type { RestorableStore } from "../../../model/run/store-state.ts";
 import { Reaper } from "../../process/reaper.ts";
-import { FurtherDatabases } from "../further-databases.ts";
+import { furtherDatabases } from "../further-databases.ts";
 import { openDatabaseList } from "./database-list.ts";
 import { startPostgres } from "./postgres.ts";
 import { openRestorable } from "./restorable.ts";
@@ -65,7 +65,7 @@ test("a reading takes one round trip, and a restore takes one to read and one to
 test.each(["open", "closed"])(
   "an empty further database is skipped until a session writes there and is %s",
   async (end) => {
-    await using further = new FurtherDatabases(await openDatabaseList(url, signal), new Map());
+    await using further = furtherDatabases(await openDatabaseList(url, signal), new Map());
     const first = await further.read();
     await expect.poll(async () => (await countTrips(() => further.read())).queries, { timeout: 30_000 }).toBe(1);
     expect((await countTrips(() => further.write(first))).queries).toBe(1);

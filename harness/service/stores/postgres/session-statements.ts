@@ -1,4 +1,4 @@
-import type { SessionStatement } from "../../databases/session-statement.ts";
+import { statementReader } from "../../databases/session-statement.ts";
 import { readSql } from "./query.ts";
 
 const STATEMENTS = `
@@ -6,11 +6,4 @@ const STATEMENTS = `
   from pg_stat_activity
   where datname = current_database() and pid <> pg_backend_pid() and backend_type = 'client backend'`;
 
-export async function sessionStatements(
-  url: string,
-  signal: AbortSignal,
-  timeoutMs: number,
-): Promise<readonly SessionStatement[]> {
-  const [reading] = await readSql(url, [STATEMENTS], signal, timeoutMs);
-  return (reading?.rows ?? []).map(({ query, id }) => ({ text: String(query), runningId: id ? String(id) : null }));
-}
+export const sessionStatements = statementReader(readSql, STATEMENTS);
