@@ -1,6 +1,7 @@
 /** Relays one connection from a service to PostgreSQL. It alters only the statements that get the defect. */
 import type { Socket } from "node:net";
-import { type Upstream, Wire } from "../../service/store-proxy/wire.ts";
+import type { Address } from "../../service/network/address.ts";
+import { Wire } from "../../service/store-proxy/wire.ts";
 import { bytesOf, type Group, GroupReader } from "../../service/stores/postgres/group.ts";
 import { BodyReader, type Message, MessageReader } from "../../service/stores/postgres/messages.ts";
 import type { SqlStatement } from "../../service/stores/postgres/statements.ts";
@@ -30,7 +31,7 @@ export class PlantingSession {
   #isAltering = false;
   #asked: { readonly messages: Message[]; readonly resolve: (messages: readonly Message[]) => void } | null = null;
 
-  constructor(client: Socket, upstream: Upstream, planter: Planter) {
+  constructor(client: Socket, upstream: Address, planter: Planter) {
     this.#planter = planter;
     this.#transaction = new Transaction(planter);
     this.#wire = new Wire(client, upstream, {

@@ -6,16 +6,17 @@ import type { Socket } from "node:net";
 import type { SecureContext } from "node:tls";
 import type { Refusal } from "../../model/run/statement-fault.ts";
 import { startsTransaction } from "../../model/text/sql.ts";
+import type { Address } from "../network/address.ts";
 import type { Command, Dialect, DialectClass, Part } from "./dialect.ts";
 import type { HeldSession, SentStatement, SessionEvents, Step, StepResult } from "./held-session.ts";
 import { COMMIT, isEnd, lockedBy } from "./statement.ts";
 import { readOrClose } from "./unreadable.ts";
-import { type Upstream, Wire } from "./wire.ts";
+import { Wire } from "./wire.ts";
 
 export interface ProxiedStore {
   /** The store's name in the target file, such as `postgres.eu`. */
   readonly name: string;
-  readonly upstream: Upstream;
+  readonly upstream: Address;
   readonly dialect: DialectClass;
   /** If set, the proxy terminates TLS for clients that ask for it. */
   readonly tls?: (() => SecureContext) | undefined;

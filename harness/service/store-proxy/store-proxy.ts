@@ -3,7 +3,8 @@
  * proxy holds every statement until it is released.
  */
 import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
+import { connect, createServer, type Server, type Socket } from "node:net";
+import { listenLocally, portOf } from "../network/port.ts";
 import { type HeldSession, mentions, type SessionEvents, type StatementTap, type Step } from "./held-session.ts";
 import { ProxiedSession, type ProxiedStore } from "./proxied-session.ts";
 import { StartStatements } from "./start-statements.ts";
@@ -74,9 +75,8 @@ export class StoreProxy implements AsyncDisposable {
     );
     this.#stores.add(store.name);
     this.#listeners.push(listener);
-    listener.listen(0, "127.0.0.1").unref();
-    await once(listener, "listening");
-    return (listener.address() as AddressInfo).port;
+    await listenLocally(listener);
+    return portOf(listener);
   }
 
   serves(store: string): boolean {

@@ -1,9 +1,7 @@
 /** Pairs a replica's connection with its connection to the store, and buffers the responses that are held back. */
 import { connect, type Socket } from "node:net";
 import { type SecureContext, TLSSocket } from "node:tls";
-
-/** The address of the real store: a TCP host and port, or the path of a Unix socket. */
-export type Upstream = { readonly host: string; readonly port: number } | { readonly path: string };
+import type { Address } from "../network/address.ts";
 
 interface WireOptions {
   /** If omitted, the client cannot use TLS. */
@@ -29,7 +27,7 @@ export class Wire {
   #joined: Buffer[] | null = null;
   readonly #clientSent = (bytes: Buffer): void => this.#inOneWrite(() => this.#options.clientSent(bytes));
 
-  constructor(client: Socket, upstream: Upstream, options: WireOptions) {
+  constructor(client: Socket, upstream: Address, options: WireOptions) {
     const { storeSent, ended } = options;
     this.#options = options;
     const store = connect({ ...upstream, noDelay: true });

@@ -2,6 +2,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { firstOfEach, grouped } from "../../core/grouped.ts";
+import { orElse } from "../../core/or-else.ts";
 import { CALLERS_MAX, lineText, type Source, type SourceLine } from "../../core/source-line.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { LineNote } from "../hooks/line-notes.ts";
@@ -9,7 +10,6 @@ import { type NotedSent, notedTexts, type Sent } from "./noted-texts.ts";
 import { withoutPassingLines } from "./passing-lines.ts";
 import type { Text } from "./searched-lines.ts";
 import { subclassesIn, withShownSubclass, withSubclass } from "./subclass-lines.ts";
-import { orElse } from "../../core/or-else.ts";
 
 /** How far from its call a statement's text may be in the source. */
 const NEAR_LINES = { before: 1, after: 3 };
