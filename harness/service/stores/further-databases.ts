@@ -16,12 +16,16 @@ export interface DatabaseList extends AsyncDisposable {
   open(name: string): Promise<RestorableStore | string>;
 }
 
+export interface FurtherDatabases extends RestorableStore {
+  /** Sentences about the databases that are not restored. */
+  readonly unrestored: readonly string[];
+}
+
 /** The number is limited, because each database needs a connection that the service could otherwise use. */
 const DATABASES_MAX = 20;
 
 /** `owners` records which store first used each table name. See `namedStore`. */
-export function furtherDatabases(list: DatabaseList, owners: Map<string, string>) {
-  /** Sentences about the databases that are not restored. */
+export function furtherDatabases(list: DatabaseList, owners: Map<string, string>): FurtherDatabases {
   const unrestored: string[] = [];
   let count = 0;
   const open = async (name: string): Promise<RestorableStore | null> => {

@@ -3,7 +3,7 @@
 import type { RestorableStore } from "../../../model/run/store-state.ts";
 import type { RunContext } from "../../../service/run-context.ts";
 import { containerStores, type FolderStore, folderStores } from "../../../service/stores/folder-stores.ts";
-import { furtherDatabases } from "../../../service/stores/further-databases.ts";
+import { type FurtherDatabases, furtherDatabases } from "../../../service/stores/further-databases.ts";
 import { storeAt } from "../../../service/stores/list.ts";
 import { namedStore } from "../../../service/stores/named-store.ts";
 import { foreignStores, NO_SUPPORT } from "./foreign-stores.ts";
