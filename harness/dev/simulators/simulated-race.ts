@@ -48,7 +48,7 @@ export async function simulateRace(
   const setting = {
     baselines: {
       of: (sent: readonly string[]) => ({
-        ...cleanPlayOf(pair, sent),
+        ...baselineOf(pair, sent),
         points: sent.flatMap((one) => steps[whoIs(one)]),
       }),
     },
@@ -74,7 +74,7 @@ export async function simulateRace(
   return result;
 }
 
-function cleanPlayOf(pair: Pair, sent: readonly string[]) {
+function baselineOf(pair: Pair, sent: readonly string[]) {
   const { rows } = sent.reduce((state, one) => advance(pair, state, whoIs(one)), START);
   const changes = Object.entries(rows).flatMap(([place, row]) =>
     row.map((entry) => ({ kind: "insert", place, cells: { entry } })),

@@ -59,12 +59,12 @@ export function countOf({ end }: RouteTrial, member: string, readings: readonly 
 
 /**
  * Finds the first baseline that sent this sequence.
- * `inStory` names its starting checkpoint, by default the one before the recorded request.
+ * `initialState` names its starting checkpoint, by default the one before the recorded request.
  */
-export function cleanOf({ trials }: RouteGroup, sequence: Sequence, inStory?: string): RouteTrial | undefined {
+export function cleanOf({ trials }: RouteGroup, sequence: Sequence, initialState?: string): RouteTrial | undefined {
   const wanted = JSON.stringify(sequence);
   return trials.find(
-    ({ kind, story, sent }) => kind === "clean" && story === inStory && JSON.stringify(sent) === wanted,
+    ({ kind, story, sent }) => kind === "clean" && story === initialState && JSON.stringify(sent) === wanted,
   );
 }
 

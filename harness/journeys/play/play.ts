@@ -44,7 +44,7 @@ export interface PlaySetting {
   readonly requests: RouteRequests;
   readonly learnt: Learnt;
   readonly baselines: { writes(place: string): boolean };
-  readonly controlRuns: { cleanMsOf(member: string): number };
+  readonly controlRuns: { baselineMsOf(member: string): number };
 }
 
 export class Play {
@@ -178,7 +178,7 @@ export class Play {
     const members = names.map((name) => this.memberOf(name));
     const built = members.map((member, at) => {
       const one = this.trial.build(member, (replica + (isOneReplica ? 0 : at)) % replicas);
-      const [{ attempt, job }, tookMs] = [requests.named(member.name), controlRuns.cleanMsOf(member.name)];
+      const [{ attempt, job }, tookMs] = [requests.named(member.name), controlRuns.baselineMsOf(member.name)];
       const abortAfterMs = GIVES_UP.ms + GIVES_UP.times * tookMs + delayMs + 2 * this.rivalPatienceMs;
       const abort = hangsUp ? { abortAfterMs: 0, abortSince: hangsUp } : { abortAfterMs };
       const open = job && (() => target.jobClock.exchange(job, one.attempt.replica, abortAfterMs));

@@ -3,7 +3,7 @@
 import type { BatchEnd } from "../../model/run/batch.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { POLL_MS_MAX } from "./background/polls.ts";
-import type { CleanBreaches } from "./clean/clean-breaches.ts";
+import type { BaselineBreaches } from "./baselines/baseline-breaches.ts";
 import { Play, type PlaySetting } from "./play.ts";
 import type { RestoreOptions } from "./service/stored-state.ts";
 import type { Checkpoint } from "./state/checkpoint.ts";
@@ -17,7 +17,7 @@ export interface StartSetting extends PlaySetting {
    * The key `undefined` has the state before the recorded request.
    */
   readonly checkpoints: Map<string | undefined, Checkpoint>;
-  readonly breaches: CleanBreaches;
+  readonly breaches: BaselineBreaches;
 }
 
 export class Plays {
@@ -78,19 +78,19 @@ export class Plays {
     return play.hasMetRateLimit && !options.restarts ? this.send(plan, work, { ...options, restarts: true }) : play;
   }
 
-  checkpointOf(story: string | undefined): Checkpoint {
-    const checkpoint = this.#setting.checkpoints.get(story);
-    if (checkpoint === undefined) throw new Error(`${this.#setting.name} has no checkpoint ${story}`);
+  checkpointOf(initialState: string | undefined): Checkpoint {
+    const checkpoint = this.#setting.checkpoints.get(initialState);
+    if (checkpoint === undefined) throw new Error(`${this.#setting.name} has no checkpoint ${initialState}`);
     return checkpoint;
   }
 
   /** Waits for background jobs, and saves the current state as a starting point with the name `story`. */
-  async keepAs(story: string): Promise<Checkpoint> {
+  async keepAs(initialState: string): Promise<Checkpoint> {
     const { target, learnt, checkpoints } = this.#setting;
     await target.waits.drain(learnt.quietMs);
     await target.waits.settle(learnt.quietMs, POLL_MS_MAX);
     const checkpoint = await target.state.checkpoint();
-    checkpoints.set(story, checkpoint);
+    checkpoints.set(initialState, checkpoint);
     return checkpoint;
   }
 

@@ -7,7 +7,7 @@
  * 1. service/ restores the checkpoint from before the request.
  * 2. steps/ sends the request. gate/ intercepts each statement and call, and pauses at that commit for the kill.
  * 3. ending/ lets the client retry, waits for jobs, and backdates timestamps so that leases expire.
- * 4. The judge compares the changes (state/) with the baselines (clean/). Here the retry has made a second order.
+ * 4. The judge compares the changes (state/) with those in baselines/. Here the retry has made a second order.
  * 5. To rule out chance, a control run must pass without a fault, and a confirmation run must fail again.
  * 6. follow-up/ looks for a harmless explanation, such as a recovery task that repairs the state later.
  *
@@ -24,9 +24,9 @@ import { missedGap } from "../../model/run/trial-situation.ts";
 import { isExtra } from "../../model/run/wrong-place.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { candidateIdOf, type PlannedTrial } from "../plans/planned-trial.ts";
+import { probeCalls } from "./baselines/doubled-calls.ts";
+import { learnKeptTimes } from "./baselines/kept-times.ts";
 import { CandidateLog, type CandidateName } from "./candidate-log.ts";
-import { probeCalls } from "./clean/doubled-calls.ts";
-import { learnKeptTimes } from "./clean/kept-times.ts";
 import { isWrong } from "./ending/ending.ts";
 import type { Findings, NamedPlan } from "./findings.ts";
 import { judgeDoubledCall } from "./follow-up/doubled-call.ts";
@@ -165,9 +165,9 @@ export class RouteRun {
     const { trialPlans } = service.state;
     if (hasTrials && target.hasMemory && target.lastPlayed !== name && !plays.restoring.restarts) await this.control();
     const before = trialPlans.size;
-    if (hasTrials) await this.tryCleanBreaches();
+    if (hasTrials) await this.tryBaselineBreaches();
     await work();
-    if (hasTrials) await this.tryCleanBreaches();
+    if (hasTrials) await this.tryBaselineBreaches();
     if (trialPlans.size === before && this.#unproven === undefined) return;
     if (trialPlans.size > before) this.#unproven = this.#provenIn < trialPlans.size ? plays.latest : undefined;
     const isShown = this.#unproven?.hasTakenEffect(name) && !target.hasMemory && isLast?.() === false;
@@ -179,7 +179,7 @@ export class RouteRun {
    * Some baseline runs look wrong without any fault: they made an outgoing call twice, or seemed to break one of the
    * target file's `rules`. This repeats each such run as a trial, to confirm the defect.
    */
-  async tryCleanBreaches(): Promise<void> {
+  async tryBaselineBreaches(): Promise<void> {
     const { breaches, target, requests } = this.setting;
     await this.#judgeDoubledCalls();
     for (const plan of breaches.plans()) {

@@ -1,10 +1,10 @@
 /** The parts with which one route is played in one environment. A `JourneyRoute` has each of them by its name. */
 
 import type { JourneyContext } from "../journey-context.ts";
-import { Baselines } from "./clean/baselines.ts";
-import { CleanBreaches } from "./clean/clean-breaches.ts";
-import { Comparison } from "./clean/comparison.ts";
-import { ControlRuns } from "./clean/control.ts";
+import { BaselineBreaches } from "./baselines/baseline-breaches.ts";
+import { Baselines } from "./baselines/baselines.ts";
+import { Comparison } from "./baselines/comparison.ts";
+import { ControlRuns } from "./baselines/control.ts";
 import { Learnt } from "./learnt.ts";
 import type { PlaySetting } from "./play.ts";
 import { Plays } from "./plays.ts";
@@ -23,7 +23,7 @@ export class RouteSetting {
   readonly plays: Plays = new Plays(this);
   readonly comparison: Comparison = new Comparison(this);
   readonly controlRuns: ControlRuns = new ControlRuns(this);
-  readonly breaches: CleanBreaches = new CleanBreaches(this);
+  readonly breaches: BaselineBreaches = new BaselineBreaches(this);
 
   constructor(
     { service, target }: Pick<PlaySetting, "service" | "target">,

@@ -3,7 +3,7 @@
  * The search runs backwards: a change that a request does not reproduce is the background work of an earlier request.
  */
 
-import { type FirstPlays, playFirst, type Recording } from "../play/clean/first-plays.ts";
+import { type FirstPlays, playFirst, type Recording } from "../play/baselines/first-plays.ts";
 import { RouteSetting } from "../play/route-setting.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import type { RestoreOptions } from "../play/service/stored-state.ts";

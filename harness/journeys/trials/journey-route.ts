@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Contract } from "../../model/target/contract.ts";
 import { isSecretHeader } from "../../model/text/secret-names.ts";
-import type { Start } from "../play/clean/baselines.ts";
+import type { Start } from "../play/baselines/baselines.ts";
 import type { FixedRequest } from "../play/route-requests.ts";
 import type { RouteRun } from "../play/route-run.ts";
 import type { RouteSetting } from "../play/route-setting.ts";
@@ -76,9 +76,9 @@ export function laterThan({ request, all }: JourneyRoute): readonly JourneyReque
 
 /** Registers the state after a recorded request, so that the route's trials can start there. */
 export function startAfterRequest({ checkpoints }: JourneyRoute, { name, after }: JourneyRequest): Start {
-  const story = `after ${name}`;
-  checkpoints.set(story, after);
-  return { story, start: { after: name } };
+  const initialState = `after ${name}`;
+  checkpoints.set(initialState, after);
+  return { story: initialState, start: { after: name } };
 }
 
 /**

@@ -24,7 +24,10 @@ export interface TrialPlan {
   readonly steps: readonly ObjectStep[];
   /** How the events are modified. Default: `plain`. */
   readonly variant?: Variant;
-  /** Names an alternative starting state or flow, such as a renewal. Only trials with the same `story` are compared. */
+  /**
+   * The name of the initial state, or of a flow such as a renewal. Only trials with the same one are compared.
+   * The key is stored in histories, so it keeps its older name.
+   */
   readonly story?: string;
   /** An event from the setup that is not delivered until a step of the trial sends it. */
   readonly withheld?: string;
@@ -214,7 +217,7 @@ export interface AfterRepeats {
   readonly objects?: number;
   /**
    * The trial does not test a limit, such as the last seat. If absent, the starting state leaves room for exactly one
-   * more request.
+   * more request. The code calls this headroom, but the key is stored.
    */
   readonly hasRoom?: true;
 }

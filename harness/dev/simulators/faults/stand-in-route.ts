@@ -130,7 +130,7 @@ export function standInRoute(sketch: Sketch, situation = "") {
       ...sketch.baselines,
     },
     comparison: sketch.comparison,
-    controlRuns: { cleanMsOf: () => 0 },
+    controlRuns: { baselineMsOf: () => 0 },
     plays: {
       begin,
       restoring: {},

@@ -6,8 +6,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { bodyTextOf } from "../../../http/actions/request/exact-request.ts";
 import { candidateIdOf, type PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
+import type { Start } from "../../../journeys/play/baselines/baselines.ts";
 import { CandidateLog } from "../../../journeys/play/candidate-log.ts";
-import type { Start } from "../../../journeys/play/clean/baselines.ts";
 import type { FixedRequest } from "../../../journeys/play/route-requests.ts";
 import { RouteRequests } from "../../../journeys/play/route-requests.ts";
 import { type Checkpoint, changedRows } from "../../../journeys/play/state/checkpoint.ts";
@@ -134,7 +134,7 @@ export function routeIn(world: World) {
       tried.push(plan);
       return null;
     },
-    tryCleanBreaches: () => breaches.push(lastStory),
+    tryBaselineBreaches: () => breaches.push(lastStory),
     hasFailed: (family: string) => family === world.failedFamily,
     findings: { hasFailedWith: () => false },
   };

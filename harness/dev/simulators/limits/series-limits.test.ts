@@ -28,7 +28,7 @@ const seats = (sql: string, most: (store: Store) => number = () => 30, others: s
 });
 const COUNTS = "select seats, insert seats";
 const EDITED = "when there was room for one, with";
-const limitOn = (gauge: string) => `a limit on the ${gauge} for a series of requests`;
+const limitOn = (counter: string) => `a limit on the ${counter} for a series of requests`;
 
 test.for<[string, World, string[]]>([
   [

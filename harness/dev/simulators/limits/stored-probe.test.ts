@@ -1,10 +1,10 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { tablesIn } from "../../../journeys/play/state/checkpoint.ts";
 import { mayReadNumbers } from "../../../journeys/trials/experiments/limits/checks.ts";
-import { storedRoom } from "../../../journeys/trials/experiments/limits/room.ts";
+import { storedHeadroom } from "../../../journeys/trials/experiments/limits/headroom.ts";
 import { limitsOf } from "../../../journeys/trials/experiments/limits/route-limits.ts";
 import { editOf } from "../../../journeys/trials/experiments/limits/stored-edits.ts";
-import { dialsOf, storedOf, writeEdit } from "../../../journeys/trials/experiments/limits/stored-probe.ts";
+import { parametersOf, storedOf, writeEdit } from "../../../journeys/trials/experiments/limits/stored-probe.ts";
 import { rowsOf } from "../../../model/run/table-state.ts";
 import { type Call, routeIn, type World } from "./route.ts";
 import { type Endpoint, payment, type Store, stepsOf } from "./service.ts";
@@ -18,7 +18,7 @@ async function probed(endpoint: Endpoint, world: Partial<World> = {}) {
     calls: [...(world.calls ?? []), ...two],
   });
   const stored = await storedOf(made.route, { members: ["POST /users/:id/pay", made.route.run.name], from: {} });
-  return { ...made, stored, gauges: dialsOf(made.route, stored, stored.checked, new Map()).gauges };
+  return { ...made, stored, counters: parametersOf(made.route, stored, stored.checked, new Map()).counters };
 }
 
 const bill = (sql: string, places = ["bills"]): Endpoint => ({
@@ -39,14 +39,14 @@ test.for<[string, string[]]>([
   ...["select count(*) from users, select view", "select *, insert bills", "call bank"].map(
     (sql): [string, string[]] => [sql, [SUM, ROWS, "sum of jobs.amount", "rows of jobs"]],
   ),
-])("the statements '%s' give the gauges %j", async ([sql, ids]) => {
-  const { gauges } = await probed(bill(sql, ["bills", "jobs", "logs"]));
-  expect(gauges.map(({ id, isTotalled }) => (isTotalled ? `total ${id}` : id))).toEqual(ids);
+])("the statements '%s' give the counters %j", async ([sql, ids]) => {
+  const { counters } = await probed(bill(sql, ["bills", "jobs", "logs"]));
+  expect(counters.map(({ id, isTotalled }) => (isTotalled ? `total ${id}` : id))).toEqual(ids);
 });
 
 test("a view may sum up rows that the visible statements only count", async () => {
-  const { gauges } = await probed(bill("select count(*) from bills, select view"));
-  expect(gauges.map(({ id, hasOtherOwner }) => [id, hasOtherOwner])).toEqual([
+  const { counters } = await probed(bill("select count(*) from bills, select view"));
+  expect(counters.map(({ id, hasOtherOwner }) => [id, hasOtherOwner])).toEqual([
     [SUM, true],
     [ROWS, true],
   ]);
@@ -81,7 +81,7 @@ test.for<[string[][], boolean]>([
       handle: (store) => [store.insert("logs"), columns.map((column) => store.add(`wallets.${column}`, 5))],
     }),
   );
-  expect((await probed(payment(), { calls })).gauges).toMatchObject([{ isRefilled }]);
+  expect((await probed(payment(), { calls })).counters).toMatchObject([{ isRefilled }]);
 });
 
 test.for<[number[], string]>([
@@ -94,15 +94,15 @@ test.for<[number[], string]>([
   [[200, 500, 200], "none"],
   [[0], "unknown"],
   [[200, 0], "unknown"],
-])("the statuses %j on edited rows mean room for %s", async ([statuses, room]) => {
+])("the statuses %j on edited rows mean room for %s", async ([statuses, headroom]) => {
   const script: number[] = [];
   const handle = (store: Store) => store.add("wallets.balance", -10) && (script.shift() ?? 200);
   const { route, stored } = await probed({ ...payment(), handle });
   script.push(...statuses);
-  expect([await storedRoom(route, stored, stored.members, {}), script]).toEqual([room, []]);
+  expect([await storedHeadroom(route, stored, stored.members, {}), script]).toEqual([headroom, []]);
 });
 
-test("a success that moves only one of its gauges is a refusal", async () => {
+test("a success that moves only one of its counters is a refusal", async () => {
   let now = 0;
   const clock = vi.spyOn(performance, "now").mockImplementation(() => (now += 1_000));
   onTestFinished(() => clock.mockRestore());
@@ -110,7 +110,7 @@ test("a success that moves only one of its gauges is a refusal", async () => {
     sql: "",
     handle: (store, input) => [store.insert("bills"), payment().handle(store, input)],
   });
-  expect(await storedRoom(route, stored, stored.members, { "falling wallets.balance": 7 })).toBe("one");
+  expect(await storedHeadroom(route, stored, stored.members, { "falling wallets.balance": 7 })).toBe("one");
 });
 
 test("rows are still copied if a constraint forbids the negative row that keeps their sum", async () => {
@@ -139,8 +139,8 @@ test.for(["scard", "ZCARD", "llen", "hlen", "xlen", "zcount", "get"])(
       stored,
       moves: [],
       amounts: [],
-      mayHideGauge: false,
-      room: async () => "both",
+      mayHideCounter: false,
+      headroom: async () => "both",
     });
     expect(unplayed()).toEqual(
       command === "get" ? [] : places.map((place) => `open: a limit on the members of ${place} for two`),

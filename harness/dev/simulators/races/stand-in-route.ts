@@ -3,8 +3,8 @@
  * `scripted-service.ts`. The planned trials are collected in a list, and do not run.
  */
 import { candidateIdOf, type PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
+import type { Start } from "../../../journeys/play/baselines/baselines.ts";
 import { CandidateLog } from "../../../journeys/play/candidate-log.ts";
-import type { Start } from "../../../journeys/play/clean/baselines.ts";
 import { RouteRequests } from "../../../journeys/play/route-requests.ts";
 import { type Checkpoint, changedRows } from "../../../journeys/play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../journeys/record/journey-requests.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { ControlLost } from "../../../journeys/play/clean/control.ts";
+import { ControlLost } from "../../../journeys/play/baselines/control.ts";
 import { REPEATS } from "../../../journeys/trials/columns/retry/phases.ts";
 import { Rounds } from "../../../journeys/trials/schedule/rounds.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";

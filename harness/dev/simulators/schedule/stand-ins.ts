@@ -2,8 +2,8 @@
 
 import type { Random } from "../../../core/random.ts";
 import { LATE_WRITE_MS, StrayWrites } from "../../../journeys/play/background/stray-writes.ts";
-import { ControlLost } from "../../../journeys/play/clean/control.ts";
-import { Noise } from "../../../journeys/play/clean/noise.ts";
+import { ControlLost } from "../../../journeys/play/baselines/control.ts";
+import { Noise } from "../../../journeys/play/baselines/noise.ts";
 import type { Findings } from "../../../journeys/play/findings.ts";
 import type { Facts } from "../../../journeys/play/recorded-group.ts";
 import { RouteRun } from "../../../journeys/play/route-run.ts";

@@ -1,30 +1,31 @@
 import { expect, test } from "vitest";
-import type { Supply } from "../../../journeys/trials/experiments/limits/supplies.ts";
+import type { Resource } from "../../../journeys/trials/experiments/limits/resources.ts";
+import type { Transition } from "../../../journeys/trials/experiments/states/explorer.ts";
 import type { ObjectAction } from "../../../journeys/trials/experiments/states/object-kinds.ts";
 import { checkSaved, reverses } from "../../../journeys/trials/experiments/states/saved-guards.ts";
 import { searchOf } from "../../../journeys/trials/experiments/states/search.ts";
-import type { Passage } from "../../../journeys/trials/experiments/states/walker.ts";
 import { shopRoute } from "../keys/shop-route.ts";
-import { chain, type Machine, type Options, refusing, walkerOn } from "./machine.ts";
+import { chain, explorerOn, type Machine, type Options, refusing } from "./machine.ts";
 
 interface Setting extends Options {
   readonly limit?: object;
-  readonly supplies?: readonly string[];
+  readonly resources?: readonly string[];
 }
 
 /** Searches the states of a machine in which every variant of `pay` behaves like the plain request. */
-async function statesOf(machine: Machine, { limit, supplies = [], ...options }: Setting) {
-  const [walker, { route }] = [walkerOn(machine, { actions: ["pay"], ...options }), shopRoute({})];
-  const action = Object.assign(walker.kind.actions[0] as ObjectAction, { request: route.request });
-  const { take } = walker;
-  walker.take = async (from, step) => Object.assign((await take(from, { ...step, way: "plain" })) as Passage, { step });
+async function statesOf(machine: Machine, { limit, resources = [], ...options }: Setting) {
+  const [explorer, { route }] = [explorerOn(machine, { actions: ["pay"], ...options }), shopRoute({})];
+  const action = Object.assign(explorer.kind.actions[0] as ObjectAction, { request: route.request });
+  const { take } = explorer;
+  explorer.take = async (from, step) =>
+    Object.assign((await take(from, { ...step, way: "plain" })) as Transition, { step });
   Object.assign(route.run.judge, { bookingsIn: () => [] });
-  Object.assign(walker, { sender: { route }, limits: new Map([[action, limit]]) });
-  walker.supplies.set(action, {
-    sure: supplies.map((site) => ({ site, levelIn() {} }) as unknown as Supply),
+  Object.assign(explorer, { sender: { route }, limits: new Map([[action, limit]]) });
+  explorer.resources.set(action, {
+    sure: resources.map((site) => ({ site, levelIn() {} }) as unknown as Resource),
     possible: [],
   });
-  return (await searchOf(walker)).states;
+  return (await searchOf(explorer)).states;
 }
 
 test.for<[string, Setting, string[]]>([
@@ -36,10 +37,14 @@ test.for<[string, Setting, string[]]>([
     { limit: { site: "a.b", isDivisible: true } },
     ["pay with all of a.b", "pay with more than a.b"],
   ],
-  ["too little of each supply", { supplies: ["a.b", "c.d"] }, ["pay with too little a.b", "pay with too little c.d"]],
+  [
+    "too little of each resource",
+    { resources: ["a.b", "c.d"] },
+    ["pay with too little a.b", "pay with too little c.d"],
+  ],
 ])("a step with an effect is also tried with %s", async ([, setting, names]) => {
   const [first] = await statesOf(chain(1), setting);
-  expect(first?.passages.map(({ step }) => step.name)).toEqual(["pay", ...names]);
+  expect(first?.transitions.map(({ step }) => step.name)).toEqual(["pay", ...names]);
 });
 
 test.for<[string, NonNullable<Options["facts"]>, boolean]>([
@@ -49,13 +54,13 @@ test.for<[string, NonNullable<Options["facts"]>, boolean]>([
   ["unless that one is always refused", ({ name }) => name !== "pay" && { outcome: "refused" }, false],
 ])("a refused repeat is tried after a new setup, and by another customer %s", async ([, facts, hasOther]) => {
   const [, paid] = await statesOf(chain(1), { facts });
-  expect(paid?.passages.map(({ step }) => step.way)).toEqual(["plain", ...(hasOther ? ["other"] : []), "refilled"]);
+  expect(paid?.transitions.map(({ step }) => step.way)).toEqual(["plain", ...(hasOther ? ["other"] : []), "refilled"]);
 });
 
 test.for<[string, Setting, string[]]>([
   ["its recorded amount", {}, ["pay"]],
   ["its largest amount", { limit: { recorded: 5, largest: 9, huge: 99 } }, ["pay with a large amount"]],
-  ["both much and little of its supply", { supplies: ["a.b"] }, ["pay with more room", "pay"]],
+  ["both much and little of its resource", { resources: ["a.b"] }, ["pay with more room", "pay"]],
 ])("a step that books again is repeated up to its limit with %s", async ([, setting, names]) => {
   const facts: Options["facts"] = (_, { path }) => path.length >= 3 && { outcome: "refused" };
   const states = await statesOf(
@@ -64,8 +69,8 @@ test.for<[string, Setting, string[]]>([
   );
   const ends = states.filter(({ after }) => after.at(-1)?.endsWith("its limit"));
   expect(ends.map(({ after }) => String(after))).toEqual(names.map((one) => `${one} up to its limit`));
-  for (const { passages } of ends)
-    expect(passages.map(({ step, outcome }) => `${step.action.name} ${outcome}`)).toEqual([
+  for (const { transitions } of ends)
+    expect(transitions.map(({ step, outcome }) => `${step.action.name} ${outcome}`)).toEqual([
       "ship refused",
       "pay refused",
     ]);
@@ -79,7 +84,7 @@ test("the search goes on after a step that books nothing", async () => {
 test("a search says when it has found too many states", async () => {
   const actions = Array.from({ length: 40 }, (_, at) => `s${at}`);
   const { states, bound } = await searchOf(
-    walkerOn({ new: Object.fromEntries(actions.map((one) => [one, one])) }, { actions }),
+    explorerOn({ new: Object.fromEntries(actions.map((one) => [one, one])) }, { actions }),
   );
   expect([states.length, bound]).toEqual([40, "40 states"]);
 });
@@ -90,26 +95,26 @@ test("a step that reopens an object fails even if the booking needs an earlier s
   const first = { after: ["ship"], steps: { pay: "books" }, line: 1 } as const;
   for (const name of ["pay", "pay with a fresh version"]) {
     const { lost } = await checkSaved(
-      walkerOn(machine, { facts, saved: [first, refusing(["ship", "pay"], "cancel", name)] }),
+      explorerOn(machine, { facts, saved: [first, refusing(["ship", "pay"], "cancel", name)] }),
     );
     expect(
       lost
         .filter(({ isAsked }) => !isAsked)
-        .map(({ passage }) => passage.to.path.map(({ step }) => step.name).join(" ")),
+        .map(({ transition }) => transition.to.path.map(({ step }) => step.name).join(" ")),
     ).toEqual(["ship pay cancel ship pay"]);
   }
 });
 
 test("a line that is not checked names the actions whose routes it keeps open", async () => {
   const saved = [refusing(["ship"], "cancel", "pay"), refusing(["pay"], "ship", "pay by another customer")];
-  const { unchecked } = await checkSaved(walkerOn(chain(1), { saved }));
+  const { unchecked } = await checkSaved(explorerOn(chain(1), { saved }));
   expect(unchecked.map(({ actions }) => actions.map(({ name }) => name))).toEqual([["cancel", "pay"], ["pay"]]);
 });
 
 test("a step reverses another only with an opposite amount, or with its amount at another route of a provider", () => {
   const step = (site: string, amount: number, isCall = false) =>
-    ({ moves: [{ site, amount, isCall }] }) as unknown as Passage;
-  const undoes = (later: Passage): boolean => reverses(later, step("a", 5, true));
+    ({ moves: [{ site, amount, isCall }] }) as unknown as Transition;
+  const undoes = (later: Transition): boolean => reverses(later, step("a", 5, true));
   expect([step("a", -1), step("b", 5, true)].map(undoes)).toEqual([true, true]);
   expect([step("a", 5, true), step("a", 0), step("b", -5), step("b", 5), step("b", 4, true)].filter(undoes)).toEqual(
     [],

@@ -1,12 +1,12 @@
 /**
- * A fake `Walker`, the part that sends requests such as `pay` to one object. It answers from a state machine, so that
+ * A fake `Explorer`, the part that sends requests such as `pay` to one object. It answers from a state machine, so that
  * tests can explore an object's states, and replay saved states, without a service.
  */
 
+import type { Explorer, State, Transition } from "../../../journeys/trials/experiments/states/explorer.ts";
 import type { ObjectAction, ObjectKind } from "../../../journeys/trials/experiments/states/object-kinds.ts";
 import { searchOf } from "../../../journeys/trials/experiments/states/search.ts";
 import type { Step } from "../../../journeys/trials/experiments/states/steps.ts";
-import type { Passage, Visit, Walker } from "../../../journeys/trials/experiments/states/walker.ts";
 import type { SavedState } from "../../../model/target/saved-state.ts";
 
 /** Maps each state to the actions that it accepts, and each action to the next state. The first state is `new`. */
@@ -16,63 +16,63 @@ export interface Options {
   readonly actions?: readonly string[];
   readonly saved?: readonly SavedState[];
   /** Lets a test override fields of the result of one request (`step`) that is sent in the state `from`. */
-  readonly facts?: (step: Step, from: Visit) => Partial<Passage> | false;
+  readonly facts?: (step: Step, from: State) => Partial<Transition> | false;
 }
 
 export const ACTIONS = ["cancel", "pay", "ship"] as const;
 
-export function stateOf({ path }: Visit): string {
-  return path.flatMap(({ transitions }) => transitions).at(-1)?.to ?? "new";
+export function stateOf({ path }: State): string {
+  return path.flatMap(({ cellChanges }) => cellChanges).at(-1)?.to ?? "new";
 }
 
-export function walkerOn(machine: Machine, { actions = ACTIONS, saved = [], facts }: Options = {}): Walker {
+export function explorerOn(machine: Machine, { actions = ACTIONS, saved = [], facts }: Options = {}): Explorer {
   const all = actions.map((name) => ({ name, peers: [], request: { shape: name } }) as unknown as ObjectAction);
   const checkpoint = { atMs: 0, states: [] };
-  const start: Visit = { checkpoint, object: undefined, trail: [], path: [], next: new Map() };
-  const passages: Passage[] = [];
-  const take = async (from: Visit, step: Step): Promise<Passage | undefined> => {
+  const start: State = { checkpoint, object: undefined, trail: [], path: [], next: new Map() };
+  const transitions: Transition[] = [];
+  const take = async (from: State, step: Step): Promise<Transition | undefined> => {
     if (from.next.has(step.name) || step.way === "other" || step.way === "refilled") return from.next.get(step.name);
     const [site, state, path] = [step.action.name, stateOf(from), [...from.path]];
     const next = step.way === "plain" ? machine[state]?.[site] : undefined;
-    const passage: Passage = {
+    const transition: Transition = {
       step,
       from,
       to: { ...from, path, next: new Map() },
-      sent: { changes: [], route: site, response: { status: next ? 200 : 409 } } as unknown as Passage["sent"],
+      sent: { changes: [], route: site, response: { status: next ? 200 : 409 } } as unknown as Transition["sent"],
       outcome: next ? "books" : "refused",
       changes: [],
       moves: next ? [{ site, amount: 5, pattern: { place: site } }] : [],
-      transitions:
+      cellChanges:
         next && next !== state ? [{ place: "orders", row: "1", column: "status", from: state, to: next }] : [],
       breaksRule: false,
       isEdited: false,
       raised: [],
-      mayLackRoom: false,
+      mayLackHeadroom: false,
       hasVersion: false,
       ...facts?.(step, from),
     };
-    path.push(passage);
-    passages.push(passage);
-    from.next.set(step.name, passage);
-    return passage;
+    path.push(transition);
+    transitions.push(transition);
+    from.next.set(step.name, transition);
+    return transition;
   };
   const kind = { name: "orders", actions: all } as unknown as ObjectKind;
   return {
     kind,
     saved,
-    passages,
+    transitions,
     limits: new Map(),
-    supplies: new Map(),
+    resources: new Map(),
     start: async () => start,
     take,
-  } as unknown as Walker;
+  } as unknown as Explorer;
 }
 
 export async function linesOf(machine: Machine): Promise<readonly SavedState[]> {
-  const { states } = await searchOf(walkerOn(machine));
-  return states.map(({ after, passages }, at) => ({
+  const { states } = await searchOf(explorerOn(machine));
+  return states.map(({ after, transitions }, at) => ({
     after,
-    steps: Object.fromEntries(passages.map(({ step, outcome }) => [step.name, outcome])),
+    steps: Object.fromEntries(transitions.map(({ step, outcome }) => [step.name, outcome])),
     line: at + 1,
   }));
 }

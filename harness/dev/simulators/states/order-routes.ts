@@ -4,14 +4,14 @@
  */
 
 import type { PlannedTrial } from "../../../journeys/plans/planned-trial.ts";
+import { explorerOf } from "../../../journeys/trials/experiments/states/explorer.ts";
 import { objectKindsOf } from "../../../journeys/trials/experiments/states/object-kinds.ts";
-import { walkerOf } from "../../../journeys/trials/experiments/states/walker.ts";
 import type { Extent, JourneyRoute, Phase } from "../../../journeys/trials/journey-route.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import { sketchedRequests } from "../../testing/recording-sketch.ts";
 import { idOf } from "../keys/shop.ts";
 import { gapsOf, type Setting, shopRoute } from "../keys/shop-route.ts";
-import { type Machine, type Options, walkerOn } from "./machine.ts";
+import { explorerOn, type Machine, type Options } from "./machine.ts";
 
 export interface OrderSetting extends Setting, Pick<Options, "saved"> {
   readonly machine: Machine;
@@ -86,8 +86,8 @@ export async function candidatesInStates(phase: Phase, setting: OrderSetting): P
     ...setting.steps?.(step, from),
   });
   for (const kind of objectKindsOf(route)) {
-    const { start, take, passages } = walkerOn(setting.machine, { facts });
-    Object.assign(walkerOf(route, kind), { start, take, passages, saved });
+    const { start, take, transitions } = explorerOn(setting.machine, { facts });
+    Object.assign(explorerOf(route, kind), { start, take, transitions, saved });
   }
   const others = all
     .slice(3)

@@ -37,7 +37,7 @@ const ASKED = expect.stringMatching(/^retry undecided: .* answer the question/);
 const SWALLOWS: OrderSetting = {
   machine: { new: { pay: "paid" }, paid: { cancel: "new" } },
   steps: ({ name }, { path }) =>
-    name === "pay" && path.length === 2 && { outcome: "ignored", moves: [], transitions: [] },
+    name === "pay" && path.length === 2 && { outcome: "ignored", moves: [], cellChanges: [] },
 };
 const UNBOOKED: OrderSetting = {
   ...ORDER,
@@ -74,7 +74,7 @@ test.for<OrderCase>([
   ],
   [
     "a line behind a step that may only lack stock keeps the run from passing",
-    { ...ORDER, saved: [refusing(["ship"], "pay")], steps: () => ({ mayLackRoom: true }) },
+    { ...ORDER, saved: [refusing(["ship"], "pay")], steps: () => ({ mayLackHeadroom: true }) },
     [expect.stringMatching(/^retry undecided: saved states/)],
   ],
   [

@@ -1,16 +1,16 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { isAsRecorded } from "../../../journeys/trials/columns/races/state-races.ts";
-import type { Supply } from "../../../journeys/trials/experiments/limits/supplies.ts";
+import type { Resource } from "../../../journeys/trials/experiments/limits/resources.ts";
+import type { State, Transition } from "../../../journeys/trials/experiments/states/explorer.ts";
 import type { ObjectAction } from "../../../journeys/trials/experiments/states/object-kinds.ts";
 import { orderedPairsIn, workOf } from "../../../journeys/trials/experiments/states/ordered-pairs.ts";
 import { checkSaved } from "../../../journeys/trials/experiments/states/saved-guards.ts";
 import { searchOf } from "../../../journeys/trials/experiments/states/search.ts";
 import type { Step } from "../../../journeys/trials/experiments/states/steps.ts";
-import type { Passage, Visit } from "../../../journeys/trials/experiments/states/walker.ts";
 import { tableOf } from "../../../model/run/table-state.ts";
 import type { StepOutcome } from "../../../model/target/saved-state.ts";
-import { ACTIONS, chain, linesOf, type Machine, refusing, stateOf, walkerOn } from "./machine.ts";
+import { ACTIONS, chain, explorerOn, linesOf, type Machine, refusing, stateOf } from "./machine.ts";
 
 const STATES = ["new", "paid", "sent", "gone"];
 const edges = fc.dictionary(fc.constantFrom(...ACTIONS), fc.constantFrom(...STATES));
@@ -24,8 +24,8 @@ function reachableIn(machine: Machine): readonly string[] {
   return [...found];
 }
 
-async function lostIn(...input: Parameters<typeof walkerOn>): Promise<number> {
-  const { lost, unchecked } = await checkSaved(walkerOn(...input));
+async function lostIn(...input: Parameters<typeof explorerOn>): Promise<number> {
+  const { lost, unchecked } = await checkSaved(explorerOn(...input));
   expect(unchecked).toEqual([]);
   return lost.filter(({ isAsked }) => !isAsked).length;
 }
@@ -46,7 +46,7 @@ test("a service passes its own lines, and fails them after it loses any one guar
 test("each pair whose two orders end differently races in its state", () =>
   fc.assert(
     fc.asyncProperty(machines, async (machine) => {
-      const pairs = orderedPairsIn(await searchOf(walkerOn(machine)));
+      const pairs = orderedPairsIn(await searchOf(explorerOn(machine)));
       const raced = pairs.map(([one, other]) => `${stateOf(one.from)} ${one.step.name} ${other.step.name}`);
       expect(new Set(raced).size).toBe(raced.length);
       for (const state of reachableIn(machine)) {
@@ -62,8 +62,8 @@ test("each pair whose two orders end differently races in its state", () =>
   ));
 
 test("pair-as-recorded holds only if both steps do their recorded work, and those requests conflict", async () => {
-  const pairs = orderedPairsIn(await searchOf(walkerOn(ORDER)));
-  const pair = pairs.find(([one, other]) => one !== other) as [Passage, Passage];
+  const pairs = orderedPairsIn(await searchOf(explorerOn(ORDER)));
+  const pair = pairs.find(([one, other]) => one !== other) as [Transition, Transition];
   const [cancel, ship] = [workOf(pair[0]), workOf(pair[1])];
   const holds = (work: Record<string, string>, isConflict = true) =>
     isAsRecorded(pair, { workOf: ({ shape }) => work[shape] ?? "other work", conflict: () => isConflict });
@@ -72,14 +72,14 @@ test("pair-as-recorded holds only if both steps do their recorded work, and thos
 });
 
 test("a search says when a bound has ended it", async () => {
-  expect((await searchOf(walkerOn(chain(10)))).bound).toBeUndefined();
-  expect((await searchOf(walkerOn(chain(11)))).bound).toBe("10 steps");
+  expect((await searchOf(explorerOn(chain(10)))).bound).toBeUndefined();
+  expect((await searchOf(explorerOn(chain(11)))).bound).toBe("10 steps");
 });
 
 test("a line that cannot be replayed is listed with its cause", async () => {
   const saved = await linesOf(ORDER);
   const causesIn = async (machine: Machine, actions: readonly string[]) =>
-    (await checkSaved(walkerOn(machine, { saved, actions }))).unchecked.map(
+    (await checkSaved(explorerOn(machine, { saved, actions }))).unchecked.map(
       ({ line, cause, kind }) => `${line.line} ${kind}: ${cause}`,
     );
   expect(await causesIn({ ...ORDER, paid: { cancel: "gone" } }, ACTIONS)).toEqual([
@@ -112,15 +112,15 @@ test.for<[string, StepOutcome, StepOutcome, string]>([
     { after: ["pay"], steps: { [name]: was } },
   ];
   const changes = outcome === "runs" ? [{ kind: "update", place: "orders", cells: {} } as const] : [];
-  const facts = (_: Step, { path }: Visit) => path.length > 0 && { outcome, changes, moves: [] };
-  const { lost, unbooked } = await checkSaved(walkerOn(ORDER, { saved, facts }));
+  const facts = (_: Step, { path }: State) => path.length > 0 && { outcome, changes, moves: [] };
+  const { lost, unbooked } = await checkSaved(explorerOn(ORDER, { saved, facts }));
   const levels = [...lost.map(({ isAsked }) => (isAsked ? "asks" : "fails")), ...unbooked.map(() => "asks")];
   expect(levels.join() || "passes").toBe(result);
 });
 
 test("a booking that a step never had asks, even if the step comes twice", async () => {
   const saved = [[], ["pay"]].map((after) => ({ after, steps: { pay: "runs" as const } }));
-  expect((await checkSaved(walkerOn(PAYS_AGAIN, { saved }))).lost).toMatchObject([
+  expect((await checkSaved(explorerOn(PAYS_AGAIN, { saved }))).lost).toMatchObject([
     { isAsked: true },
     { isAsked: true },
   ]);
@@ -131,8 +131,8 @@ test.for([
   ["cancel", 1, []],
 ] as const)("a refusal that `%s` has lifted is a guard only while that step exists", async ([first, count, kinds]) => {
   const saved = [refusing([], "pay"), { after: [first], steps: { pay: "runs" as const } }];
-  const walker = walkerOn({}, { saved, facts: () => ({ outcome: "runs" }) });
-  const { lost, unchecked } = await checkSaved(walker);
+  const explorer = explorerOn({}, { saved, facts: () => ({ outcome: "runs" }) });
+  const { lost, unchecked } = await checkSaved(explorer);
   expect([lost.length, unchecked.map(({ kind }) => kind)]).toEqual([count, kinds]);
 });
 
@@ -171,7 +171,7 @@ test("a huge amount that has shrunk below a fixed limit fails no line", async ()
 
 test("a saved limit may rise, but not vanish", async () => {
   const saved = [refusing(["pay up to its limit"], "pay")];
-  const facts = (_: Step, { path }: Visit) => path.length >= 30 && { outcome: "refused" as const };
+  const facts = (_: Step, { path }: State) => path.length >= 30 && { outcome: "refused" as const };
   expect(await lostIn(PAYS_AGAIN, { saved, facts })).toBe(0);
   expect(await lostIn(PAYS_AGAIN, { saved })).toBe(1);
 });
@@ -179,37 +179,40 @@ test("a saved limit may rise, but not vanish", async () => {
 test.for<[string, string[], string, boolean, string]>([
   ["passes if it shows a second sale", ["pay", "pay"], "orders", false, "0 lost, 0 open"],
   ["is undecided after a single sale", ["pay"], "orders", false, "0 lost, 1 open"],
-  ["is undecided if the supply is in another row", ["pay"], "wallets", false, "0 lost, 1 open"],
+  ["is undecided if the resource is in another row", ["pay"], "wallets", false, "0 lost, 1 open"],
   ["fails if the sale marks its object", ["pay"], "wallets", true, "1 lost, 0 open"],
 ])("with more stock, an older line of a sold-out object %s", async ([, after, place, isMarked, result]) => {
-  const transitions = isMarked ? [{ place: "orders", row: "1", column: "paid", from: "0", to: "1" }] : [];
-  const facts = (_: Step, { path }: Visit) =>
-    path.some(({ step }) => step.room) ? { outcome: "refused" as const } : { transitions };
+  const cellChanges = isMarked ? [{ place: "orders", row: "1", column: "paid", from: "0", to: "1" }] : [];
+  const facts = (_: Step, { path }: State) =>
+    path.some(({ step }) => step.headroom) ? { outcome: "refused" as const } : { cellChanges };
   const machine = { new: { pay: "new" }, 1: { pay: "1" } };
-  const walker = walkerOn(machine, { actions: ["pay"], saved: [refusing(after, "pay")], facts });
-  const action = Object.assign(walker.kind.actions[0] as ObjectAction, { object: { place: "orders" } });
-  walker.supplies.set(action, { sure: [{ place } as Supply], possible: [] });
-  const { lost, unchecked } = await checkSaved(walker);
+  const explorer = explorerOn(machine, { actions: ["pay"], saved: [refusing(after, "pay")], facts });
+  const action = Object.assign(explorer.kind.actions[0] as ObjectAction, { object: { place: "orders" } });
+  explorer.resources.set(action, { sure: [{ place } as Resource], possible: [] });
+  const { lost, unchecked } = await checkSaved(explorer);
   expect(`${lost.length} lost, ${unchecked.length} open`).toBe(result);
 });
 
-test("the search tests each supply once with too little room", async () => {
-  const walker = walkerOn(PAYS_AGAIN, { actions: ["pay"] });
-  walker.supplies.set(walker.kind.actions[0] as ObjectAction, { sure: [{ site: "a.b" } as Supply], possible: [] });
-  await searchOf(walker);
-  expect(walker.passages.filter(({ step }) => step.name === "pay with too little a.b")).toHaveLength(1);
+test("the search tests each resource once with too little room", async () => {
+  const explorer = explorerOn(PAYS_AGAIN, { actions: ["pay"] });
+  explorer.resources.set(explorer.kind.actions[0] as ObjectAction, {
+    sure: [{ site: "a.b" } as Resource],
+    possible: [],
+  });
+  await searchOf(explorer);
+  expect(explorer.transitions.filter(({ step }) => step.name === "pay with too little a.b")).toHaveLength(1);
 });
 
 test.for([
   ["id=10713", 0],
   ["id=10713&cents=5", 1],
 ] as const)("a saved huge amount that ?%s cannot carry leaves %i lines unchecked", async ([query, count]) => {
-  const walker = walkerOn(ORDER, { actions: ["pay"], saved: [refusing([], "pay with a huge amount")] });
+  const explorer = explorerOn(ORDER, { actions: ["pay"], saved: [refusing([], "pay with a huge amount")] });
   const states = [{ tables: new Map([["orders", tableOf([{ id: "10713" }], ["id"])]]) }];
-  Object.assign(walker.kind.actions[0]?.request ?? {}, {
+  Object.assign(explorer.kind.actions[0]?.request ?? {}, {
     request: { method: "POST", path: `/pay?${query}`, headers: {}, body: "" },
     before: { states, spread: { floor: 10_000, usualFirsts: new Map([["orders", 1]]) } },
   });
-  walker.take = async () => undefined;
-  expect((await checkSaved(walker)).unchecked).toHaveLength(count);
+  explorer.take = async () => undefined;
+  expect((await checkSaved(explorer)).unchecked).toHaveLength(count);
 });

@@ -5,7 +5,7 @@
  *
  * 1. added-calls.ts lists the calls in edited code. The hooks of the service report each one when it first runs.
  * 2. After the recording, call-effects.ts finds that `book` writes `wallets`.
- * 3. The hooks go on watching that call during the trials, because an error may reach a block that no clean play does.
+ * 3. The hooks go on watching that call during the trials, because an error may reach a block that no baseline does.
  * 4. It never runs, so it becomes a question. block-names.ts gives it the name by which the owner can accept it.
  */
 import { grouped } from "../../../core/grouped.ts";

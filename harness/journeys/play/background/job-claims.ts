@@ -25,7 +25,7 @@ export class JobClaims {
   readonly #points: readonly ObservedStep[];
   readonly #claims: JobClaim[] = [];
 
-  /** `points` are the steps of a clean play. */
+  /** `points` are the steps of a baseline. */
   constructor(points: readonly ObservedStep[]) {
     this.#points = points;
   }

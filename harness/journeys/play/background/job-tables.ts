@@ -1,5 +1,5 @@
 /**
- * Recognises a queue in SQL by the steps of a clean play: a poll commits a claim in a table that the request never
+ * Recognises a queue in SQL by the steps of a baseline: a poll commits a claim in a table that the request never
  * reads, and the job then does its work somewhere else.
  */
 import type { StateChange } from "../../../model/run/state-changes.ts";

@@ -9,7 +9,7 @@ import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { inTurn, trialOf } from "../../../model/run/trial-steps.ts";
 import { valueFor } from "../../../model/target/journeys.ts";
 import { redacted } from "../../../model/target/secrets.ts";
-import type { DoubledCall } from "../clean/noise.ts";
+import type { DoubledCall } from "../baselines/noise.ts";
 import { groupOf } from "../recorded-group.ts";
 import type { Played, TrialPlayer } from "../trial-player.ts";
 

@@ -9,7 +9,7 @@ import type { StateChange } from "../../../model/run/state-changes.ts";
 import { baseNameOf, isInRedis } from "../../../model/run/writes.ts";
 import { until } from "../../../service/until.ts";
 import { ANY_TABLE } from "../background/polls.ts";
-import type { CleanPlay } from "../clean/baselines.ts";
+import type { Baseline } from "../baselines/baselines.ts";
 import { AGES_MS } from "../ending/ending.ts";
 import { hasKill } from "../findings.ts";
 import type { Play } from "../play.ts";
@@ -53,7 +53,7 @@ export async function placeOfStoredWork(setting: RouteSetting, wrong: Wrong): Pr
 }
 
 /** The tables in which the trial left a row in an intermediate state, which the baseline goes on to update or delete. */
-function unfinishedPlaces(setting: RouteSetting, { end }: Play, { trial, points }: CleanPlay): readonly string[] {
+function unfinishedPlaces(setting: RouteSetting, { end }: Play, { trial, points }: Baseline): readonly string[] {
   const isAt = (place: string) => (one: StateChange) => one.place === place;
   const isRemoved = (place: string): boolean =>
     !trial.end.changes.some(isAt(place)) &&

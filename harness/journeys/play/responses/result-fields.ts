@@ -1,5 +1,5 @@
 /**
- * Learns by experiment which response fields are the result of a route. Two clean plays with different id counters show
+ * Learns by experiment which response fields are the result of a route. Two baselines with different id counters show
  * which values are generated, and where they are stored. A clean repeat then shows which of them are only trace ids.
  */
 
@@ -97,13 +97,13 @@ export class ResultFields {
     this.all = results.sort((one, other) => Number(!one.idIn) - Number(!other.idIn));
   }
 
-  /** Lists the fields of a response whose id names no row of `now`, although it does in a clean play. */
+  /** Lists the fields of a response whose id names no row of `now`, although it does in a baseline. */
   unstoredIn(outcome: Outcome, now: Checkpoint): readonly string[] {
     const [values, tables] = [valuesOf(outcome), tablesIn(now)];
     return this.all.flatMap(({ field, idIn }) => {
       const value = values.get(field);
       if (idIn === undefined || value === undefined) return [];
-      // Serial ids of several tables may be equal in the clean plays, so any of those tables counts.
+      // Serial ids of several tables may be equal in the baselines, so any of those tables counts.
       const homes = this.#candidates.find((one) => one.field === field)?.homes.filter(({ isId }) => isId) ?? [];
       const isStored = homes.some(({ place }) => {
         const rows = tables.get(place)?.rows ?? new Map();

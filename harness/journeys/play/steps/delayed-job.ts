@@ -24,7 +24,7 @@ export async function sendBeforeJob(
   const { gate } = play.target;
   const { promise, resolve } = deferred();
   const { controlRuns, learnt } = play.setting;
-  const delayMs = members.reduce((ms, one) => ms + 3 * controlRuns.cleanMsOf(one) + learnt.quietMs, DELAY_MS_MAX);
+  const delayMs = members.reduce((ms, one) => ms + 3 * controlRuns.baselineMsOf(one) + learnt.quietMs, DELAY_MS_MAX);
   const timer = setTimeout(resolve, delayMs);
   gate.pollsWaitFor = promise;
   await until(() => gate.open.flights.size === 0, DELAY_MS_MAX / 4);

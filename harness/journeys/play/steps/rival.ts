@@ -73,7 +73,7 @@ export class Rival {
       // Avoid an unhandled rejection. The caller awaits `ended` later, and gets the error there.
       this.ended.catch(() => undefined);
     }
-    const tookMs = member === undefined ? 0 : controlRuns.cleanMsOf(member);
+    const tookMs = member === undefined ? 0 : controlRuns.baselineMsOf(member);
     const progress = new RivalProgress(play, replica, HOLD_MS.least + 2 * tookMs, this.#isFirst ? member : undefined);
     let job: RivalJob | undefined;
     const hasJobStopped = (): boolean => {

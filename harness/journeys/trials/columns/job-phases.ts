@@ -28,7 +28,7 @@ export function forJobsToo(phase: ListedPhase): ListedPhase {
   const applies = FOR_JOBS.includes(title);
   return {
     ...phase,
-    size: (clean) => (applies || !clean.route.request.job ? size(clean) : 0),
+    size: (baseline) => (applies || !baseline.route.request.job ? size(baseline) : 0),
     play: async (route, ...rest) => {
       const [{ job }, name] = [route.request, { situation, id: title }];
       if (job && !applies) return route.run.candidates.settle(name, NO_CLIENT);

@@ -4,7 +4,7 @@
  *
  * Take the cell `errors` of `POST /orders`, which inserts an order, calls a provider, and commits.
  *
- * 1. `size` counts the trials from the steps of the clean play, so the list is known before it begins.
+ * 1. `size` counts the trials from the steps of the baseline, so the list is known before it begins.
  * 2. errors/candidates.ts makes a plan for each of these steps, such as "the call fails".
  * 3. errors/step-errors.ts passes each plan to `run.try`, and `play/` executes it.
  * 4. The cell gets its tick when no candidate is open. schedule/ decides which cell goes next.

@@ -5,7 +5,7 @@ import type { Handler } from "../../plans/route-plans.ts";
 import type { JourneyRoute, Phase } from "../journey-route.ts";
 
 /** What is known about a route before any trial, from one run of its request without races or faults. */
-export interface CleanFacts {
+export interface BaselineFacts {
   readonly route: JourneyRoute;
   readonly isQuick: boolean;
   /** The request's statements and calls, and those of its background job unless another route tests that job. */
@@ -24,14 +24,14 @@ export interface ListedPhase {
    * Estimates how many trials this phase runs on a route. 0.1 means that about one route in ten gets a trial.
    * A phase of size 0 runs before all other phases, and only records why it has no trials.
    */
-  readonly size: (clean: CleanFacts) => number;
+  readonly size: (baseline: BaselineFacts) => number;
   /**
    * The estimated cost of one trial, including its preparation, baselines, and waits.
    * The unit is one plain run of the request. The scheduler later measures the real cost.
    */
   readonly effort?: number;
   /** Whether this phase joins the first round over all routes, which plays the trials most likely to find a defect. */
-  readonly hasOpening?: (clean: CleanFacts) => boolean;
+  readonly hasOpening?: (baseline: BaselineFacts) => boolean;
   /** The phase runs last, because it needs the slow search for the states of objects, such as a paid order. */
   readonly searches?: true;
   /** The titles of the phases in other columns that must run first, because this phase needs their results. */

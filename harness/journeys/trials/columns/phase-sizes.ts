@@ -1,16 +1,16 @@
 /** Size estimates and options that the phases of several columns share. */
 
-import type { CleanFacts, ListedPhase } from "./listed-phase.ts";
+import type { BaselineFacts, ListedPhase } from "./listed-phase.ts";
 
 /** The estimated trials per route for a phase that applies to few routes, if we cannot predict which routes. */
 export const RARE = 0.1;
 export const rare = (): number => RARE;
 export const always = (): boolean => true;
-export const ifOnce = (size: number) => (clean: CleanFacts) => (clean.isOnce ? size : 0);
-export const ifKey = (size: number) => (clean: CleanFacts) => (clean.hasKey ? size : 0);
-export const hasJob = ({ handler }: CleanFacts): boolean => handler.points.some(({ at }) => at.isLate);
+export const ifOnce = (size: number) => (baseline: BaselineFacts) => (baseline.isOnce ? size : 0);
+export const ifKey = (size: number) => (baseline: BaselineFacts) => (baseline.hasKey ? size : 0);
+export const hasJob = ({ handler }: BaselineFacts): boolean => handler.points.some(({ at }) => at.isLate);
 /** Estimates a phase's size: `size` trials with `--quick`, and four times as many in a full run. */
-export const scaled = (size: number) => (clean: CleanFacts) => (clean.isQuick ? size : 4 * size);
+export const scaled = (size: number) => (baseline: BaselineFacts) => (baseline.isQuick ? size : 4 * size);
 
 /**
  * The options of the phases that explore the states of objects.

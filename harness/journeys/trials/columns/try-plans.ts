@@ -3,7 +3,7 @@ import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { candidateIdOf, type PlannedTrial, settled, toPlay } from "../../plans/planned-trial.ts";
 import type { Handler } from "../../plans/route-plans.ts";
 import { mayUse } from "../../plans/route-plans.ts";
-import type { Start } from "../../play/clean/baselines.ts";
+import type { Start } from "../../play/baselines/baselines.ts";
 import { isInJob } from "../../play/findings.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import type { Extent } from "../journey-route.ts";

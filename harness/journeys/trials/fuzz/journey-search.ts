@@ -12,8 +12,8 @@
 import { counted } from "../../../core/counted.ts";
 import { randomOf } from "../../../core/random.ts";
 import type { JourneyFuzz } from "../../../model/run/route-choice.ts";
-import { ControlLost } from "../../play/clean/control.ts";
-import { expiredTokenIn } from "../../play/clean/expired-token.ts";
+import { ControlLost } from "../../play/baselines/control.ts";
+import { expiredTokenIn } from "../../play/baselines/expired-token.ts";
 import { hasKill } from "../../play/findings.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { SignedOut } from "../../play/service/sign-ins.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { StateChange } from "../../../model/run/state-changes.ts";
-import type { Start } from "../../play/clean/baselines.ts";
+import type { Start } from "../../play/baselines/baselines.ts";
 import type { FixedRequest } from "../../play/route-requests.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import type { BuiltRival } from "../experiments/rivals/build-rival.ts";

@@ -9,7 +9,7 @@ export type Describe = (route: JourneyRoute, trials: readonly RouteTrial[]) => R
 
 export interface ProgressNotes {
   addEnvironment(environment: object, describe: Describe): void;
-  /** Registers a route, and gives it the results of earlier runs. Call this after its clean plays. */
+  /** Registers a route, and gives it the results of earlier runs. Call this after its baselines. */
   addRoute(route: JourneyRoute): void;
   of(route: JourneyRoute): Milestones;
   /** Returns the parts of the current phase that no earlier run has finished. */

@@ -17,7 +17,7 @@ function agendaOf(names: readonly string[], sizes: Record<string, number> = SIZE
   const agenda = new Agenda({} as KeyChecks, undefined);
   const routes = names.map((name) => {
     const list = agenda.listOf(name);
-    list.cleanMs = 100;
+    list.baselineMs = 100;
     for (const one of PHASES) list.sizes.set(one, sizes[one.title] ?? 0);
     for (const { title } of PHASES) if (!(title in sizes)) list.done.add(title);
     return { run: { name }, request: { request: { method: "POST" } } } as JourneyRoute;

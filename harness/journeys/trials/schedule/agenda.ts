@@ -184,7 +184,7 @@ export class Agenda {
     return Math.max(...SITUATION_IDS.map(upTo));
   }
 
-  /** The time for a route whose clean plays have not run yet. Those with the most at stake have had theirs. */
+  /** The time for a route whose baselines have not run yet. Those with the most at stake have had theirs. */
   get usualRouteMs(): number {
     const known = [...this.#lists].filter(([, { sizes }]) => sizes.size > 0);
     return known.reduce((sum, [route]) => sum + this.leftMsOf(route), 0) / (known.length + 1);

@@ -4,7 +4,7 @@
  */
 
 import type { CellGap } from "../../../model/run/scorecard.ts";
-import { unseenInWords } from "../../play/clean/blind-spots.ts";
+import { unseenInWords } from "../../play/baselines/blind-spots.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 
 const UNKNOWN_WORKER: CellGap = {

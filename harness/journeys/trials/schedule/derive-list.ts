@@ -1,8 +1,8 @@
-/** Derives the lists of a route's cells from its clean play. */
+/** Derives the lists of a route's cells from its baseline. */
 
 import { isPage } from "../../record/journey-requests.ts";
 import { PHASES } from "../columns/list.ts";
-import type { CleanFacts, ListedPhase } from "../columns/listed-phase.ts";
+import type { BaselineFacts, ListedPhase } from "../columns/listed-phase.ts";
 import { hasOwnKey, type JourneyRoute } from "../journey-route.ts";
 import type { Agenda } from "./agenda.ts";
 import { isPhaseChosen } from "./chosen-phases.ts";
@@ -26,7 +26,7 @@ export async function deriveList({ agenda, routes }: Listing, route: JourneyRout
   const { points } = await baselines.of([run.name]);
   const hasJob = points.some(({ at }) => at.isLate);
   const restartMs = plays.restoring.restarts ? agenda.costs.restartMs : 0;
-  list.cleanMs = AROUND_REQUEST_MS + (await baselines.of([run.name, run.name])).tookMs / 2 + restartMs;
+  list.baselineMs = AROUND_REQUEST_MS + (await baselines.of([run.name, run.name])).tookMs / 2 + restartMs;
   const urgency = urgencyOf(request, all);
   list.weight = Math.max(list.weight, 1 + urgency);
   list.isLast = urgency < 0 || isPage(request) || run.writesOnlyRecords;
@@ -34,7 +34,7 @@ export async function deriveList({ agenda, routes }: Listing, route: JourneyRout
     for (const one of [...earlierRoutes(route, [...routes.values()]).filter(mayOwnJob), route]) await learnJob(one.run);
   const owner = isQuick && hasJob ? await jobOwnerOf(route, [...routes.values()]) : undefined;
   const own = points.filter(({ at }) => !owner || !at.isLate);
-  const clean: CleanFacts = {
+  const baseline: BaselineFacts = {
     route,
     isQuick,
     handler: { member: run.name, points: own },
@@ -46,11 +46,11 @@ export async function deriveList({ agenda, routes }: Listing, route: JourneyRout
   const getsAll = gets(route, {}, isQuick);
   const sizeOf = (phase: ListedPhase): number => {
     if (!isPhaseChosen(phase, agenda.choice) || !(getsAll || gets(route, phase, isQuick))) return 0;
-    return phase.needsAllRoutes && !agenda.isSurveyed ? UNKNOWN_SIZE : phase.size(clean);
+    return phase.needsAllRoutes && !agenda.isSurveyed ? UNKNOWN_SIZE : phase.size(baseline);
   };
   if (list.sizes.size === 0 && !isPage(request))
     for (const phase of PHASES)
-      if (phase.hasOpening?.(clean) && sizeOf(phase) > 0 && !list.openedEarlier.includes(phase.title))
+      if (phase.hasOpening?.(baseline) && sizeOf(phase) > 0 && !list.openedEarlier.includes(phase.title))
         list.openings.add(phase);
   for (const phase of PHASES) list.sizes.set(phase, sizeOf(phase));
 }

@@ -102,12 +102,13 @@ export class JourneyRun {
 
   /**
    * Records the test for the first time, and runs the baselines. `onRecorded` receives the number of routes that seem
-   * to write, and that get more than their repeat. `onClean` is called after each batch of baselines, with all routes that are ready so far.
+   * to write, and that get more than their repeat. `onBaselines` is called after each batch of baselines, with all
+   * routes that are ready so far.
    */
   async begin(
     isWanted: Choice,
     onRecorded: (routes: number) => void,
-    onClean?: (routes: readonly JourneyRoute[]) => Promise<void>,
+    onBaselines?: (routes: readonly JourneyRoute[]) => Promise<void>,
   ): Promise<void> {
     const all = await this.#recordRequests();
     await this.onRequests?.(all);
@@ -133,7 +134,7 @@ export class JourneyRun {
       );
       this.#sortRoutes(all);
       names.push(...stretch.map(({ name }) => name));
-      await onClean?.(names.flatMap((name) => this.#routes.get(name) ?? []));
+      await onBaselines?.(names.flatMap((name) => this.#routes.get(name) ?? []));
     }
     this.#waiting = [];
     this.compareRepeats();

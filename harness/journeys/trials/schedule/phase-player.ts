@@ -1,8 +1,8 @@
 /** Plays one turn of a phase on a route, and keeps its trials only if the recorded request still works. */
 
+import { ControlLost } from "../../play/baselines/control.ts";
+import { expiredTokenIn } from "../../play/baselines/expired-token.ts";
 import type { CandidateName } from "../../play/candidate-log.ts";
-import { ControlLost } from "../../play/clean/control.ts";
-import { expiredTokenIn } from "../../play/clean/expired-token.ts";
 import { SignedOut } from "../../play/service/sign-ins.ts";
 import { LEFT_BY_QUICK } from "../columns/common-gaps.ts";
 import { PHASES } from "../columns/list.ts";

@@ -6,7 +6,7 @@
  */
 import { Failure } from "../../../core/fail.ts";
 import { routesOfSaved, type SavedFailures, type SavedTrial } from "../../../model/run/route-choice.ts";
-import { ControlLost } from "../../play/clean/control.ts";
+import { ControlLost } from "../../play/baselines/control.ts";
 import { SignedOut } from "../../play/service/sign-ins.ts";
 import { PHASES } from "../columns/list.ts";
 import type { ListedPhase } from "../columns/listed-phase.ts";
@@ -65,7 +65,7 @@ export class Recheck {
       this.#unprepared.set(trial, `the test no longer sends ${trial.request}`);
       await this.#on(trial.request, async (route) => {
         await route.run.control();
-        if (!trial.plan.isOfRules) await route.run.tryCleanBreaches();
+        if (!trial.plan.isOfRules) await route.run.tryBaselineBreaches();
         if (!(await this.#prepare(route, trial))) return;
         for (let left = this.#saved.times; left > 0 && !hasFailed; left -= 1)
           hasFailed = await failsAgain(route.run, trial);

@@ -2,7 +2,7 @@
  * Restarts the service for routes whose recorded request cannot be reproduced.
  * The cause may be in-memory state, which restoring a checkpoint does not reset.
  */
-import { expiredTokenIn } from "../../play/clean/expired-token.ts";
+import { expiredTokenIn } from "../../play/baselines/expired-token.ts";
 import { playWriter, type Writer } from "../../record/find-writers.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import type { JourneyRun } from "./journey-run.ts";

@@ -32,7 +32,7 @@ export class Rounds {
   }
 
   /**
-   * Plays the first trials of new routes. Call this after each clean play. It records what cannot occur, and plays the
+   * Plays the first trials of new routes. Call this after each baseline. It records what cannot occur, and plays the
    * repeats. A route with a key, an amount, or a call also gets its likeliest duplicate.
    */
   async open(routes: readonly JourneyRoute[]): Promise<void> {

@@ -9,8 +9,8 @@ import { SharedParts } from "./shared-parts.ts";
 
 const BY_TITLE = new Map(PHASES.map((one) => [one.title, one]));
 
-/** The time of the clean play weighs as much as this many measured plays. */
-const CLEAN_PLAYS = 10;
+/** The time of the baseline weighs as much as this many measured plays. */
+const BASELINE_WEIGHT = 10;
 /** One measurement counts as at most this many times what was expected. */
 export const SLOWER_MAX = 3;
 
@@ -50,7 +50,7 @@ export class RouteList {
   /** The scorecard column of each trial that earlier runs have played. */
   playedEarlier: readonly SituationId[] = [];
   readonly findings = new Findings();
-  /** About how many trials each phase has. Absent until the route has had its clean plays. */
+  /** About how many trials each phase has. Absent until the route has had its baselines. */
   readonly sizes = new Map<ListedPhase, number>();
   /** The phases whose opening (the trials most likely to find a defect) has not run yet. */
   readonly openings = new Set<ListedPhase>();
@@ -60,8 +60,8 @@ export class RouteList {
   readonly busy = new Set<SituationId>();
   /** How many environments help with a part right now. */
   helpers = 0;
-  /** About how long a clean play of the route has taken. */
-  cleanMs = 0;
+  /** About how long a baseline of the route has taken. */
+  baselineMs = 0;
   /** What is at stake, compared with other routes. */
   weight = 1;
   /** Whether all other routes go first, as for a page view or a sign-up. */
@@ -92,7 +92,7 @@ export class RouteList {
 
   /** About how long one play of the route takes. */
   get playMs(): number {
-    return (this.#played.ms + CLEAN_PLAYS * this.cleanMs) / (this.#played.count + CLEAN_PLAYS);
+    return (this.#played.ms + BASELINE_WEIGHT * this.baselineMs) / (this.#played.count + BASELINE_WEIGHT);
   }
 
   /** Takes the time of a turn. The waits of one failure must not pass for the pace of all trials. */

@@ -37,7 +37,7 @@ export class Survey {
    * Runs the baselines of a group of requests, and of the requests that its trials depend on: the first one that starts
    * the same background job, and those that share its snapshot entry.
    */
-  async play(stretch: Stretch, hasSnapshot: boolean, playClean: (one: Stretch) => Promise<unknown>): Promise<void> {
+  async play(stretch: Stretch, hasSnapshot: boolean, playBaselines: (one: Stretch) => Promise<unknown>): Promise<void> {
     const writing = this.#writing;
     const needed = stretch
       .filter((own) => writing.includes(own))
@@ -47,7 +47,7 @@ export class Survey {
       ]);
     for (const one of this.#open) {
       if (one !== stretch && !one.some((request) => needed.includes(request))) continue;
-      await playClean(one);
+      await playBaselines(one);
       this.#open.delete(one);
     }
   }

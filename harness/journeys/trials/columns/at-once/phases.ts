@@ -11,10 +11,10 @@ export const AT_ONCE: CellList["phases"] = [
   {
     title: "held duplicates",
     play: tryDuplicates,
-    size: (clean) =>
+    size: (baseline) =>
       RARE +
-      toPlay(heldTrials(clean.handler, clean.handler, clean.isQuick)).length +
-      (hasJob(clean) ? toPlay(jobRaces(clean.handler, clean.isQuick)).length : 0),
+      toPlay(heldTrials(baseline.handler, baseline.handler, baseline.isQuick)).length +
+      (hasJob(baseline) ? toPlay(jobRaces(baseline.handler, baseline.isQuick)).length : 0),
     hasOpening: always,
     testsJob: true,
     scenarios: [

@@ -30,11 +30,16 @@ export const tryDatabaseCrash: Phase = async (route, { isQuick }) => {
   if (database?.crash === undefined) return leaveOpen("that needs a PostgreSQL that Idemproof starts");
   if (plays.losesMemory) return leaveOpen("the service keeps its state in memory");
   if (run.hasFailed("repeat") || run.hasFailed("late-repeat")) return leaveOpen(AFTER_FAILURE);
-  const story = `after ${name} and a crash`;
-  checkpoints.set(story, await afterCrash(route));
+  const initialState = `after ${name} and a crash`;
+  checkpoints.set(initialState, await afterCrash(route));
   const words = `${name} again, after a crash of the database`;
   await run.try(
-    sequenceTrial("repeat", [name], { story, start: { after: name, hasCrashed: true }, expects: [[]], words }),
+    sequenceTrial("repeat", [name], {
+      story: initialState,
+      start: { after: name, hasCrashed: true },
+      expects: [[]],
+      words,
+    }),
   );
 };
 

@@ -44,7 +44,7 @@ export const ERRORS: CellList["phases"] = [
   {
     title: "declines",
     play: tryDeclines,
-    size: (clean) => ifOnce(clean.calls + RARE)(clean),
+    size: (baseline) => ifOnce(baseline.calls + RARE)(baseline),
     scenarios: ["declined-charge"],
   },
   {

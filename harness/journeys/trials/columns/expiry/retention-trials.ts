@@ -136,8 +136,10 @@ async function lateKey(route: JourneyRoute, retentionMs: number, waitMs: number)
 async function repeatWithin(route: JourneyRoute, retentionMs: number, waitMs: number): Promise<void> {
   const { name } = route.request;
   const { agedMs, checkpoint } = await lateKey(route, retentionMs, waitMs);
-  const story = `long after ${name}`;
-  route.checkpoints.set(story, checkpoint);
+  const initialState = `long after ${name}`;
+  route.checkpoints.set(initialState, checkpoint);
   const words = `${name} again, within a retention of ${spanText(retentionMs)}`;
-  await route.run.try(sequenceTrial("repeat", [name], { story, start: { after: name, agedMs }, expects: [[]], words }));
+  await route.run.try(
+    sequenceTrial("repeat", [name], { story: initialState, start: { after: name, agedMs }, expects: [[]], words }),
+  );
 }

@@ -82,8 +82,8 @@ export function keyOwners(request: JourneyRequest, all: readonly JourneyRequest[
 export function inPlaceOf(route: JourneyRoute, donor: JourneyRequest, other: FixedRequest): readonly TrialPlan[] {
   // Skip a service that keeps state in memory, because a checkpoint from later in the test cannot restore that state.
   if (route.plays.losesMemory || !laterThan(route).includes(donor) || !haveOneUser(donor, route.request)) return [];
-  const story = `before ${donor.name}`;
-  route.checkpoints.set(story, donor.before);
+  const initialState = `before ${donor.name}`;
+  route.checkpoints.set(initialState, donor.before);
   const sent = [join(route, other)];
-  return [sequenceTrial("variation", sent, { story, expects: [[], sent] })];
+  return [sequenceTrial("variation", sent, { story: initialState, expects: [[], sent] })];
 }

@@ -27,7 +27,7 @@ import { bookedInTurn, type ReadyFlows } from "../../experiments/flows/flow-orde
 import { type Flow, flowOf, flowsTo } from "../../experiments/flows/flows.ts";
 import { memberOf } from "../../experiments/flows/running-flow.ts";
 import { isFartherThan, secondCustomersOf } from "../../experiments/flows/second-customers.ts";
-import { interleave, readyFlows, storyOf } from "../../experiments/flows/two-flows.ts";
+import { initialStateOf, interleave, readyFlows } from "../../experiments/flows/two-flows.ts";
 import { recordingOf } from "../../experiments/rivals/recording.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
 import { conflictFactsOf } from "./pairs.ts";
@@ -74,7 +74,7 @@ export async function prepareFlows(route: JourneyRoute, { steps, second, edit }:
     steps.map((name) => facts.recording.named(name)),
     facts,
   );
-  const plain = await ready(route, storyOf(flow, second), () => readyFlows(route, flow, second));
+  const plain = await ready(route, initialStateOf(flow, second), () => readyFlows(route, flow, second));
   const two = edit && typeof plain !== "string" ? await readyAtLimit(plain, edit) : plain;
   if (typeof two === "string")
     throw new Failure("usage", `the flow from ${flow.early.name} no longer works, because ${two}: run all of it again`);
@@ -85,7 +85,7 @@ async function tryFlow(route: JourneyRoute, flow: Flow): Promise<FlowResult> {
   const [problems, whole, played]: [string[], SecondCustomer[], ReadyFlows[]] = [[], [], []];
   for (const second of secondCustomersOf(flow, recording)) {
     if (whole.some((other) => isFartherThan(second, other, recording))) continue;
-    const two = await ready(route, storyOf(flow, second), () => readyFlows(route, flow, second));
+    const two = await ready(route, initialStateOf(flow, second), () => readyFlows(route, flow, second));
     if (typeof two === "string") {
       problems.push(two);
       continue;
@@ -123,14 +123,14 @@ async function trySplits(two: ReadyFlows): Promise<"failed" | "both" | "one"> {
 }
 
 function readyAtLimit(two: ReadyFlows, edit: NonNullable<FlowPlan["edit"]>): Promise<ReadyFlows | string> {
-  return ready(two.route, `${two.story} ${edit.words}`, () => atLimit(two, edit));
+  return ready(two.route, `${two.initialState} ${edit.words}`, () => atLimit(two, edit));
 }
 
 async function ready({ run, requests }: JourneyRoute, id: string, build: () => Promise<ReadyFlows | string>) {
   const two = readyIn(run).get(id) ?? (await build());
   readyIn(run).set(id, two);
   if (typeof two === "string") return two;
-  flowSendersOf(requests).set(two.story, async (play, { split }) => {
+  flowSendersOf(requests).set(two.initialState, async (play, { split }) => {
     const flows = await interleave(two, play, split);
     if (flows) play.end.flows = flows;
     await play.look();
@@ -139,12 +139,12 @@ async function ready({ run, requests }: JourneyRoute, id: string, build: () => P
   return two;
 }
 
-function planOf({ route, flow: { steps, places }, second, story, edit }: ReadyFlows, split: number): TrialPlan {
+function planOf({ route, flow: { steps, places }, second, initialState, edit }: ReadyFlows, split: number): TrialPlan {
   const first = steps.map((step) => memberOf(step, "first"));
   const members = first.toSpliced(split, 0, ...steps.map((step) => memberOf(step, "second")));
   const names = steps.map(({ name }) => name);
   return sequenceTrial("variation", members, {
-    story,
+    story: initialState,
     phrases: names.toSpliced(split, 0, `a whole second flow${edit ? ` ${edit.words}` : ""}`),
     expects: [[]],
     flow: { steps: names, second, split, ...(edit && { edit }) },

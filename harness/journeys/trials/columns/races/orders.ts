@@ -5,7 +5,7 @@
 
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
-import type { Changes } from "../../../play/clean/comparison.ts";
+import type { Changes } from "../../../play/baselines/comparison.ts";
 import { sets } from "../../experiments/rivals/conflicts.ts";
 
 /**
@@ -16,7 +16,7 @@ import { sets } from "../../experiments/rivals/conflicts.ts";
  */
 export type Orders = "independent" | "equal" | "different";
 
-interface CleanPair {
+interface BaselinePair {
   readonly alone: readonly [Changes, Changes];
   readonly inTurn: readonly [Changes, Changes];
   readonly hasRefusal: boolean;
@@ -25,7 +25,7 @@ interface CleanPair {
   readonly steps: readonly ObservedStep[];
 }
 
-export function ordersOf(pair: CleanPair, isEqual: (one: Changes, other: Changes) => boolean): Orders {
+export function ordersOf(pair: BaselinePair, isEqual: (one: Changes, other: Changes) => boolean): Orders {
   const { alone, inTurn, steps } = pair;
   const agree = (one: Changes, other: Changes): boolean => isEqual(withoutJobs(one, steps), withoutJobs(other, steps));
   const insertsIn = (changes: Changes) => changes.filter(({ kind }) => kind === "insert" || kind === "call");

@@ -184,7 +184,8 @@ async function withFreshCustomers<Result>(route: JourneyRoute, work: () => Promi
     } catch (error) {
       if (!(error instanceof UnsteadyRival)) throw error;
       const { rival, start } = error.rivals;
-      const isUsed = (story?: string): boolean => story === undefined || run.trials.some((one) => one.story === story);
+      const isUsed = (initialState?: string): boolean =>
+        initialState === undefined || run.trials.some((one) => one.story === initialState);
       baselines.forget(({ sent, story }) => story === start.story && (sent.includes(rival) || !isUsed(story)));
       level = ALIAS_LEVELS[level ? ALIAS_LEVELS.indexOf(level) + 1 : 0];
       if (level === undefined) return { result: "unbuilt", reason: error.message } as const;

@@ -6,7 +6,7 @@ import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { type PlannedTrial, settled } from "../../../plans/planned-trial.ts";
 import { afterFirstEffect, type Handler, twoJobTrials } from "../../../plans/route-plans.ts";
-import type { Start } from "../../../play/clean/baselines.ts";
+import type { Start } from "../../../play/baselines/baselines.ts";
 import type { FixedRequest } from "../../../play/route-requests.ts";
 import { headerParts } from "../../../record/identity/request-parts.ts";
 import { isRefusedForSession } from "../../experiments/requests/used-sessions.ts";

@@ -18,10 +18,10 @@ import { haveOneDirection, totalOf } from "../../experiments/limits/step-limits.
 import { otherFieldsOf } from "../../experiments/requests/other-fields.ts";
 import { asOtherUsers, UNUSED_KEY, withNewKey } from "../../experiments/requests/variants.ts";
 import type { Explored } from "../../experiments/states/explore.ts";
+import type { Explorer, Transition } from "../../experiments/states/explorer.ts";
 import { numbersAt } from "../../experiments/states/position.ts";
 import { reverses } from "../../experiments/states/saved-guards.ts";
 import { excessInWords, isRequested, runOf, senderOf } from "../../experiments/states/second-bookings.ts";
-import type { Passage, Walker } from "../../experiments/states/walker.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { join, laterThan } from "../../journey-route.ts";
 
@@ -36,15 +36,19 @@ export function withoutBooking(moves: readonly Move[], words: string): EffectBou
  * states. If the request had an effect that the rule forbids, returns a limit of zero such effects.
  * Repeating an effect is allowed if a request in between has undone it, as a refund undoes a payment.
  */
-export function forbiddenBooking(route: JourneyRoute, walker: Walker, passage: Passage): EffectBound | undefined {
+export function forbiddenBooking(
+  route: JourneyRoute,
+  explorer: Explorer,
+  transition: Transition,
+): EffectBound | undefined {
   const { upTo, parts } = route.request.scope ?? {};
-  const { step, from, sent, moves } = passage;
-  const limit = walker.limits.get(step.action);
-  for (const move of moves.filter((one) => upTo && (!limit || isRequested(passage, one, limit))).slice(0, 1)) {
-    const run = runOf(passage, move);
+  const { step, from, sent, moves } = transition;
+  const limit = explorer.limits.get(step.action);
+  for (const move of moves.filter((one) => upTo && (!limit || isRequested(transition, one, limit))).slice(0, 1)) {
+    const run = runOf(transition, move);
     const [total, whole] = [
       totalOf(run, move),
-      numbersAt(route, (run[0] ?? passage).from, step.action).get(upTo ?? ""),
+      numbersAt(route, (run[0] ?? transition).from, step.action).get(upTo ?? ""),
     ];
     if (whole !== undefined && total > whole) return withoutBooking([move], excessInWords(total, upTo ?? "", whole));
   }
@@ -54,19 +58,21 @@ export function forbiddenBooking(route: JourneyRoute, walker: Walker, passage: P
   if (!earlier || from.path.slice(earlier.to.path.length).some((one) => reverses(one, earlier))) return undefined;
   const isUndone =
     earlier !== from.path.at(-1) &&
-    earlier.transitions.some((old) => passage.transitions.some((now) => isSameCell(old, now) && old.from === now.from));
+    earlier.cellChanges.some((old) =>
+      transition.cellChanges.some((now) => isSameCell(old, now) && old.from === now.from),
+    );
   const isOnce = parts
     ? !parts.includes("job")
     : isStrict(route, "secondUse") &&
       earlier === from.path.at(-1) &&
       step.name === earlier.step.name &&
       step.way !== "other" &&
-      passage.transitions.length === 0;
+      transition.cellChanges.length === 0;
   const again = moves.filter((move) => earlier.moves.some((one) => haveOneDirection(one, move)));
   if (!isOnce || isUndone || again.length === 0) return undefined;
   return withoutBooking(
     again,
-    `${senderOf(passage, earlier)} has the same effect on ${EFFECT} again${parts ? `, for the same ${parts.join(" and ")}` : ""}`,
+    `${senderOf(transition, earlier)} has the same effect on ${EFFECT} again${parts ? `, for the same ${parts.join(" and ")}` : ""}`,
   );
 }
 

@@ -30,7 +30,7 @@ export const RETRY: CellList["phases"] = [
   {
     title: "late repeats",
     play: tryLateRepeats,
-    size: (clean) => ifOnce(scaled(3)(clean))(clean),
+    size: (baseline) => ifOnce(scaled(3)(baseline))(baseline),
     scenarios: ["retry-after-answer", "resource-used-up"],
     isBasic: true,
   },

@@ -6,8 +6,8 @@ import type { RepeatEffect } from "../../../../model/target/journeys.ts";
 import { sameBody } from "../../../../model/target/operation.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../../play/background/polls.ts";
-import type { CleanPlay } from "../../../play/clean/baselines.ts";
-import { callCountOf } from "../../../play/clean/baselines.ts";
+import type { Baseline } from "../../../play/baselines/baselines.ts";
+import { callCountOf } from "../../../play/baselines/baselines.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 
 const REPEATS_AFTER_SURPLUS = 6;
@@ -40,7 +40,7 @@ export async function learnRepeat(route: JourneyRoute): Promise<void> {
  * Sends the request twice again, with a longer wait, if the results `once` and `twice` differ only in text values such
  * as a status. The difference may come from a background job that had not yet set the final status.
  */
-async function withLateStates(route: JourneyRoute, once: CleanPlay, twice: CleanPlay): Promise<CleanPlay> {
+async function withLateStates(route: JourneyRoute, once: Baseline, twice: Baseline): Promise<Baseline> {
   const differences = route.comparison.differences(twice.trial.end.changes, once.trial.end.changes);
   const isWord = (one: StateDifference): boolean => one.side === "other" && !/\d/.test(`${one.actual}${one.expected}`);
   const mayLag = differences.length > 0 && differences.every(isWord) && once.points.some(({ at }) => at.isLate);
@@ -58,7 +58,7 @@ export async function tryRepeat({ run, requests }: JourneyRoute): Promise<void> 
   }
 }
 
-function effectOf({ run, baselines, requests }: JourneyRoute, { play, trial }: CleanPlay): RepeatEffect {
+function effectOf({ run, baselines, requests }: JourneyRoute, { play, trial }: Baseline): RepeatEffect {
   if (trial.end.responses[1]?.reading !== "success") return "refused";
   const [first, second] = play.outcomes;
   const isSame = first?.kind === "responded" && second?.kind === "responded" && sameBody(first.body, second.body);

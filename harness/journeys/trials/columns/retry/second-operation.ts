@@ -6,8 +6,8 @@
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { withoutIds } from "../../../../model/target/operation.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import type { CleanPlay } from "../../../play/clean/baselines.ts";
-import { callCountOf } from "../../../play/clean/baselines.ts";
+import type { Baseline } from "../../../play/baselines/baselines.ts";
+import { callCountOf } from "../../../play/baselines/baselines.ts";
 import type { FixedRequest } from "../../../play/route-requests.ts";
 import { effectAlone } from "../../experiments/requests/lone-effect.ts";
 import { otherFieldsOf } from "../../experiments/requests/other-fields.ts";
@@ -31,7 +31,7 @@ export async function secondOperationPlans(route: JourneyRoute): Promise<readonl
   return second ? mismatchPlans(route, second) : [];
 }
 
-async function newKeyPlans(route: JourneyRoute, once: CleanPlay): Promise<readonly TrialPlan[]> {
+async function newKeyPlans(route: JourneyRoute, once: Baseline): Promise<readonly TrialPlan[]> {
   const { request, run, baselines } = route;
   const { name, judge } = run;
   const second = join(route, withNewKey(request, 1));
@@ -57,7 +57,7 @@ async function newKeyPlans(route: JourneyRoute, once: CleanPlay): Promise<readon
  * object allows only one operation. It is a defect if the service supports keys, but still treats the new key as used
  * after each field of the request was changed in turn.
  */
-async function ignoredKeyPlans(route: JourneyRoute, both: CleanPlay): Promise<readonly TrialPlan[]> {
+async function ignoredKeyPlans(route: JourneyRoute, both: Baseline): Promise<readonly TrialPlan[]> {
   if (route.run.hasFailed("other-payload")) return [];
   const { requests, untried, inner } = await otherFieldsOf(route);
   if (
@@ -89,7 +89,7 @@ async function treatsNewKeyAsUsed(route: JourneyRoute, other: FixedRequest): Pro
 }
 
 /** Whether the statement that stored the first idempotency key stores nothing for the second, and that request gets a 5xx. */
-function failsToStoreNewKey({ run }: JourneyRoute, { points, trial }: CleanPlay): boolean {
+function failsToStoreNewKey({ run }: JourneyRoute, { points, trial }: Baseline): boolean {
   const { keyRecords = [] } = run.record().facts.evidence ?? {};
   const claim = points.find(({ at }) => at.kind === "write" && keyRecords.includes(at.place))?.at.statement?.name;
   const storesNothing =
@@ -106,8 +106,8 @@ async function usesKeys(route: JourneyRoute): Promise<boolean> {
  * Whether two runs end with the same state and response.
  * Refusals must have the same text too, because one status may mean "key reused" or "already paid".
  */
-function haveSameResult({ comparison }: JourneyRoute, one: CleanPlay, other: CleanPlay): boolean {
-  const responseOf = ({ play }: CleanPlay): string => {
+function haveSameResult({ comparison }: JourneyRoute, one: Baseline, other: Baseline): boolean {
+  const responseOf = ({ play }: Baseline): string => {
     const last = play.outcomes.at(-1);
     return last?.kind === "responded" ? `${last.status} ${play.open.length > 0 ? withoutIds(last.body.text) : ""}` : "";
   };
@@ -124,6 +124,6 @@ function planOf(sent: readonly string[]): TrialPlan {
 }
 
 /** Counts the outgoing calls that had no effect at the provider, such as those that it deduplicated. */
-function deduplicatedCallsIn(one: CleanPlay): number {
+function deduplicatedCallsIn(one: Baseline): number {
   return callCountOf(one) - one.trial.end.changes.filter(({ kind }) => kind === "call").length;
 }

@@ -16,18 +16,18 @@ export const tryRetriesInStates: Phase = async (route, _, routes) => {
   const { request, run } = route;
   if (request.onceBy === undefined || run.hasFailed("repeat")) return;
   const tested = new Set(laterThan(route).flatMap((one) => (sharesRow(request, one) ? one.route : [])));
-  const retries = (await explore(route, routes)).flatMap(({ walker, own }) =>
-    walker.passages.flatMap((last) => {
+  const retries = (await explore(route, routes)).flatMap(({ explorer, own }) =>
+    explorer.transitions.flatMap((last) => {
       const first = last.from.path.findLast((one) => own.includes(one));
       const isNew = hasEffect(last.outcome) && !own.includes(last) && !tested.has(last.sent.route);
       // The idempotency key may be an object's id. Once that object is deleted, a retry may rightly create it again.
       const isFree = request.mayNameObject && !holds(last.to.checkpoint, first?.sent.key ?? "");
-      return first && isNew && !isFree && !isProbe(last.step) ? { walker, first, last } : [];
+      return first && isNew && !isFree && !isProbe(last.step) ? { explorer, first, last } : [];
     }),
   );
   const distinct = [...grouped(retries, ({ last }) => last.step.action).values()];
-  for (const [{ walker, first, last }] of distinct) {
-    const { members, start } = joinWalk(route, walker, last.to, [first]);
+  for (const [{ explorer, first, last }] of distinct) {
+    const { members, start } = joinWalk(route, explorer, last.to, [first]);
     const phrases = [...sequenceInWords(last.to), `a retry of ${request.route}`];
     await run.try(sequenceTrial("repeat", members, { ...start, phrases, expects: [[]] }));
   }

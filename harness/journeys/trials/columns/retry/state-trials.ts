@@ -23,13 +23,13 @@ import { tryBound } from "../../experiments/bounds/bound-trials.ts";
 import { effectsOf } from "../../experiments/bounds/step-effects.ts";
 import type { Explored } from "../../experiments/states/explore.ts";
 import { explore, noteStates } from "../../experiments/states/explore.ts";
+import { isNatural } from "../../experiments/states/explorer.ts";
 import { falseRefusalsOf } from "../../experiments/states/false-refusals.ts";
 import { joinWalk, sequenceInWords } from "../../experiments/states/join-walk.ts";
 import { noteUnplayedLines, noteUnreached } from "../../experiments/states/open-states.ts";
 import { partsNaming, secondBookingOf } from "../../experiments/states/second-bookings.ts";
 import type { Marks } from "../../experiments/states/state-graph.ts";
 import { swallowedIn } from "../../experiments/states/swallowed-steps.ts";
-import { isNatural } from "../../experiments/states/walker.ts";
 import { ask, wrongPlayOf } from "../../experiments/unpromised.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
 import { forbiddenBooking, tryAnswer, withoutBooking } from "./answer-trials.ts";
@@ -43,9 +43,9 @@ export const tryStates: Phase = async (route, _, routes) => {
   if (route.plays.losesMemory) return noteMemory(route);
   noteUnreached(route, all, "retry");
   for (const one of all) noteFalseRefusal(route, one);
-  for (const { walker, own } of all)
-    for (const passage of own.filter((one) => one.to.path.find(({ breaksRule }) => breaksRule) === one)) {
-      const { members, start } = joinWalk(route, walker, passage.from, [passage]);
+  for (const { explorer, own } of all)
+    for (const transition of own.filter((one) => one.to.path.find(({ breaksRule }) => breaksRule) === one)) {
+      const { members, start } = joinWalk(route, explorer, transition.from, [transition]);
       await route.baselines.of(members, start);
     }
   const surplus = [...all.flatMap((one) => lostGuards(route, one)), ...all.flatMap((one) => secondUses(route, one))];
@@ -54,8 +54,8 @@ export const tryStates: Phase = async (route, _, routes) => {
   for (const suspects of [surplus, all.flatMap((one) => swallowed(route, one))])
     for (const suspect of suspects.toSorted((one, other) => fails(other) - fails(one))) {
       if (!(await isConfirmed(route, suspect))) continue;
-      const { passage, byDefault } = suspect;
-      marks.set(passage, byDefault === "failure" ? "failed" : "asked");
+      const { transition, byDefault } = suspect;
+      marks.set(transition, byDefault === "failure" ? "failed" : "asked");
       break;
     }
   const unbooked = await askAboutLostBooking(route, all);
@@ -64,9 +64,16 @@ export const tryStates: Phase = async (route, _, routes) => {
   if (![...marks.values()].includes("failed")) await tryAnswer(route, all);
 };
 
-async function isConfirmed(route: JourneyRoute, { walker, passage, question, ...rest }: Suspect): Promise<boolean> {
-  const { members, start } = joinWalk(route, walker, passage.from, [passage]);
-  const plan = trialOf("variation", inTurn(members), { ...start, phrases: sequenceInWords(passage.to), expects: [[]] });
+async function isConfirmed(
+  route: JourneyRoute,
+  { explorer, transition, question, ...rest }: Suspect,
+): Promise<boolean> {
+  const { members, start } = joinWalk(route, explorer, transition.from, [transition]);
+  const plan = trialOf("variation", inTurn(members), {
+    ...start,
+    phrases: sequenceInWords(transition.to),
+    expects: [[]],
+  });
   // First wait without sending the request. The suspicious effect may come from an earlier request's slow job.
   const { changes } = (await route.baselines.of([], start, { isPatient: true })).trial.end;
   if (rest.bound.most === 0 && breachOf(rest.bound, changes)) {
@@ -80,8 +87,8 @@ async function isConfirmed(route: JourneyRoute, { walker, passage, question, ...
   return isWrong;
 }
 
-function noteFalseRefusal({ run }: JourneyRoute, { walker, own }: Explored): void {
-  const [first] = falseRefusalsOf(walker);
+function noteFalseRefusal({ run }: JourneyRoute, { explorer, own }: Explored): void {
+  const [first] = falseRefusalsOf(explorer);
   if (first === undefined || !own.includes(first)) return;
   const step = `\`${first.step.name}\` ${stateName(first.from.path.map(({ step }) => step.name))}`;
   run.candidates.leaveOpen(
@@ -97,19 +104,19 @@ function noteMemory(route: JourneyRoute): void {
     route.run.candidates.leaveOpen({ situation: "retry", id: "the states of its object" }, reason);
 }
 
-function secondUses(route: JourneyRoute, { walker, search, check, own }: Explored): readonly Suspect[] {
+function secondUses(route: JourneyRoute, { explorer, search, check, own }: Explored): readonly Suspect[] {
   const { request, run } = route;
   // Skip a route that executes even an identical repeat a second time.
   // Other checks already report that as a failure or a question, unless the target file allows it.
   if (run.facts.repeat?.effect === "runs-again" || answerOf(route, "secondUse") === "allowed") return [];
-  return own.flatMap((passage): Suspect | [] => {
+  return own.flatMap((transition): Suspect | [] => {
     // Skip a state that was reached through a request which the service should have refused.
     // The stored amounts in such a state may already be wrong.
-    if (check.lost.some((one) => !one.isAsked && passage.from.path.includes(one.passage))) return [];
-    if (!isNatural(passage.to)) return [];
-    const forbidden = forbiddenBooking(route, walker, passage);
-    if (forbidden) return { walker, passage, byDefault: "failure", bound: forbidden };
-    const found = secondBookingOf(walker, search, passage);
+    if (check.lost.some((one) => !one.isAsked && transition.from.path.includes(one.transition))) return [];
+    if (!isNatural(transition.to)) return [];
+    const forbidden = forbiddenBooking(route, explorer, transition);
+    if (forbidden) return { explorer, transition, byDefault: "failure", bound: forbidden };
+    const found = secondBookingOf(explorer, search, transition);
     if (found === undefined) return [];
     const { earlier, moves, words, answer } = found;
     // If this route has no `secondUse` setting, use that of the earlier request's route.
@@ -119,13 +126,13 @@ function secondUses(route: JourneyRoute, { walker, search, check, own }: Explore
       setting === "once" ? !answer.startsWith("once up to") : isSameScope(request.scope, scopeOf(answer));
     if (!isForbidden && (setting || request.scope || request.answer === "allowed")) return [];
     const ofUser =
-      passage.step.way === "other" &&
+      transition.step.way === "other" &&
       earlier &&
-      `once per ${customerPartOf(earlier.sent, passage.sent)}, ${partsNaming(passage)}`;
+      `once per ${customerPartOf(earlier.sent, transition.sent)}, ${partsNaming(transition)}`;
     const answers = { strict: answer, lenient: ofUser || (request.key === undefined ? "allowed" : "once per key") };
     return {
-      walker,
-      passage,
+      explorer,
+      transition,
       answers,
       byDefault: isForbidden ? "failure" : "question",
       bound: withoutBooking(moves, words),
@@ -133,15 +140,15 @@ function secondUses(route: JourneyRoute, { walker, search, check, own }: Explore
   });
 }
 
-function swallowed(route: JourneyRoute, { walker, own }: Explored): readonly Suspect[] {
-  return own.flatMap((passage): Suspect | [] => {
-    const found = isNatural(passage.to) ? swallowedIn(passage) : undefined;
-    const must = found && mustRun(route, "afterUndo", found.earlier.sent, passage.sent);
+function swallowed(route: JourneyRoute, { explorer, own }: Explored): readonly Suspect[] {
+  return own.flatMap((transition): Suspect | [] => {
+    const found = isNatural(transition.to) ? swallowedIn(transition) : undefined;
+    const must = found && mustRun(route, "afterUndo", found.earlier.sent, transition.sent);
     if (!found || must === false) return [];
     const answers =
-      passage.sent.key === undefined
+      transition.sent.key === undefined
         ? { strict: "allowed", lenient: "once" }
-        : { strict: "once", lenient: `once per ${partsNaming(passage)}` };
-    return { walker, passage, answers, bound: found.bound, byDefault: must ? "failure" : found.byDefault };
+        : { strict: "once", lenient: `once per ${partsNaming(transition)}` };
+    return { explorer, transition, answers, bound: found.bound, byDefault: must ? "failure" : found.byDefault };
   });
 }

@@ -112,10 +112,11 @@ async function brokenReader(route: JourneyRoute, place: string): Promise<string 
     ),
   );
   for (const reader of tried) {
-    const story = `before ${join(route, reader)}`;
-    route.checkpoints.set(story, reader.before);
+    const initialState = `before ${join(route, reader)}`;
+    route.checkpoints.set(initialState, reader.before);
     const statusAfter = async (first: readonly string[]): Promise<number> =>
-      (await route.baselines.of([...first, reader.name], { story })).trial.end.responses.at(-1)?.status ?? 0;
+      (await route.baselines.of([...first, reader.name], { story: initialState })).trial.end.responses.at(-1)?.status ??
+      0;
     const status = await statusAfter([route.name]);
     if (status >= 500 && (await statusAfter([])) < 400) return `${reader.route} then gets ${status}`;
   }

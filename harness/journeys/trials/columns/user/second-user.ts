@@ -3,7 +3,7 @@
 import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import { type CandidateRule, impossible } from "../../../../model/run/candidates.ts";
 import { meantStatus } from "../../../../model/target/inner-error.ts";
-import type { Start } from "../../../play/clean/baselines.ts";
+import type { Start } from "../../../play/baselines/baselines.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { storesOwnerOfBoth } from "../../experiments/requests/credential-rows.ts";
 import { userOf } from "../../experiments/requests/credentials.ts";

@@ -8,7 +8,7 @@ import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import { SECOND_CREDENTIAL } from "../../../../model/run/key-use.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import type { CleanPlay, Start } from "../../../play/clean/baselines.ts";
+import type { Baseline, Start } from "../../../play/baselines/baselines.ts";
 import type { FixedRequest } from "../../../play/route-requests.ts";
 import { storesOwnerOfBoth } from "../../experiments/requests/credential-rows.ts";
 import { AFTER_SIGN_IN, afterSecondSignIn, userOf } from "../../experiments/requests/credentials.ts";
@@ -151,7 +151,7 @@ async function planOf(
   const expects = [first, sent];
   if (route.request.changes.some(({ kind }) => kind === "call")) {
     const [before, both] = [await route.baselines.of(first, from), await route.baselines.of(sent, from)];
-    const callsIn = ({ points }: CleanPlay) =>
+    const callsIn = ({ points }: Baseline) =>
       points.filter(({ at }) => at.kind === "call" || at.kind === "lookup").length;
     if (callsIn(both) > callsIn(before))
       expects.push([...first, withOwnKey ?? join(route, withNewKey({ ...route.request, ...other }, 1))]);

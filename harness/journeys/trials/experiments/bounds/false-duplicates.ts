@@ -5,18 +5,16 @@ import { EFFECT } from "../../../../model/run/effect-bound.ts";
 import { inTurn, worded } from "../../../../model/run/trial-steps.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { RANDOM_ID } from "../../../../model/text/ids.ts";
-import type { CleanPlay } from "../../../play/clean/baselines.ts";
+import type { Baseline } from "../../../play/baselines/baselines.ts";
 import type { FixedRequest } from "../../../play/route-requests.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { mayBeEvent } from "../../columns/races/possible-events.ts";
-import type { JourneyRoute } from "../../journey-route.ts";
-import { join, laterThan, startAfterRequest } from "../../journey-route.ts";
+import { type JourneyRoute, join, laterThan, startAfterRequest } from "../../journey-route.ts";
 import { mayHaveTwoSenders } from "../requests/senders.ts";
 import { UNUSED_KEY, withKey, withNewKey } from "../requests/variants.ts";
 import { isStrict } from "./answers.ts";
-import type { BoundPlan } from "./bound-plan.ts";
-import { boundPlan } from "./bound-plan.ts";
+import { type BoundPlan, boundPlan } from "./bound-plan.ts";
 
 /** Sends a second operation before the job of the first has ended. It must do what it does after that job. */
 export async function whileQueuedPlans(route: JourneyRoute): Promise<readonly BoundPlan[]> {
@@ -33,11 +31,11 @@ export async function whileQueuedPlans(route: JourneyRoute): Promise<readonly Bo
 
 async function beforeJobPlans(
   route: JourneyRoute,
-  once: CleanPlay,
+  once: Baseline,
   second: FixedRequest,
 ): Promise<readonly BoundPlan[]> {
   const { name, records } = route.run;
-  const countIn = ({ trial }: CleanPlay, place: string): number =>
+  const countIn = ({ trial }: Baseline, place: string): number =>
     trial.end.changes.filter((one) => one.place === place && (one.kind === "insert" || one.kind === "call")).length;
   // A recorded request may follow reads by which the test has waited for the job.
   const earlier = route.all.find((_, at) => route.all[at + 1]?.name === second.name) ?? route.request;

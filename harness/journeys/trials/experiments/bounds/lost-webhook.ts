@@ -16,7 +16,7 @@ export async function lostWebhookPlans(route: JourneyRoute): Promise<readonly Bo
   const event = laterThan(route).find(
     (one) => triggersWebhook(request, one) || (mayBeEvent(one, all) && isAboutCall(request, one)),
   );
-  const waiting = (event ? effectsOf(route, event).transitions : []).find(({ place }) =>
+  const waiting = (event ? effectsOf(route, event).cellChanges : []).find(({ place }) =>
     request.changes.some((one) => one.place === place),
   );
   if (event === undefined || waiting === undefined) return [];

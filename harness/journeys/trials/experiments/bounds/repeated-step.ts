@@ -62,7 +62,7 @@ function repeatedSum(
   // A sum that grows by an amount that no client has sent, such as a flat fee, may rightly count each step.
   const isSent = earlier.some((one) => quantitiesOf(one).includes(size));
   if (!isSent || !movesOf(first).some((one) => isDeepStrictEqual(one, move))) return undefined;
-  const states = new Set(effectsOf(route, request).transitions.map((one) => one.place));
+  const states = new Set(effectsOf(route, request).cellChanges.map((one) => one.place));
   const rowsOf = (one: JourneyRequest): readonly string[] =>
     changedRows(one.before, one.settled).flatMap((row) =>
       row.place !== place && states.has(row.place) ? `${row.place} ${row.id}` : [],
@@ -82,7 +82,7 @@ function repeatedCall(
 ): EffectBound | undefined {
   const isEvent = (one: JourneyRequest): boolean => one.onceBy === "event" || mayBeEvent(one, route.all);
   const isCall = event.changes.some(({ kind, place }) => kind === "call" && place === effect.place);
-  if (!isEvent(event) || !isCall || effectsOf(route, event).transitions.length > 0) return undefined;
+  if (!isEvent(event) || !isCall || effectsOf(route, event).cellChanges.length > 0) return undefined;
   const calls = new Set(newRowsOf(event, effect.place));
   const isRepeat = earlier.some(
     (one) =>

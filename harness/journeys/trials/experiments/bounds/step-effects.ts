@@ -23,10 +23,10 @@ export interface StepEffects {
   /** The changes without those of logs, caches, and keys. */
   readonly changes: readonly StateChange[];
   readonly moves: readonly Move[];
-  readonly transitions: readonly Transition[];
+  readonly cellChanges: readonly CellChange[];
 }
 
-export interface Transition {
+export interface CellChange {
   readonly place: string;
   readonly row: string | undefined;
   readonly column: string;
@@ -46,11 +46,11 @@ export function effectsOf(route: JourneyRoute, recorded: JourneyRequest, sent = 
   return effects;
 }
 
-export function isSameCell(one: Transition, other: Transition): boolean {
+export function isSameCell(one: CellChange, other: CellChange): boolean {
   return one.place === other.place && one.row === other.row && one.column === other.column;
 }
 
-export function stateInWords({ place, column }: Transition, value: string | null): string {
+export function stateInWords({ place, column }: CellChange, value: string | null): string {
   return `${place}.${column} is ${value === null ? "empty" : value === "<today>" ? "set" : `\`${value}\``}`;
 }
 
@@ -71,7 +71,7 @@ function read(route: JourneyRoute, recorded: JourneyRequest, sent: JourneyReques
     const isFirst = all.findIndex((one) => one.place === pattern.place && one.column === pattern.column) === at;
     return pattern.column === undefined ? newBooking(pattern, sent) : isFirst ? changedSums(pattern, sent) : [];
   });
-  const transitions = differencesBetween(work, [], varying).flatMap((one) => {
+  const cellChanges = differencesBetween(work, [], varying).flatMap((one) => {
     const { place, row, kind, expires } = one.change;
     if (one.side !== "other" || kind !== "update" || expires) return [];
     const { column, actual: to, expected: from } = one;
@@ -85,7 +85,7 @@ function read(route: JourneyRoute, recorded: JourneyRequest, sent: JourneyReques
     moves.length === 0 &&
     work.every((one) => one.kind === "call" || storesKey(one)) &&
     recorded.changes.some((one) => !isRecord(one) && !storesKey(one));
-  return { changes: isIdle || (isOnlyWork && moves.length + transitions.length === 0) ? [] : work, moves, transitions };
+  return { changes: isIdle || (isOnlyWork && moves.length + cellChanges.length === 0) ? [] : work, moves, cellChanges };
 }
 
 /** A number that grows by one counts requests, unless a request also lowers it, as it does a stock. */

@@ -6,8 +6,8 @@
 import type { StoredEdit } from "../../../../model/run/rivals.ts";
 import { changedRows } from "../../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
-import type { Room } from "../limits/edge.ts";
-import type { Positions } from "../limits/limit-probe.ts";
+import type { Headroom } from "../limits/edge.ts";
+import type { Offsets } from "../limits/limit-probe.ts";
 import { stepIn } from "../limits/moves.ts";
 import { limitsOf } from "../limits/route-limits.ts";
 import { editOf } from "../limits/stored-edits.ts";
@@ -28,31 +28,34 @@ export async function limitsOfFlows(two: ReadyFlows): Promise<readonly StoredEdi
   });
   if (moves.length === 0 && !stored.numbers.remainders?.length) return [];
   const limits = await limitsOf(route, {
-    name: { id: `the flow ${two.story}` },
+    name: { id: `the flow ${two.initialState}` },
     stored,
     moves,
     amounts: [],
-    mayHideGauge: false,
-    room: ({ stored: positions = {} }) => roomAt(two, stored, positions),
+    mayHideCounter: false,
+    headroom: ({ stored: offsets = {} }) => headroomAt(two, stored, offsets),
   });
-  return limits.map(({ stored: positions = {} }) => ({ positions, words: editOf(stored.numbers, positions).words }));
+  return limits.map(({ stored: offsets = {} }) => ({
+    positions: offsets,
+    words: editOf(stored.numbers, offsets).words,
+  }));
 }
 
 export async function atLimit(two: ReadyFlows, edit: StoredEdit): Promise<ReadyFlows | string> {
-  const story = `${two.story}, ${edit.words}`;
-  two.route.checkpoints.set(story, await editedState(two.route, storedOfFlows(two), edit.positions));
-  return withOrders({ ...two, story, edit });
+  const initialState = `${two.initialState}, ${edit.words}`;
+  two.route.checkpoints.set(initialState, await editedState(two.route, storedOfFlows(two), edit.positions));
+  return withOrders({ ...two, initialState, edit });
 }
 
-async function roomAt(two: ReadyFlows, { numbers }: Stored, positions: Positions): Promise<Room> {
-  const order = await inTurn(two, "first", () => writeEdit(two.route.target, numbers, positions));
+async function headroomAt(two: ReadyFlows, { numbers }: Stored, offsets: Offsets): Promise<Headroom> {
+  const order = await inTurn(two, "first", () => writeEdit(two.route.target, numbers, offsets));
   if (order[0].exchanges.length === 0 || order.some(({ isUndecided }) => isUndecided)) return "unknown";
   noteUnread(two, order);
   return (["none", "one", "both"] as const)[bookedIn(two, order)] ?? "unknown";
 }
 
 function storedOfFlows(two: ReadyFlows): Stored {
-  const { route, flow, orders, story } = two;
+  const { route, flow, orders, initialState } = two;
   const playOf = (...flows: readonly RunningFlow[]) => {
     const all = flows.flatMap(({ exchanges }) => exchanges);
     const [{ before, steps }, { settled }] = [all[0], all.at(-1)] as [JourneyRequest, JourneyRequest];
@@ -60,5 +63,9 @@ function storedOfFlows(two: ReadyFlows): Stored {
   };
   const plays = { ours: playOf(orders.first[0]), theirs: playOf(orders.second[0]), both: playOf(...orders.first) };
   const members = [memberOf(flow.early, "first"), memberOf(flow.early, "second")] as const;
-  return storedIn(route, { members, from: { story } }, { ...plays, hasRoom: bookedInTurn(two) === 2 });
+  return storedIn(
+    route,
+    { members, from: { story: initialState } },
+    { ...plays, hasHeadroom: bookedInTurn(two) === 2 },
+  );
 }

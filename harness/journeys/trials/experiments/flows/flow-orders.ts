@@ -18,7 +18,7 @@ export interface TwoFlows {
   readonly second: SecondCustomer;
   readonly clients: Readonly<Record<Side, FlowClient>>;
   /** The name of the checkpoint from which both customers start. */
-  readonly story: string;
+  readonly initialState: string;
   readonly edit?: StoredEdit;
   /**
    * Warnings about possible defects whose evidence is too weak to fail the route. With any such warning, the scorecard

@@ -41,7 +41,7 @@ export async function readyFlows(
     first: new FlowClient(recording, new Map()),
     second: new FlowClient(recording, values, { ...second, replaces }),
   };
-  const story = storyOf(flow, second);
+  const initialState = initialStateOf(flow, second);
   let [problem, start]: [string | undefined, Checkpoint] = [undefined, flow.early.before];
   if (second.setup.length > 0)
     await route.plays.send(sequenceTrial("clean", second.setup, startBefore(route, flow.early.name)), async (play) => {
@@ -56,8 +56,8 @@ export async function readyFlows(
       }
       start = await route.target.state.checkpoint();
     });
-  route.checkpoints.set(story, start);
-  return problem ?? withOrders({ route, flow, second, clients, story, doubts: new Set() });
+  route.checkpoints.set(initialState, start);
+  return problem ?? withOrders({ route, flow, second, clients, initialState, doubts: new Set() });
 }
 
 export async function withOrders(two: TwoFlows): Promise<ReadyFlows | string> {
@@ -82,9 +82,9 @@ async function playOrders(two: TwoFlows): Promise<ReadyFlows | string> {
  * `edit` changes the stored data, for example to lower a stock. If `edit` returns false, no request is sent.
  */
 export async function inTurn(two: TwoFlows, side: Side, edit?: () => Promise<boolean>): Promise<Order> {
-  const { route, flow, story } = two;
+  const { route, flow, initialState } = two;
   let order: Order | undefined;
-  await route.plays.send(sequenceTrial("clean", [route.name], { story }), async (play) => {
+  await route.plays.send(sequenceTrial("clean", [route.name], { story: initialState }), async (play) => {
     order = [running(two, play, side), running(two, play, side === "first" ? "second" : "first")];
     if (edit && !(await edit())) return;
     for (const one of order) if ((await one.send(flow.steps)).stop) return;
@@ -116,7 +116,7 @@ function running({ route, clients }: TwoFlows, play: Play, side: Side): RunningF
   return new RunningFlow(route, play, clients[side].anew(), side);
 }
 
-export function storyOf({ early }: Flow, { setup, renews, customerOf }: SecondCustomer): string {
+export function initialStateOf({ early }: Flow, { setup, renews, customerOf }: SecondCustomer): string {
   const user = customerOf ? `the user of ${customerOf}` : renews === "nothing" ? "the same user" : "a new user";
   const more = [renews === "texts" && "with other texts", setup.length > 0 && `after its own ${setup.join(", ")}`];
   return [`from ${early.name}, for ${user}`, ...more].filter(Boolean).join(" ");

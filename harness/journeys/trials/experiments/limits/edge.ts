@@ -4,11 +4,11 @@
  * How many of two requests the service accepts in a state, if they are sent one after the other. "one": each succeeds
  * alone, but not after the other. "unknown": a store rejected the state, or the service gave no response.
  */
-export type Room = "both" | "one" | "none" | "unknown";
+export type Headroom = "both" | "one" | "none" | "unknown";
 
 /**
- * The range in which the search for limits changes a number, such as a balance. A "position" counts the steps from the
- * recorded value (0) towards a limit, such as an empty balance. `reach` is the highest position.
+ * The range in which the search for limits changes a number, such as a balance. An "offset" counts the steps from the
+ * recorded value (0) towards a limit, such as an empty balance. `reach` is the highest offset.
  */
 export interface Scale {
   readonly reach: number;
@@ -25,22 +25,22 @@ export interface Edge {
   /** The largest change of the recorded value, in steps, at which the service accepted both requests. */
   readonly accepted: number;
   /** The smallest tried change, in steps, at which it refused a request. If it refused none, the largest one tried. */
-  readonly position: number;
-  readonly room: Room;
+  readonly offset: number;
+  readonly headroom: Headroom;
 }
 
 /**
  * Changes a number, such as a balance, by binary search until the service begins to refuse requests.
- * A "position" counts the steps from the recorded value. At position 0, the service must accept both requests.
+ * An "offset" counts the steps from the recorded value. At offset 0, the service must accept both requests.
  */
-export async function edgeOf(scale: Scale, roomAt: (position: number) => Promise<Room>): Promise<Edge> {
+export async function edgeOf(scale: Scale, headroomAt: (offset: number) => Promise<Headroom>): Promise<Edge> {
   const { reach, marks = [], isNarrow } = scale;
-  const far = reach > 0 ? await roomAt(reach) : "both";
-  let edge: Edge = { accepted: far === "both" ? reach : 0, position: reach, room: far };
-  while (edge.room !== "one" && edge.position - edge.accepted > 1 && !isNarrow?.(edge.accepted, edge.position)) {
-    const position = between(edge.accepted, edge.position, marks);
-    const room = await roomAt(position);
-    edge = room === "both" ? { ...edge, accepted: position } : { ...edge, position, room };
+  const far = reach > 0 ? await headroomAt(reach) : "both";
+  let edge: Edge = { accepted: far === "both" ? reach : 0, offset: reach, headroom: far };
+  while (edge.headroom !== "one" && edge.offset - edge.accepted > 1 && !isNarrow?.(edge.accepted, edge.offset)) {
+    const offset = between(edge.accepted, edge.offset, marks);
+    const headroom = await headroomAt(offset);
+    edge = headroom === "both" ? { ...edge, accepted: offset } : { ...edge, offset, headroom };
   }
   return edge;
 }

@@ -18,7 +18,7 @@ const NEVER_CHECKED = impossible(
 );
 
 /**
- * Records the result for each number that the requests change, such as a stock. `gauges` has the ids of the numbers
+ * Records the result for each number that the requests change, such as a stock. `counters` has the ids of the numbers
  * that the search covered, and `unchecked` has the ids of those that it skipped. Numbers that the requests only read,
  * such as a quota, get no entry, because there are too many of them.
  */
@@ -26,14 +26,14 @@ export function accountFor(
   log: CandidateLog,
   { id: whose, partner }: Omit<CandidateName, "situation">,
   { free, open, unchecked = [] }: Pick<Found, "free" | "open"> & { readonly unchecked?: readonly string[] },
-  gauges: readonly string[],
+  counters: readonly string[],
 ): void {
-  const nameOf = (gauge: string): CandidateName => ({
+  const nameOf = (counter: string): CandidateName => ({
     situation: "races",
-    id: `a limit on the ${gauge} for ${whose}`,
+    id: `a limit on the ${counter} for ${whose}`,
     partner,
   });
-  for (const id of free) if (gauges.includes(id)) log.settle(nameOf(id), NEVER_REFUSED);
+  for (const id of free) if (counters.includes(id)) log.settle(nameOf(id), NEVER_REFUSED);
   for (const id of unchecked) log.settle(nameOf(id), NEVER_CHECKED);
   for (const id of open)
     log.leaveOpen(

@@ -20,7 +20,7 @@ export const FEW_TIMES = 8;
 export const AMOUNT_MAX = 5_000_000;
 
 /** Lists the amounts in the body that the search for limits may raise. In a list, it uses only the first item. */
-export function amountDialsOf({ request, key, changes }: Pick<JourneyRequest, "request" | "key" | "changes">) {
+export function amountParametersOf({ request, key, changes }: Pick<JourneyRequest, "request" | "key" | "changes">) {
   const mustStay = (name: string, text: string): boolean => text === key || isShortSecret(name, text) || isId(name);
   const numbers = bodyFieldsOf(request).filter(
     ({ name, value }) => isNumeric(String(value)) && Number(value) !== 0 && !mustStay(name, String(value)),

@@ -11,11 +11,11 @@ import { joinEdited, joinRival, type Rivals } from "../rivals/join-rival.ts";
 import type { Meeting } from "../rivals/meeting.ts";
 import { hasWorked } from "../rivals/probe.ts";
 import { recordingOf } from "../rivals/recording.ts";
-import type { Room } from "./edge.ts";
+import type { Headroom } from "./edge.ts";
+import { storedHeadroom } from "./headroom.ts";
 import type { Setting } from "./limit-probe.ts";
 import { isCarried } from "./moves.ts";
 import { AMOUNT_MAX, FEW_TIMES, mayInsertEachUnit } from "./raised-amounts.ts";
-import { storedRoom } from "./room.ts";
 import { limitsOf } from "./route-limits.ts";
 import { editOf } from "./stored-edits.ts";
 import { type Stored, storedOf } from "./stored-probe.ts";
@@ -32,10 +32,10 @@ export async function atLimits(
   const stored = await storedOf(route, { members, from: rivals.start });
   if (stored.checked.length === 0 && !stored.numbers.remainders?.length) return [];
   const amounts = amountsOf(route, built, stored);
-  const raised = async ({ id, position }: NonNullable<Setting["amount"]>) => {
+  const raised = async ({ id, offset }: NonNullable<Setting["amount"]>) => {
     const { field = "", from = 0, step = 0 } = amounts.find((one) => one.id === id) ?? {};
     const decimals = Number.isInteger(from) ? 0 : Math.max(2, String(from).split(".")[1]?.length ?? 0);
-    return withAmount(route, built, { field, from, to: Number((from + position * step).toFixed(decimals)) });
+    return withAmount(route, built, { field, from, to: Number((from + offset * step).toFixed(decimals)) });
   };
   const routes = members.map((name) => route.requests.named(name).route);
   const limits = await limitsOf(route, {
@@ -43,13 +43,13 @@ export async function atLimits(
     stored,
     moves: stored.checked,
     amounts,
-    mayHideGauge: stored.checked.some((move) => isCarried(move, stored.numbers.changes)),
-    room: async ({ amount, stored: positions = {} }) =>
-      amount ? roomOf(route, await raised(amount)) : storedRoom(route, stored, members, positions),
+    mayHideCounter: stored.checked.some((move) => isCarried(move, stored.numbers.changes)),
+    headroom: async ({ amount, stored: offsets = {} }) =>
+      amount ? headroomOf(route, await raised(amount)) : storedHeadroom(route, stored, members, offsets),
   });
   const all: Rivals[] = [];
-  for (const { amount, stored: positions = {} } of limits) {
-    const edit = { positions, words: editOf(stored.numbers, positions).words };
+  for (const { amount, stored: offsets = {} } of limits) {
+    const edit = { positions: offsets, words: editOf(stored.numbers, offsets).words };
     const last = amount ? await raised(amount) : await joinEdited(route, built, edit);
     if (last) all.push(last);
   }
@@ -91,7 +91,7 @@ async function withAmount(
   return isUsual ? joinRival(route, built, rival) : undefined;
 }
 
-async function roomOf({ baselines }: JourneyRoute, rivals: Rivals | undefined): Promise<Room> {
+async function headroomOf({ baselines }: JourneyRoute, rivals: Rivals | undefined): Promise<Headroom> {
   if (rivals === undefined) return "none";
   const { anchor, rival, start } = rivals;
   const { play, trial } = await baselines.of([anchor, rival], start);

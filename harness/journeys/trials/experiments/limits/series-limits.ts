@@ -4,11 +4,11 @@ import type { AfterRepeats } from "../../../../model/run/trial-plan.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { type JourneyRoute, join } from "../../journey-route.ts";
-import type { Room } from "./edge.ts";
+import type { Headroom } from "./edge.ts";
+import { storedHeadroom } from "./headroom.ts";
 import type { Setting } from "./limit-probe.ts";
 import { createsRedisCounter } from "./moves.ts";
-import { amountDialsOf, FEW_TIMES, hasUsualSize } from "./raised-amounts.ts";
-import { storedRoom } from "./room.ts";
+import { amountParametersOf, FEW_TIMES, hasUsualSize } from "./raised-amounts.ts";
 import { limitsOf } from "./route-limits.ts";
 import { acceptedOf, type SeriesKind, seriesOf, startAfter, storedOfSeries } from "./series.ts";
 import { editOf } from "./stored-edits.ts";
@@ -31,7 +31,7 @@ export async function seriesLimits(
 ): Promise<readonly AfterRepeats[]> {
   const kindOf = ({ amount }: Setting, objects: number): SeriesKind => ({
     ...(maker && { objects }),
-    ...(amount && { raised: { field: amount.id, times: amount.position + 1 } }),
+    ...(amount && { raised: { field: amount.id, times: amount.offset + 1 } }),
   });
   const series = await seriesOf(route, kindOf({}, 2));
   // Skip a route whose request cannot be repeated on its own, such as a checkout that needs a new cart each time.
@@ -41,31 +41,31 @@ export async function seriesLimits(
   const start = { ...kindOf({}, 2), repeats: !maker && createsRedisCounter(recorded.numbers.changes) ? 1 : 0 };
   const stored = start.repeats > 0 ? await storedOfSeries(route, series, start) : recorded;
   const members = [join(route, series.nth(start.repeats + 1)), join(route, series.nth(start.repeats + 2))] as const;
-  const amounts = amountDialsOf(maker ?? route.request);
+  const amounts = amountParametersOf(maker ?? route.request);
   // If each request needs its own object, such as an order, the first request uses the recorded order and its amount.
   // Only the new orders after it have raised amounts, so the two racing requests come after that first request.
   const first = maker ? 1 : 0;
-  const rooms = new Map<string, Room>();
-  const amountRoom = async (amount: NonNullable<Setting["amount"]>): Promise<Room> => {
-    const [id, few] = [JSON.stringify(amount), { ...amount, position: FEW_TIMES - 1 }];
-    const isRisky = amount.position > few.position && amounts.some((one) => one.id === amount.id && one.isRisky);
-    if (isRisky && (await amountRoom(few)) === "none") return "none";
-    const room = rooms.get(id) ?? (await roomOf(route, kindOf({ amount }, first + 2), first));
-    rooms.set(id, room);
-    return room;
+  const headrooms = new Map<string, Headroom>();
+  const amountHeadroom = async (amount: NonNullable<Setting["amount"]>): Promise<Headroom> => {
+    const [id, few] = [JSON.stringify(amount), { ...amount, offset: FEW_TIMES - 1 }];
+    const isRisky = amount.offset > few.offset && amounts.some((one) => one.id === amount.id && one.isRisky);
+    if (isRisky && (await amountHeadroom(few)) === "none") return "none";
+    const headroom = headrooms.get(id) ?? (await headroomOf(route, kindOf({ amount }, first + 2), first));
+    headrooms.set(id, headroom);
+    return headroom;
   };
   const limits = await limitsOf(route, {
     name: { id: maker ? "several objects" : "a series of requests" },
     stored,
     moves: [...stored.checked, ...unreadMoves(route, stored)],
     amounts,
-    mayHideGauge: readsWhatItWrites,
-    room: ({ amount, stored: positions = {} }) =>
-      amount ? amountRoom(amount) : storedRoom(route, stored, members, positions),
+    mayHideCounter: readsWhatItWrites,
+    headroom: ({ amount, stored: offsets = {} }) =>
+      amount ? amountHeadroom(amount) : storedHeadroom(route, stored, members, offsets),
     repeat: (setting) => repeat(route, kindOf(setting, most), most),
   });
-  return limits.map(({ repeats, stored: positions, ...setting }) => {
-    if (positions) return { ...start, edit: { positions, words: editOf(stored.numbers, positions).words } };
+  return limits.map(({ repeats, stored: offsets, ...setting }) => {
+    if (offsets) return { ...start, edit: { positions: offsets, words: editOf(stored.numbers, offsets).words } };
     return { ...kindOf(setting, repeats === undefined ? first + 2 : most), repeats: repeats ?? first };
   });
 }
@@ -82,7 +82,7 @@ async function repeat(route: JourneyRoute, kind: SeriesKind, most: number): Prom
   for (const repeats of new Set(heldFor.values())) {
     const { one, story, start } = await startAfter(route, series, { ...kind, repeats, hasRoom: true });
     await route.baselines.of([one], { story, start });
-    await route.run.tryCleanBreaches();
+    await route.run.tryBaselineBreaches();
   }
   return accepted;
 }
@@ -91,17 +91,17 @@ async function repeat(route: JourneyRoute, kind: SeriesKind, most: number): Prom
  * Sends two requests with a raised amount, and tells how many of them the service accepts.
  * A server error does not count as reaching a limit, because the amount may be too large for the service to handle.
  */
-async function roomOf(route: JourneyRoute, kind: SeriesKind, first: number): Promise<Room> {
+async function headroomOf(route: JourneyRoute, kind: SeriesKind, first: number): Promise<Headroom> {
   const series = await seriesOf(route, kind);
-  let room: Room = "none";
-  if (series === null || series.length < first + 2) return room;
+  let headroom: Headroom = "none";
+  if (series === null || series.length < first + 2) return headroom;
   await route.plays.send(sequenceTrial("clean", [], series.from), async (play) => {
     const send = async (nth: number) => (await play.send([join(route, series.nth(nth))], 0))[0]?.reading;
     for (let nth = 1; nth <= first + 1; nth += 1) if ((await send(nth)) !== "success") return;
     if (!(await hasUsualSize(play, route.request, first + 1))) return;
     const reading = await send(first + 2);
-    room = reading === "success" ? "both" : reading === "refusal" && !play.hasMetRateLimit ? "one" : "none";
+    headroom = reading === "success" ? "both" : reading === "refusal" && !play.hasMetRateLimit ? "one" : "none";
   });
   await route.target.waits.settle(route.learnt.quietMs);
-  return room;
+  return headroom;
 }

@@ -13,9 +13,9 @@ import { hasOwnKey, type JourneyRoute, join } from "../../journey-route.ts";
 import { furtherObjects } from "../requests/further-objects.ts";
 import { distinctSiblingsOf, type Series } from "../requests/siblings.ts";
 import { isRefusedForSession } from "../requests/used-sessions.ts";
+import { LATE_COMMIT } from "./headroom.ts";
 import { withRaised } from "./raised-amounts.ts";
 import { untilRefused } from "./repeats.ts";
-import { LATE_COMMIT } from "./room.ts";
 import { editedState, type Stored, storedOf } from "./stored-probe.ts";
 
 const UNSTEADY = "its last allowed request was refused after a restore. The service probably counts in memory";
@@ -105,14 +105,22 @@ export async function startAfter(route: JourneyRoute, series: Series, start: Aft
   const earlier = counted(repeats, objects ? "other object" : "such request");
   const after = hasRoom ? `after ${earlier}` : `when ${earlier} had left room for one more`;
   const reached = repeats > 0 ? after : (series.from.story ?? "when there was room for one");
-  const story = edit ? `${reached}, ${edit.words}` : reached;
-  if (edit && !route.checkpoints.has(story))
-    route.checkpoints.set(story, await editedState(route, await storedOfSeries(route, series, start), edit.positions));
-  if (!route.checkpoints.has(story)) {
+  const initialState = edit ? `${reached}, ${edit.words}` : reached;
+  if (edit && !route.checkpoints.has(initialState))
+    route.checkpoints.set(
+      initialState,
+      await editedState(route, await storedOfSeries(route, series, start), edit.positions),
+    );
+  if (!route.checkpoints.has(initialState)) {
     await acceptedOf(route, series, repeats);
-    await route.plays.keepAs(story);
+    await route.plays.keepAs(initialState);
   }
-  return { story, start, one: join(route, series.nth(repeats + 1)), other: join(route, series.nth(repeats + 2)) };
+  return {
+    story: initialState,
+    start,
+    one: join(route, series.nth(repeats + 1)),
+    other: join(route, series.nth(repeats + 2)),
+  };
 }
 
 /**

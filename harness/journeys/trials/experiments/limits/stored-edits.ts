@@ -12,7 +12,7 @@ import { withRows } from "../../../../model/run/table-state.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { type ChangedRow, type Checkpoint, tablesIn, withCells } from "../../../play/state/checkpoint.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";
-import { OWN_ROWS, type Positions } from "./limit-probe.ts";
+import { type Offsets, OWN_ROWS } from "./limit-probe.ts";
 import { type Changes, type Move, numberIn } from "./moves.ts";
 import { type Remainder, withFewer } from "./remainders.ts";
 import { copierOf, itemCopy, ownersOf } from "./row-copies.ts";
@@ -44,23 +44,23 @@ interface NamedEdit {
   apply(checkpoint: Checkpoint): Checkpoint;
 }
 
-export function editOf(numbers: StoredNumbers, positions: Positions): NamedEdit {
+export function editOf(numbers: StoredNumbers, offsets: Offsets): NamedEdit {
   const { moves, read, grain, remainders = [] } = numbers;
-  const cells = moves.filter(({ kind, id }) => kind === "cell" && positions[id]);
-  const ofRows = moves.filter(({ kind, id }) => kind !== "cell" && id in positions);
+  const cells = moves.filter(({ kind, id }) => kind === "cell" && offsets[id]);
+  const ofRows = moves.filter(({ kind, id }) => kind !== "cell" && id in offsets);
   const edits = [
     ...cells.map((move) => {
       const { id, row, column } = move;
-      if (isLength(column)) return listEdit(move, timesOf(move, grain * (positions[id] ?? 0)), numbers.changes);
+      if (isLength(column)) return listEdit(move, timesOf(move, grain * (offsets[id] ?? 0)), numbers.changes);
       const before = numberIn(row.before, column);
-      return cellEdit(row, column, rounded(before + timesOf(move, grain * (positions[id] ?? 0)), before));
+      return cellEdit(row, column, rounded(before + timesOf(move, grain * (offsets[id] ?? 0)), before));
     }),
-    ...[...grouped(ofRows, ({ row }) => row).values()].flatMap((some) => rowsEdit(numbers, some, positions) ?? []),
-    ...remainders.flatMap((one) => remainderEdit(one, positions[one.id] ?? 0)),
+    ...[...grouped(ofRows, ({ row }) => row).values()].flatMap((some) => rowsEdit(numbers, some, offsets) ?? []),
+    ...remainders.flatMap((one) => remainderEdit(one, offsets[one.id] ?? 0)),
     ...read.flatMap(({ id, place, column, values }) => {
-      const most = rounded(Math.max(...values.values()) - (positions[id] ?? 0), positions[id]);
+      const most = rounded(Math.max(...values.values()) - (offsets[id] ?? 0), offsets[id]);
       return [...values].flatMap(([row, value]) =>
-        id in positions && value > most ? cellEdit({ place, id: row }, column, most) : [],
+        id in offsets && value > most ? cellEdit({ place, id: row }, column, most) : [],
       );
     }),
   ];
@@ -106,19 +106,15 @@ function rowIn(now: Checkpoint, { place, id }: Pick<ChangedRow, "place" | "id">)
  * Adds copies of the row that a request inserts, to simulate earlier requests. The search may need a count and a sum
  * that do not match, such as 3 payments with the total of 50 payments. An extra row then holds the difference.
  */
-function rowsEdit(
-  numbers: StoredNumbers,
-  moves: readonly [Move, ...Move[]],
-  positions: Positions,
-): NamedEdit | undefined {
+function rowsEdit(numbers: StoredNumbers, moves: readonly [Move, ...Move[]], offsets: Offsets): NamedEdit | undefined {
   const [{ row }] = moves;
-  const requestsOf = (move: Move | undefined): number => rounded(numbers.grain * (positions[move?.id ?? ""] ?? 0));
+  const requestsOf = (move: Move | undefined): number => rounded(numbers.grain * (offsets[move?.id ?? ""] ?? 0));
   const plain = Math.floor(requestsOf(moves.find(({ kind }) => kind === "count")));
   const sums = moves.filter((move) => move.kind === "sum" && requestsOf(move) !== plain);
   if (plain + sums.length === 0) return undefined;
   const isShared = !numbers.moves.some((move) => move.row === row && move.kind === "count");
   const renewed = copierOf(row, numbers.changes, numbers.isOneRoute);
-  const owners = positions[OWN_ROWS] ? ownersOf(row, numbers.changes) : {};
+  const owners = offsets[OWN_ROWS] ? ownersOf(row, numbers.changes) : {};
   const copy = (nth: number): Row => ({ ...renewed(nth), ...owners });
   const others = isShared ? 0 : plain + sums.length - 1;
   const withRest = (cells: Row, move: Move) => withNumber(cells, move.column, timesOf(move, requestsOf(move) - others));

@@ -8,19 +8,19 @@ import { grouped } from "../../../../core/grouped.ts";
 import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import { baseNameOf, FILE_TABLE } from "../../../../model/run/writes.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import type { CleanPlay, Start } from "../../../play/clean/baselines.ts";
+import type { Baseline, Start } from "../../../play/baselines/baselines.ts";
 import type { RestorableTarget } from "../../../play/service/restorable-target.ts";
 import { type ChangedRow, type Checkpoint, changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
 import { conflictFactsOf } from "../../columns/races/pairs.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { isCounted, isTotalled, mayCheck, mayMiss, mayReadNumbers } from "./checks.ts";
-import { OWN_ROWS, type Positions } from "./limit-probe.ts";
+import { type Offsets, OWN_ROWS } from "./limit-probe.ts";
 import { type Changes, type Move, movesOf } from "./moves.ts";
 import { remaindersOf } from "./remainders.ts";
 import { ownersOf } from "./row-copies.ts";
-import { ceilingsOf, gaugeOf, grainOf, REACH, readColumnsOf } from "./stored-dials.ts";
 import { editOf, type StoredNumbers } from "./stored-edits.ts";
 import { isLength } from "./stored-lists.ts";
+import { counterOf, grainOf, quotasOf, REACH, readColumnsOf } from "./stored-parameters.ts";
 
 /** Two requests that each succeed alone from the same checkpoint. */
 export interface Two {
@@ -31,7 +31,7 @@ export interface Two {
 export type Stored = ReturnType<typeof storedIn>;
 
 /** The rows that one run has written, and the statements that it has executed. */
-type Played = Pick<CleanPlay["play"], "base" | "rows"> & Pick<CleanPlay, "points">;
+type Played = Pick<Baseline["play"], "base" | "rows"> & Pick<Baseline, "points">;
 
 /**
  * A request may insert into a table that it never reads, and a database trigger may still enforce a limit there.
@@ -50,14 +50,14 @@ export async function storedOf(route: JourneyRoute, two: Two): Promise<Stored> {
     ours,
     theirs,
     both,
-    hasRoom: both.responses.every(({ reading }) => reading === "success"),
+    hasHeadroom: both.responses.every(({ reading }) => reading === "success"),
   });
 }
 
 export function storedIn(
   route: JourneyRoute,
   { members, from }: Two,
-  { ours, theirs, both, hasRoom }: Record<"ours" | "theirs" | "both", Played> & { readonly hasRoom: boolean },
+  { ours, theirs, both, hasHeadroom }: Record<"ours" | "theirs" | "both", Played> & { readonly hasHeadroom: boolean },
 ) {
   const facts = conflictFactsOf(route);
   const isEffect = (place: string, column?: string) => !place.startsWith(FILE_TABLE) && facts.isEffect(place, column);
@@ -68,7 +68,7 @@ export function storedIn(
   const changes: Changes = {
     ours: rowsIn(ours),
     theirs: rowsIn(theirs),
-    both: hasRoom ? rowsIn(both) : undefined,
+    both: hasHeadroom ? rowsIn(both) : undefined,
     atMs: base.atMs,
     storeOf: (place) =>
       Math.max(...checkpoints.map(({ states }) => states.findIndex(({ tables }) => tables.has(place)))),
@@ -100,7 +100,7 @@ export function storedIn(
   };
   // A limit can be exceeded in a race only if each request reads what the other one changes. If only one of them reads,
   // the result always equals that of sending them one after the other, so there is nothing to test.
-  return { numbers, tables, steps, hasRoom, members, from, checked: checkedByUs.length > 0 ? checked : [] };
+  return { numbers, tables, steps, hasHeadroom, members, from, checked: checkedByUs.length > 0 ? checked : [] };
 }
 
 /** Lists the counts and sums of the tables that the request inserts into but never reads. Job queues are left out. */
@@ -112,15 +112,15 @@ export function unreadMoves({ target }: JourneyRoute, { numbers, checked }: Stor
   return new Set(unread.map(({ row }) => row.place)).size > UNREAD_TABLES ? [] : unread;
 }
 
-export function dialsOf(
+export function parametersOf(
   route: JourneyRoute,
   stored: Stored,
   moves: readonly Move[],
   levels: ReadonlyMap<string, number[]>,
 ) {
   const { numbers, tables, steps, checked } = stored;
-  const gauges = [...grouped(moves, ({ id }) => id)].map(([id, some]) => ({
-    ...gaugeOf(some, numbers, { tables, isTotalled: isTotalled(steps, some[0]), learned: levels.get(id) ?? [] }),
+  const counters = [...grouped(moves, ({ id }) => id)].map(([id, some]) => ({
+    ...counterOf(some, numbers, { tables, isTotalled: isTotalled(steps, some[0]), learned: levels.get(id) ?? [] }),
     isRead: some[0].kind === "count" && checked.includes(some[0]),
     hasOtherOwner: some.some(
       (one) =>
@@ -135,7 +135,7 @@ export function dialsOf(
     hasMore: others.length > REACH.countedRows,
     isTotalled: isCounted(steps, row),
   }));
-  return { gauges, remainders, ceilings: hasCount ? ceilingsOf(numbers, tables) : [] };
+  return { counters, remainders, quotas: hasCount ? quotasOf(numbers, tables) : [] };
 }
 
 /**
@@ -159,14 +159,10 @@ function isRefilled({ all }: JourneyRoute, { kind, row, column, step }: Move, { 
  * Writes an edit to the stores, and returns whether that worked. To add rows without changing their sum, an edit adds
  * an extra row with a negative amount. If a constraint rejects that row, this function tries again without the row.
  */
-export async function writeEdit(
-  target: RestorableTarget,
-  numbers: StoredNumbers,
-  positions: Positions,
-): Promise<boolean> {
-  if (await isWritten(target, editOf(numbers, positions).apply)) return true;
-  const keepsSum = numbers.moves.some(({ kind, id }) => kind === "sum" && positions[id] === 0);
-  const turned = Object.fromEntries(Object.entries(positions).filter(([, position]) => position !== 0));
+export async function writeEdit(target: RestorableTarget, numbers: StoredNumbers, offsets: Offsets): Promise<boolean> {
+  if (await isWritten(target, editOf(numbers, offsets).apply)) return true;
+  const keepsSum = numbers.moves.some(({ kind, id }) => kind === "sum" && offsets[id] === 0);
+  const turned = Object.fromEntries(Object.entries(offsets).filter(([, offset]) => offset !== 0));
   return keepsSum && isWritten(target, editOf(numbers, turned).apply);
 }
 
@@ -185,16 +181,16 @@ async function isWritten(target: RestorableTarget, apply: (now: Checkpoint) => C
 
 /**
  * Edits the stored data to reach a limit, such as a stock of 1, and returns a checkpoint of that state.
- * Throws if `positions`, which may come from a saved trial, no longer fits the stored data.
+ * Throws if `offsets`, which may come from a saved trial, no longer fits the stored data.
  */
 export async function editedState(
   { target, plays, name }: JourneyRoute,
   { numbers, from }: Stored,
-  positions: Positions,
+  offsets: Offsets,
 ): Promise<Checkpoint> {
   const known = [OWN_ROWS, ...[...numbers.moves, ...numbers.read, ...(numbers.remainders ?? [])].map(({ id }) => id)];
   await plays.begin(sequenceTrial("clean", [], from));
-  const isKnown = Object.keys(positions).every((id) => positions[id] === 0 || known.includes(id));
-  if (isKnown && (await writeEdit(target, numbers, positions))) return target.state.checkpoint();
+  const isKnown = Object.keys(offsets).every((id) => offsets[id] === 0 || known.includes(id));
+  if (isKnown && (await writeEdit(target, numbers, offsets))) return target.state.checkpoint();
   throw new Failure("usage", `the limit of ${name} is no longer stored as it was: run all of it again`);
 }

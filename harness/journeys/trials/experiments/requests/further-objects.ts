@@ -44,13 +44,13 @@ export async function furtherObjects(
   const maker = request.isSigned ? undefined : makerOf(route);
   if (maker === undefined) return null;
   const making = withRaised(maker.request, raised);
-  const story = `after ${count - 1} more ${making.name}`;
-  const known = checkpoints.get(story);
+  const initialState = `after ${count - 1} more ${making.name}`;
+  const known = checkpoints.get(initialState);
   let ids = (known && idsByCheckpoint.get(known)) ?? [];
   for (const copies of [(number: number) => withNewKey(making, number), ...withNewValues(making)])
     if (ids.length < 2) ids = await madeIds(route, maker, copies, count);
   if (ids.length < 2) return null;
-  if (known === undefined) idsByCheckpoint.set(await plays.keepAs(story), ids);
+  if (known === undefined) idsByCheckpoint.set(await plays.keepAs(initialState), ids);
   const nth = (number: number) => {
     if (number === 1) return request;
     const { request: keyed, key } = withNewKey(request, number);
@@ -58,7 +58,7 @@ export async function furtherObjects(
     const words = `for ${object}${raised ? ` (${raised.times} times its ${raised.field})` : ""}`;
     return { ...copyOf(request, words, withId(keyed, maker.id, ids[number - 1] ?? maker.id) ?? keyed), key };
   };
-  return { nth, length: ids.length, from: { story } };
+  return { nth, length: ids.length, from: { story: initialState } };
 }
 
 /**

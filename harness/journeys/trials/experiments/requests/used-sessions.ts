@@ -17,7 +17,7 @@ import { type HttpRequest, type Outcome, type Responded, withoutIds } from "../.
 import { CSRF_NAME } from "../../../../model/text/secret-names.ts";
 import { keepSecretsOf } from "../../../../service/recorded-secrets.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import type { Start } from "../../../play/clean/baselines.ts";
+import type { Start } from "../../../play/baselines/baselines.ts";
 import type { Play } from "../../../play/play.ts";
 import type { FixedRequest } from "../../../play/route-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";

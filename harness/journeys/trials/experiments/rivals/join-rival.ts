@@ -90,17 +90,17 @@ export async function joinEdited(route: JourneyRoute, usual: BuiltRival, edit: S
 export async function prepareRival(
   route: JourneyRoute,
   { name, aliases, edit, ...setup }: RivalSetup,
-  story: string | undefined,
+  initialState: string | undefined,
 ) {
   const { plays, requests, checkpoints } = route;
   if (aliases) plays.restoring = { ...plays.restoring, aliases };
-  if (requests.has(name) && requests.has(setup.anchor) && checkpoints.has(story)) return;
+  if (requests.has(name) && requests.has(setup.anchor) && checkpoints.has(initialState)) return;
   const built = await buildRival(route, setup);
   if (built.rival === undefined)
     throw new Failure("usage", `the setup of ${name} no longer works, because ${built.problem}: run all of it again`);
   if (edit) await joinEdited(route, built, edit, name);
   else joinRival(route, built, built.rival, name);
-  if (story !== undefined && !checkpoints.has(story)) checkpoints.set(story, built.rival.before);
+  if (initialState !== undefined && !checkpoints.has(initialState)) checkpoints.set(initialState, built.rival.before);
 }
 
 function wordsOf(route: JourneyRoute, { setup, sent: steps }: BuiltRival, { key }: JourneyRequest): string {

@@ -1,7 +1,7 @@
 /** Checks that a race is prepared correctly: both requests must work alone, and must write the same row. */
 import type { StateDifference } from "../../../../model/run/state-changes.ts";
 import { afterFirstEffect } from "../../../plans/route-plans.ts";
-import type { CleanPlay } from "../../../play/clean/baselines.ts";
+import type { Baseline } from "../../../play/baselines/baselines.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
@@ -33,7 +33,7 @@ export class UnsteadyRival extends Error {
 /** Statuses of refusals that other values in the request's body cannot fix. */
 const NOT_ALLOWED = [401, 403, 404];
 
-export function hasWorked({ play, trial }: CleanPlay): boolean {
+export function hasWorked({ play, trial }: Baseline): boolean {
   return play.open.length === 0 && trial.end.changes.length > 0;
 }
 

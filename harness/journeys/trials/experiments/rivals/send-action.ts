@@ -4,7 +4,7 @@ import { baseNameOf } from "../../../../model/run/writes.ts";
 import { describe } from "../../../../model/target/operation.ts";
 import { asLogin } from "../../../../model/target/tokens.ts";
 import { POLL_MS_MAX } from "../../../play/background/polls.ts";
-import { detailsOf } from "../../../play/clean/play-difference.ts";
+import { detailsOf } from "../../../play/baselines/play-difference.ts";
 import type { Play } from "../../../play/play.ts";
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";
 import { isSealed, NO_SIGNER } from "../../../record/identity/signers.ts";

@@ -33,7 +33,7 @@ export function labelsOf(route: JourneyRoute, request: JourneyRequest, all: read
   const fieldsIn = (one: JourneyRequest) =>
     recording.actionOf(one).uses.filter(({ slot, variable, recorded }) => {
       const isChoice = "kind" in variable && (variable.kind === "constant" || variable.kind === "text");
-      const isWord = !isNumeric(recorded) || effectsOf(route, one).transitions.some(({ to }) => to === recorded);
+      const isWord = !isNumeric(recorded) || effectsOf(route, one).cellChanges.some(({ to }) => to === recorded);
       const isSecret = isSecretOrCardField(slot.name) || redacted(recorded, route.service.secrets) !== recorded;
       return (
         isChoice && isWord && !isSecret && (slot.kind === "field" || slot.kind === "query") && LABEL.test(recorded)
@@ -57,9 +57,9 @@ export function labelsOf(route: JourneyRoute, request: JourneyRequest, all: read
  * Returns a key that is equal for requests that change the same amounts in the same direction, and set the same states.
  */
 export function kindOfWork(route: JourneyRoute, request: JourneyRequest): string {
-  const { moves, transitions } = effectsOf(route, request);
+  const { moves, cellChanges } = effectsOf(route, request);
   const sites = moves.map(({ site, amount = 0 }) => `${site} ${Math.sign(amount)}`);
-  return String([...new Set([...sites, ...transitions.map(({ column, to }) => `${column} ${to}`)])].sort());
+  return String([...new Set([...sites, ...cellChanges.map(({ column, to }) => `${column} ${to}`)])].sort());
 }
 
 export function labelIn(name: string): string | undefined {

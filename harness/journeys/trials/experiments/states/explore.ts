@@ -7,16 +7,16 @@ import type { ObjectStates } from "../../../../model/run/object-states.ts";
 import { hasEffect } from "../../../../model/run/object-states.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { settingsOf } from "../life/key-life.ts";
+import type { Transition } from "./explorer.ts";
+import { type Explorer, explorerOf } from "./explorer.ts";
 import type { ObjectKind } from "./object-kinds.ts";
 import { actionsOf, objectKindsOf, ownKindOf } from "./object-kinds.ts";
 import type { SavedCheck } from "./saved-guards.ts";
 import { checkSaved } from "./saved-guards.ts";
-import type { Search, State } from "./search.ts";
+import type { Search, StateNode } from "./search.ts";
 import { BOUNDS, searchOf } from "./search.ts";
 import type { Marks } from "./state-graph.ts";
 import { graphOf } from "./state-graph.ts";
-import type { Passage } from "./walker.ts";
-import { type Walker, walkerOf } from "./walker.ts";
 
 /**
  * Typical figures for estimating how many requests a search of states sends. One action, such as "pay", needs
@@ -25,11 +25,11 @@ import { type Walker, walkerOf } from "./walker.ts";
 const USUAL = { stepsToMeasure: 8, statesPerAction: 2, stepsPerState: 1.5 };
 
 export interface Explored {
-  readonly walker: Walker;
+  readonly explorer: Explorer;
   readonly search: Search;
   readonly check: SavedCheck;
   /** The requests that the search has sent to this route. Those closest to the object's first state come first. */
-  readonly own: readonly Passage[];
+  readonly own: readonly Transition[];
 }
 
 export async function explore(route: JourneyRoute, routes: readonly JourneyRoute[]): Promise<readonly Explored[]> {
@@ -48,7 +48,7 @@ export async function explore(route: JourneyRoute, routes: readonly JourneyRoute
   if (alone && isFirst) all.push(await exploreKind(route, alone));
   delete run.facts.unfinishedObjects;
   return all.filter(
-    ({ walker }) => walker.saved.length > 0 || walker.passages.some(({ outcome }) => hasEffect(outcome)),
+    ({ explorer }) => explorer.saved.length > 0 || explorer.transitions.some(({ outcome }) => hasEffect(outcome)),
   );
 }
 
@@ -68,8 +68,9 @@ export function isRestorable(kind: ObjectKind, routes: readonly JourneyRoute[]):
 }
 
 export function noteStates({ run, plays }: JourneyRoute, all: readonly Explored[], marks: Marks = new Map()): void {
-  const marksOf = ({ passages }: Walker): Marks => new Map([...marks].filter(([one]) => passages.includes(one)));
-  const graphs = all.map(({ walker, search, check }) => graphOf(walker, search, check, marksOf(walker)));
+  const marksOf = ({ transitions }: Explorer): Marks =>
+    new Map([...marks].filter(([one]) => transitions.includes(one)));
+  const graphs = all.map(({ explorer, search, check }) => graphOf(explorer, search, check, marksOf(explorer)));
   // Report an object only if the service refuses or ignores a request in one of its states, such as paying a paid
   // order. Otherwise the snapshot file would have nothing to protect.
   const hasGuard = ({ states, unchecked }: ObjectStates): boolean =>
@@ -78,9 +79,9 @@ export function noteStates({ run, plays }: JourneyRoute, all: readonly Explored[
   if (!plays.losesMemory) run.facts.objects = graphs.filter((one) => one.hasLostGuard || hasGuard(one));
 }
 
-function noteUnfinished({ run: { facts } }: JourneyRoute, walker: Walker, states: readonly State[]): void {
+function noteUnfinished({ run: { facts } }: JourneyRoute, explorer: Explorer, states: readonly StateNode[]): void {
   const graph = graphOf(
-    walker,
+    explorer,
     { states, bound: "the end of the run" },
     { lost: [], unbooked: [], unchecked: [] },
     new Map(),
@@ -90,14 +91,14 @@ function noteUnfinished({ run: { facts } }: JourneyRoute, walker: Walker, states
 }
 
 async function exploreKind(route: JourneyRoute, kind: ObjectKind): Promise<Explored> {
-  const walker = walkerOf(route, kind);
+  const explorer = explorerOf(route, kind);
   const [search, check] = [
-    await searchOf(walker, (states) => noteUnfinished(route, walker, states)),
-    await checkSaved(walker),
+    await searchOf(explorer, (states) => noteUnfinished(route, explorer, states)),
+    await checkSaved(explorer),
   ];
   const actions = actionsOf(kind, route);
-  const own = walker.passages
+  const own = explorer.transitions
     .filter(({ step }) => actions.includes(step.action))
     .sort((one, other) => one.to.path.length - other.to.path.length);
-  return { walker, search, check, own };
+  return { explorer, search, check, own };
 }

@@ -6,36 +6,37 @@
 import { hasEffect } from "../../../../model/run/object-states.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import type { Explorer, Transition } from "./explorer.ts";
 import { isSameSubject } from "./subjects.ts";
-import type { Passage, Walker } from "./walker.ts";
 
 /**
  * Lists the refusals that probably come from a request that the search built wrongly. The list starts with a request
  * that worked in the test, but was refused in the search. If that kind of request works in no state at all, the list
  * also has all its other refusals.
  */
-export function falseRefusalsOf(walker: Walker): readonly Passage[] {
-  const first = contradictedIn(walker);
+export function falseRefusalsOf(explorer: Explorer): readonly Transition[] {
+  const first = contradictedIn(explorer);
   if (first === undefined) return [];
-  const same = walker.passages.filter(({ step }) => step.action === first.step.action);
+  const same = explorer.transitions.filter(({ step }) => step.action === first.step.action);
   return same.some(({ outcome }) => hasEffect(outcome)) ? [first] : [first, ...same];
 }
 
 /** Finds the first request on this object that worked in the test, but that the service refused during the search. */
-function contradictedIn({ kind, passages, sender }: Walker): Passage | undefined {
+function contradictedIn({ kind, transitions, sender }: Explorer): Transition | undefined {
   const { all } = sender.route;
   const own = kind.samples.flatMap(({ object, request }) => (isSameSubject(object, kind.first.object) ? request : []));
   const skipped: JourneyRequest[] = [];
-  let visit = passages.find(({ from }) => from.path.length === 0)?.from;
+  let state = transitions.find(({ from }) => from.path.length === 0)?.from;
   for (const request of all.slice(all.findIndex((one) => own.includes(one)))) {
     if (!own.includes(request)) {
       skipped.push(request);
       continue;
     }
-    const passage = visit?.next.get(kind.actions.find((one) => one.request === request)?.name ?? "");
-    if (passage?.outcome === "refused") return skipped.some((one) => mayPrepare(one, request)) ? undefined : passage;
-    if (!hasEffect(passage?.outcome)) return undefined;
-    visit = passage?.to;
+    const transition = state?.next.get(kind.actions.find((one) => one.request === request)?.name ?? "");
+    if (transition?.outcome === "refused")
+      return skipped.some((one) => mayPrepare(one, request)) ? undefined : transition;
+    if (!hasEffect(transition?.outcome)) return undefined;
+    state = transition?.to;
   }
   return undefined;
 }

@@ -10,7 +10,7 @@ import { withCells } from "../../../play/state/checkpoint.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
-import type { Edit } from "../limits/supply-edits.ts";
+import type { Edit } from "../limits/resource-edits.ts";
 import { recordingOf } from "../rivals/recording.ts";
 import type { Wish } from "./new-operation.ts";
 import type { Sample } from "./object-kinds.ts";

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { row } from "../../../../dev/testing/trial-sketch.ts";
 import { tableOf } from "../../../../model/run/table-state.ts";
+import type { Explorer, Transition } from "./explorer.ts";
 import { newWorkOf } from "./new-work.ts";
-import type { Passage, Walker } from "./walker.ts";
 
 const run = { facts: {}, record: () => ({ rules: { count: [], ignore: [] } }) };
-const walker = { sender: { route: { run } } } as unknown as Walker;
+const explorer = { sender: { route: { run } } } as unknown as Explorer;
 const step = { action: { request: { changes: [row("seats"), row("events")] } } };
 
 test.each([
@@ -22,5 +22,5 @@ test.each([
   const changes = [{ ...row(place), ...(isCall && { kind: "call" }) }];
   const table = { ...tableOf([{ text: place }], []), ...(isCall && { dependency: "mail" }) };
   const sent = { changes, before: { states: [] }, settled: { states: [{ tables: new Map([[place, table]]) }] } };
-  expect(newWorkOf(walker, { outcome, changes, sent, step } as unknown as Passage, was)).toHaveLength(count);
+  expect(newWorkOf(explorer, { outcome, changes, sent, step } as unknown as Transition, was)).toHaveLength(count);
 });

@@ -6,10 +6,10 @@ import { isListed } from "../../../../model/run/writes.ts";
 import type { StepOutcome } from "../../../../model/target/saved-state.ts";
 import { changedRows } from "../../../play/state/checkpoint.ts";
 import { isMessage } from "../../../record/stored-evidence.ts";
-import type { Passage, Walker } from "./walker.ts";
+import type { Explorer, Transition } from "./explorer.ts";
 
-export function newWorkOf({ sender }: Walker, passage: Passage, was: StepOutcome): readonly StateChange[] {
-  const { outcome, changes, sent, step } = passage;
+export function newWorkOf({ sender }: Explorer, transition: Transition, was: StepOutcome): readonly StateChange[] {
+  const { outcome, changes, sent, step } = transition;
   // Skip a refused request, because the service may rightly log the refusal or notify the customer.
   if (outcome === was || outcome === "refused" || outcome === "books") return [];
   if (!sent.changes.some(({ kind }) => kind === "insert" || kind === "call")) return [];

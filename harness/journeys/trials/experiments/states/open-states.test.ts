@@ -8,7 +8,7 @@ import { noteUnplayedLines, noteUnreached } from "./open-states.ts";
 const [PAY, SHIP] = ["pay", "ship"].map((shape) => ({ request: { shape }, peers: [] }));
 const lineAt = (line: number) => ({ after: [], steps: {}, line });
 const ORDERS = {
-  walker: { kind: { name: "orders", actions: [PAY, SHIP] } },
+  explorer: { kind: { name: "orders", actions: [PAY, SHIP] } },
   search: { bound: "40 states" },
   check: { unchecked: [[PAY], [SHIP], []].map((actions, at) => ({ line: lineAt(at + 1), cause: "of this", actions })) },
 } as unknown as Explored;

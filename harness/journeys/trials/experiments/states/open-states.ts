@@ -44,10 +44,10 @@ function kindsOf(route: JourneyRoute): readonly ObjectKind[] {
 export function noteUnreached(route: JourneyRoute, all: readonly Explored[], situation: SituationId): void {
   for (const { cut } of kindsOf(route)) route.run.candidates.leaveRest(cut, situation);
   if (situation === "retry" && all.length > 0) settleAlikeRequests(route);
-  for (const { walker, search } of all.filter((one) => one.search.bound))
+  for (const { explorer, search } of all.filter((one) => one.search.bound))
     route.run.candidates.leaveOpen(
-      { situation, id: `the further states of ${walker.kind.name}` },
-      `the search of ${walker.kind.name} stopped at ${search.bound}. Split its requests among several journeys`,
+      { situation, id: `the further states of ${explorer.kind.name}` },
+      `the search of ${explorer.kind.name} stopped at ${search.bound}. Split its requests among several journeys`,
     );
 }
 
@@ -65,15 +65,15 @@ export function noteUnplayedLines(
 ): void {
   const isWhole = !route.isNamed;
   if (!firstRoutes.has(recordingOf(route))) firstRoutes.set(recordingOf(route), route);
-  for (const { walker, check } of all) {
-    const own = actionsOf(walker.kind, route);
+  for (const { explorer, check } of all) {
+    const own = actionsOf(explorer.kind, route);
     const lines = check.unchecked.filter(({ actions }) =>
       actions.length > 0 ? actions.some((one) => own.includes(one)) : isWhole,
     );
     for (const same of grouped(lines, ({ kind }) => kind).values())
       leaveLines(
         route,
-        walker.kind.name,
+        explorer.kind.name,
         same.map(({ line }) => line),
         same[0],
       );

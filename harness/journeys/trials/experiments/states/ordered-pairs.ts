@@ -4,21 +4,21 @@ import { firstOfEach } from "../../../../core/grouped.ts";
 import { hasEffect } from "../../../../model/run/object-states.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { StepEffects } from "../bounds/step-effects.ts";
+import type { Transition } from "./explorer.ts";
 import type { Search } from "./search.ts";
-import type { Passage } from "./walker.ts";
 
 /**
  * Lists the pairs of requests in which one may change the outcome of the other. A pair may be the same request twice.
  * If a pair makes the same changes in several states, it is listed only for the first of those states.
  */
-export function orderedPairsIn({ states }: Search): readonly (readonly [Passage, Passage])[] {
-  const pairs = states.flatMap(({ passages, targets, like }) => {
-    const ready = passages.filter(
+export function orderedPairsIn({ states }: Search): readonly (readonly [Transition, Transition])[] {
+  const pairs = states.flatMap(({ transitions, targets, like }) => {
+    const ready = transitions.filter(
       ({ step, outcome, isEdited }) => hasEffect(outcome) && step.way === "plain" && !isEdited,
     );
-    const alters = (first: Passage, second: Passage): boolean => {
+    const alters = (first: Transition, second: Transition): boolean => {
       const later =
-        first.to.next.get(second.step.name) ?? targets.get(first.step.name)?.visit.next.get(second.step.name);
+        first.to.next.get(second.step.name) ?? targets.get(first.step.name)?.state.next.get(second.step.name);
       if (later === undefined) return first !== second;
       return later.isEdited || later.outcome !== second.outcome || workOf(later) !== workOf(second);
     };
@@ -29,7 +29,7 @@ export function orderedPairsIn({ states }: Search): readonly (readonly [Passage,
         .map((other) => [one, other] as const),
     );
   });
-  const idOf = (pair: readonly Passage[]): string =>
+  const idOf = (pair: readonly Transition[]): string =>
     String(pair.map((one) => `${one.step.name} ${workOf(one)}`).sort());
   return firstOfEach(pairs, idOf);
 }
@@ -38,7 +38,7 @@ export function orderedPairsIn({ states }: Search): readonly (readonly [Passage,
  * Summarises what a request has changed. If two requests of one kind have equal summaries, they likely
  * ran the same code.
  */
-export function workOf({ changes, transitions }: StepEffects): string {
-  const states = transitions.flatMap(({ column, from, to }) => (isNumeric(to) ? column : `${column} ${from} ${to}`));
+export function workOf({ changes, cellChanges }: StepEffects): string {
+  const states = cellChanges.flatMap(({ column, from, to }) => (isNumeric(to) ? column : `${column} ${from} ${to}`));
   return String([...new Set([...changes.map(({ kind, place }) => `${kind} ${place}`), ...states])].sort());
 }

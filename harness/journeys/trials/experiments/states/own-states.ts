@@ -41,7 +41,7 @@ export function isStepOf(route: JourneyRoute, whole: Subject, use: Use, all: rea
 /** Counts the routes among these requests that change a state, such as a status column, in the table `place`. */
 export function stateChangesIn(route: JourneyRoute, place: string, all: readonly Pick<Use, "request">[]): number {
   const changing = all.filter(({ request }) =>
-    effectsOf(route, request).transitions.some((one) => one.place === place),
+    effectsOf(route, request).cellChanges.some((one) => one.place === place),
   );
   return new Set(changing.map(({ request }) => request.route)).size;
 }

@@ -15,7 +15,7 @@ import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { effectsOf } from "../bounds/step-effects.ts";
-import type { Level, Supply } from "../limits/supplies.ts";
+import type { Level, Resource } from "../limits/resources.ts";
 import { haveOneUser } from "../requests/variants.ts";
 import type { ObjectKind, Sample } from "./object-kinds.ts";
 import type { Subject } from "./subjects.ts";
@@ -92,8 +92,8 @@ export function idAt(position: Position, { object, part }: Sample, id: string, p
   return (creator && newRowOf(creator.sent, place)?.id) ?? id;
 }
 
-export function levelAt(position: Position, sample: Sample, supply: Supply): Level | undefined {
-  return supply.levelIn({
+export function levelAt(position: Position, sample: Sample, resource: Resource): Level | undefined {
+  return resource.levelIn({
     tables: tablesIn(position.checkpoint),
     idOf: (id, place) => idAt(position, sample, id, place),
   });

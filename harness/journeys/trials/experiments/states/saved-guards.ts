@@ -8,17 +8,17 @@ import { hasEffect } from "../../../../model/run/object-states.ts";
 import { isNumeric, type StateChange } from "../../../../model/run/state-changes.ts";
 import type { SavedState, StepOutcome } from "../../../../model/target/saved-state.ts";
 import { isSpreadId } from "../../../play/state/spread-ids.ts";
-import { atEndOfRoom, atLimitOf, atOlderLimitOf } from "../limits/step-limits.ts";
+import { atEndOfHeadroom, atLimitOf, atOlderLimitOf } from "../limits/step-limits.ts";
+import type { Explorer, State, Transition } from "./explorer.ts";
 import { mayHaveRunOut, wasNoGuard } from "./false-guards.ts";
 import { newWorkOf } from "./new-work.ts";
 import type { ObjectAction } from "./object-kinds.ts";
-import { savedSuppliesOf } from "./saved-lines.ts";
+import { savedResourcesOf } from "./saved-lines.ts";
 import type { Step } from "./steps.ts";
 import { FRESH, isProbe, MORE_ROOM, stepNamed, TO_LIMIT } from "./steps.ts";
-import type { Passage, Visit, Walker } from "./walker.ts";
 
 export interface ChangedStep {
-  readonly passage: Passage;
+  readonly transition: Transition;
   readonly line: SavedState;
   readonly was: StepOutcome;
 }
@@ -28,9 +28,9 @@ export interface LostGuard extends ChangedStep {
   readonly isAsked?: true;
   /**
    * Set if the harm takes two requests. This is the first of them, which used to have no effect.
-   * For example, it reopens a paid order, and `passage` then pays that order again.
+   * For example, it reopens a paid order, and `transition` then pays that order again.
    */
-  readonly opening?: Passage;
+  readonly opening?: Transition;
   /** The new rows and messages, if the request moves no amount. */
   readonly work?: readonly StateChange[];
 }
@@ -64,45 +64,45 @@ const MORE_STOCK = "either it has lost a guard, or the test has more stock or fu
  * Goes to each state in the snapshot, and compares the outcome of each request there.
  * It follows the saved sequences, so it does not depend on which states this run's search finds.
  */
-export async function checkSaved(walker: Walker): Promise<SavedCheck> {
+export async function checkSaved(explorer: Explorer): Promise<SavedCheck> {
   const lost: LostGuard[] = [];
   const unbooked: ChangedStep[] = [];
   const unchecked: UnplayedLine[] = [];
-  const actionsIn = (names: readonly string[]) => names.flatMap((name) => stepNamed(walker.kind, name)?.action ?? []);
-  for (const line of walker.saved) {
-    const visit = await reach(walker, line.after);
+  const actionsIn = (names: readonly string[]) => names.flatMap((name) => stepNamed(explorer.kind, name)?.action ?? []);
+  for (const line of explorer.saved) {
+    const state = await reach(explorer, line.after);
     const guards = Object.entries(line.steps).filter(([, one]) => !hasEffect(one));
-    if ("cause" in visit) {
-      unchecked.push({ line, ...visit, actions: actionsIn(Object.keys(line.steps)) });
+    if ("cause" in state) {
+      unchecked.push({ line, ...state, actions: actionsIn(Object.keys(line.steps)) });
       continue;
     }
     for (const [name, was] of Object.entries(line.steps).filter(([, one]) => hasEffect(one))) {
-      const step = stepNamed(walker.kind, name);
-      const passage = step && (await walker.take(visit, step));
-      if (passage?.outcome === "books" && was === "runs")
-        lost.push({ passage, line, was, ...(!booksAgain(walker, passage) && { isAsked: true }) });
-      if (passage && was === "books" && lacksBooking(passage)) unbooked.push({ passage, line, was });
+      const step = stepNamed(explorer.kind, name);
+      const transition = step && (await explorer.take(state, step));
+      if (transition?.outcome === "books" && was === "runs")
+        lost.push({ transition, line, was, ...(!booksAgain(explorer, transition) && { isAsked: true }) });
+      if (transition && was === "books" && lacksBooking(transition)) unbooked.push({ transition, line, was });
     }
     for (const [name, was] of guards) {
-      const step = stepNamed(walker.kind, name);
-      const passage = step && (await walker.take(visit, step));
-      if (step && !passage && raisedAnId(step)) continue;
-      const work = passage ? newWorkOf(walker, passage, was) : [];
-      if (passage === undefined) unchecked.push({ line, ...whyUnsent(name, step), actions: actionsIn([name]) });
-      else if (!hasEffect(passage.outcome) && work.length === 0) continue;
-      else if (await wasNoGuard(walker, line, name, passage)) continue;
-      else if (passage.outcome === "books" && (await mayHaveRunOut(walker, line, passage)))
+      const step = stepNamed(explorer.kind, name);
+      const transition = step && (await explorer.take(state, step));
+      if (step && !transition && raisedAnId(step)) continue;
+      const work = transition ? newWorkOf(explorer, transition, was) : [];
+      if (transition === undefined) unchecked.push({ line, ...whyUnsent(name, step), actions: actionsIn([name]) });
+      else if (!hasEffect(transition.outcome) && work.length === 0) continue;
+      else if (await wasNoGuard(explorer, line, name, transition)) continue;
+      else if (transition.outcome === "books" && (await mayHaveRunOut(explorer, line, transition)))
         unchecked.push({
           line,
           cause: `\`${name}\` now books: ${MORE_STOCK}`,
           kind: "misfit",
           actions: actionsIn([name]),
         });
-      else if (passage.outcome === "books") lost.push({ passage, line, was });
+      else if (transition.outcome === "books") lost.push({ transition, line, was });
       else {
-        lost.push(...(await reopenedBy(walker, passage, line)));
-        if (work.length > 0) lost.push({ passage, line, was, work, isAsked: true });
-        else if (changesMore(walker, { passage, line, was })) lost.push({ passage, line, was, isAsked: true });
+        lost.push(...(await reopenedBy(explorer, transition, line)));
+        if (work.length > 0) lost.push({ transition, line, was, work, isAsked: true });
+        else if (changesMore(explorer, { transition, line, was })) lost.push({ transition, line, was, isAsked: true });
       }
     }
   }
@@ -113,38 +113,38 @@ export async function checkSaved(walker: Walker): Promise<SavedCheck> {
  * Whether the same step has booked earlier in the sequence. If the snapshot has no booking of that step in any state,
  * the booking itself is new, and no guard was lost.
  */
-function booksAgain({ saved }: Walker, { step: { name }, from }: Passage): boolean {
+function booksAgain({ saved }: Explorer, { step: { name }, from }: Transition): boolean {
   const hasBooked = from.path.some(({ step, outcome }) => step.name === name && outcome === "books");
   return hasBooked && saved.some(({ steps }) => steps[name] === "books");
 }
 
 /** Whether it matters that a step which had no effect now changes data. */
-function changesMore({ saved, kind }: Walker, { passage, line, was }: ChangedStep): boolean {
+function changesMore({ saved, kind }: Explorer, { transition, line, was }: ChangedStep): boolean {
   // An ignored request that now only adds rows may be logging that it was ignored.
-  if (was === "ignored") return passage.changes.some((one) => one.kind !== "insert");
+  if (was === "ignored") return transition.changes.some((one) => one.kind !== "insert");
   // The refusal may only have waited for a step that the service no longer has.
   const followsLostStep = ({ after }: SavedState): boolean =>
     String(after.slice(0, -1)) === String(line.after) && after.slice(-1).some((name) => !stepNamed(kind, name));
-  return !saved.some((next) => followsLostStep(next) && hasEffect(next.steps[passage.step.name]));
+  return !saved.some((next) => followsLostStep(next) && hasEffect(next.steps[transition.step.name]));
 }
 
 /** A request that no longer books a second time, or beyond a limit, has gained a guard and has lost nothing. */
-function lacksBooking({ step, outcome, from, mayLackRoom }: Passage): boolean {
+function lacksBooking({ step, outcome, from, mayLackHeadroom }: Transition): boolean {
   const isAgain = from.path.some((one) => one.step.action === step.action && one.outcome === "books");
-  return (outcome === "runs" || outcome === "ignored") && !isAgain && !isProbe(step) && !mayLackRoom;
+  return (outcome === "runs" || outcome === "ignored") && !isAgain && !isProbe(step) && !mayLackHeadroom;
 }
 
 /** Sends the named requests in order. Returns the resulting state, or the reason why that state was not reached. */
-async function reach(walker: Walker, names: readonly string[]): Promise<Visit | Cause> {
-  let visit = await walker.start();
+async function reach(explorer: Explorer, names: readonly string[]): Promise<State | Cause> {
+  let state = await explorer.start();
   for (const name of names) {
-    const next = await follow(walker, visit, name);
-    if (next === undefined) return whyUnsent(name, stepNamed(walker.kind, name));
+    const next = await follow(explorer, state, name);
+    if (next === undefined) return whyUnsent(name, stepNamed(explorer.kind, name));
     const stopped = next.path.find(({ outcome }) => !hasEffect(outcome));
     if (stopped) return whyStopped(name, stopped);
-    visit = next;
+    state = next;
   }
-  return visit;
+  return state;
 }
 
 /**
@@ -168,26 +168,26 @@ function whyUnsent(name: string, step: Step | undefined): Cause {
   return { kind: "misfit", cause: `\`${name}\` could not be sent` };
 }
 
-function whyStopped(name: string, { outcome, mayLackRoom, sent: { response } }: Passage): Cause {
+function whyStopped(name: string, { outcome, mayLackHeadroom, sent: { response } }: Transition): Cause {
   return response.status >= 500
     ? { kind: "unknown", cause: `\`${name}\` now gets ${response.status} on the way` }
-    : { kind: mayLackRoom ? "misfit" : "stricter", cause: `\`${name}\` is now ${outcome} on the way` };
+    : { kind: mayLackHeadroom ? "misfit" : "stricter", cause: `\`${name}\` is now ${outcome} on the way` };
 }
 
 /** Returns the state after the named requests, or undefined if one of them can no longer be sent. */
-export async function visitAfter(walker: Walker, names: readonly string[]): Promise<Visit | undefined> {
-  let visit: Visit | undefined = await walker.start();
-  for (const name of names) visit &&= await follow(walker, visit, name);
-  return visit;
+export async function stateAfter(explorer: Explorer, names: readonly string[]): Promise<State | undefined> {
+  let state: State | undefined = await explorer.start();
+  for (const name of names) state &&= await follow(explorer, state, name);
+  return state;
 }
 
-async function follow(walker: Walker, from: Visit, name: string): Promise<Visit | undefined> {
-  const step = stepNamed(walker.kind, name);
+async function follow(explorer: Explorer, from: State, name: string): Promise<State | undefined> {
+  const step = stepNamed(explorer.kind, name);
   if (step === undefined) return undefined;
-  if (!name.endsWith(TO_LIMIT)) return (await walker.take(from, step))?.to;
-  if (name.includes(MORE_ROOM) || !walker.supplies.get(step.action)?.sure.length)
-    return atLimitOf(walker, from, step, true);
-  return (savedSuppliesOf(walker, step.action).length > 0 ? atEndOfRoom : atOlderLimitOf)(walker, from, step);
+  if (!name.endsWith(TO_LIMIT)) return (await explorer.take(from, step))?.to;
+  if (name.includes(MORE_ROOM) || !explorer.resources.get(step.action)?.sure.length)
+    return atLimitOf(explorer, from, step, true);
+  return (savedResourcesOf(explorer, step.action).length > 0 ? atEndOfHeadroom : atOlderLimitOf)(explorer, from, step);
 }
 
 /**
@@ -196,26 +196,26 @@ async function follow(walker: Walker, from: Visit, name: string): Promise<Visit 
  * It skips requests that record an amount in a new row or send one to a provider, such as a refund.
  * After such a request, a second payment could be legitimate.
  */
-async function reopenedBy(walker: Walker, opening: Passage, line: SavedState): Promise<readonly LostGuard[]> {
+async function reopenedBy(explorer: Explorer, opening: Transition, line: SavedState): Promise<readonly LostGuard[]> {
   const { path } = opening.from;
   const last = path.findLast(movesAmount);
   const [booking] = last?.moves ?? [];
   if (!last || !booking) return [];
   const { name } = last.step;
-  if (walker.saved.some(({ after, steps }) => after.includes(name) && steps[name] === "books")) return [];
-  const booksAlike = ({ moves: [one] }: Passage): boolean =>
+  if (explorer.saved.some(({ after, steps }) => after.includes(name) && steps[name] === "books")) return [];
+  const booksAlike = ({ moves: [one] }: Transition): boolean =>
     one?.site === booking.site && one.amount === booking.amount;
-  const steps = new Map([last, ...walker.passages.filter(booksAlike)].map(({ step }) => [step.name, step]));
-  const onlyReserves = (one: Passage): boolean =>
+  const steps = new Map([last, ...explorer.transitions.filter(booksAlike)].map(({ step }) => [step.name, step]));
+  const onlyReserves = (one: Transition): boolean =>
     !reverses(last, one) && one.moves.every(({ amount, now }) => amount === undefined || now !== undefined);
-  let visit = opening.to;
+  let state = opening.to;
   for (const earlier of [undefined, ...path.slice(0, path.indexOf(last)).filter(onlyReserves)]) {
-    const taken = earlier && (await walker.take(visit, earlier.step));
-    if (taken && hasEffect(taken.outcome)) visit = taken.to;
+    const taken = earlier && (await explorer.take(state, earlier.step));
+    if (taken && hasEffect(taken.outcome)) state = taken.to;
     for (const step of steps.values()) {
       const was = line.steps[step.name] ?? line.steps[step.name + FRESH];
-      const passage = was && !hasEffect(was) && (await walker.take(visit, step));
-      if (was && passage && booksAlike(passage)) return [{ passage, line, was, opening }];
+      const transition = was && !hasEffect(was) && (await explorer.take(state, step));
+      if (was && transition && booksAlike(transition)) return [{ transition, line, was, opening }];
     }
   }
   return [];
@@ -225,7 +225,7 @@ async function reopenedBy(walker: Walker, opening: Passage, line: SavedState): P
  * Whether the request `later` undoes `earlier`, as a refund undoes a charge.
  * It either moves a stored amount back, or sends the same amount to another route of a provider.
  */
-export function reverses(later: Passage, earlier: Passage): boolean {
+export function reverses(later: Transition, earlier: Transition): boolean {
   const [[ours], [theirs]] = [later.moves, earlier.moves];
   if (ours?.isCall && theirs?.isCall && ours.site !== theirs.site && ours.amount === theirs.amount) return true;
   return later.moves.some(({ site, amount = 0 }) =>
@@ -233,6 +233,6 @@ export function reverses(later: Passage, earlier: Passage): boolean {
   );
 }
 
-export function movesAmount({ moves }: Passage): boolean {
+export function movesAmount({ moves }: Transition): boolean {
   return moves.some(({ amount }) => amount !== undefined);
 }

@@ -41,6 +41,6 @@ export function savedStepsOf({ saved, kind }: SavedObject, action: ObjectAction)
 }
 
 /** Lists the stocks and balances that the snapshot file names for a request. Earlier Idemproof releases saved none. */
-export function savedSuppliesOf(object: SavedObject, action: ObjectAction): readonly string[] {
+export function savedResourcesOf(object: SavedObject, action: ObjectAction): readonly string[] {
   return savedStepsOf(object, action).flatMap(({ way, site }) => (way === "short" ? site : []));
 }

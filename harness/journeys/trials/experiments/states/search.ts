@@ -10,56 +10,56 @@
  */
 
 import { hasEffect } from "../../../../model/run/object-states.ts";
-import { atEndOfRoom, atLimitOf } from "../limits/step-limits.ts";
+import { atEndOfHeadroom, atLimitOf } from "../limits/step-limits.ts";
+import type { Explorer, State, Transition } from "./explorer.ts";
 import type { ObjectAction } from "./object-kinds.ts";
 import { fingerprintOf, isMemo } from "./state-values.ts";
 import type { Step } from "./steps.ts";
 import { isProbe, MORE_ROOM, stepOf, TO_LIMIT } from "./steps.ts";
-import type { Passage, Visit, Walker } from "./walker.ts";
 
-export interface State {
+export interface StateNode {
   readonly after: readonly string[];
-  readonly visit: Visit;
-  readonly parent: State | undefined;
+  readonly state: State;
+  readonly parent: StateNode | undefined;
   /** An earlier state with the same values and outcomes. Each request leads to the same next state from both. */
-  readonly like?: State;
-  readonly passages: readonly Passage[];
+  readonly like?: StateNode;
+  readonly transitions: readonly Transition[];
   /** For each request that has an effect here, by name: the state to which it leads. */
-  readonly targets: Map<string, State>;
+  readonly targets: Map<string, StateNode>;
 }
 
 export interface Search {
-  readonly states: readonly State[];
+  readonly states: readonly StateNode[];
   readonly bound: string | undefined;
 }
 
 /** The bounds of the search. `--quick`, a full run, and `init` share them, so that they save the same snapshot. */
 export const BOUNDS = { depth: 10, states: 40 };
 
-const searches = new WeakMap<Walker, Search>();
+const searches = new WeakMap<Explorer, Search>();
 
 /**
  * Runs the search. If it is interrupted, the next call reuses the results of the requests sent so far.
  * `onStates` gets the states found so far, because the run may end at any time.
  */
-export async function searchOf(walker: Walker, onStates?: (states: readonly State[]) => void): Promise<Search> {
-  let search = searches.get(walker);
+export async function searchOf(explorer: Explorer, onStates?: (states: readonly StateNode[]) => void): Promise<Search> {
+  let search = searches.get(explorer);
   if (search) return search;
-  search = await new StateSearch(walker, false).run(onStates);
+  search = await new StateSearch(explorer, false).run(onStates);
   // If one kind of request worked in no state, search again, and now treat stored free text as a change of state.
   // For example, shipping may work only after an earlier request has stored the name of a carrier.
-  const working = walker.passages.filter(({ outcome }) => hasEffect(outcome));
-  const isStuck = walker.kind.actions.some((action) => working.every(({ step }) => step.action !== action));
-  if (isStuck && working.some(isMemo)) search = await new StateSearch(walker, true).run(onStates);
-  searches.set(walker, search);
+  const working = explorer.transitions.filter(({ outcome }) => hasEffect(outcome));
+  const isStuck = explorer.kind.actions.some((action) => working.every(({ step }) => step.action !== action));
+  if (isStuck && working.some(isMemo)) search = await new StateSearch(explorer, true).run(onStates);
+  searches.set(explorer, search);
   return search;
 }
 
 class StateSearch {
-  readonly #walker: Walker;
+  readonly #explorer: Explorer;
   readonly #countsText: boolean;
-  readonly #states: State[] = [];
-  readonly #byFingerprint = new Map<string, State>();
+  readonly #states: StateNode[] = [];
+  readonly #byFingerprint = new Map<string, StateNode>();
   /** The names of the requests that had an effect, but led back to the state in which they were sent. */
   readonly #loops = new Set<string>();
   readonly #repeated = new Set<ObjectAction>();
@@ -67,24 +67,24 @@ class StateSearch {
   readonly #servesOthers = new Map<ObjectAction, boolean>();
   #bound: string | undefined;
 
-  constructor(walker: Walker, countsText: boolean) {
+  constructor(explorer: Explorer, countsText: boolean) {
     this.#countsText = countsText;
-    this.#walker = walker;
+    this.#explorer = explorer;
   }
 
-  async run(onStates?: (states: readonly State[]) => void): Promise<Search> {
-    await this.#stateAt(await this.#walker.start(), [], undefined);
-    for (const state of this.#states)
-      for (const passage of state.like ? [] : state.passages) {
-        const { step, outcome, to } = passage;
-        if (!hasEffect(outcome) || isProbe(step) || this.#onlyHasLessRoom(passage)) continue;
+  async run(onStates?: (states: readonly StateNode[]) => void): Promise<Search> {
+    await this.#nodeAt(await this.#explorer.start(), [], undefined);
+    for (const node of this.#states)
+      for (const transition of node.like ? [] : node.transitions) {
+        const { step, outcome, to } = transition;
+        if (!hasEffect(outcome) || isProbe(step) || this.#onlyHasLessHeadroom(transition)) continue;
         onStates?.(this.#states);
-        const isLoop = this.#loops.has(step.name) && this.#fingerprintOf(to) === this.#fingerprintOf(state.visit);
-        const target = isLoop ? state : await this.#stateAt(to, [...state.after, step.name], state);
-        if (target) state.targets.set(step.name, target);
-        const isNeutral = (target?.like ?? target) === state && !this.#isMemo(passage);
-        if (isNeutral && !state.after.includes(step.name)) this.#loops.add(step.name);
-        if (target && outcome === "books") await this.#repeat(state, passage);
+        const isLoop = this.#loops.has(step.name) && this.#fingerprintOf(to) === this.#fingerprintOf(node.state);
+        const target = isLoop ? node : await this.#nodeAt(to, [...node.after, step.name], node);
+        if (target) node.targets.set(step.name, target);
+        const isNeutral = (target?.like ?? target) === node && !this.#isMemo(transition);
+        if (isNeutral && !node.after.includes(step.name)) this.#loops.add(step.name);
+        if (target && outcome === "books") await this.#repeat(node, transition);
       }
     return { states: this.#states, bound: this.#bound };
   }
@@ -93,64 +93,65 @@ class StateSearch {
    * Whether to skip a request that was sent after the search lowered a stock or a balance on purpose. After such an
    * edit, the search follows only requests that never worked without one, such as closing a fully repaid loan.
    */
-  #onlyHasLessRoom({ step, from }: Passage): boolean {
-    const isScarce = ({ path }: Visit): boolean => path.some((one) => one.step.room);
-    const worksElsewhere = (one: Passage): boolean =>
+  #onlyHasLessHeadroom({ step, from }: Transition): boolean {
+    const isScarce = ({ path }: State): boolean => path.some((one) => one.step.headroom);
+    const worksElsewhere = (one: Transition): boolean =>
       one.step.name === step.name && hasEffect(one.outcome) && !isScarce(one.from);
-    return isScarce(from) && this.#walker.passages.some(worksElsewhere);
+    return isScarce(from) && this.#explorer.transitions.some(worksElsewhere);
   }
 
-  async #stateAt(visit: Visit, after: readonly string[], parent: State | undefined): Promise<State | undefined> {
-    const taken = visit.path.map(({ step, outcome }) => `${step.name} ${outcome}`);
-    const id = `${[...new Set([...after, ...taken])].sort()}  ${this.#fingerprintOf(visit)}`;
+  async #nodeAt(state: State, after: readonly string[], parent: StateNode | undefined): Promise<StateNode | undefined> {
+    const taken = state.path.map(({ step, outcome }) => `${step.name} ${outcome}`);
+    const id = `${[...new Set([...after, ...taken])].sort()}  ${this.#fingerprintOf(state)}`;
     const known = this.#byFingerprint.get(id);
     if (known) return known;
     if (after.length > BOUNDS.depth || this.#isFull) {
       this.#bound = after.length > BOUNDS.depth ? `${BOUNDS.depth} steps` : `${BOUNDS.states} states`;
       return undefined;
     }
-    const state: State = { after, visit, parent, passages: await this.#tryAll(visit), targets: new Map() };
+    const node: StateNode = { after, state, parent, transitions: await this.#tryAll(state), targets: new Map() };
     let same = parent;
-    while (same && this.#behaviourOf(same) !== this.#behaviourOf(state)) same = same.parent;
-    const hasGuard = state.passages.some(({ step, outcome }) => !hasEffect(outcome) && !isProbe(step));
-    const needsLine = hasGuard && !visit.path.slice(-1).some((one) => this.#isMemo(one));
-    const found = same ? (needsLine ? { ...state, like: same, targets: same.targets } : same) : state;
+    while (same && this.#behaviourOf(same) !== this.#behaviourOf(node)) same = same.parent;
+    const hasGuard = node.transitions.some(({ step, outcome }) => !hasEffect(outcome) && !isProbe(step));
+    const needsLine = hasGuard && !state.path.slice(-1).some((one) => this.#isMemo(one));
+    const found = same ? (needsLine ? { ...node, like: same, targets: same.targets } : same) : node;
     this.#byFingerprint.set(id, found);
     if (found !== same) this.#states.push(found);
     return found;
   }
 
-  #isMemo(passage: Passage): boolean {
-    return !this.#countsText && isMemo(passage);
+  #isMemo(transition: Transition): boolean {
+    return !this.#countsText && isMemo(transition);
   }
 
   get #isFull(): boolean {
     return this.#states.filter(({ like }) => !like).length >= BOUNDS.states;
   }
 
-  async #tryAll(visit: Visit): Promise<readonly Passage[]> {
-    const walker = this.#walker;
-    const passages: (Passage | undefined)[] = [];
-    for (const action of walker.kind.actions) {
-      const plain = await walker.take(visit, stepOf(action));
-      passages.push(plain);
+  async #tryAll(state: State): Promise<readonly Transition[]> {
+    const explorer = this.#explorer;
+    const transitions: (Transition | undefined)[] = [];
+    for (const action of explorer.kind.actions) {
+      const plain = await explorer.take(state, stepOf(action));
+      transitions.push(plain);
       if (plain?.outcome === "books" && !this.#probed.has(action)) {
         this.#probed.add(action);
-        for (const { site } of walker.supplies.get(action)?.sure ?? [])
-          passages.push(await walker.take(visit, stepOf(action, "short", site)));
+        for (const { site } of explorer.resources.get(action)?.sure ?? [])
+          transitions.push(await explorer.take(state, stepOf(action, "short", site)));
       }
-      for (const step of plain ? await this.#furtherSteps(plain) : []) passages.push(await walker.take(visit, step));
+      for (const step of plain ? await this.#furtherSteps(plain) : [])
+        transitions.push(await explorer.take(state, step));
     }
-    return passages.filter((one) => one !== undefined);
+    return transitions.filter((one) => one !== undefined);
   }
 
   /**
    * Chooses the variants of a request to try next. If the request worked, the variants send amounts at and above its
    * limit. If a repeat had no effect, they send it as another customer, or with newly prepared data such as a new cart.
    */
-  async #furtherSteps({ step: { action }, outcome, from }: Passage): Promise<readonly Step[]> {
-    const walker = this.#walker;
-    const limit = walker.limits.get(action);
+  async #furtherSteps({ step: { action }, outcome, from }: Transition): Promise<readonly Step[]> {
+    const explorer = this.#explorer;
+    const limit = explorer.limits.get(action);
     if (hasEffect(outcome)) {
       if (limit?.site === undefined) return limit && limit.largest < limit.huge ? [stepOf(action, "huge")] : [];
       return (limit.isDivisible ? (["whole", "above"] as const) : (["above"] as const)).map((way) =>
@@ -161,7 +162,7 @@ class StateSearch {
     if (first === undefined) return [];
     const other = stepOf(action, "other");
     if (!this.#servesOthers.has(action)) {
-      const theirs = await walker.take(first.from, other);
+      const theirs = await explorer.take(first.from, other);
       // Check that the other customer could have sent this request in place of the first customer, with no extra refill
       // of stock or funds. If not, refusing that other customer later would say nothing about the object's state.
       this.#servesOthers.set(action, hasEffect(theirs?.outcome) && (first.isEdited || !theirs?.isEdited));
@@ -174,49 +175,54 @@ class StateSearch {
    * If a request, such as a payment, moves an amount twice in a row, repeats it until it reaches a limit.
    * This is done only once for each kind of request.
    */
-  async #repeat(state: State, { step, from, to }: Passage): Promise<void> {
-    const [walker, { action }] = [this.#walker, step];
+  async #repeat(node: StateNode, { step, from, to }: Transition): Promise<void> {
+    const [explorer, { action }] = [this.#explorer, step];
     const booksAgain = to.next.get(step.name)?.outcome === "books";
-    const limit = walker.limits.get(action);
+    const limit = explorer.limits.get(action);
     if (!booksAgain || this.#repeated.has(action) || limit?.isDivisible || step.way === "refilled") return;
     this.#repeated.add(action);
     if (action.object === undefined && (!limit || limit.largest === limit.huge)) return;
-    if (limit && limit.largest === limit.huge) await walker.take(from, stepOf(action, "huge"));
+    if (limit && limit.largest === limit.huge) await explorer.take(from, stepOf(action, "huge"));
     const isLimited = limit && step.way === "plain" && limit.largest > limit.recorded && limit.largest < limit.huge;
     const repeated = isLimited ? stepOf(action, "large") : step;
-    const hasSupply = Boolean(walker.supplies.get(action)?.sure.length);
-    await this.#addLimit(state, repeated, hasSupply ? MORE_ROOM : "", await atLimitOf(walker, from, repeated, false));
-    if (hasSupply) await this.#addLimit(state, step, "", await atEndOfRoom(walker, from, step));
+    const hasResource = Boolean(explorer.resources.get(action)?.sure.length);
+    await this.#addLimit(
+      node,
+      repeated,
+      hasResource ? MORE_ROOM : "",
+      await atLimitOf(explorer, from, repeated, false),
+    );
+    if (hasResource) await this.#addLimit(node, step, "", await atEndOfHeadroom(explorer, from, step));
   }
 
-  async #addLimit(state: State, step: Step, room: string, visit: Visit | undefined): Promise<void> {
-    if (visit === undefined) return;
-    const name = step.name + room + TO_LIMIT;
+  async #addLimit(node: StateNode, step: Step, headroom: string, state: State | undefined): Promise<void> {
+    if (state === undefined) return;
+    const name = step.name + headroom + TO_LIMIT;
     // The request has reached its limit. Do not try it with other amounts here, because the test data decides whether a
     // smaller amount still fits.
-    const others = (await this.#tryAll(visit)).filter((one) => one.step.action !== step.action);
-    const passages = [...others, ...[await this.#walker.take(visit, step)].filter((one) => one !== undefined)];
-    const end: State = { after: [...state.after, name], visit, parent: state, passages, targets: new Map() };
+    const others = (await this.#tryAll(state)).filter((one) => one.step.action !== step.action);
+    const transitions = [...others, ...[await this.#explorer.take(state, step)].filter((one) => one !== undefined)];
+    const end: StateNode = { after: [...node.after, name], state, parent: node, transitions, targets: new Map() };
     this.#states.push(end);
-    state.targets.set(name, end);
+    node.targets.set(name, end);
   }
 
-  #fingerprintOf(visit: Visit): string {
-    const supplies = [...this.#walker.supplies.values()].flatMap(({ sure }) => sure.map(({ site }) => site));
-    return fingerprintOf(visit, supplies, this.#countsText);
+  #fingerprintOf(state: State): string {
+    const resources = [...this.#explorer.resources.values()].flatMap(({ sure }) => sure.map(({ site }) => site));
+    return fingerprintOf(state, resources, this.#countsText);
   }
 
-  #behaviourOf({ visit, passages }: State): string {
+  #behaviourOf({ state, transitions }: StateNode): string {
     // To compare two states, use only the outcomes of unmodified requests, and of variants that had an effect.
     // Ignore the rest, such as a refused "pay with a huge amount", because they are not tried in every state.
-    const telling = passages.filter(
+    const telling = transitions.filter(
       ({ step: { way }, outcome }) => (hasEffect(outcome) && way !== "short") || way === "plain",
     );
     // Saving the same memo a second time changes nothing, so the request looks ignored. Count it as a normal write.
     // Otherwise the state after a memo would seem to behave differently from the state before it.
-    const isRewrite = ({ step, outcome }: Passage): boolean =>
-      outcome === "ignored" && visit.path.some((one) => one.step.name === step.name && this.#isMemo(one));
+    const isRewrite = ({ step, outcome }: Transition): boolean =>
+      outcome === "ignored" && state.path.some((one) => one.step.name === step.name && this.#isMemo(one));
     const outcomes = telling.map((one) => `${one.step.name} ${isRewrite(one) ? "runs" : one.outcome}`);
-    return `${this.#fingerprintOf(visit)} ${outcomes}`;
+    return `${this.#fingerprintOf(state)} ${outcomes}`;
   }
 }

@@ -8,8 +8,8 @@ import { tablesIn } from "../../../play/state/checkpoint.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
-import { suppliesAmong } from "../limits/supplies.ts";
-import { type Edit, PLENTY, withMoreRoom } from "../limits/supply-edits.ts";
+import { type Edit, PLENTY, withMoreHeadroom } from "../limits/resource-edits.ts";
+import { resourcesAmong } from "../limits/resources.ts";
 import { recordingOf } from "../rivals/recording.ts";
 import { sendAction } from "../rivals/send-action.ts";
 import { freshVersions } from "./fresh-versions.ts";
@@ -28,7 +28,7 @@ export interface SentOperation {
   readonly next: Position;
 }
 
-const STORY = "in a search of states";
+const INITIAL_STATE = "in a search of states";
 
 export class Sender {
   /** The route that is being tested now. It is reassigned, because all routes of an object share one `Sender`. */
@@ -104,10 +104,12 @@ export class Sender {
    */
   async #sendWithStock(from: Position, request: JourneyRequest): Promise<SentOperation | undefined> {
     const sample = { request, object: undefined };
-    const edits = suppliesAmong(recordingOf(this.route).rowsOf(request), tablesIn(request.before)).flatMap((supply) => {
-      const level = supply.kind !== "capacity" && levelAt(from, sample, supply);
-      return level && level.room < supply.need ? withMoreRoom(supply, level, PLENTY[1]) : [];
-    });
+    const edits = resourcesAmong(recordingOf(this.route).rowsOf(request), tablesIn(request.before)).flatMap(
+      (resource) => {
+        const level = resource.kind !== "capacity" && levelAt(from, sample, resource);
+        return level && level.headroom < resource.need ? withMoreHeadroom(resource, level, PLENTY[1]) : [];
+      },
+    );
     const edited = edits.length > 0 ? await this.edit(from, edits) : undefined;
     return edited && this.send(edited, sample, { renews: ["id", "name"] }, "setup");
   }
@@ -121,7 +123,7 @@ export class Sender {
     this.#open = undefined;
     const isUntouched = open?.playCount === this.#playCount && open.play.setting.requests === this.route.requests;
     if (isUntouched && open.checkpoint === checkpoint) return open.play;
-    this.route.checkpoints.set(STORY, checkpoint);
-    return this.route.plays.begin(sequenceTrial("clean", [this.route.name], { story: STORY }), options);
+    this.route.checkpoints.set(INITIAL_STATE, checkpoint);
+    return this.route.plays.begin(sequenceTrial("clean", [this.route.name], { story: INITIAL_STATE }), options);
   }
 }

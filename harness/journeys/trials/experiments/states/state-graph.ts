@@ -2,58 +2,58 @@
 
 import type { ObjectState, ObjectStates, StateStep } from "../../../../model/run/object-states.ts";
 import { hasEffect, stateName } from "../../../../model/run/object-states.ts";
+import type { Explorer, Transition } from "./explorer.ts";
 import { falseRefusalsOf } from "./false-refusals.ts";
 import type { SavedCheck } from "./saved-guards.ts";
-import type { Search, State } from "./search.ts";
+import type { Search, StateNode } from "./search.ts";
 import { valuesOf } from "./state-values.ts";
 import { FRESH, TO_LIMIT } from "./steps.ts";
 import { isSameSubject } from "./subjects.ts";
-import type { Passage, Walker } from "./walker.ts";
 
-export type Marks = Map<Passage, "failed" | "asked">;
+export type Marks = Map<Transition, "failed" | "asked">;
 
 /** The most changed amounts to keep for one request, because a bulk request may have thousands. */
 const BOOKINGS_MAX = 8;
 
-export function graphOf(walker: Walker, { states, bound }: Search, check: SavedCheck, marks: Marks): ObjectStates {
-  const { kind, sender, saved, passages } = walker;
+export function graphOf(explorer: Explorer, { states, bound }: Search, check: SavedCheck, marks: Marks): ObjectStates {
+  const { kind, sender, saved, transitions } = explorer;
   const { run, service } = sender.route;
   const { target } = service;
   // Leave out a request that was recorded for another object and works in no state of this one.
   // It may not apply to this object at all, so its refusals prove nothing.
-  const working = new Set(passages.flatMap(({ step, outcome }) => (hasEffect(outcome) ? step.action : [])));
+  const working = new Set(transitions.flatMap(({ step, outcome }) => (hasEffect(outcome) ? step.action : [])));
   for (const action of kind.actions) if (isSameSubject(action.object, kind.first.object)) working.add(action);
-  const doubted = falseRefusalsOf(walker);
-  const shown = (state: State): ObjectState => {
-    const { after, visit, targets } = state;
+  const doubted = falseRefusalsOf(explorer);
+  const shown = (node: StateNode): ObjectState => {
+    const { after, state, targets } = node;
     const line = saved.find((one) => String(one.after) === String(after));
-    const stepOf = (passage: Passage, name = passage.step.name): StateStep => {
-      const { outcome, moves, sent } = passage;
+    const stepOf = (transition: Transition, name = transition.step.name): StateStep => {
+      const { outcome, moves, sent } = transition;
       const [next, was] = [targets.get(name), line?.steps[name] ?? line?.steps[name + FRESH]];
-      const isNew = saved.length > 0 && name === passage.step.name && was !== outcome && hasEffect(outcome);
+      const isNew = saved.length > 0 && name === transition.step.name && was !== outcome && hasEffect(outcome);
       return {
-        name: passage.hasVersion && !hasEffect(outcome) ? name + FRESH : name,
+        name: transition.hasVersion && !hasEffect(outcome) ? name + FRESH : name,
         route: sent.route,
         outcome,
         bookings: moves.slice(0, BOOKINGS_MAX).map(({ site, amount, isCall }) => ({ site, amount, isCall })),
         to: next && states.indexOf(next),
         was: was === outcome ? undefined : was,
         mark: isNew ? "new" : undefined,
-        isExtra: passage.mayLackRoom || doubted.includes(passage) || undefined,
+        isExtra: transition.mayLackHeadroom || doubted.includes(transition) || undefined,
       };
     };
-    const own = state.passages.filter(({ step }) => working.has(step.action)).map((one) => stepOf(one));
-    const toLimits = (state.like ? [] : [...targets]).flatMap(([name, end]) =>
+    const own = node.transitions.filter(({ step }) => working.has(step.action)).map((one) => stepOf(one));
+    const toLimits = (node.like ? [] : [...targets]).flatMap(([name, end]) =>
       name.endsWith(TO_LIMIT)
-        ? end.visit.path.slice(-1).map((one) => ({ ...stepOf(one, name), isExtra: true as const }))
+        ? end.state.path.slice(-1).map((one) => ({ ...stepOf(one, name), isExtra: true as const }))
         : [],
     );
-    return { after, values: valuesOf(visit), steps: [...own, ...toLimits] };
+    return { after, values: valuesOf(state), steps: [...own, ...toLimits] };
   };
   const all = states.map(shown);
   return {
     object: kind.name,
-    states: [...marks].reduce((graph, [passage, mark]) => withMark(graph, states, passage, mark, check), all),
+    states: [...marks].reduce((graph, [transition, mark]) => withMark(graph, states, transition, mark, check), all),
     bound,
     hasLostGuard: check.lost.length + check.unbooked.length > 0 || undefined,
     isUnsaved: (run.facts.snapshot !== undefined && saved.length === 0 && !target.updatesSnapshots) || undefined,
@@ -70,13 +70,13 @@ export function graphOf(walker: Walker, { states, bound }: Search, check: SavedC
  */
 function withMark(
   states: ObjectState[],
-  found: readonly State[],
-  passage: Passage,
+  found: readonly StateNode[],
+  transition: Transition,
   mark: StateStep["mark"],
   { lost, unbooked }: SavedCheck,
 ): ObjectState[] {
-  const { step, from, sent, outcome, moves } = passage;
-  const own = found.findIndex(({ visit }) => visit === from);
+  const { step, from, sent, outcome, moves } = transition;
+  const own = found.findIndex(({ state }) => state === from);
   const at =
     own >= 0
       ? own
@@ -90,6 +90,6 @@ function withMark(
     bookings,
     isExtra: true as const,
   };
-  const marked = { ...old, mark, was: [...lost, ...unbooked].find((one) => one.passage === passage)?.was };
+  const marked = { ...old, mark, was: [...lost, ...unbooked].find((one) => one.transition === transition)?.was };
   return states.with(at, { ...state, steps: [...state.steps.filter((one) => one !== old), marked] });
 }

@@ -1,7 +1,7 @@
 /** Computes the amount that a request sends in a state, and how much stock or balance is left for that request. */
 
 import { type AmountLimit, SHARE, unitOf } from "../limits/amount-limit.ts";
-import type { Supplies } from "../limits/measure-supplies.ts";
+import type { Resources } from "../limits/measure-resources.ts";
 import type { Reserve, Situation } from "./attempts.ts";
 import type { Position } from "./position.ts";
 import { levelAt } from "./position.ts";
@@ -16,7 +16,7 @@ type Numbers = ReadonlyMap<string, number>;
 export function withPresentSite(
   step: Step,
   limit: AmountLimit | undefined,
-  { sure }: Supplies,
+  { sure }: Resources,
   numbers: Numbers,
 ): Step {
   if (step.site === "" || numbers.has(step.site) || sure.some(({ site }) => site === step.site)) return step;
@@ -28,7 +28,7 @@ export function amountOf(
   { way, site, factor = 1 }: Step,
   limit: AmountLimit | undefined,
   numbers: Numbers,
-  { sure }: Supplies,
+  { sure }: Resources,
 ): Situation["amount"] {
   if (limit === undefined) return site || way === "huge" || way === "large" ? null : undefined;
   if (way === "huge" || way === "large") return way === "huge" ? factor * limit.huge : limit.largest;
@@ -48,16 +48,16 @@ export function reservesOf(
   position: Position,
   path: readonly { readonly step: Step; readonly to: Position }[],
   { action, way }: Step,
-  { sure, possible }: Supplies,
+  { sure, possible }: Resources,
 ): readonly Reserve[] {
-  return [...sure, ...possible].flatMap((supply) => {
-    const level = levelAt(position, action, supply);
+  return [...sure, ...possible].flatMap((resource) => {
+    const level = levelAt(position, action, resource);
     if (level === undefined) return [];
     // A second customer shares the object's stock with the first customer, but has a separate balance.
     // So a balance that the search lowered for the first customer does not count as lowered for the second.
-    const site = way !== "other" || supply.place === action.object?.place ? supply.site : undefined;
-    const last = path.findLast(({ step }) => (step.room ? step.action === action : step.site === site));
-    const isUnderTest = last !== undefined && level.room <= (levelAt(last.to, action, supply)?.room ?? 0);
-    return { supply, level, isSure: sure.includes(supply), isUnderTest };
+    const site = way !== "other" || resource.place === action.object?.place ? resource.site : undefined;
+    const last = path.findLast(({ step }) => (step.headroom ? step.action === action : step.site === site));
+    const isUnderTest = last !== undefined && level.headroom <= (levelAt(last.to, action, resource)?.headroom ?? 0);
+    return { resource, level, isSure: sure.includes(resource), isUnderTest };
   });
 }

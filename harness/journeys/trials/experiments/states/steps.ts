@@ -31,8 +31,8 @@ export const FRESH = " with a fresh version";
 
 /** Variants of a request that occur only in saved failures, and never in the snapshot. */
 const VARIANTS = {
-  " with little room": { room: "little" },
-  " with the last room": { room: "last" },
+  " with little room": { headroom: "little" },
+  " with the last room": { headroom: "last" },
   " with the recorded version": { isStale: true },
   " times ten": { factor: 10 },
 } as const;
@@ -46,7 +46,7 @@ export interface Step {
    * If `way` is `short`, this column is the stock or balance that is set too low for the request.
    */
   readonly site: string;
-  readonly room?: "little" | "last";
+  readonly headroom?: "little" | "last";
   readonly isStale?: true;
   readonly factor?: number;
 }

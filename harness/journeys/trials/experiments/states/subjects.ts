@@ -32,7 +32,7 @@ export interface Subject {
 /** Lists the rows that a request is about, at most one per table. For a transfer, it takes the account that pays. */
 export function subjectsOf(route: JourneyRoute, request: JourneyRequest): readonly Subject[] {
   const recording = recordingOf(route);
-  const { changes, transitions, moves } = effectsOf(route, request);
+  const { changes, cellChanges, moves } = effectsOf(route, request);
   const named = recording.actionOf(request).uses.flatMap((use) => {
     const found = use.slot.kind === "header" ? undefined : rowNamedBy(recording, request, use);
     return found ? { ...found.row, naming: [{ use, column: found.column }] } : [];
@@ -40,7 +40,7 @@ export function subjectsOf(route: JourneyRoute, request: JourneyRequest): readon
   const changed = writtenRows(request).flatMap(({ place, id, table, before }) => {
     const isOnly = changes.filter((one) => one.place === place).length === 1;
     const hasSum = named.length === 0 && moves.some(({ pattern }) => pattern.place === place);
-    const isSubject = isOnly && (hasSum || transitions.some((one) => one.place === place));
+    const isSubject = isOnly && (hasSum || cellChanges.some((one) => one.place === place));
     return before && isSubject ? { place, id, table, cells: before, naming: [] } : [];
   });
   const lowered = writtenRows(request).filter(isLowered);

@@ -6,33 +6,33 @@ import type { EffectBound, EffectPattern } from "../../../../model/run/effect-bo
 import { EFFECT } from "../../../../model/run/effect-bound.ts";
 import { routeAt } from "../../../../model/run/outbound.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
-import type { Transition } from "../bounds/step-effects.ts";
+import type { CellChange } from "../bounds/step-effects.ts";
 import { isSameCell, stateInWords } from "../bounds/step-effects.ts";
-import type { Passage } from "./walker.ts";
+import type { Transition } from "./explorer.ts";
 
 export interface SwallowedStep {
-  readonly earlier: Passage;
+  readonly earlier: Transition;
   readonly bound: EffectBound;
   readonly byDefault: "question" | "failure";
 }
 
-export function swallowedIn(passage: Passage): SwallowedStep | undefined {
-  const { from, step, sent, outcome, transitions, moves } = passage;
+export function swallowedIn(transition: Transition): SwallowedStep | undefined {
+  const { from, step, sent, outcome, cellChanges, moves } = transition;
   const [earlier, undo] = from.path.slice(-2);
   if (!earlier || !undo || earlier.step.name !== step.name || outcome === "refused") return undefined;
   const isNew = sent.onceBy === undefined || sent.key !== earlier.sent.key;
   // In "pause, resume, pause", require that "resume" undid each change of the first "pause".
   // Numbers need not return to their old values, because a version counter only rises.
-  const isBack = (one: Transition): boolean =>
-    undo.transitions.some((back) => isSameCell(one, back) && back.to === one.from);
-  const state = earlier.transitions.find(isBack);
-  if (!isNew || sent.isScheduled || !state || !earlier.transitions.every((one) => isBack(one) || isNumeric(one.to)))
+  const isBack = (one: CellChange): boolean =>
+    undo.cellChanges.some((back) => isSameCell(one, back) && back.to === one.from);
+  const state = earlier.cellChanges.find(isBack);
+  if (!isNew || sent.isScheduled || !state || !earlier.cellChanges.every((one) => isBack(one) || isNumeric(one.to)))
     return undefined;
   const boundOf = (effects: readonly EffectPattern[], result: string): EffectBound => {
     const words = `after ${undo.sent.route} has undone it, a new request gets a success, but ${result}`;
     return { kind: "afterUndo", effects, least: 1, words };
   };
-  if (!transitions.some((one) => isSameCell(one, state))) {
+  if (!cellChanges.some((one) => isSameCell(one, state))) {
     const bound = boundOf([{ place: state.place, column: state.column }], stateInWords(state, state.from));
     return { earlier, bound, byDefault: "question" };
   }

@@ -1,4 +1,4 @@
-/** Says how a clean play differs from its recording, and what probably causes that. */
+/** Says how a baseline differs from its recording, and what probably causes that. */
 
 import { bodyFields } from "../../../model/client/request-fields.ts";
 import type { StateDifference } from "../../../model/run/state-changes.ts";

@@ -4,7 +4,7 @@ import { grouped } from "../../../../core/grouped.ts";
 import { rounded } from "../../../../core/rounded.ts";
 import type { TableState } from "../../../../model/run/store-state.ts";
 import { rowsOf } from "../../../../model/run/table-state.ts";
-import type { Ceiling, Gauge } from "./limit-probe.ts";
+import type { Counter, Quota } from "./limit-probe.ts";
 import { type Changes, type Move, numberIn, numbersOf } from "./moves.ts";
 import type { ReadColumn, StoredNumbers } from "./stored-edits.ts";
 import { isLength } from "./stored-lists.ts";
@@ -33,14 +33,14 @@ const NEAR = 1.05;
  * The search lowers a stored maximum, such as `max_seats`, only if it is at least this large.
  * A smaller number may be a status code. If it is a real maximum, adding rows reaches it quickly anyway.
  */
-const CEILING_MIN = 10;
+const QUOTA_MIN = 10;
 
 /** Builds the search range for one number, such as a balance. `learned` has the limits that earlier searches found. */
-export function gaugeOf(
+export function counterOf(
   moves: readonly [Move, ...Move[]],
   { read, grain }: StoredNumbers,
   facts: { readonly tables: Tables; readonly isTotalled: boolean; readonly learned: readonly number[] },
-): Gauge {
+): Counter {
   const [{ id, kind, row, column, step }] = moves;
   const stored = [...new Set(read.flatMap(({ values }) => [...values.values()].map(Math.abs)))];
   const starts = moves.map((move) => ({ move, level: levelOf(move, facts.tables) }));
@@ -87,7 +87,7 @@ export function levelOf({ kind, row, column }: Move, tables: Tables): number {
     .reduce((sum, other) => sum + (kind === "count" ? 1 : numberIn(other, column) || 0), 0);
 }
 
-export function ceilingsOf({ read, moves, grain }: StoredNumbers, tables: Tables): readonly Ceiling[] {
+export function quotasOf({ read, moves, grain }: StoredNumbers, tables: Tables): readonly Quota[] {
   const spans = moves.map(({ kind, row, column, step, theirStep }) => {
     const rows = kind === "cell" ? [row.before] : rowsOf(tables.get(row.place));
     const used = rows.reduce((sum, one) => sum + (kind === "count" ? 1 : Math.abs(numberIn(one, column)) || 0), 0);
@@ -96,10 +96,10 @@ export function ceilingsOf({ read, moves, grain }: StoredNumbers, tables: Tables
   });
   return read.flatMap(({ id, place, column, values }) => {
     const most = Math.max(...values.values());
-    if (most < CEILING_MIN || moves.some((move) => move.row.place === place && move.column === column)) return [];
-    const isReachedAt = (position: number): boolean =>
+    if (most < QUOTA_MIN || moves.some((move) => move.row.place === place && move.column === column)) return [];
+    const isReachedAt = (offset: number): boolean =>
       spans.some(({ step, width }) =>
-        [...values.values()].some((value) => value >= step * position && value <= NEAR * step * position + width),
+        [...values.values()].some((value) => value >= step * offset && value <= NEAR * step * offset + width),
       );
     return { id, reach: Math.floor(most - 1), marks: [[1], ROUND.map((one) => Math.floor(most - one))], isReachedAt };
   });

@@ -1,11 +1,11 @@
-/** Edits how much is left of a supply, such as a stock or a balance. */
+/** Edits how much is left of a resource, such as a stock or a balance. */
 
 import { rounded } from "../../../../core/rounded.ts";
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
 import { numberIn } from "./moves.ts";
+import type { Level, Resource } from "./resources.ts";
 import { cellEdit } from "./stored-edits.ts";
-import type { Level, Supply } from "./supplies.ts";
 
 export type Edit = (now: Checkpoint) => Checkpoint;
 
@@ -18,16 +18,16 @@ export const PLENTY = [100, 1] as const;
  */
 const SMALL_TABLE_ROWS = 200;
 
-export function withRoom(supply: Supply, level: Level, room: number): Edit {
-  return withValues(supply, level, supply.kind === "stock", () => level.value - level.room + room);
+export function withHeadroom(resource: Resource, level: Level, headroom: number): Edit {
+  return withValues(resource, level, resource.kind === "stock", () => level.value - level.headroom + headroom);
 }
 
-export function withMoreRoom(supply: Supply, level: Level, requests: number): Edit {
-  const added = Math.ceil(requests) * supply.need - Math.min(level.room, 0);
-  return withValues(supply, level, supply.kind !== "ledger" && requests > 1, (value) => value + added);
+export function withMoreHeadroom(resource: Resource, level: Level, requests: number): Edit {
+  const added = Math.ceil(requests) * resource.need - Math.min(level.headroom, 0);
+  return withValues(resource, level, resource.kind !== "ledger" && requests > 1, (value) => value + added);
 }
 
-function withValues({ place, column }: Supply, level: Level, isForAll: boolean, change: (value: number) => number) {
+function withValues({ place, column }: Resource, level: Level, isForAll: boolean, change: (value: number) => number) {
   return (checkpoint: Checkpoint): Checkpoint => {
     const rows = tablesIn(checkpoint).get(place)?.rows;
     const ids = isForAll && rows && rows.size <= SMALL_TABLE_ROWS ? [...rows.keys()] : [level.id];

@@ -18,7 +18,7 @@ interface Suspect {
   readonly rules: readonly string[];
 }
 
-export class CleanBreaches {
+export class BaselineBreaches {
   /** The rules that some play could not check, because its checkpoint broke them. */
   readonly unchecked = new Set<string>();
   /** The rules for which a sequence of this route has failed. */
@@ -65,7 +65,7 @@ export class CleanBreaches {
     return rules;
   }
 
-  /** Notes the `rules` that a clean play had broken at its latest look. */
+  /** Notes the `rules` that a baseline had broken at its latest look. */
   note(play: Play): void {
     const { main } = this.#setting.requests;
     if (play.rules === undefined) return;

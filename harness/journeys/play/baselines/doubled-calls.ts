@@ -61,7 +61,7 @@ export async function learnDoubledCalls(
   }
 }
 
-/** Runs a few clean plays to check whether a trial's extra call also occurs without any disturbance. */
+/** Runs a few baselines to check whether a trial's extra call also occurs without any disturbance. */
 export async function probeCalls(setting: BaselineSetting, baseline: Changes): Promise<void> {
   for await (const changes of seriesOf(setting, SERIES.probing))
     await learnDoubledCalls(setting, changes, baseline, true);

@@ -6,10 +6,10 @@ import type { ObservedStep } from "../../../plans/route-plans.ts";
 import { type Checkpoint, changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
 import { mayCheck } from "./checks.ts";
 import { edgeOf } from "./edge.ts";
-import type { Positions } from "./limit-probe.ts";
+import type { Offsets } from "./limit-probe.ts";
 import { isCarried, type Move, movesOf } from "./moves.ts";
-import { ceilingsOf, gaugeOf, grainOf, readColumnsOf } from "./stored-dials.ts";
 import { editOf } from "./stored-edits.ts";
+import { counterOf, grainOf, quotasOf, readColumnsOf } from "./stored-parameters.ts";
 
 const NOW = 1_800_000_000_000;
 type Cells = Record<string, unknown>;
@@ -43,8 +43,8 @@ function played(start: Cells[], ours: Cells[], theirs: Cells[], both: Cells[], o
     grain: grainOf(moves, []),
     isOneRoute: true,
   };
-  const edited = (positions: Positions) => editOf(numbers, positions).apply(base);
-  const rowsAt = (positions: Positions) => rowsOf(tablesIn(edited(positions)).get("t"));
+  const edited = (offsets: Offsets) => editOf(numbers, offsets).apply(base);
+  const rowsAt = (offsets: Offsets) => rowsOf(tablesIn(edited(offsets)).get("t"));
   return { ...numbers, tables, edited, rowsAt, ids: moves.map(({ id }) => id) };
 }
 
@@ -63,17 +63,17 @@ test("any two decimal amounts find the room for one, above any floor", async () 
     fc.asyncProperty(cents, cents, fc.nat(1e9), fc.nat(1e9), async (ours, theirs, spare, credit) => {
       const after = (spent: number) => [{ balance: ((ours + theirs + spare - spent) / 100).toFixed(2) }];
       const wallet = played(after(0), after(ours), after(theirs), after(ours + theirs));
-      const gauge = gaugeOf([wallet.moves[0] as Move], wallet, { ...wallet, isTotalled: false, learned: [] });
-      const { room } = await edgeOf(gauge, async (at) => {
-        const left = Math.round(100 * Number(wallet.rowsAt({ [gauge.id]: at })[0]?.["balance"])) + credit;
+      const counter = counterOf([wallet.moves[0] as Move], wallet, { ...wallet, isTotalled: false, learned: [] });
+      const { headroom } = await edgeOf(counter, async (at) => {
+        const left = Math.round(100 * Number(wallet.rowsAt({ [counter.id]: at })[0]?.["balance"])) + credit;
         return left >= ours + theirs ? "both" : left >= Math.max(ours, theirs) ? "one" : "none";
       });
-      expect(room).toBe("one");
+      expect(headroom).toBe("one");
     }),
   );
 });
 
-test("a counter is a gauge, also inside JSON, but a state, a time, and a reference are not", () => {
+test("a changed number is a counter, also inside JSON, but a state, a time, and a reference are not", () => {
   const after = (count: number) => [
     { state: Math.sign(count), at: NOW + count, hall: count, data: `{"used":${count}}` },
   ];
@@ -133,13 +133,13 @@ test("a running balance is carried from row to row, and an amount is not", () =>
   expect(moves.filter((move) => isCarried(move, changes))).toMatchObject([{ column: "left" }]);
 });
 
-test("a number two joins away is a ceiling, but a small code is not", () => {
+test("a number two joins away is a quota, but a small code is not", () => {
   const many = (first: Cells) => [first, ...Array.from({ length: 60 }, (_, at) => ({ id: `x${at}`, size: 7e6 }))];
   const others = { sites: many({ id: "s", size: 60_000, kind: 2 }), halls: many({ id: "h", site: "s" }) };
   const seats = inserted({ hall: "h" }, { hall: "h" }, others);
-  const ceilings = ceilingsOf(seats, seats.tables);
-  expect(ceilings).toMatchObject([{ id: "sites.size", reach: 59_999 }]);
-  expect([300, 59_999, 90_000].map((at) => ceilings[0]?.isReachedAt(at))).toEqual([false, true, false]);
+  const quotas = quotasOf(seats, seats.tables);
+  expect(quotas).toMatchObject([{ id: "sites.size", reach: 59_999 }]);
+  expect([300, 59_999, 90_000].map((at) => quotas[0]?.isReachedAt(at))).toEqual([false, true, false]);
 });
 
 test.for<[string[], string[]]>([

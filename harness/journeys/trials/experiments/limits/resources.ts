@@ -1,6 +1,7 @@
 /**
  * Lists the stored numbers that a request may use up: a stock that it lowers, a capacity that it fills, and the sum of
- * a ledger. Such a "supply" is test data. What is left of it is its "room". measure-supplies.ts confirms each guess.
+ * a ledger. Such a "resource" is test data. What is left of it is its "headroom".
+ * measure-resources.ts confirms each guess.
  */
 
 import { rounded } from "../../../../core/rounded.ts";
@@ -18,7 +19,7 @@ export interface StoredRows {
   idOf(id: string, place?: string): string;
 }
 
-export interface Supply {
+export interface Resource {
   readonly kind: "stock" | "capacity" | "ledger";
   readonly place: string;
   readonly column: string;
@@ -33,7 +34,7 @@ export interface Supply {
 export interface Level {
   readonly id: string;
   readonly value: number;
-  readonly room: number;
+  readonly headroom: number;
 }
 
 /** One way to measure how much of a capacity is in use, such as counting an event's bookings. */
@@ -47,28 +48,33 @@ interface Usage {
  * each way to measure its use, such as counting bookings or summing their seats. These entries are sorted by how much
  * the request uses, smallest first.
  */
-export function suppliesAmong(rows: readonly ChangedRow[], tables: StoredRows["tables"]): readonly Supply[] {
+export function resourcesAmong(rows: readonly ChangedRow[], tables: StoredRows["tables"]): readonly Resource[] {
   const kept = rows.filter(({ before, after }) => before && after);
   const inserted = rows.filter(({ before }) => !before);
   const ofCells = kept.flatMap((row) =>
     quantitiesIn(row).flatMap((column) => {
       const step = stepIn(row, column);
-      if (step !== 0) return step < 0 ? supplyOf("stock", row, column, { need: -step, usedIn: () => 0 }) : [];
+      if (step !== 0) return step < 0 ? resourceOf("stock", row, column, { need: -step, usedIn: () => 0 }) : [];
       return [...[row, ...kept].flatMap(countersOf), ...inserted.flatMap((one) => countsOf(one, [row, ...kept]))]
         .sort((one, other) => one.need - other.need)
-        .map((usage) => supplyOf("capacity", row, column, usage));
+        .map((usage) => resourceOf("capacity", row, column, usage));
     }),
   );
   return [...ofCells, ...inserted.flatMap(ledgersOf)].filter(
-    (one) => (one.levelIn({ tables, idOf: (id) => id })?.room ?? 0) >= one.need,
+    (one) => (one.levelIn({ tables, idOf: (id) => id })?.headroom ?? 0) >= one.need,
   );
 }
 
-function supplyOf(kind: Supply["kind"], { place, id }: ChangedRow, column: string, { need, usedIn }: Usage): Supply {
+function resourceOf(
+  kind: Resource["kind"],
+  { place, id }: ChangedRow,
+  column: string,
+  { need, usedIn }: Usage,
+): Resource {
   const levelIn = (rows: StoredRows): Level | undefined => {
     const value = storedIn(rows, place, id, column);
-    const room = rounded(value - usedIn(rows));
-    return Number.isNaN(room) ? undefined : { id: rows.idOf(id, place), value, room };
+    const headroom = rounded(value - usedIn(rows));
+    return Number.isNaN(headroom) ? undefined : { id: rows.idOf(id, place), value, headroom };
   };
   return { kind, place, column, site: `${place}.${column}`, need, levelIn };
 }
@@ -101,19 +107,19 @@ function countsOf(row: ChangedRow, owners: readonly ChangedRow[]): readonly Usag
  * Lists the ways in which a new row could be a debit in a ledger, where the balance is the sum of an account's rows.
  * A debit has either a negative amount, or a type such as "debit" that the account's credits do not have.
  */
-function ledgersOf(row: ChangedRow): readonly Supply[] {
+function ledgersOf(row: ChangedRow): readonly Resource[] {
   const { place, table, after = {} } = row;
   const isReference = (column: string): number => Number(table.types?.[column] === "id");
   return amountsOf(row).flatMap((column) => {
     const others = columnsOf(row).filter((one) => one !== column && after[one] !== null);
     const words = Number(after[column]) < 0 ? [undefined] : others.filter((one) => /^[a-z_]+$/i.test(after[one] ?? ""));
-    const ledgerOf = (account: string, word: string | undefined): Supply => {
+    const ledgerOf = (account: string, word: string | undefined): Resource => {
       const signed = (one: Row): number => Number(one[column]) * (word && one[word] === after[word] ? -1 : 1);
       const levelIn = (rows: StoredRows): Level | undefined => {
         const entries = siblingsOf(row, account, rows);
         const [id, credit] = entries.find(([, one]) => signed(one) > 0) ?? [];
-        const room = rounded(entries.reduce((sum, [, one]) => sum + signed(one), 0));
-        return id === undefined ? undefined : { id, value: Number(credit?.[column]), room };
+        const headroom = rounded(entries.reduce((sum, [, one]) => sum + signed(one), 0));
+        return id === undefined ? undefined : { id, value: Number(credit?.[column]), headroom };
       };
       const need = Math.abs(Number(after[column]));
       return { kind: "ledger", place, column, site: `${place}.${column}`, need, levelIn };

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import type { Row } from "../../../../model/run/store-state.ts";
 import { type ChangedRow, type Checkpoint, tablesIn } from "../../../play/state/checkpoint.ts";
 import { attemptsIn, type Reserve, type Situation } from "../states/attempts.ts";
-import { type Level, type Supply, suppliesAmong } from "./supplies.ts";
-import { withMoreRoom } from "./supply-edits.ts";
+import { withMoreHeadroom } from "./resource-edits.ts";
+import { type Level, type Resource, resourcesAmong } from "./resources.ts";
 
 function row(place: string, before: Row | undefined, after: Row, others: Row[] = []): ChangedRow {
   const rows = new Map([...(before ? [before] : []), ...others].map((one, at) => [`r${at}`, one]));
@@ -15,11 +15,11 @@ const idOf = (id: string): string => id;
 
 function found(...rows: ChangedRow[]): readonly string[] {
   const tables = tablesOf(...rows);
-  const inWords = (one: Supply) => `${one.site}: ${one.need} of ${one.levelIn({ tables, idOf })?.room}`;
-  return [...new Set(suppliesAmong(rows, tables).map(inWords))];
+  const inWords = (one: Resource) => `${one.site}: ${one.need} of ${one.levelIn({ tables, idOf })?.headroom}`;
+  return [...new Set(resourcesAmong(rows, tables).map(inWords))];
 }
 
-test("a falling number, a filling capacity, and the sum of a ledger may be supplies", () => {
+test("a falling number, a filling capacity, and the sum of a ledger may be resources", () => {
   expect(found(row("a", { x: "8.5" }, { x: "6.2" }))).toEqual(["a.x: 2.3 of 8.5"]);
   expect(found(row("a", { x: "9", y: "3" }, { x: "9", y: "5" }))).toEqual(["a.x: 2 of 6"]);
   const seat = row("b", undefined, { a: "r0" }, [{ a: "r0" }, { a: "r7" }]);
@@ -34,23 +34,23 @@ test("a falling number, a filling capacity, and the sum of a ledger may be suppl
   expect(found(row("a", undefined, { u: "u1", k: "out", x: "30" }, [credit]))).toEqual(["a.x: 30 of 100"]);
 });
 
-test("a number that the recorded request exceeds is no supply", () => {
+test("a number that the recorded request exceeds is no resource", () => {
   expect(found(row("a", { x: "4", y: "3" }, { x: "4", y: "5" }))).toEqual([]);
 });
 
 /** Lists the attempts at a step, each as "amount of stock". The recorded request takes 2 from the stock. */
 function attempts(stock: number, step: Situation["step"], more: Partial<Situation & Reserve> = {}): readonly string[] {
   const recorded = row("a", { x: "8" }, { x: "6" });
-  const [supply] = suppliesAmong([recorded], tablesOf(recorded)) as [Supply];
+  const [resource] = resourcesAmong([recorded], tablesOf(recorded)) as [Resource];
   const tables = tablesOf(row("a", { x: String(stock) }, {}));
-  const level = supply.levelIn({ tables, idOf }) as Level;
-  const reserves = [{ supply, level, isSure: true, isUnderTest: false, ...more }];
+  const level = resource.levelIn({ tables, idOf }) as Level;
+  const reserves = [{ resource, level, isSure: true, isUnderTest: false, ...more }];
   const field = { recorded: 2, unit: 1, site: "a.x" };
   const start = { states: [{ tables }] } as unknown as Checkpoint;
   return attemptsIn({ step, reserves, field, amount: undefined, isCapped: false, ...more }).map(
     ({ amount = 2, edits }) => {
       const edited = tablesIn(edits.reduce((now, edit) => edit(now), start));
-      return `${amount} of ${supply.levelIn({ tables: edited, idOf })?.room}`;
+      return `${amount} of ${resource.levelIn({ tables: edited, idOf })?.headroom}`;
     },
   );
 }
@@ -63,14 +63,14 @@ test("a refused step gets more room and the recorded amount, unless its line tes
   expect(attempts(0, PLAIN, { isUnderTest: true })).toEqual(["2 of 0"]);
 });
 
-test("a possible supply gets more room only if it is used up", () => {
+test("a possible resource gets more room only if it is used up", () => {
   expect(attempts(2, PLAIN, { isSure: false })).toEqual(["2 of 2"]);
   expect(attempts(1, PLAIN, { isSure: false })).toContain("2 of 201");
 });
 
 test.each([3, 1000])("the steps at a limit do not depend on a stock of %i", (stock) => {
   expect(attempts(stock, { way: "short", site: "a.x" })).toEqual(["2 of 1"]);
-  expect(attempts(stock, { ...PLAIN, room: "little" })).toEqual(["2 of 6"]);
+  expect(attempts(stock, { ...PLAIN, headroom: "little" })).toEqual(["2 of 6"]);
   expect(attempts(stock, { way: "whole", site: "a.x" }, { amount: stock })).toEqual([`${stock} of ${stock}`, "2 of 2"]);
   expect(attempts(stock, { way: "above", site: "a.x" }, { amount: stock + 1, isCapped: true })).toEqual(["2 of 1"]);
 });
@@ -78,8 +78,8 @@ test.each([3, 1000])("the steps at a limit do not depend on a stock of %i", (sto
 test("a stock inside JSON gets more room too", () => {
   const recorded = row("a", { x: '{"left":8}' }, { x: '{"left":6}' });
   const tables = tablesOf(recorded);
-  const [supply] = suppliesAmong([recorded], tables) as [Supply];
-  const edit = withMoreRoom(supply, supply.levelIn({ tables, idOf }) as Level, 1);
+  const [resource] = resourcesAmong([recorded], tables) as [Resource];
+  const edit = withMoreHeadroom(resource, resource.levelIn({ tables, idOf }) as Level, 1);
   const edited = edit({ atMs: 0, states: [{ tables, counters: new Map() }] });
   expect(tablesIn(edited).get("a")?.rows.get("r0")).toEqual({ x: '{"left":10}' });
 });

@@ -7,7 +7,7 @@ import type { JourneyRoute } from "../../journey-route.ts";
 import type { StepEffects } from "../bounds/step-effects.ts";
 import type { AmountLimit } from "../limits/amount-limit.ts";
 import { amountIn, unitOf } from "../limits/amount-limit.ts";
-import type { Supplies } from "../limits/measure-supplies.ts";
+import type { Resources } from "../limits/measure-resources.ts";
 import { recordingOf } from "../rivals/recording.ts";
 import { labelIn } from "./action-names.ts";
 import { attemptsIn } from "./attempts.ts";
@@ -28,14 +28,14 @@ import { stepOf } from "./steps.ts";
 import { isSameSubject } from "./subjects.ts";
 
 /** The state of the object after a sequence of requests. */
-export interface Visit extends Position {
-  readonly path: readonly Passage[];
+export interface State extends Position {
+  readonly path: readonly Transition[];
   /** The requests that were tried in this state, by name. The value is undefined for one that could not be sent. */
-  readonly next: Map<string, Passage | undefined>;
+  readonly next: Map<string, Transition | undefined>;
 }
 
 /** One request that the search has sent, with its outcome. It leads from one state to the next. */
-export interface Passage extends StepEffects {
+export interface Transition extends StepEffects {
   readonly step: Step;
   readonly sent: JourneyRequest;
   readonly outcome: StepOutcome;
@@ -45,35 +45,35 @@ export interface Passage extends StepEffects {
   /** The columns, such as `products.stock`, that had to be refilled before this request had an effect. */
   readonly raised: readonly string[];
   /** True if the request had no effect, and the cause may be a low stock or balance that could not be refilled. */
-  readonly mayLackRoom: boolean;
+  readonly mayLackHeadroom: boolean;
   readonly hasVersion: boolean;
-  readonly from: Visit;
-  readonly to: Visit;
+  readonly from: State;
+  readonly to: State;
 }
 
 /** Whether this sequence works with the test data alone, without an edit of a stock or a balance. */
-export function isNatural({ path }: Visit): boolean {
+export function isNatural({ path }: State): boolean {
   return path.every(({ isEdited }) => !isEdited);
 }
 
-const walkers = new WeakMap<ObjectKind, Walker>();
+const explorers = new WeakMap<ObjectKind, Explorer>();
 
-export function walkerOf(route: JourneyRoute, kind: ObjectKind): Walker {
-  const walker = walkers.get(kind) ?? new Walker(route, kind);
-  walkers.set(kind, walker);
-  walker.sender.route = route;
-  return walker;
+export function explorerOf(route: JourneyRoute, kind: ObjectKind): Explorer {
+  const explorer = explorers.get(kind) ?? new Explorer(route, kind);
+  explorers.set(kind, explorer);
+  explorer.sender.route = route;
+  return explorer;
 }
 
-export class Walker {
+export class Explorer {
   readonly kind: ObjectKind;
   readonly sender: Sender;
   /** The states that the snapshot has saved for this object, each with the outcomes of its requests. */
   readonly saved: readonly SavedState[];
-  readonly passages: Passage[] = [];
+  readonly transitions: Transition[] = [];
   readonly limits = new Map<ObjectAction, AmountLimit | undefined>();
-  readonly supplies = new Map<ObjectAction, Supplies>();
-  #start: Visit | undefined;
+  readonly resources = new Map<ObjectAction, Resources>();
+  #start: State | undefined;
 
   constructor(route: JourneyRoute, kind: ObjectKind) {
     this.kind = kind;
@@ -81,25 +81,25 @@ export class Walker {
     this.saved = savedStatesOf(route, kind);
   }
 
-  async start(): Promise<Visit> {
+  async start(): Promise<State> {
     if (this.#start) return this.#start;
     const { sender, kind } = this;
-    for (const action of kind.actions.filter((one) => !this.supplies.has(one))) {
+    for (const action of kind.actions.filter((one) => !this.resources.has(one))) {
       sender.route.run.turn.yieldIfOver();
-      const { supplies, limit } = await measureAction(sender, kind, action, this.saved);
-      this.supplies.set(action, supplies);
+      const { resources, limit } = await measureAction(sender, kind, action, this.saved);
+      this.resources.set(action, resources);
       this.limits.set(action, limit);
     }
     this.#start = { ...(await firstPosition(sender, kind)), path: [], next: new Map() };
     return this.#start;
   }
 
-  async take(from: Visit, step: Step): Promise<Passage | undefined> {
+  async take(from: State, step: Step): Promise<Transition | undefined> {
     if (!from.next.has(step.name)) from.next.set(step.name, await this.#send(from, step));
     return from.next.get(step.name);
   }
 
-  async #send(from: Visit, step: Step): Promise<Passage | undefined> {
+  async #send(from: State, step: Step): Promise<Transition | undefined> {
     const { sender } = this;
     sender.route.run.turn.yieldIfOver();
     const { action, way } = step;
@@ -123,27 +123,28 @@ export class Walker {
     );
     const path = [...from.path];
     const to = { ...next, trail, path, next: new Map() };
-    const passage = { ...facts, step, sent: trace.sent, from, to };
-    path.push(passage);
-    this.passages.push(passage);
-    return passage;
+    const transition = { ...facts, step, sent: trace.sent, from, to };
+    path.push(transition);
+    this.transitions.push(transition);
+    return transition;
   }
 
   /**
    * Sends a request, and tries again with an edited stock or balance if it has no effect.
    * Returns the first result with an effect, or else the result of the first try.
    */
-  async #attempt(from: Visit, named: Step, use: FurtherUse) {
+  async #attempt(from: State, named: Step, use: FurtherUse) {
     const [{ sender }, { action, way }] = [this, named];
-    const [limit, supplies] = [this.limits.get(action), this.supplies.get(action) as Supplies];
+    const [limit, resources] = [this.limits.get(action), this.resources.get(action) as Resources];
     const numbers = numbersAt(sender.route, from, action);
-    const step = withPresentSite(named, limit, supplies, numbers);
-    const isSupply = supplies.sure.some(({ site }) => site === step.site);
-    const whole = way === "above" && isSupply ? await this.take(from, stepOf(action, "whole", named.site)) : undefined;
+    const step = withPresentSite(named, limit, resources, numbers);
+    const isResource = resources.sure.some(({ site }) => site === step.site);
+    const whole =
+      way === "above" && isResource ? await this.take(from, stepOf(action, "whole", named.site)) : undefined;
     const ready = await sender.replay(from, use.setup);
-    const reserves = reservesOf(ready, from.path, step, supplies);
+    const reserves = reservesOf(ready, from.path, step, resources);
     const field = limit && { ...limit, unit: unitOf(limit) };
-    const amount = amountOf(step, limit, numbers, supplies);
+    const amount = amountOf(step, limit, numbers, resources);
     // A repeated request keeps the ids of the earlier one, as two webhook events about the same payment do.
     const isRepeat = from.path.some((one) => one.step.action === action) && (way === "plain" || way === "refilled");
     const results = [];
@@ -164,12 +165,12 @@ export class Walker {
       const sent = await sender.send(edited, use.sample, wish, "action");
       if (sent === undefined) return undefined;
       const result = { ...sent, ...outcomeOf(sender.route, sent), isEdited: edited !== ready, raised: attempt.raised };
-      if (hasEffect(result.outcome)) return { ...result, mayLackRoom: false };
+      if (hasEffect(result.outcome)) return { ...result, mayLackHeadroom: false };
       results.push(result);
     }
-    const isShort = reserves.some(({ supply, level, isSure }) => isSure && level.room < supply.need);
-    const hasEmptyLedger = supplies.sure.some((one) => one.kind === "ledger" && !levelAt(ready, action, one));
-    return results[0] && { ...results[0], mayLackRoom: (isRefusedByStore && isShort) || hasEmptyLedger };
+    const isShort = reserves.some(({ resource, level, isSure }) => isSure && level.headroom < resource.need);
+    const hasEmptyLedger = resources.sure.some((one) => one.kind === "ledger" && !levelAt(ready, action, one));
+    return results[0] && { ...results[0], mayLackHeadroom: (isRefusedByStore && isShort) || hasEmptyLedger };
   }
 
   /**

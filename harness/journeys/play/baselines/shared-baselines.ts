@@ -14,27 +14,27 @@ interface Premises {
   readonly requests: readonly FixedRequest[];
 }
 
-interface Baseline {
+interface Played {
   readonly trial: RouteTrial;
   readonly play: { readonly open: readonly string[] };
 }
 
-export class SharedBaselines<Clean extends Baseline> {
-  #all: (Premises & { readonly clean: Clean })[] = [];
+export class SharedBaselines<Baseline extends Played> {
+  #all: (Premises & { readonly baseline: Baseline })[] = [];
 
-  find({ id, checkpoint, requests }: Premises): Clean | undefined {
+  find({ id, checkpoint, requests }: Premises): Baseline | undefined {
     return this.#all.find(
       (one) => one.id === id && one.checkpoint === checkpoint && one.requests.every((own, at) => own === requests[at]),
-    )?.clean;
+    )?.baseline;
   }
 
   /** Leaves out a baseline with a request that never succeeded, because the memory of one environment may be the cause. */
-  add(premises: Premises, clean: Clean): Clean {
-    if (clean.play.open.length === 0) this.#all.push({ ...premises, clean });
-    return clean;
+  add(premises: Premises, baseline: Baseline): Baseline {
+    if (baseline.play.open.length === 0) this.#all.push({ ...premises, baseline });
+    return baseline;
   }
 
   forget(isWrong: (trial: RouteTrial) => boolean): void {
-    this.#all = this.#all.filter(({ clean }) => !isWrong(clean.trial));
+    this.#all = this.#all.filter(({ baseline }) => !isWrong(baseline.trial));
   }
 }

@@ -33,7 +33,7 @@ export class ControlRuns {
   }
 
   /** How long the request takes without a fault, at the present load of the machine. */
-  cleanMsOf(member: string): number {
+  baselineMsOf(member: string): number {
     const { tookMs = 0, isHanging = false } = this.latest ?? {};
     return Math.max(this.#setting.requests.named(member).tookMs, isHanging ? 0 : tookMs);
   }

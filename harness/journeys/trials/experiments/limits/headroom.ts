@@ -5,21 +5,21 @@ import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { Play } from "../../../play/play.ts";
 import { changedRows } from "../../../play/state/checkpoint.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
-import type { Room } from "./edge.ts";
-import type { Positions } from "./limit-probe.ts";
+import type { Headroom } from "./edge.ts";
+import type { Offsets } from "./limit-probe.ts";
 import { type Stored, type Two, writeEdit } from "./stored-probe.ts";
 
 export const LATE_COMMIT = { waitMs: 400, lookEveryMs: 20 };
 
 type Reply = "accepted" | "refused" | "error" | "unknown";
 
-export async function storedRoom(
+export async function storedHeadroom(
   route: JourneyRoute,
   stored: Stored,
   members: Two["members"],
-  positions: Positions,
-): Promise<Room> {
-  const [first, second] = await repliesOf(route, stored, members, positions);
+  offsets: Offsets,
+): Promise<Headroom> {
+  const [first, second] = await repliesOf(route, stored, members, offsets);
   if (first === "unknown" || second === "unknown") return "unknown";
   if (first !== "accepted") return "none";
   if (second === "accepted") return "both";
@@ -27,16 +27,16 @@ export async function storedRoom(
     // The second request got a server error, which may be how this service refuses a request over the limit. To check,
     // edit the data so that even the first request is over the limit. If it gets a server error too, that is a refusal.
     const steps = Math.ceil(2 / stored.numbers.grain);
-    const beyond = Object.fromEntries(Object.entries(positions).map(([id, at]) => [id, at > 0 ? at + steps : at]));
+    const beyond = Object.fromEntries(Object.entries(offsets).map(([id, at]) => [id, at > 0 ? at + steps : at]));
     if ((await repliesOf(route, stored, [members[0]], beyond))[0] !== "error") return "none";
   }
-  return (await repliesOf(route, stored, [members[1]], positions))[0] === "accepted" ? "one" : "none";
+  return (await repliesOf(route, stored, [members[1]], offsets))[0] === "accepted" ? "one" : "none";
 }
 
-async function repliesOf(route: JourneyRoute, stored: Stored, members: readonly string[], positions: Positions) {
+async function repliesOf(route: JourneyRoute, stored: Stored, members: readonly string[], offsets: Offsets) {
   let replies: Reply[] = [];
   await route.plays.send(sequenceTrial("clean", members, stored.from), async (play) => {
-    replies = (await writeEdit(route.target, stored.numbers, positions)) ? [] : ["unknown"];
+    replies = (await writeEdit(route.target, stored.numbers, offsets)) ? [] : ["unknown"];
     for (const member of members)
       if ((replies.at(-1) ?? "accepted") === "accepted") replies.push(await replyOf(play, member, stored));
     await route.target.waits.settle(route.learnt.quietMs);

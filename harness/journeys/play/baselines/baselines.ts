@@ -1,5 +1,5 @@
 /**
- * The baselines ("clean plays") of one route: its requests, sent one after another without a fault.
+ * The baselines of one route: its requests, sent one after another without a fault. Messages call them "clean plays".
  * Trials are compared with these results.
  */
 
@@ -20,7 +20,7 @@ import { SharedBaselines } from "./shared-baselines.ts";
 
 export type Start = Pick<TrialPlan, "story" | "start">;
 
-interface CleanPlayOptions extends Pick<RestoreOptions, "skipsIds"> {
+interface BaselineOptions extends Pick<RestoreOptions, "skipsIds"> {
   /** Whether each request waits for the background jobs of the previous one. */
   readonly isPatient?: boolean;
   /** The first step of the job of the first request. That job waits until all requests have ended. */
@@ -32,7 +32,7 @@ interface CleanPlayOptions extends Pick<RestoreOptions, "skipsIds"> {
   readonly outlastsKeys?: boolean;
 }
 
-export interface CleanPlay {
+export interface Baseline {
   /** The time from the restore to the end of all waits. */
   readonly tookMs: number;
   readonly play: Play;
@@ -50,9 +50,9 @@ export class Baselines {
   delaysPolls = false;
   /** The longest polling interval to wait for by default. Slower polls found no work during the recording. */
   #jobPeriodMs: number;
-  readonly #played = new Map<string, CleanPlay>();
-  #shared = new SharedBaselines<CleanPlay>();
-  readonly #onOtherReplica = new Set<CleanPlay>();
+  readonly #played = new Map<string, Baseline>();
+  #shared = new SharedBaselines<Baseline>();
+  readonly #onOtherReplica = new Set<Baseline>();
   readonly #setting: BaselineSetting;
 
   constructor(setting: BaselineSetting) {
@@ -82,7 +82,7 @@ export class Baselines {
   }
 
   /** Returns the baseline for a sequence of requests. The sequence runs once, and the result is cached. */
-  async of(sequence: readonly string[], start: Start = {}, options: CleanPlayOptions = {}): Promise<CleanPlay> {
+  async of(sequence: readonly string[], start: Start = {}, options: BaselineOptions = {}): Promise<Baseline> {
     const { breaches, plays, requests } = this.#setting;
     const { story } = start;
     breaches.noteOrigin(start);
@@ -103,9 +103,13 @@ export class Baselines {
     return theirs;
   }
 
-  async #play(sequence: readonly string[], story: string | undefined, options: CleanPlayOptions): Promise<CleanPlay> {
+  async #play(
+    sequence: readonly string[],
+    initialState: string | undefined,
+    options: BaselineOptions,
+  ): Promise<Baseline> {
     const { plays, service, target, learnt } = this.#setting;
-    const plan = sequenceTrial("clean", sequence, story === undefined ? {} : { story });
+    const plan = sequenceTrial("clean", sequence, initialState === undefined ? {} : { story: initialState });
     const { delaysJobAt, isPatient } = options;
     const isDelayed = delaysJobAt !== undefined || (this.delaysPolls && !isPatient && new Set(sequence).size > 1);
     const work = (one: Play) =>
@@ -121,7 +125,7 @@ export class Baselines {
       await target.waits.settle(learnt.quietMs, POLL_MS_MAX);
     }
     await play.look();
-    return this.keep(play, target.gate.observed, idOf(sequence, story, options));
+    return this.keep(play, target.gate.observed, idOf(sequence, initialState, options));
   }
 
   /** Drops baselines that have turned out to be wrong. */
@@ -130,7 +134,7 @@ export class Baselines {
     this.#shared.forget(isWrong);
   }
 
-  keep(play: Play, points: readonly ObservedStep[], id = idOf([this.#setting.name])): CleanPlay {
+  keep(play: Play, points: readonly ObservedStep[], id = idOf([this.#setting.name])): Baseline {
     const { comparison, breaches } = this.#setting;
     if (play.end.beforeJobs && comparison.isEqual(play.end.beforeJobs, play.end.changes)) delete play.end.beforeJobs;
     const clean = { play, trial: play.record(), points: [...points], tookMs: Date.now() - play.base.atMs };
@@ -159,11 +163,11 @@ export class Baselines {
   }
 }
 
-function idOf(sequence: readonly string[], story?: string, options: CleanPlayOptions = {}): string {
-  return JSON.stringify([sequence, story, options]);
+function idOf(sequence: readonly string[], initialState?: string, options: BaselineOptions = {}): string {
+  return JSON.stringify([sequence, initialState, options]);
 }
 
 /** How many writing calls the service made to its dependencies in a baseline run. */
-export function callCountOf({ points }: CleanPlay): number {
+export function callCountOf({ points }: Baseline): number {
   return points.filter(({ at }) => at.kind === "call").length;
 }

@@ -1,5 +1,5 @@
 /**
- * Tests whether a request uses up a stored number, such as a stock or a balance. We call such a number a supply.
+ * Tests whether a request uses up a stored number, such as a stock or a balance. We call such a number a resource.
  * The request must be refused when nothing is left, and must work as usual when enough is left.
  */
 
@@ -16,16 +16,16 @@ import type { ObjectKind, Sample } from "../states/object-kinds.ts";
 import { levelAt, recordedPosition } from "../states/position.ts";
 import type { Sender } from "../states/sender.ts";
 import { isSameSubject } from "../states/subjects.ts";
-import { type Level, type Supply, suppliesAmong } from "./supplies.ts";
-import { withRoom } from "./supply-edits.ts";
+import { withHeadroom } from "./resource-edits.ts";
+import { type Level, type Resource, resourcesAmong } from "./resources.ts";
 
-export interface Supplies {
-  readonly sure: readonly Supply[];
+export interface Resources {
+  readonly sure: readonly Resource[];
   /**
    * Numbers that may be a stock or a balance, although no experiment has proved it. For example, a request may still
    * work with a quota of 0, because 0 means "no limit". Idemproof refills these numbers only when they seem used up.
    */
-  readonly possible: readonly Supply[];
+  readonly possible: readonly Resource[];
 }
 
 type Result = "same" | "other" | "refused" | "unknown";
@@ -40,24 +40,24 @@ const resultsOf = onceFor((_: JourneyRequest) => new Map<string, Result>());
  * Finds the numbers that a request uses up, such as a stock or a balance. `saved` has the columns that the snapshot
  * file already lists as such numbers. Those columns count as `sure`, even if the service no longer checks them.
  */
-export async function suppliesOf(sender: Sender, kind: ObjectKind, action: Sample, saved: readonly string[]) {
+export async function resourcesOf(sender: Sender, kind: ObjectKind, action: Sample, saved: readonly string[]) {
   const from = recordedPosition(kind, action);
-  const levelOf = (supply: Supply) => levelAt(from, action, supply) as Level;
-  const resultWith = async (supply: Supply, room: number): Promise<Result> => {
-    const [level, results] = [levelOf(supply), resultsOf(action.request)];
-    const id = `${supply.site} ${level.id} ${level.room - room}`;
+  const levelOf = (resource: Resource) => levelAt(from, action, resource) as Level;
+  const resultWith = async (resource: Resource, headroom: number): Promise<Result> => {
+    const [level, results] = [levelOf(resource), resultsOf(action.request)];
+    const id = `${resource.site} ${level.id} ${level.headroom - headroom}`;
     if (!results.has(id)) {
-      const edited = await sender.edit(from, [withRoom(supply, level, room)]);
+      const edited = await sender.edit(from, [withHeadroom(resource, level, headroom)]);
       const sent = edited && (await sender.send(edited, action, { renews: [] }, "action"));
       results.set(id, sent ? compared(sender.route, action.request, sent.isSuccess && sent.trace.sent) : "unknown");
     }
     return results.get(id) as Result;
   };
-  const verdictOn = async (supply: Supply): Promise<keyof Supplies | undefined> => {
-    const empty = await resultWith(supply, 0);
+  const verdictOn = async (resource: Resource): Promise<keyof Resources | undefined> => {
+    const empty = await resultWith(resource, 0);
     if (empty !== "refused") return empty === "other" ? undefined : "possible";
-    const [{ need }, { room }] = [supply, levelOf(supply)];
-    const some = await resultWith(supply, supply.kind !== "stock" && room > need ? need : room + need);
+    const [{ need }, { headroom }] = [resource, levelOf(resource)];
+    const some = await resultWith(resource, resource.kind !== "stock" && headroom > need ? need : headroom + need);
     return some === "other" ? undefined : some === "refused" ? "possible" : "sure";
   };
   const guesses = guessesOf(sender.route, action.request).filter(
@@ -65,25 +65,25 @@ export async function suppliesOf(sender: Sender, kind: ObjectKind, action: Sampl
       levelAt(from, action, one) &&
       (saved.includes(one.site) || !isOwnAmount(sender.route, kind, action, one, levelOf(one))),
   );
-  const rankOf = ([one]: readonly [Supply, ...Supply[]]): number =>
-    one.kind === "stock" || saved.includes(one.site) ? 0 : levelOf(one).room / one.need;
+  const rankOf = ([one]: readonly [Resource, ...Resource[]]): number =>
+    one.kind === "stock" || saved.includes(one.site) ? 0 : levelOf(one).headroom / one.need;
   const sites = [...grouped(guesses, ({ site }) => site).values()].sort((one, other) => rankOf(one) - rankOf(other));
-  const found = { sure: [] as Supply[], possible: [] as Supply[] };
+  const found = { sure: [] as Resource[], possible: [] as Resource[] };
   for (const [at, ways] of sites.entries()) {
-    let [supply, verdict]: [Supply, keyof Supplies | undefined] = [ways[0], "possible"];
+    let [resource, verdict]: [Resource, keyof Resources | undefined] = [ways[0], "possible"];
     for (const way of at < MEASURED_MAX ? ways : []) {
       verdict = await verdictOn(way);
-      if (verdict === "sure") supply = way;
+      if (verdict === "sure") resource = way;
       if (verdict !== "possible") break;
     }
-    if (verdict === "sure" || saved.includes(supply.site)) found.sure.push(supply);
+    if (verdict === "sure" || saved.includes(resource.site)) found.sure.push(resource);
     else if (verdict) found.possible.push(...ways);
   }
   return found;
 }
 
-function guessesOf(route: JourneyRoute, request: JourneyRequest): readonly Supply[] {
-  const { changes, transitions } = effectsOf(route, request);
+function guessesOf(route: JourneyRoute, request: JourneyRequest): readonly Resource[] {
+  const { changes, cellChanges } = effectsOf(route, request);
   const tables = tablesIn(request.before);
   const own = recordingOf(route)
     .rowsOf(request)
@@ -99,26 +99,26 @@ function guessesOf(route: JourneyRoute, request: JourneyRequest): readonly Suppl
     });
   });
   const states = recordingOf(route).all.flatMap((one) =>
-    one.changes.length > 0 ? effectsOf(route, one).transitions : [],
+    one.changes.length > 0 ? effectsOf(route, one).cellChanges : [],
   );
-  const isState = ({ kind, place, column }: Supply): boolean =>
-    (kind === "stock" ? transitions.filter(({ from, to }) => Number(from) - Number(to) !== 1) : states).some(
+  const isState = ({ kind, place, column }: Resource): boolean =>
+    (kind === "stock" ? cellChanges.filter(({ from, to }) => Number(from) - Number(to) !== 1) : states).some(
       (one) => one.place === place && one.column === column,
     );
-  return suppliesAmong([...own, ...referred], tables).filter((one) => !isState(one));
+  return resourcesAmong([...own, ...referred], tables).filter((one) => !isState(one));
 }
 
 /**
  * Whether a number is an object's own amount, such as an order's total, and not a stock. Idemproof refills stocks so
  * that requests can succeed. It must not raise an order's total, because that would only make the payment higher.
  */
-function isOwnAmount(route: JourneyRoute, kind: ObjectKind, action: Sample, supply: Supply, { id, value }: Level) {
+function isOwnAmount(route: JourneyRoute, kind: ObjectKind, action: Sample, resource: Resource, { id, value }: Level) {
   const { request, object } = action;
   if (value <= 1) return false;
-  if (supply.kind === "stock") {
-    const isOfObject = object?.creator && object.place === supply.place && object.id === id;
+  if (resource.kind === "stock") {
+    const isOfObject = object?.creator && object.place === resource.place && object.id === id;
     const equal = Object.values(object?.cells ?? {}).filter((one) => Number(one) === value);
-    return Boolean(isOfObject) && value === supply.need && equal.length > 1 && !quantitiesOf(request).includes(value);
+    return Boolean(isOfObject) && value === resource.need && equal.length > 1 && !quantitiesOf(request).includes(value);
   }
   const earlier = recordingOf(route).before(request);
   const booksWhole = (one: JourneyRequest): boolean =>
@@ -145,7 +145,7 @@ function compared(route: JourneyRoute, recorded: JourneyRequest, sent: JourneyRe
     .every(
       ({ site, amount }) =>
         now.moves.some((one) => one.site === site && one.amount === amount) ||
-        now.transitions.some((one) => Number(one.to) - Number(one.from) === amount),
+        now.cellChanges.some((one) => Number(one.to) - Number(one.from) === amount),
     );
   return isSame ? "same" : "other";
 }
