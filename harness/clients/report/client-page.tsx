@@ -1,23 +1,23 @@
 /** report.html for a client: each cause with its requests and its repair, and then all that was checked. */
 import type { VNode } from "preact";
 import type { Report } from "../../report/report.ts";
+import { capitalized } from "../../report/reporters/capitalized.ts";
 import { plainHeadline, type ToldCause, toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import { documentOf } from "../../report/reporters/html/document.tsx";
+import { Facts } from "../../report/reporters/html/lists.tsx";
 import { readable } from "../../report/reporters/html/readable.ts";
-import { Scrollable } from "../../report/reporters/html/scrollable.tsx";
-import { Top } from "../../report/reporters/html/top.tsx";
-
-const TEXT_CHARACTERS_MAX = 4_000;
+import { Table } from "../../report/reporters/html/table.tsx";
+import { RunTop } from "../../report/reporters/html/top.tsx";
 
 export function clientPage(given: Report): string {
-  const report = readable(given, TEXT_CHARACTERS_MAX);
+  const report = readable(given);
   const causes = toldCauses(report);
   const title = report.verdict === "pass" ? "No promise was broken" : "This run is inconclusive";
   const remarks = [...report.reasons, ...report.notes].map((text) => <p key={text}>{text}</p>);
   return documentOf(
     `${causes[0]?.title ?? title} · ${report.target}`,
     <>
-      <Top report={report} />
+      <RunTop report={report} />
       <main>
         {causes.length === 0 && (
           <section class="first head">
@@ -34,7 +34,7 @@ export function clientPage(given: Report): string {
         <section id="checked">
           <h2>What was checked</h2>
           {causes.length > 0 && remarks}
-          <Table
+          <TextTable
             label="Checks"
             head={["Check", "Verdict", "What must hold", "Remark"]}
             rows={report.invariants.map((one) => [
@@ -44,7 +44,7 @@ export function clientPage(given: Report): string {
               one.reasons[0] ?? `${one.checked} checked`,
             ])}
           />
-          <Table
+          <TextTable
             label="Scenarios"
             head={["Scenario", "Verdict", "What happens", "Remark"]}
             rows={report.scenarios.map((one) => [
@@ -64,22 +64,16 @@ function Cause({ cause, isFirst }: { cause: ToldCause; isFirst: boolean }): VNod
   const { title, lead, others, isAdvice } = cause;
   const Heading = isFirst ? "h1" : "h2";
   const began = lead.witnesses[0]?.invokedAt ?? 0;
-  const message = lead.message.charAt(0).toUpperCase() + lead.message.slice(1);
   return (
     <section id={lead.id} class={isFirst ? "first" : ""}>
       <div class="head">
         <div>
           <Heading>{plainHeadline(cause)}</Heading>
-          <p>{`${lead.harm === undefined ? title : `${message}.`}${isAdvice ? " This does not fail the run." : ""}`}</p>
+          <p>{`${lead.harm === undefined ? title : `${capitalized(lead.message)}.`}${isAdvice ? " This does not fail the run." : ""}`}</p>
         </div>
-        <dl class="count plain">
-          <dt>Expected</dt>
-          <dd>{lead.expected}</dd>
-          <dt>Found</dt>
-          <dd class="harm">{lead.actual}</dd>
-        </dl>
+        <Facts facts={{ Expected: lead.expected, Found: <span class="harm">{lead.actual}</span> }} />
       </div>
-      <Table
+      <TextTable
         label={`Requests of ${lead.id}`}
         head={["Attempt", "Time", "Request", "What happened"]}
         rows={lead.witnesses.map((one) => [
@@ -106,29 +100,26 @@ function Cause({ cause, isFirst }: { cause: ToldCause; isFirst: boolean }): VNod
   );
 }
 
-function Table({ label, head, rows }: { label: string; head: readonly string[]; rows: readonly string[][] }): VNode {
+function TextTable({
+  label,
+  head,
+  rows,
+}: {
+  label: string;
+  head: readonly string[];
+  rows: readonly string[][];
+}): VNode {
   return (
-    <Scrollable label={label}>
-      <table>
-        <thead>
-          <tr>
-            {head.map((name) => (
-              <th key={name}>{name}</th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map((row) => (
-            <tr key={row[0]}>
-              {head.map((name, index) => (
-                <td key={name} class={row[index] === "fail" ? "fail" : ""}>
-                  {row[index]}
-                </td>
-              ))}
-            </tr>
+    <Table label={label} head={head}>
+      {rows.map((row) => (
+        <tr key={row[0]}>
+          {head.map((name, index) => (
+            <td key={name} class={row[index] === "fail" ? "fail" : ""}>
+              {row[index]}
+            </td>
           ))}
-        </tbody>
-      </table>
-    </Scrollable>
+        </tr>
+      ))}
+    </Table>
   );
 }

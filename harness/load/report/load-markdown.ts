@@ -1,9 +1,11 @@
 /** Formats a load's report as Markdown, for a pull request or a CI job summary. */
 
+import { paragraph, tableBlock } from "../../report/reporters/markdown/markdown-blocks.ts";
 import { cell } from "../../report/reporters/markdown/markdown-cell.ts";
 import { proofMarkdown } from "../../report/reporters/markdown/proof-markdown.ts";
 import { printable } from "../../report/reporters/printable.ts";
 import { proofBlocks } from "../../report/reporters/proof-table.ts";
+import type { Table } from "../../report/reporters/table.ts";
 import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
 import { answerOf } from "./load-answer.ts";
 import { disruptionText, operationTable, passingShard, stepTable, summaryText } from "./load-lines.ts";
@@ -15,20 +17,20 @@ export function loadMarkdown(given: LoadReport): string {
   const report = printable(given);
   const { baseline } = report;
   const shard = passingShard(report);
-  const list = (lines: readonly string[]): string[] => lines.map((line) => `- ${cell(line)}`);
+  const list = (lines: readonly string[]) => paragraph(lines.map((line) => `- ${cell(line)}`));
   const blocks = [
-    [`## Load on ${cell(report.target)}: ${shard === null ? report.result : `shard ${shard} found no violation`}`],
-    [`**${cell(report.headline.join(" "))}**`],
-    answerOf(report).map((text) => cell(text)),
+    [`## Load on ${cell(report.target)}: ${shard === null ? report.result : `shard ${shard} found no violation`}`, ""],
+    [`**${cell(report.headline.join(" "))}**`, ""],
+    paragraph(answerOf(report).map(cell)),
     list(watchedLines(report)),
-    proofMarkdown(proofBlocks(report.proof ?? [])).slice(0, -1),
+    proofMarkdown(proofBlocks(report.proof ?? [])),
     list(report.violations.map(({ invariant, count, message }) => `${invariant} (${countText(count)}): ${message}`)),
     list(report.reasons.slice(report.violations.length)),
     table(stepTable(report)),
     table(operationTable(report).map((row) => row.map((text, column) => (column === 0 ? cell(text) : text)))),
     ...(baseline
       ? [
-          [cell(`${baselineTitle(baseline)}:`)],
+          [cell(`${baselineTitle(baseline)}:`), ""],
           table(changeTable(baseline).map((row) => row.map(cell))),
           list(warningLines(baseline)),
         ]
@@ -39,17 +41,11 @@ export function loadMarkdown(given: LoadReport): string {
       ...doubtLines(report).map((line) => line.trim()),
       ...report.notes,
     ]),
-    [`${summaryText(report)}.`],
+    [`${summaryText(report)}.`, ""],
   ];
-  return `${blocks
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join("\n"))
-    .join("\n\n")}\n`;
+  return blocks.flat().join("\n");
 }
 
-function table([head, ...rows]: readonly (readonly string[])[]): string[] {
-  if (head === undefined) return [];
-  return [head, head.map((_, column) => (column === 0 ? "---" : "---:")), ...rows].map(
-    (row) => `| ${row.join(" | ")} |`,
-  );
+function table(rows: Table): readonly string[] {
+  return tableBlock(rows, (column) => (column === 0 ? "---" : "---:"));
 }

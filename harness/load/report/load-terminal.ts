@@ -4,6 +4,7 @@ import pc from "picocolors";
 import { MERGE_DECIDES } from "../../report/parts/shard-report.ts";
 import { printable } from "../../report/reporters/printable.ts";
 import { proofBlocks } from "../../report/reporters/proof-table.ts";
+import { aligned } from "../../report/reporters/terminal/aligned.ts";
 import { proofLines } from "../../report/reporters/terminal/proof-terminal.ts";
 import { type Colors, mark, paint } from "../../report/reporters/terminal/terminal-style.ts";
 import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
@@ -41,8 +42,9 @@ export function loadTerminal(
   const blocks = [
     [colors.bold(report.headline.join(" ")), ...answerOf(report), ...watchedLines(report), colors.dim(NO_SCORECARD)],
     proofLines(proofBlocks(report.proof ?? []), colors),
-    aligned(stepTable(report)),
-    aligned(operationTable(report)),
+    ...[stepTable(report), operationTable(report)].map((table) =>
+      table.length < 2 ? [] : aligned(table, { hasRemarks: true }),
+    ),
     baselineLines(report, colors),
     [
       ...disruptions
@@ -82,10 +84,8 @@ function lastLine(report: LoadReport, colors: Colors, waitedMs: number | undefin
 
 function baselineLines({ baseline }: LoadReport, colors: Colors): string[] {
   if (baseline === undefined) return [];
-  // Adds an empty last column, because `aligned` left-aligns that column as text.
-  const rows = changeTable(baseline).map((row) => [...row, ""]);
   const warnings = warningLines(baseline).map((line) => colors.yellow(`warning: ${line}`));
-  return [`${baselineTitle(baseline)}:`, ...aligned(rows), ...warnings];
+  return [`${baselineTitle(baseline)}:`, ...aligned(changeTable(baseline)), ...warnings];
 }
 
 function violationLines(
@@ -101,11 +101,4 @@ function violationLines(
     `  ${isOfSums(violation, report) ? "after the load" : `at ${(atMs / 1000).toFixed(1)} s`}: ${message}`,
     ...(evidence === null ? [] : [`  evidence: ${pathOf(evidence)}`]),
   ];
-}
-
-function aligned(rows: readonly (readonly string[])[]): string[] {
-  const widthOf = (column: number): number => Math.max(...rows.map((row) => row[column]?.length ?? 0));
-  const cellOf = (cell: string, column: number, { length }: readonly string[]): string =>
-    column === 0 || column === length - 1 ? cell.padEnd(widthOf(column)) : cell.padStart(widthOf(column));
-  return rows.length < 2 ? [] : rows.map((row) => row.map(cellOf).join("  ").trimEnd());
 }

@@ -1,18 +1,13 @@
 /** bench.md: the results, the machine and the command that they come from, and links to the plots. */
 
 import { counted } from "../../../report/reporters/counted.ts";
-import { countOf, machineText, NOTHING } from "../../report/load-words.ts";
+import { paragraph, tableBlock } from "../../../report/reporters/markdown/markdown-blocks.ts";
+import { type Table, tableOf } from "../../../report/reporters/table.ts";
+import { countOf, machineText } from "../../report/load-words.ts";
+import { QUANTILES } from "../../report/measurement.ts";
 import { answerOf } from "./answer.ts";
 import type { BenchReport, BenchTarget } from "./bench-report.ts";
 import {
-  absoluteText,
-  againText,
-  asideText,
-  COST_NAMES,
-  costsIn,
-  costText,
-  countedIn,
-  countedText,
   differenceText,
   firstOfEach,
   generatorText,
@@ -20,24 +15,24 @@ import {
   heldRulesOf,
   loadText,
   measuredIn,
-  millis,
-  NO_PROOF,
+  noteLines,
   ratioText,
-  SHOWN_QUANTILES,
-  unseenIn,
   withOwnNames,
 } from "./bench-words.ts";
-import { CLEANUP_HEAD, cleanupRows, cleanupText } from "./cleanup-words.ts";
-import { PRICE_HEAD, priceRemarks, priceRows, priceText, ROUTE_UNITS, routeTable } from "./price-words.ts";
 import {
-  PROJECTION_HEAD,
-  projectionRows,
-  recordText,
-  SIZE_HEAD,
-  sizeRows,
-  storageRemarks,
-  volumeAndOptionsText,
-} from "./storage-words.ts";
+  againNotes,
+  asideNotes,
+  costTable,
+  countedText,
+  hasDifference,
+  LATENCY_HEAD,
+  latencyRow,
+  quantileCells,
+  unmeasuredNotes,
+} from "./class-tables.ts";
+import { cleanupTable, cleanupText } from "./cleanup-words.ts";
+import { priceRemarks, priceTable, priceText, ROUTE_UNITS, routeTable } from "./price-words.ts";
+import { projectionTable, recordText, sizeTable, storageRemarks, volumeAndOptionsText } from "./storage-words.ts";
 
 const MARKS = { met: "✓", missed: "✗", unknown: "?" };
 
@@ -45,7 +40,7 @@ export function benchMarkdown(report: BenchReport): string {
   const remarks = [
     ...report.reasons.map((reason) => `because ${reason}`),
     ...report.targets.flatMap(heldRulesOf),
-    ...[...unseenIn(report), ...(report.result === "pass" ? [NO_PROOF] : [])].map((unseen) => `note: ${unseen}`),
+    ...noteLines(report),
   ];
   const lines = [
     `# What idempotency keys cost: ${firstOfEach(report.targets)
@@ -54,11 +49,10 @@ export function benchMarkdown(report: BenchReport): string {
     "",
     cell(answerOf(report).join(" ")),
     "",
-    ...routes(report.targets),
+    ...(hasRoutes(report.targets) ? [...table(routeTable(report.targets)), `In this table, ${ROUTE_UNITS}.`, ""] : []),
     `**${report.result}**, ${report.startedAt}, idemproof ${report.version}`,
     "",
-    ...remarks.map((remark) => `- ${cell(remark)}`),
-    ...(remarks.length > 0 ? [""] : []),
+    ...paragraph(listed(remarks)),
     `- load: ${loadText(report)}`,
     `- generator: ${generatorText(report)}`,
     `- machine: ${cell(machineText(report))}`,
@@ -83,14 +77,12 @@ export function benchMarkdown(report: BenchReport): string {
   return `${lines.join("\n").trimEnd()}\n`;
 }
 
-function routes(targets: readonly BenchTarget[]): string[] {
-  if (!hasRoutes(targets)) return [];
-  const { head, rows } = routeTable(targets);
-  return [...table(head, rows), `In this table, ${ROUTE_UNITS}.`, ""];
-}
-
 function targetSection(target: BenchTarget, { volume }: BenchReport): string[] {
   const classes = measuredIn(target.classes);
+  const differences = classes.filter(hasDifference).flatMap((one) => [
+    [one.class, countOf(one.samples), ...quantileCells(one, differenceText)],
+    ["", "", ...quantileCells(one, ratioText)],
+  ]);
   return [
     `## ${cell(target.target)}`,
     "",
@@ -101,58 +93,22 @@ function targetSection(target: BenchTarget, { volume }: BenchReport): string[] {
         `- ✗ \`${invariant}\`, ${counted(count, "violation")} of "${cell(statement)}": ${cell(message)}; expected ${cell(expected)}, found ${cell(actual)}`,
     ),
     ...(target.violations.length === 0 ? [] : [`- all of them, with their attempts: \`${target.check}\``]),
-    ...target.classes.flatMap(({ class: name, left }) =>
-      left === null || name === "again" ? [] : [`- ${name} is not measured: ${cell(left)}`],
-    ),
-    ...classes.flatMap((one) => (asideText(one) === "" ? [] : [`- ${one.class}: ${asideText(one)}`])),
-    ...(target.againHoldsZero === null ? [] : [`- ${againText(target.againHoldsZero)}`]),
+    ...listed([...unmeasuredNotes(target), ...asideNotes(target), ...againNotes(target)]),
     "",
-    ...table(
-      ["class", "samples", ...SHOWN_QUANTILES, "max"],
-      classes.map((one) => [
-        one.class,
-        countOf(one.samples),
-        ...SHOWN_QUANTILES.map((quantile) => absoluteText(one, quantile)),
-        one.maxMicros === null ? NOTHING : millis(one.maxMicros),
-      ]),
-    ),
-    ...table(
-      [`more than ${target.comparedWith}`, "samples", ...SHOWN_QUANTILES],
-      classes
-        .filter(({ figures }) => figures.some(({ difference }) => difference !== null))
-        .flatMap((one) => [
-          [one.class, countOf(one.samples), ...SHOWN_QUANTILES.map((quantile) => differenceText(one, quantile))],
-          ["", "", ...SHOWN_QUANTILES.map((quantile) => ratioText(one, quantile))],
-        ]),
-    ),
-    ...costs(target),
-    ...priceSection(target),
+    ...table(tableOf(LATENCY_HEAD, classes.map(latencyRow))),
+    ...table(tableOf([`more than ${target.comparedWith}`, "samples", ...QUANTILES], differences)),
+    ...costSection(target),
     ...storageSection(target, volume),
   ];
 }
 
-function costs(target: BenchTarget): string[] {
-  const counted = countedIn(target);
-  const all = costsIn(target);
+function costSection(target: BenchTarget): string[] {
+  const { price, costsNote } = target;
+  const costs = table(costTable(target));
   return [
-    ...(target.costsNote === null ? [] : [cell(target.costsNote), ""]),
-    ...(counted.length === 0
-      ? []
-      : [
-          `Cost of one request, ${countedText(target)}:`,
-          "",
-          ...table(
-            ["class", ...all.map((cost) => COST_NAMES[cost])],
-            counted.map((one) => [one.class, ...all.map((cost) => costText(one, cost))]),
-          ),
-        ]),
-  ];
-}
-
-function priceSection(target: BenchTarget): string[] {
-  const { price } = target;
-  return [
-    ...(price ? [`The statements of ${cell(priceText(price))}:`, "", ...table(PRICE_HEAD, priceRows(price))] : []),
+    ...(costsNote === null ? [] : [cell(costsNote), ""]),
+    ...(costs.length === 0 ? [] : [`Cost of one request, ${countedText(target)}:`, "", ...costs]),
+    ...(price ? [`The statements of ${cell(priceText(price))}:`, "", ...table(priceTable(price))] : []),
     ...priceRemarks(target).flatMap((remark) => [cell(remark), ""]),
   ];
 }
@@ -162,11 +118,11 @@ function storageSection({ storage, storageNote }: BenchTarget, volume: BenchRepo
   return [
     `### Storage: ${recordText(storage)}`,
     "",
-    ...table(SIZE_HEAD, sizeRows(storage)),
+    ...table(sizeTable(storage)),
     `${volumeAndOptionsText(volume)}:`,
     "",
-    ...table(PROJECTION_HEAD, projectionRows(storage)),
-    ...storageRemarks(storage).flatMap((remark) => [`- ${cell(remark)}`]),
+    ...table(projectionTable(storage)),
+    ...listed(storageRemarks(storage)),
     "",
   ];
 }
@@ -176,25 +132,21 @@ function cleanup(targets: readonly BenchTarget[]): string[] {
     if (cleanupNote !== null) return [`- ${target}: ${cell(cleanupNote)}`];
     return found === null ? [] : [`- ${target}: ${cleanupText(found)}`];
   });
-  return words.length === 0 ? [] : ["## Cleanup", "", ...words, "", ...table(CLEANUP_HEAD, cleanupRows(targets))];
+  return words.length === 0 ? [] : ["## Cleanup", "", ...words, "", ...table(cleanupTable(targets))];
 }
 
 function thresholds({ thresholds: all }: BenchReport): string[] {
-  if (all.length === 0) return [];
-  return [
-    "## Thresholds",
-    "",
-    ...table(
-      ["", "threshold", "target", ""],
-      all.map(({ text, target, result, reason }) => [MARKS[result], `\`${text}\``, target, reason]),
-    ),
-  ];
+  const rows = all.map(({ text, target, result, reason }) => [MARKS[result], `\`${text}\``, target, reason]);
+  return rows.length === 0 ? [] : ["## Thresholds", "", ...table([["", "threshold", "target", ""], ...rows])];
 }
 
-function table(head: readonly string[], rows: readonly (readonly string[])[]): string[] {
-  if (rows.length === 0) return [];
-  const line = (cells: readonly string[]): string => `| ${cells.map(cell).join(" | ")} |`;
-  return [line(head), line(head.map((_, column) => (column === 0 ? "---" : "--:"))), ...rows.map(line), ""];
+function listed(texts: readonly string[]): string[] {
+  return texts.map((text) => `- ${cell(text)}`);
+}
+
+function table(rows: Table): readonly string[] {
+  const escaped = rows.map((row) => row.map(cell));
+  return tableBlock(escaped, (column) => (column === 0 ? "---" : "--:"));
 }
 
 /** Escapes Markdown, and keeps the text inside its table cell. */

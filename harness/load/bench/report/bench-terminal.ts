@@ -5,19 +5,15 @@
 import pc from "picocolors";
 import { counted } from "../../../report/reporters/counted.ts";
 import { printable } from "../../../report/reporters/printable.ts";
+import { aligned } from "../../../report/reporters/terminal/aligned.ts";
 import { timeText, type Waited } from "../../../report/reporters/terminal/last-line.ts";
+import type { Colors } from "../../../report/reporters/terminal/terminal-style.ts";
 import { countOf, NOTHING } from "../../report/load-words.ts";
 import { answerOf } from "./answer.ts";
 import type { BenchReport, BenchTarget, ClassReport } from "./bench-report.ts";
 import {
   absoluteText,
-  againText,
-  asideText,
-  COST_NAMES,
-  costsIn,
   costText,
-  countedIn,
-  countedText,
   differenceText,
   firstOfEach,
   generatorText,
@@ -25,27 +21,31 @@ import {
   heldRulesOf,
   loadText,
   measuredIn,
-  millis,
-  NO_PROOF,
   nameOf,
+  noteLines,
   ratioText,
-  SHOWN_QUANTILES,
-  unseenIn,
 } from "./bench-words.ts";
-import { CLEANUP_HEAD, cleanupRows, cleanupText } from "./cleanup-words.ts";
-import { PRICE_HEAD, priceRemarks, priceRows, priceText, ROUTE_UNITS, routeTable } from "./price-words.ts";
+import {
+  againNotes,
+  asideNotes,
+  costTable,
+  countedText,
+  hasDifference,
+  LATENCY_HEAD,
+  latencyRow,
+  quantileCells,
+  unmeasuredNotes,
+} from "./class-tables.ts";
+import { cleanupTable, cleanupText } from "./cleanup-words.ts";
+import { priceRemarks, priceTable, priceText, ROUTE_UNITS, routeTable } from "./price-words.ts";
 import {
   diskTexts,
-  PROJECTION_HEAD,
-  projectionRows,
+  projectionTable,
   recordText,
-  SIZE_HEAD,
-  sizeRows,
+  sizeTable,
   storageRemarks,
   volumeAndOptionsText,
 } from "./storage-words.ts";
-
-type Colors = ReturnType<typeof pc.createColors>;
 
 export function benchTerminal(given: BenchReport, color: boolean, waited: Waited = {}): string {
   const report = printable(given);
@@ -69,16 +69,14 @@ export function benchTerminal(given: BenchReport, color: boolean, waited: Waited
 
 function routeLines(report: BenchReport, colors: Colors): string[] {
   const { targets } = report;
-  const { head, rows } = routeTable(targets);
   const [volume, ...sizes] = diskTexts(report);
-  const remarks = targets.flatMap((target) => {
-    const aside = measuredIn(target.classes).flatMap((one) =>
-      asideText(one) ? `${one.class}: ${asideText(one)}` : [],
-    );
-    return [...aside, ...priceRemarks(target)].map((text) => colors.yellow(`  ${nameOf(target, targets)}: ${text}`));
-  });
+  const remarks = targets.flatMap((target) =>
+    [...asideNotes(target), ...priceRemarks(target)].map((text) =>
+      colors.yellow(`  ${nameOf(target, targets)}: ${text}`),
+    ),
+  );
   return [
-    ...table([head, ...rows]),
+    ...aligned(routeTable(targets)),
     colors.dim(ROUTE_UNITS),
     ...remarks,
     "",
@@ -88,15 +86,12 @@ function routeLines(report: BenchReport, colors: Colors): string[] {
 }
 
 function targetLines(target: BenchTarget, { volume }: BenchReport, colors: Colors): string[] {
-  const classes = measuredIn(target.classes);
   return [
     `${colors.bold(target.target)}  ${target.operation}; milliseconds from the planned start; differences and ratios to ${target.comparedWith} with 95 % intervals`,
-    ...table([["class", "samples", ...SHOWN_QUANTILES, "max"], ...classes.flatMap((one) => classRows(one))]),
-    ...classes.flatMap((one) => (asideText(one) === "" ? [] : [colors.yellow(`  ${one.class}: ${asideText(one)}`)])),
-    ...target.classes.flatMap((one) =>
-      one.left === null || one.class === "again" ? [] : [colors.dim(`  ${one.class} is not measured: ${one.left}`)],
-    ),
-    ...(target.againHoldsZero === null ? [] : [`  ${againText(target.againHoldsZero)}`]),
+    ...aligned([LATENCY_HEAD, ...measuredIn(target.classes).flatMap(classRows)]),
+    ...asideNotes(target).map((note) => colors.yellow(`  ${note}`)),
+    ...unmeasuredNotes(target).map((note) => colors.dim(`  ${note}`)),
+    ...againNotes(target).map((note) => `  ${note}`),
     "",
     ...costLines(target, colors),
     ...priceLines(target, colors),
@@ -106,35 +101,19 @@ function targetLines(target: BenchTarget, { volume }: BenchReport, colors: Color
 }
 
 function classRows(one: ClassReport): string[][] {
-  const row = (
-    name: string,
-    text: (one: ClassReport, quantile: (typeof SHOWN_QUANTILES)[number]) => string,
-  ): string[][] =>
-    one.figures.some(({ difference }) => difference !== null)
-      ? [[`  ${name}`, "", ...SHOWN_QUANTILES.map((quantile) => text(one, quantile)), ""]]
-      : [];
-  const max = one.maxMicros === null ? NOTHING : millis(one.maxMicros);
+  if (!hasDifference(one)) return [latencyRow(one)];
   return [
-    [one.class, countOf(one.samples), ...SHOWN_QUANTILES.map((quantile) => absoluteText(one, quantile)), max],
-    ...row("difference", differenceText),
-    ...row("ratio", ratioText),
+    latencyRow(one),
+    ["  difference", "", ...quantileCells(one, differenceText)],
+    ["  ratio", "", ...quantileCells(one, ratioText)],
   ];
 }
 
 function costLines(target: BenchTarget, colors: Colors): string[] {
-  const counted = countedIn(target);
-  const costs = costsIn(target);
+  const costs = aligned(costTable(target));
   return [
     ...(target.costsNote === null ? [] : [colors.yellow(target.costsNote)]),
-    ...(counted.length === 0
-      ? []
-      : [
-          colors.dim(`cost of one request, ${countedText(target)}`),
-          ...table([
-            ["class", ...costs.map((cost) => COST_NAMES[cost])],
-            ...counted.map((one) => [one.class, ...costs.map((cost) => costText(one, cost))]),
-          ]),
-        ]),
+    ...(costs.length === 0 ? [] : [colors.dim(`cost of one request, ${countedText(target)}`), ...costs]),
     "",
   ];
 }
@@ -142,7 +121,7 @@ function costLines(target: BenchTarget, colors: Colors): string[] {
 function priceLines(target: BenchTarget, colors: Colors): string[] {
   const { price } = target;
   const lines = [
-    ...(price ? [colors.dim(priceText(price)), ...table([PRICE_HEAD, ...priceRows(price)])] : []),
+    ...(price ? [colors.dim(priceText(price)), ...aligned(priceTable(price))] : []),
     ...priceRemarks(target).map(colors.yellow),
   ];
   return lines.length === 0 ? [] : [...lines, ""];
@@ -152,22 +131,21 @@ function storageLines({ storage, storageNote }: BenchTarget, volume: BenchReport
   if (storage === null) return [colors.yellow(storageNote ?? ""), ""];
   return [
     colors.dim(recordText(storage)),
-    ...table([SIZE_HEAD, ...sizeRows(storage)]),
+    ...aligned(sizeTable(storage)),
     colors.dim(volumeAndOptionsText(volume)),
-    ...table([PROJECTION_HEAD, ...projectionRows(storage)]),
+    ...aligned(projectionTable(storage)),
     ...storageRemarks(storage).map((remark) => `  ${remark}`),
     "",
   ];
 }
 
 function cleanupLines(targets: readonly BenchTarget[], colors: Colors): string[] {
-  const rows = cleanupRows(targets);
   const words = targets.flatMap(({ target, cleanup, cleanupNote }) => {
     if (cleanupNote !== null) return [colors.yellow(`${target}: ${cleanupNote}`)];
     return cleanup === null ? [] : [`${target}: ${cleanupText(cleanup)}`];
   });
   if (words.length === 0) return [];
-  return [colors.bold("Cleanup"), ...words, ...(rows.length === 0 ? [] : table([CLEANUP_HEAD, ...rows])), ""];
+  return [colors.bold("Cleanup"), ...words, ...aligned(cleanupTable(targets)), ""];
 }
 
 function violationLines({ violations, check }: BenchTarget, colors: Colors): string[] {
@@ -204,7 +182,8 @@ function sideBySide(targets: readonly BenchTarget[], colors: Colors): string[] {
   });
   // A target without a baseline is compared with its own replays, so its differences are not the overhead of keys.
   const compared = ["compared with", ...targets.map(({ comparedWith }) => comparedWith)];
-  return [colors.bold("Side by side"), ...table([["", ...targets.map(({ target }) => target)], compared, ...rows]), ""];
+  const head = ["", ...targets.map(({ target }) => target)];
+  return [colors.bold("Side by side"), ...aligned([head, compared, ...rows]), ""];
 }
 
 function thresholdLines({ thresholds }: BenchReport, colors: Colors): string[] {
@@ -222,20 +201,7 @@ function summary(report: BenchReport, waited: Waited, colors: Colors): string[] 
   return [
     ...targets.flatMap(heldRulesOf),
     ...reasons.map((reason) => colors.yellow(`because ${reason}`)),
-    ...[...unseenIn(report), ...(result === "pass" ? [NO_PROOF] : [])].map((unseen) =>
-      colors.yellow(`note: ${unseen}`),
-    ),
+    ...noteLines(report).map(colors.yellow),
     `${paint(colors.bold(result.toUpperCase()))}  ${countOf(attempts)} attempts recorded and judged in ${timeText(report, waited)}`,
   ];
-}
-
-/** The first column is aligned to the left, the others to the right. */
-function table(rows: readonly (readonly string[])[]): string[] {
-  const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => (row[column] ?? "").length)));
-  return rows.map((row) =>
-    row
-      .map((cell, column) => (column === 0 ? cell.padEnd(widths[column] ?? 0) : cell.padStart(widths[column] ?? 0)))
-      .join("  ")
-      .trimEnd(),
-  );
 }

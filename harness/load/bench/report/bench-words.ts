@@ -1,25 +1,13 @@
 /** Results of a bench in words, the same in the terminal, in Markdown, and in HTML. */
 
-import { COSTS, type Cost } from "../../../model/run/cost.ts";
+import type { Cost } from "../../../model/run/cost.ts";
 import { counted } from "../../../report/reporters/counted.ts";
 import { countOf, NOTHING } from "../../report/load-words.ts";
 import type { Quantile } from "../../report/measurement.ts";
 import { spentTexts } from "../../report/spent-words.ts";
-import { type BenchReport, type BenchTarget, type ClassReport, type Estimated, statusesText } from "./bench-report.ts";
+import { type BenchReport, type BenchTarget, type ClassReport, statusesText } from "./bench-report.ts";
 import { isDistortedByShed, percentText, SHED_STATUSES, shedIn, shedShareOf } from "./bench-shed.ts";
 import { tailAdvice } from "./tail-advice.ts";
-
-export const SHOWN_QUANTILES: readonly Quantile[] = ["p50", "p90", "p99", "p99.9"];
-export const COST_NAMES: Readonly<Record<Cost, string>> = {
-  statements: "statements",
-  "round-trips": "round trips",
-  commits: "commits",
-  "wal-bytes": "WAL bytes",
-  "row-bytes": "row bytes",
-  "index-bytes": "index bytes",
-  "dead-rows": "dead rows left",
-  "redis-commands": "Redis commands",
-};
 
 export function millis(micros: number): string {
   const value = micros / 1000;
@@ -42,11 +30,7 @@ export function differenceText(report: ClassReport, quantile: Quantile): string 
 
 export function ratioText(report: ClassReport, quantile: Quantile): string {
   const found = report.figures.find((one) => one.quantile === quantile)?.ratio;
-  return found ? `${times(found)} [${found.low.toFixed(2)}, ${found.high.toFixed(2)}]` : NOTHING;
-}
-
-function times({ value }: Estimated): string {
-  return `×${value.toFixed(2)}`;
+  return found ? `×${found.value.toFixed(2)} [${found.low.toFixed(2)}, ${found.high.toFixed(2)}]` : NOTHING;
 }
 
 /** The cost of one request, and in brackets the difference to the class that it is compared with. */
@@ -117,39 +101,19 @@ export function generatorText({ generator: { started, lateMicros, mostInFlight }
   return `${countOf(started)} requests, started late by ${millis(lateMicros.p50)} ms (p50), ${millis(lateMicros.p99)} ms (p99), ${millis(lateMicros.max)} ms (max); at most ${countOf(mostInFlight)} in flight`;
 }
 
-export function againText(holdsZero: boolean): string {
-  return holdsZero
-    ? "A/A: two sets of equal requests showed no difference at p50, as they should"
-    : "A/A: two sets of equal requests showed a difference at p50, so the measurement is noisy";
-}
-
 export function measuredIn(classes: readonly ClassReport[]): readonly ClassReport[] {
   return classes.filter(({ left }) => left === null);
 }
 
-/**
- * The classes whose costs were measured. Without a baseline, no difference is shown, because a difference to a replay
- * would look like the cost of a key.
- */
-export function countedIn({ classes, comparedWith }: BenchTarget): readonly ClassReport[] {
-  return measuredIn(classes)
-    .filter(({ costs }) => costs !== null)
-    .map((one) => (comparedWith === "baseline" ? one : { ...one, costsOfReference: null }));
-}
-
-export function countedText({ comparedWith }: BenchTarget): string {
-  return `counted at the service's databases${comparedWith === "baseline" ? " (in brackets: the difference to baseline)" : ""}`;
-}
-
-/** The costs that were measured for at least one class. Not every target has every store. */
-export function costsIn(target: BenchTarget): readonly Cost[] {
-  return COSTS.filter((cost) => countedIn(target).some(({ costs }) => costs?.[cost] !== undefined));
-}
-
-export const NO_PROOF = "a bench plants no defects: `idemproof run` shows which ones Idemproof would notice";
+const NO_PROOF = "a bench plants no defects: `idemproof run` shows which ones Idemproof would notice";
 
 export function heldRulesOf({ target, rules, verdict }: BenchTarget): string[] {
   return rules !== undefined && verdict === "pass" ? [`${counted(rules.length, "rule")} of ${target} held`] : [];
+}
+
+/** The notes beside the result, in the terminal and in Markdown. */
+export function noteLines(report: BenchReport): string[] {
+  return [...unseenIn(report), ...(report.result === "pass" ? [NO_PROOF] : [])].map((unseen) => `note: ${unseen}`);
 }
 
 /** What this bench did not check or could not measure. It is shown with every verdict. */

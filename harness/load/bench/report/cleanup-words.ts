@@ -1,24 +1,22 @@
 /** Texts and tables about latency during the cleanup of expired records. All report formats share them. */
 
 import { counted } from "../../../report/reporters/counted.ts";
+import { type Table, tableOf } from "../../../report/reporters/table.ts";
 import { countOf, NOTHING } from "../../report/load-words.ts";
 import type { BenchTarget } from "./bench-report.ts";
 import { millis } from "./bench-words.ts";
+import type { CleanupReport, Tail } from "./cleanup-report.ts";
 
-type Cleanup = NonNullable<BenchTarget["cleanup"]>;
-type Tail = Cleanup["before"];
-
-export const CLEANUP_HEAD = ["first use", "samples", "over", "p50", "p99", "p99.9", "max"];
-
-export function cleanupRows(targets: readonly BenchTarget[]): string[][] {
-  return targets.flatMap(({ target, cleanup }) =>
+export function cleanupTable(targets: readonly BenchTarget[]): Table {
+  const rows = targets.flatMap(({ target, cleanup }) =>
     cleanup === null
       ? []
       : [tailRow(`${target}, before`, cleanup.before), tailRow(`${target}, during cleanup`, cleanup.during)],
   );
+  return tableOf(["first use", "samples", "over", "p50", "p99", "p99.9", "max"], rows);
 }
 
-export function cleanupText({ expired, removed, tookMs, rate, others }: Cleanup): string {
+export function cleanupText({ expired, removed, tookMs, rate, others }: CleanupReport): string {
   const gone =
     tookMs === null
       ? `${countOf(removed)} of them were removed before the wait ended`

@@ -1,6 +1,8 @@
 /**
  * Texts and tables about the database work for a key (its "price"), and about routes. All report formats share them.
  */
+
+import type { Table } from "../../../report/reporters/table.ts";
 import { countOf, NOTHING } from "../../report/load-words.ts";
 import { capacityText } from "./answer.ts";
 import type { BenchTarget, KeyPrice, StoreWork } from "./bench-report.ts";
@@ -8,19 +10,18 @@ import { absoluteText, millis, nameOf, signed } from "./bench-words.ts";
 import { classIn, keyCostOf } from "./key-cost.ts";
 import { bytesText } from "./storage-words.ts";
 
-export const PRICE_HEAD = ["part", "statements", "round trips", "commits", "ms in the stores"];
-
 export function priceText({ requests, places }: KeyPrice): string {
   const where = places.length === 0 ? "" : `, with its key in ${places.join(" and ")}`;
   return `one first use${where}: medians of ${requests} single requests, without the work inside the process`;
 }
 
-export function priceRows({ key, rest }: KeyPrice): string[][] {
+export function priceTable({ key, rest }: KeyPrice): Table {
   const cells = ({ statements, roundTrips, commits, micros }: StoreWork): string[] => [
     ...[statements, roundTrips, commits].map(countOf),
     `${millis(micros.value)} [${millis(micros.low)}, ${millis(micros.high)}]`,
   ];
   return [
+    ["part", "statements", "round trips", "commits", "ms in the stores"],
     ["the key", ...cells(key)],
     ["the rest", ...cells(rest)],
   ];
@@ -35,7 +36,7 @@ export function priceRemarks({ price, priceNote, comparedWith }: BenchTarget): s
 }
 
 /** Builds the table with one row per route. Times are medians in milliseconds. Empty columns are omitted. */
-export function routeTable(targets: readonly BenchTarget[]): { readonly head: string[]; readonly rows: string[][] } {
+export function routeTable(targets: readonly BenchTarget[]): Table {
   const count = (value: number | undefined) => (value === undefined ? undefined : countOf(value));
   const all = targets.map((target) => {
     const { capacity, storage, load } = target;
@@ -61,7 +62,7 @@ export function routeTable(targets: readonly BenchTarget[]): { readonly head: st
   });
   const names = Object.keys(all[0] ?? {}) as (keyof (typeof all)[number])[];
   const head = names.filter((name) => all.some((row) => row[name]));
-  return { head, rows: all.map((row) => head.map((name) => row[name] ?? NOTHING)) };
+  return [head, ...all.map((row) => head.map((name) => row[name] ?? NOTHING))];
 }
 
 export const ROUTE_UNITS = "times are medians in milliseconds; rates and capacities are requests a second";

@@ -1,12 +1,10 @@
 /** Storage over time as SVG: table, indexes, and bloat stacked, and the naive estimate as a line. */
 import { scaleLinear } from "d3-scale";
 import { area, line } from "d3-shape";
-import type { BenchReport, BenchTarget } from "./bench-report.ts";
+import type { BenchReport } from "./bench-report.ts";
+import type { Moment, Projection } from "./storage-report.ts";
 import { bytesText, volumeText } from "./storage-words.ts";
 import { at, svg, text, WIDTH } from "./svg.ts";
-
-type Projection = NonNullable<BenchTarget["storage"]>["projections"][number];
-type Moment = Projection["overTime"][number];
 
 const LEFT = 80;
 const RIGHT = 180;

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { PROJECTION_HEAD, projectionRows } from "./storage-words.ts";
+import type { StorageReport } from "./storage-report.ts";
+import { projectionTable } from "./storage-words.ts";
 
 const PROJECTION = {
   records: 1_000,
@@ -18,14 +19,18 @@ const STORAGE = {
   largeLeft: null,
   projections: [{ ...PROJECTION, answer: "small" as const }],
 };
-const BLOAT = PROJECTION_HEAD.indexOf("bloat");
+
+function bloatIn(storage: StorageReport): string | undefined {
+  const [head = [], row] = projectionTable(storage);
+  return row?.[head.indexOf("bloat")];
+}
 
 test("bloat that was not measured is shown as a dash", () => {
   const unknown = { ...STORAGE, cycle: null, cycleLeft: "the disk space after a cleanup was not measured" };
-  expect(projectionRows(unknown)[0]?.[BLOAT]).toBe("–");
+  expect(bloatIn(unknown)).toBe("–");
 });
 
 test("bloat that was measured as zero is shown as zero", () => {
   const none = { ...STORAGE, cycle: { keptShare: 0, regrowth: 1, deadShare: 0.2 }, cycleLeft: null };
-  expect(projectionRows(none)[0]?.[BLOAT]).toBe("0 B");
+  expect(bloatIn(none)).toBe("0 B");
 });

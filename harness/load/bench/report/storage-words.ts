@@ -1,9 +1,9 @@
 /** Texts and tables about the disk space of key records. All report formats share them. */
 
+import { type Table, tableOf } from "../../../report/reporters/table.ts";
 import { countOf, NOTHING } from "../../report/load-words.ts";
-import type { BenchReport, BenchTarget } from "./bench-report.ts";
-
-type Storage = NonNullable<BenchTarget["storage"]>;
+import type { BenchReport } from "./bench-report.ts";
+import type { StorageReport } from "./storage-report.ts";
 
 const UNITS = ["B", "KiB", "MiB", "GiB", "TiB", "PiB"];
 const STEP = 1024;
@@ -14,7 +14,7 @@ export function bytesText(bytes: number): string {
   return `${power === 0 ? countOf(Math.round(value)) : value.toFixed(value < 10 ? 2 : 1)} ${UNITS[power]}`;
 }
 
-export function recordText({ tables, sizes }: Storage): string {
+export function recordText({ tables, sizes }: StorageReport): string {
   const measured = sizes.map(({ answer, records }) => `${countOf(records)} with ${answer} responses`).join(", ");
   return `size of one key record, measured by the growth of ${tables.join(", ")} (${measured})`;
 }
@@ -30,13 +30,12 @@ export function diskTexts({ targets, volume }: BenchReport): string[] {
   return texts.length === 0 ? [] : [`${volumeAndOptionsText(volume)}:`, ...new Set(texts)];
 }
 
-export const SIZE_HEAD = ["response", "its body", "row", "TOAST", "indexes", "record", "record / body"];
-
-export function sizeRows({ sizes }: Storage): string[][] {
-  return sizes.map(({ answer, body, row, toast, index }) => {
+export function sizeTable({ sizes }: StorageReport): Table {
+  const rows = sizes.map(({ answer, body, row, toast, index }) => {
     const record = row + toast + index;
     return [answer, ...[body, row, toast, index, record].map(bytesText), timesText(record, body)];
   });
+  return tableOf(["response", "its body", "row", "TOAST", "indexes", "record", "record / body"], rows);
 }
 
 export function volumeText({ perDay, retentionDays }: BenchReport["volume"]): string {
@@ -49,23 +48,22 @@ export function volumeAndOptionsText(volume: BenchReport["volume"]): string {
   return `${volumeText(volume)}${options}`;
 }
 
-export const PROJECTION_HEAD = ["response", "per day", "table", "indexes", "bloat", "total", "naive", "total / naive"];
-
-export function projectionRows({ projections, cycle }: Storage): string[][] {
-  return projections.map(({ answer, perDayBytes, tableBytes, indexBytes, bloatBytes, plateauBytes, naiveBytes }) => [
-    answer,
-    ...[perDayBytes, tableBytes, indexBytes].map(bytesText),
-    cycle === null ? NOTHING : bytesText(bloatBytes),
-    ...[plateauBytes, naiveBytes].map(bytesText),
-    timesText(plateauBytes, naiveBytes),
+export function projectionTable({ projections, cycle }: StorageReport): Table {
+  const rows = projections.map((one) => [
+    one.answer,
+    ...[one.perDayBytes, one.tableBytes, one.indexBytes].map(bytesText),
+    cycle === null ? NOTHING : bytesText(one.bloatBytes),
+    ...[one.plateauBytes, one.naiveBytes].map(bytesText),
+    timesText(one.plateauBytes, one.naiveBytes),
   ]);
+  return tableOf(["response", "per day", "table", "indexes", "bloat", "total", "naive", "total / naive"], rows);
 }
 
 /** With fewer records, the index size is only a rough estimate, because its partly filled last page distorts it. */
 const EXACT_RECORDS_MIN = 400;
 
 /** Remarks that explain the tables. */
-export function storageRemarks({ tables, parts, sizes, largeLeft, cycle, cycleLeft }: Storage): string[] {
+export function storageRemarks({ tables, parts, sizes, largeLeft, cycle, cycleLeft }: StorageReport): string[] {
   const records = sizes.reduce((sum, size) => sum + size.records, 0);
   return [
     "naive: the number of records times the size of a response body",

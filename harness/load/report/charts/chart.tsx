@@ -60,7 +60,7 @@ export function Chart(props: ChartProps): VNode {
     <>
       <Drawing {...props} isNarrow={false} />
       <Drawing {...props} width={NARROW_WIDTH} labelsWidth={0} isNarrow />
-      {props.labelsWidth !== 0 && <Legend lines={props.lines} />}
+      {props.labelsWidth !== 0 && <Legend entries={props.lines.map(entryOf)} isNarrow />}
     </>
   );
 }
@@ -149,19 +149,28 @@ function Labels({ lines, frame: { y, right, bottom } }: { lines: readonly Line[]
   );
 }
 
-function Legend({ lines }: { lines: readonly Line[] }): VNode {
+/** False if the chart does not have this element. */
+type Entry = readonly [swatch: VNode, label: string] | false;
+
+/** Says what the lines, areas, and marks of a chart mean. With `isNarrow`, only a narrow screen shows it. */
+export function Legend({ entries, isNarrow }: { entries: readonly Entry[]; isNarrow?: boolean }): VNode {
+  const shown = entries.filter((entry) => entry !== false);
   return (
-    <ul class="legend narrow">
-      {lines.map(({ label, look }) => (
+    <ul class={isNarrow ? "legend narrow" : "legend"}>
+      {shown.map(([swatch, label]) => (
         <li key={label}>
-          <svg width={20} height={6} aria-hidden="true">
-            <path class={`curve ${look}`} d="M1 3H19" />
+          <svg width={20} height={14} aria-hidden="true">
+            {swatch}
           </svg>
           {label}
         </li>
       ))}
     </ul>
   );
+}
+
+function entryOf({ label, look }: Line): Entry {
+  return [<path key={look} class={`curve ${look}`} d="M1 7H19" />, label];
 }
 
 export function valuesIn(lines: readonly Line[]): number[] {

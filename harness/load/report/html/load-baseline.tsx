@@ -16,7 +16,7 @@ export function LoadBaseline({ report: { baseline } }: { readonly report: LoadRe
           {sentence(line)}
         </p>
       ))}
-      <Figures label="Baseline" head={["load", ...figures]} rows={rows} />
+      <Figures label="Baseline" table={[["load", ...figures], ...rows]} />
     </section>
   );
 }

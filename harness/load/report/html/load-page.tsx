@@ -3,9 +3,12 @@
 import type { VNode } from "preact";
 import { counted } from "../../../report/reporters/counted.ts";
 import { documentOf } from "../../../report/reporters/html/document.tsx";
-import { dateText, Facts, Notes, Reasons, ResultTop, sentence } from "../../../report/reporters/html/page-parts.tsx";
+import { Footer } from "../../../report/reporters/html/footer.tsx";
+import { List } from "../../../report/reporters/html/lists.tsx";
+import { dateText, Reasons, sentence } from "../../../report/reporters/html/page-parts.tsx";
 import { Proof } from "../../../report/reporters/html/proof.tsx";
 import { readable } from "../../../report/reporters/html/readable.ts";
+import { Top } from "../../../report/reporters/html/top.tsx";
 import { proofBlocks } from "../../../report/reporters/proof-table.ts";
 import { clockText } from "../charts/chart-axis.ts";
 import { CHART_STYLE } from "../charts/chart-style.ts";
@@ -18,17 +21,16 @@ import { LoadBaseline } from "./load-baseline.tsx";
 import { headroomOf } from "./load-marks.tsx";
 import { PercentileChart } from "./load-percentiles.tsx";
 import { FaultList, listedFaults, Recoveries } from "./load-recoveries.tsx";
-import { LoadThresholds, Operations, Requests, Shards, Steps } from "./load-sections.tsx";
+import { Operations, Requests, Shards, Steps, scopeOf } from "./load-sections.tsx";
 import { hasCourse } from "./load-slices.ts";
 import { Summary } from "./load-summary.tsx";
 import { hasCurve, PeakChart, ThroughputChart } from "./load-throughput.tsx";
 import { LatencyChart, RateChart, TimeLegend } from "./load-time-charts.tsx";
 import { LoadViolations } from "./load-violations.tsx";
-
-const TEXT_CHARACTERS_MAX = 4_000;
+import { Thresholds } from "./thresholds.tsx";
 
 export function loadPage(given: LoadReport): string {
-  const report = readable(given, TEXT_CHARACTERS_MAX);
+  const report = readable(given);
   const { result, ending, target, violations, thresholds, disruptions, steps, shards = [] } = report;
   // If there are violations, the first screen shows no other reasons except what was not judged.
   const reasons = violations.length === 0 ? report.reasons : report.judged.gaps;
@@ -42,9 +44,16 @@ export function loadPage(given: LoadReport): string {
     shards: shards.length > 0 && counted(shards.length, "shard"),
     requests: "Requests",
   };
+  const facts = {
+    Target: `${target} (${report.operation}, contract ${report.contract})`,
+    Run: `${dateText(report.startedAt)}, ${modeText(report)}, ${clockText(report.total.durationMs)}, seed ${report.seed}`,
+    Ended: report.endingMessage,
+    Scorecard: "A load has no cells and no candidates. idemproof run tests each route in each situation",
+    Machine: machineText(report),
+  };
   const content = (
     <>
-      <ResultTop
+      <Top
         result={ending === "interrupted" && result !== "fail" ? "interrupted" : passingShard(report) ? "shard" : result}
         name={target}
         kind={report.shard ? `load, shard ${report.shard.index} of ${report.shard.count}` : "load"}
@@ -56,34 +65,23 @@ export function loadPage(given: LoadReport): string {
           <Reasons reasons={reasons.filter((reason) => reason !== LOAD_INTERRUPTED).map(asSentence)} />
           <Charts report={report} />
           <Proof blocks={proofBlocks(report.proof ?? [])} />
-          <Notes
-            notes={[...watchedLines(report).map(asSentence), ...doubtLines(report), ...report.notes.map(asSentence)]}
+          <List
+            look="notes"
+            items={[...watchedLines(report).map(asSentence), ...doubtLines(report), ...report.notes.map(asSentence)]}
           />
         </section>
         <LoadViolations report={report} />
         <Operations report={report} />
-        <LoadThresholds report={report} />
+        <Thresholds all={thresholds}>
+          <p>{`Limits for rate, latency, and errors apply to ${scopeOf(report.load)}.`}</p>
+        </Thresholds>
         <LoadBaseline report={report} />
         <Recoveries report={report} />
         <Steps report={report} />
         <Shards report={report} />
         <Requests report={report} />
       </main>
-      <footer>
-        <dl>
-          <Facts
-            facts={{
-              Target: `${target} (${report.operation}, contract ${report.contract})`,
-              Run: `${dateText(report.startedAt)}, ${modeText(report)}, ${clockText(report.total.durationMs)}, seed ${report.seed}`,
-              Ended: report.endingMessage,
-              Scorecard: "A load has no cells and no candidates. idemproof run tests each route in each situation",
-              Machine: machineText(report),
-              Again: <code>{report.command}</code>,
-              "Made by": `Idemproof ${report.version}`,
-            }}
-          />
-        </dl>
-      </footer>
+      <Footer facts={facts} command={report.command} version={report.version} />
     </>
   );
   return documentOf(`${report.headline.join(" ")} · ${target}`, content, CHART_STYLE);

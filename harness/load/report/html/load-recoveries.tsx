@@ -29,8 +29,8 @@ export function Recoveries({ report: { disruptions, stillDown } }: Props): VNode
         {hasUnknown && " It is unknown if the service was unhealthy before, or if the load ended too soon."}
         {stillDown !== null && ` After the load, the service was still down: ${stillDown}`}
       </p>
-      {rows.length > ROWS_OPEN_MAX && <Figures label="No recovery" head={head} rows={failed} textColumns={2} />}
-      <Figures label="Recoveries" head={head} rows={rows} textColumns={2} />
+      {rows.length > ROWS_OPEN_MAX && <Figures label="No recovery" table={[head, ...failed]} textColumns={2} />}
+      <Figures label="Recoveries" table={[head, ...rows]} textColumns={2} />
     </section>
   );
 }

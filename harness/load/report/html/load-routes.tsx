@@ -1,9 +1,10 @@
 /** The latency of each route of a journey, on one scale. */
 import type { VNode } from "preact";
+import { Legend } from "../charts/chart.tsx";
 import type { LoadReport } from "../load-report.ts";
 import { latencyMs, latencyText, perSecond } from "../load-texts.ts";
 import { percentText } from "../load-words.ts";
-import { Legend, SWATCHES } from "./load-legend.tsx";
+import { SWATCHES } from "./load-swatches.tsx";
 
 const WIDTH = 800;
 const ROW = 34;

@@ -1,8 +1,9 @@
-/** The tables of load.html: thresholds, steps, shards, and totals. */
+/** The tables of load.html: operations, steps, shards, and totals. */
 
 import type { VNode } from "preact";
 import { counted } from "../../../report/reporters/counted.ts";
-import { Facts, Figures, sentence, ThresholdMark } from "../../../report/reporters/html/page-parts.tsx";
+import { Facts } from "../../../report/reporters/html/lists.tsx";
+import { Figures, sentence } from "../../../report/reporters/html/page-parts.tsx";
 import { clockText, durationText } from "../charts/chart-axis.ts";
 import { RATE_KINDS } from "../load-limit.ts";
 import { stepResultText } from "../load-lines.ts";
@@ -16,23 +17,7 @@ import { RequestChart } from "./load-time-charts.tsx";
 
 type Props = { readonly report: LoadReport };
 
-export function LoadThresholds({ report: { thresholds, load } }: Props): VNode | null {
-  if (thresholds.length === 0) return null;
-  const rows = thresholds.map(({ text, result, reason }) => [
-    <ThresholdMark key="result" result={result} />,
-    <code key="text">{text}</code>,
-    reason,
-  ]);
-  return (
-    <section id="thresholds">
-      <h2>Thresholds</h2>
-      <p>{`Limits for rate, latency, and errors apply to ${scopeOf(load)}.`}</p>
-      <Figures label="Thresholds" head={["result", "threshold", "found"]} rows={rows} textColumns={3} />
-    </section>
-  );
-}
-
-function scopeOf({ mode }: LoadReport["load"]): string {
+export function scopeOf({ mode }: LoadReport["load"]): string {
   if (mode === "search") return "the highest rate that was held";
   return mode === "connections" ? "the part with keys" : "the whole run";
 }
@@ -61,32 +46,23 @@ export function Operations({ report }: Props): VNode | null {
     return [[name, percentText(share), countOf(own.operations), ...cellsOf(own), countOf(own.failedSetups ?? 0)]];
   });
   if (rows.length === 0) return null;
-  const head = ["operation", "share", "started", ...FIGURES_HEAD, "failed setups"];
-  if (load.isOfJourneys)
-    return (
-      <section id="operations">
-        <h2>Routes</h2>
-        <p>{`These figures cover ${scopeOf(load)}. Elsewhere on this page, an operation is the whole journey of one user.`}</p>
-        <RouteChart report={report} />
-        <Figures
-          label="Routes"
-          head={["route", ...head.slice(1, -1)]}
-          rows={rows.map((row) => row.slice(0, -1))}
-          textColumns={1}
-        />
-      </section>
-    );
+  const head = [load.isOfJourneys ? "route" : "operation", "share", "started", ...FIGURES_HEAD, "failed setups"];
+  const [title, remark] = load.isOfJourneys
+    ? ["Routes", "Elsewhere on this page, an operation is the whole journey of one user."]
+    : ["Operations", "They leave out the requests of a setup, and the polls of a job."];
   return (
     <section id="operations">
-      <h2>Operations</h2>
-      <p>{`These figures cover ${scopeOf(load)}. They leave out the requests of a setup, and the polls of a job.`}</p>
-      <Figures label="Operations" head={head} rows={rows} textColumns={1} />
+      <h2>{title}</h2>
+      <p>{`These figures cover ${scopeOf(load)}. ${remark}`}</p>
+      {load.isOfJourneys && <RouteChart report={report} />}
+      <Figures label={title} table={[head, ...rows].map((row) => (load.isOfJourneys ? row.slice(0, -1) : row))} />
     </section>
   );
 }
 
 export function Steps({ report }: Props): VNode | null {
   if (report.steps.length === 0) return null;
+  const head = ["step", "result", "began", "lasted", ...FIGURES_HEAD];
   const rows = report.steps.flatMap((step) => [
     [
       STEP_NAMES[step.kind],
@@ -101,12 +77,7 @@ export function Steps({ report }: Props): VNode | null {
     <section id="steps">
       <h2>Steps</h2>
       <p>{`Rates count ${nounOf(report.load)}s. Latency counts from the scheduled start of a request. Errors include shed requests.`}</p>
-      <Figures
-        label="Steps"
-        head={["step", "result", "began", "lasted", ...FIGURES_HEAD]}
-        rows={rows}
-        textColumns={2}
-      />
+      <Figures label="Steps" table={[head, ...rows]} textColumns={2} />
     </section>
   );
 }
@@ -132,6 +103,7 @@ function StepResult({ step, report }: Props & { step: LoadStep }): VNode {
 
 export function Shards({ report: { shards = [], total, result } }: Props): VNode | null {
   if (shards.length === 0) return null;
+  const head = ["shard", "result", "operations", ...FIGURES_HEAD];
   const rows = [...shards, { index: null, result, total }].map((shard) => [
     shard.index ?? <strong key="all">all</strong>,
     <span key="result" class={{ pass: "held", fail: "harm", missed: "warn", inconclusive: "warn" }[shard.result]}>
@@ -144,7 +116,7 @@ export function Shards({ report: { shards = [], total, result } }: Props): VNode
     <section id="shards">
       <h2>Shards</h2>
       <p>{`All other figures are those of ${counted(shards.length, "shard")} together, from merged histograms.`}</p>
-      <Figures label="Shards" head={["shard", "result", "operations", ...FIGURES_HEAD]} rows={rows} textColumns={2} />
+      <Figures label="Shards" table={[head, ...rows]} textColumns={2} />
     </section>
   );
 }
@@ -168,25 +140,24 @@ export function Requests({ report }: Props): VNode {
         )}
         <div>
           <h3>The whole run</h3>
-          <dl class="count plain totals">
-            <Facts
-              facts={{
-                Operations: `${countOf(total.operations)} started, ${countOf(total.completed)} completed`,
-                "Not started": total.notStarted > 0 && countOf(total.notStarted),
-                "Failed setups": total.failedSetups !== undefined && countOf(total.failedSetups),
-                Checked: checkedText(judged.operations, total.operations),
-                Requests: countOf(total.requests),
-                Shed: ofRequests("shed"),
-                "All errors": ofRequests("errors"),
-                "p50, p90": `${latencyText(total, "p50")}, ${latencyText(total, "p90")}`,
-                "p99, p99.9": `${latencyText(total, "p99")}, ${latencyText(total, "p99.9")}`,
-                ...(total.successes && {
-                  "Successes: p50, p99": `${latencyText(total.successes, "p50")}, ${latencyText(total.successes, "p99")}`,
-                }),
-                Slowest: latencyText(total, "max"),
-              }}
-            />
-          </dl>
+          <Facts
+            look="count plain totals"
+            facts={{
+              Operations: `${countOf(total.operations)} started, ${countOf(total.completed)} completed`,
+              "Not started": total.notStarted > 0 && countOf(total.notStarted),
+              "Failed setups": total.failedSetups !== undefined && countOf(total.failedSetups),
+              Checked: checkedText(judged.operations, total.operations),
+              Requests: countOf(total.requests),
+              Shed: ofRequests("shed"),
+              "All errors": ofRequests("errors"),
+              "p50, p90": `${latencyText(total, "p50")}, ${latencyText(total, "p90")}`,
+              "p99, p99.9": `${latencyText(total, "p99")}, ${latencyText(total, "p99.9")}`,
+              ...(total.successes && {
+                "Successes: p50, p99": `${latencyText(total.successes, "p50")}, ${latencyText(total.successes, "p99")}`,
+              }),
+              Slowest: latencyText(total, "max"),
+            }}
+          />
         </div>
       </div>
     </section>

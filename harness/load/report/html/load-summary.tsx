@@ -1,6 +1,6 @@
 /** The text of the first screen: at which rate the service breaks, and whether it does harm. */
 import type { VNode } from "preact";
-import { Facts } from "../../../report/reporters/html/page-parts.tsx";
+import { Facts } from "../../../report/reporters/html/lists.tsx";
 import { isQuestion } from "../../../report/reporters/questions.ts";
 import { clockText, largest } from "../charts/chart-axis.ts";
 import { answerOf } from "../load-answer.ts";
@@ -66,29 +66,24 @@ function KeyFigures({ report }: { report: LoadReport }): VNode {
     report.load.mode !== "connections" &&
     (held !== null && late === null && report.generatorFailure === null ? "not reached" : "unknown");
   return (
-    <dl class="count plain">
-      <Facts
-        facts={{
-          "Breaks at": broken === null ? unknown : <strong>{perSecond(broken.offeredRate)}</strong>,
-          Duplicates: judged.hasGroundTruth ? (
-            <>
-              <strong class={tone}>{countOf(judged.duplicated)}</strong>
-              {` in ${countOf(judged.operations)}`}
-            </>
-          ) : (
-            <strong class="warn">not checked</strong>
-          ),
-          Shed: total.requests > 0 && `${shareText(total, "shed")} of all requests`,
-          Recovery: recoveryOf(report),
-          Thresholds: thresholds.length > 0 && (
-            <a
-              href="#thresholds"
-              class={met < thresholds.length ? "warn" : ""}
-            >{`${met} of ${thresholds.length} met`}</a>
-          ),
-        }}
-      />
-    </dl>
+    <Facts
+      facts={{
+        "Breaks at": broken === null ? unknown : <strong>{perSecond(broken.offeredRate)}</strong>,
+        Duplicates: judged.hasGroundTruth ? (
+          <>
+            <strong class={tone}>{countOf(judged.duplicated)}</strong>
+            {` in ${countOf(judged.operations)}`}
+          </>
+        ) : (
+          <strong class="warn">not checked</strong>
+        ),
+        Shed: total.requests > 0 && `${shareText(total, "shed")} of all requests`,
+        Recovery: recoveryOf(report),
+        Thresholds: thresholds.length > 0 && (
+          <a href="#thresholds" class={met < thresholds.length ? "warn" : ""}>{`${met} of ${thresholds.length} met`}</a>
+        ),
+      }}
+    />
   );
 }
 

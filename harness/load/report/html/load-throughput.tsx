@@ -1,15 +1,15 @@
 /** Latency against the offered rate, which shows where a service breaks, and the peaks of a closed loop. */
 import type { VNode } from "preact";
-import { Chart, type Frame, type Point } from "../charts/chart.tsx";
+import { Chart, type Frame, Legend, type Point } from "../charts/chart.tsx";
 import { latencyAxis, linearAxis } from "../charts/chart-axis.ts";
 import { limitOf, rateSteps } from "../load-limit.ts";
 import type { LoadFigures, LoadReport, LoadStep } from "../load-report.ts";
 import { nounOf } from "../load-steps.ts";
 import { latencyMs, latencyText, perSecond } from "../load-texts.ts";
 import { rateText } from "../load-words.ts";
-import { Legend, SWATCHES } from "./load-legend.tsx";
 import { HarmMark } from "./load-marks.tsx";
 import { hasViolation } from "./load-slices.ts";
+import { SWATCHES } from "./load-swatches.tsx";
 
 /** The chart of latency by rate needs at least this many measured rates. */
 const RATES_MIN = 3;

@@ -2,7 +2,7 @@
 
 import { area } from "d3-shape";
 import type { VNode } from "preact";
-import { Chart, type ChartProps, type Frame, type Line, type Point, valuesIn } from "../charts/chart.tsx";
+import { Chart, type ChartProps, type Frame, Legend, type Line, type Point, valuesIn } from "../charts/chart.tsx";
 import { latencyAxis, linearAxis, timeAxis } from "../charts/chart-axis.ts";
 import { endOf, Hover } from "../charts/chart-slices.tsx";
 import { limitOf } from "../load-limit.ts";
@@ -10,9 +10,9 @@ import type { LoadFigures, LoadReport } from "../load-report.ts";
 import { latenciesApart } from "../load-steps.ts";
 import { latencyMs, latencyText, perSecond, shareText } from "../load-texts.ts";
 import { rateText } from "../load-words.ts";
-import { Legend, SWATCHES } from "./load-legend.tsx";
 import { Bands, headroomOf, TopMarks } from "./load-marks.tsx";
 import { linePoints, segmentsOf } from "./load-slices.ts";
+import { SWATCHES } from "./load-swatches.tsx";
 
 export function RateChart({ report }: { report: LoadReport }): VNode {
   const lines = [lineOf(report, "achieved", "filled", ({ achievedRate }) => achievedRate)];

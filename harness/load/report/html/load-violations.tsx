@@ -2,7 +2,8 @@
 import type { VNode } from "preact";
 import { shellWord } from "../../../core/shell-word.ts";
 import { counted } from "../../../report/reporters/counted.ts";
-import { Command, Facts, Figures, Notes, sentence } from "../../../report/reporters/html/page-parts.tsx";
+import { Facts, List } from "../../../report/reporters/html/lists.tsx";
+import { Command, Figures, sentence } from "../../../report/reporters/html/page-parts.tsx";
 import { clockText, durationText, largest } from "../charts/chart-axis.ts";
 import type { LoadReport, LoadViolation } from "../load-report.ts";
 import { isOfSums } from "../load-steps.ts";
@@ -33,7 +34,7 @@ export function LoadViolations({ report }: { report: LoadReport }): VNode | null
       ))}
       <Command id="again" title="Run the same load again" command={command} />
       {others.length > 0 && <h3 class="after">Other findings</h3>}
-      <Notes notes={others} />
+      <List look="notes" items={others} />
     </section>
   );
 }
@@ -59,23 +60,22 @@ function Violation({ violation, number, hasTime }: ViolationProps): VNode {
         <code>{invariant}</code>
         {`: ${sentence(statement)} ${hasTime ? time : "The sums after the load show it"}.`}
       </p>
-      <dl class="count plain">
-        <Facts
-          facts={{
-            Expected: expected,
-            Found: <span class="harm">{actual}</span>,
-            Details: message,
-            Key: key !== null && <code>{key}</code>,
-            Report: page !== null && <a href={hrefOf(page)}>Open the full report of these requests</a>,
-            History:
-              history === null ? (
-                rule === undefined && hasTime && "already removed when the effect appeared"
-              ) : (
-                <code>{history}</code>
-              ),
-          }}
-        />
-      </dl>
+      <Facts
+        facts={{
+          Expected: expected,
+          Found: <span class="harm">{actual}</span>,
+          Details: message,
+          Key: key !== null && <code>{key}</code>,
+          Report: page !== null && <a href={hrefOf(page)}>Open the full report of these requests</a>,
+          History:
+            history === null ? (
+              rule === undefined && hasTime && "already removed when the effect appeared"
+            ) : (
+              <code>{history}</code>
+            ),
+        }}
+      />
+
       <Attempts attempts={violation.attempts} label={`Requests of violation ${number}`} />
       {history !== null && (
         <Command
@@ -118,8 +118,8 @@ function Attempts({ attempts, label }: Pick<LoadViolation, "attempts"> & { label
   const head = ["request", "outcome", "in flight", "replica", "sent", "took"];
   return (
     <>
-      <Figures label={label} head={head} rows={rows} textColumns={3} />
-      <Notes notes={more > 0 ? [`The history has ${counted(more, "more request")}.`] : []} />
+      <Figures label={label} table={[head, ...rows]} textColumns={3} />
+      <List look="notes" items={more > 0 ? [`The history has ${counted(more, "more request")}.`] : []} />
     </>
   );
 }

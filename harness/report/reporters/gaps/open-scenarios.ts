@@ -3,6 +3,7 @@ import { textsFromParts } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { isSaidIn, scorecardOf } from "../scorecard.ts";
 import { gapsOf } from "./gaps.ts";
+import { nextSteps } from "./next-steps.ts";
 
 export function openBesideScorecard(report: Report): readonly string[] {
   const card = scorecardOf(report);
@@ -35,4 +36,12 @@ export function obstaclesBesideScorecard({ routes = [], against }: Report): read
     }),
   );
   return [...new Set(unsaid)];
+}
+
+/** The checks to add next, and the other gaps, without those that the scorecard names. */
+export function gapsBesideScorecard(report: Report) {
+  const { unchecked, inapplicable } = gapsOf(report);
+  const card = scorecardOf(report);
+  const steps = nextSteps(report).filter((step) => !isSaidIn(card, step));
+  return { steps, others: unchecked.filter((gap) => !steps.includes(gap) && !isSaidIn(card, gap)), inapplicable };
 }

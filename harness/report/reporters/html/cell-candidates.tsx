@@ -5,6 +5,7 @@
 import type { VNode } from "preact";
 import { grouped } from "../../../core/grouped.ts";
 import type { ShownCell } from "../scorecard.ts";
+import { List } from "./lists.tsx";
 
 type Candidate = NonNullable<ShownCell["candidates"]>[number];
 
@@ -36,7 +37,6 @@ export function CellCandidates({ candidates, most }: Props): VNode {
 function Fold({ same, most }: { same: readonly [Candidate, ...Candidate[]]; most: number }): VNode {
   const [{ state, rule, reason, blocksPass }] = same;
   const isPressing = state === "failed" || state === "open";
-  const named = isPressing ? same : same.slice(0, most);
   return (
     <details open={isPressing && same.length <= UNFOLDED_MAX}>
       <summary>
@@ -44,12 +44,7 @@ function Fold({ same, most }: { same: readonly [Candidate, ...Candidate[]]; most
         {reason && `: ${reason} `}
         {rule && <code>{`(${rule})`}</code>}
       </summary>
-      <ul>
-        {named.map(({ id }) => (
-          <li key={id}>{id}</li>
-        ))}
-      </ul>
-      {same.length > named.length && <p class="soft">{`and ${same.length - named.length} more in report.json`}</p>}
+      <List items={same.map(({ id }) => id)} look="" most={isPressing ? Infinity : most} />
     </details>
   );
 }

@@ -4,14 +4,14 @@ import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { capitalized } from "../capitalized.ts";
 import { failureCounts, knownLines, resultOf } from "../failures/known-text.ts";
-import { Facts } from "./coverage.tsx";
+import { List } from "./lists.tsx";
 
 export function Changes({ report }: { report: Report }): VNode {
   const doubt = resultOf(report) === "inconclusive" ? ", but a part is undecided" : "";
   return (
     <section id="changes" class="first" aria-labelledby="changes-says">
       <h1 id="changes-says">{capitalized(failureCounts(report)) + doubt}</h1>
-      <Facts facts={knownLines(report).map(capitalized)} />
+      <List items={knownLines(report).map(capitalized)} />
     </section>
   );
 }

@@ -12,10 +12,11 @@ import { toldCauses } from "../failures/told-causes.ts";
 import { proofOfRun } from "../proof-table.ts";
 import { watchedText } from "../watched-text.ts";
 import { Coverage, Remarks } from "./coverage.tsx";
+import { List } from "./lists.tsx";
 import { Proof } from "./proof.tsx";
 import { Questions } from "./questions.tsx";
-import { Scrollable } from "./scrollable.tsx";
 import { Summary } from "./summary.tsx";
+import { Table } from "./table.tsx";
 
 const NOTES_MAX = 50;
 
@@ -48,67 +49,37 @@ export function Checked({ report }: { report: Report }): VNode {
       {notes.length > 0 && (
         <details>
           <summary>{counted(notes.length, "note")}</summary>
-          <ul class="facts">
-            {notes.slice(0, NOTES_MAX).map((note) => (
-              <li key={note}>{note}</li>
-            ))}
-          </ul>
-          {notes.length > NOTES_MAX && <p class="soft">{`and ${notes.length - NOTES_MAX} more in report.json`}</p>}
+          <List items={notes} most={NOTES_MAX} />
         </details>
       )}
       <details>
         <summary>
           {isKeyless ? "The checks of this run" : `All ${invariants.length} checks that Idemproof knows`}
         </summary>
-        <Scrollable label="Checks">
-          <table>
-            <thead>
-              <tr>
-                <th>Verdict</th>
-                <th>Check</th>
-                <th>Name</th>
-                <th class="n">Checked</th>
-                <th>Why not</th>
-              </tr>
-            </thead>
-            <tbody>
-              {invariants.map(({ id, verdict, statement, checked, reasons }) => (
-                <tr key={id} id={id}>
-                  <td class={`nowrap ${verdict}`}>{WORDS[verdict]}</td>
-                  <th scope="row">{statement}</th>
-                  <td class="mono">{id}</td>
-                  <td class="n">{checked}</td>
-                  <td class="soft">{verdict === "pass" || verdict === "fail" ? "" : reasons[0]}</td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </Scrollable>
+        <Table label="Checks" head={["Verdict", "Check", "Name", "Checked", "Why not"]} numbers={["Checked"]}>
+          {invariants.map(({ id, verdict, statement, checked, reasons }) => (
+            <tr key={id} id={id}>
+              <td class={`nowrap ${verdict}`}>{WORDS[verdict]}</td>
+              <th scope="row">{statement}</th>
+              <td class="mono">{id}</td>
+              <td class="n">{checked}</td>
+              <td class="soft">{verdict === "pass" || verdict === "fail" ? "" : reasons[0]}</td>
+            </tr>
+          ))}
+        </Table>
       </details>
       <details>
         <summary>{isKeyless ? "The scenarios of this run" : `All ${scenarios.length} scenarios`}</summary>
-        <Scrollable label="Scenarios">
-          <table>
-            <thead>
-              <tr>
-                <th>Verdict</th>
-                <th>Scenario</th>
-                <th class="n">Requests</th>
-                <th>Why not</th>
-              </tr>
-            </thead>
-            <tbody>
-              {scenarios.map(({ id, title, verdict, attempts, reasons }) => (
-                <tr key={id} id={`scenario-${id}`}>
-                  <td class={`nowrap ${verdict}`}>{WORDS[verdict]}</td>
-                  <th scope="row">{title}</th>
-                  <td class="n">{attempts}</td>
-                  <td class="soft">{reasons[0]}</td>
-                </tr>
-              ))}
-            </tbody>
-          </table>
-        </Scrollable>
+        <Table label="Scenarios" head={["Verdict", "Scenario", "Requests", "Why not"]} numbers={["Requests"]}>
+          {scenarios.map(({ id, title, verdict, attempts, reasons }) => (
+            <tr key={id} id={`scenario-${id}`}>
+              <td class={`nowrap ${verdict}`}>{WORDS[verdict]}</td>
+              <th scope="row">{title}</th>
+              <td class="n">{attempts}</td>
+              <td class="soft">{reasons[0]}</td>
+            </tr>
+          ))}
+        </Table>
       </details>
     </section>
   );

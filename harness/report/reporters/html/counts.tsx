@@ -5,11 +5,14 @@ import type { Excerpt, ExcerptEffect } from "../../failures/excerpt.ts";
 import type { ReportedViolation } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { promisedFound } from "./failures/promised-found.ts";
+import { Facts } from "./lists.tsx";
 import { MarkShape } from "./marks.tsx";
 import { pluralOf, storedOf } from "./nouns.ts";
+import { truncated } from "./words.ts";
 
 /** The maximum number of diamond symbols, so that a reader can count them at a glance. */
 const MARKS_MAX = 5;
+const WORDS_MAX = 90;
 
 export function Counts({ violation, excerpt }: { violation: ReportedViolation; excerpt: Excerpt | null }): VNode {
   const effects = excerpt === null || violation.action || violation.route ? [] : countedIn(violation, excerpt);
@@ -50,21 +53,10 @@ function nounOf(violation: ReportedViolation, excerpt: Excerpt): string {
 function Words({ violation, excerpt }: { violation: ReportedViolation; excerpt: Excerpt | null }): VNode {
   const { promised, found } = promisedFound(violation, excerpt);
   return (
-    <dl class="count plain">
-      <dt>Promised</dt>
-      <dd>{cut(promised)}</dd>
-      <dt>Found</dt>
-      <dd>
-        <strong>{cut(found)}</strong>
-      </dd>
-    </dl>
+    <Facts
+      facts={{ Promised: truncated(promised, WORDS_MAX), Found: <strong>{truncated(found, WORDS_MAX)}</strong> }}
+    />
   );
-}
-
-const WORDS_MAX = 90;
-
-function cut(text: string): string {
-  return text.length <= WORDS_MAX ? text : `${text.slice(0, WORDS_MAX)}…`;
 }
 
 function Diamonds({ count }: { count: number }): VNode {

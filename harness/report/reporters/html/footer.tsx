@@ -3,33 +3,23 @@
 import type { VNode } from "preact";
 import { hasContract } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
+import { Facts, type NamedFacts } from "./lists.tsx";
 
-export function Footer({ report }: { report: Report }): VNode {
+export function RunFooter({ report }: { report: Report }): VNode {
   const { target, startedAt, durationMs, attempts, seed, contract, command, version } = report;
+  const facts = {
+    Target: target,
+    Run: `${startedAt}, ${(durationMs / 1000).toFixed(1)} s, ${attempts} requests, seed ${seed}`,
+    Contract: hasContract(report) && contract,
+  };
+  return <Footer facts={facts} command={command && `${command} --seed ${seed}`} version={version} />;
+}
+
+export function Footer({ facts, command, version }: { facts: NamedFacts; command: string; version: string }): VNode {
+  const again = command && <code>{command}</code>;
   return (
     <footer>
-      <dl>
-        <dt>Target</dt>
-        <dd>{target}</dd>
-        <dt>Run</dt>
-        <dd>{`${startedAt}, ${(durationMs / 1000).toFixed(1)} s, ${attempts} requests, seed ${seed}`}</dd>
-        {hasContract(report) && (
-          <>
-            <dt>Contract</dt>
-            <dd>{contract}</dd>
-          </>
-        )}
-        {command !== "" && (
-          <>
-            <dt>Again</dt>
-            <dd>
-              <code>{`${command} --seed ${seed}`}</code>
-            </dd>
-          </>
-        )}
-        <dt>Made by</dt>
-        <dd>{`Idemproof ${version}`}</dd>
-      </dl>
+      <Facts facts={{ ...facts, Again: again, "Made by": `Idemproof ${version}` }} look="" />
     </footer>
   );
 }

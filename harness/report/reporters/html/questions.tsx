@@ -9,7 +9,7 @@ import { capitalized } from "../capitalized.ts";
 import { likelyFacts, questionsOf, type Warning } from "../questions.ts";
 import { ACCEPT_LABEL, acceptCommand, repeatTable, shownChoices } from "../repeat-table.ts";
 import { TraceView } from "./failures/trace-view.tsx";
-import { Scrollable } from "./scrollable.tsx";
+import { Table } from "./table.tsx";
 
 export function Questions({ report }: { report: Report }): VNode | null {
   const questions = questionsOf(report);
@@ -65,28 +65,15 @@ function Repeats({ question }: { question: Warning }): VNode | null {
   const [titles, ...rows] = repeatTable(question);
   if (titles === undefined) return null;
   return (
-    <Scrollable label="Repeats that run again">
-      <table class="small">
-        <thead>
-          <tr>
-            {titles.map((title) => (
-              <th key={title} scope="col">
-                {capitalized(title)}
-              </th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {rows.map(([route, ...cells]) => (
-            <tr key={route}>
-              <th scope="row">{route}</th>
-              {cells.map((text) => (
-                <td key={text}>{text}</td>
-              ))}
-            </tr>
+    <Table label="Repeats that run again" head={titles.map(capitalized)} look="small">
+      {rows.map(([route, ...cells]) => (
+        <tr key={route}>
+          <th scope="row">{route}</th>
+          {cells.map((text) => (
+            <td key={text}>{text}</td>
           ))}
-        </tbody>
-      </table>
-    </Scrollable>
+        </tr>
+      ))}
+    </Table>
   );
 }

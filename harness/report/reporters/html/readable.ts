@@ -12,7 +12,7 @@ const HIDDEN = /[\p{Cs}\p{Co}\p{Cn}\u2028\u2029]|(?![\u200c\u200d])\p{Cf}|(?![\t
  */
 const ENTRIES_MAX = 100;
 
-export function readable<Value>(value: Value, charactersMax: number): Value {
+export function readable<Value>(value: Value, charactersMax = 4_000): Value {
   return shown(value, charactersMax) as Value;
 }
 

@@ -11,7 +11,7 @@ import { Checked } from "./checked.tsx";
 import { documentOf } from "./document.tsx";
 import { CauseSection } from "./failures/cause-section.tsx";
 import { Fit } from "./fit.tsx";
-import { Footer } from "./footer.tsx";
+import { RunFooter } from "./footer.tsx";
 import { headlineOf } from "./headline.ts";
 import { Keys } from "./keys.tsx";
 import { Limits } from "./limits.tsx";
@@ -20,7 +20,7 @@ import { Routes } from "./routes.tsx";
 import { STATE_STYLE } from "./states/state-style.ts";
 import { hasFailedStep, States } from "./states/states.tsx";
 import { Reasons } from "./summary.tsx";
-import { Top } from "./top.tsx";
+import { RunTop } from "./top.tsx";
 import { VerdictSection } from "./verdict-section.tsx";
 
 /** Text length limits, tried in order until the page fits `PAGE_BYTES_MAX`. The history has the full texts. */
@@ -74,7 +74,7 @@ function pageOf({ report, excerpts }: PageProps): string {
   return documentOf(
     `${title} · ${report.target}`,
     <>
-      <Top report={report} />
+      <RunTop report={report} />
       <main>
         {causes.length === 0 ? <VerdictSection report={report} /> : known && <Changes report={report} />}
         {worst}
@@ -101,7 +101,7 @@ function pageOf({ report, excerpts }: PageProps): string {
         <Limits report={report} />
         <Checked report={report} />
       </main>
-      <Footer report={report} />
+      <RunFooter report={report} />
     </>,
     report.objects && STATE_STYLE,
   );

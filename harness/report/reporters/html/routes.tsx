@@ -9,7 +9,7 @@ import { MEANINGS, type ScoreRow, scorecardOf, withoutScorecard } from "../score
 import { selectionLines } from "../selection-lines.ts";
 import { MARKS } from "../terminal/terminal-style.ts";
 import { CellTrials } from "./cell-trials.tsx";
-import { Facts } from "./coverage.tsx";
+import { List } from "./lists.tsx";
 import { Scrollable } from "./scrollable.tsx";
 
 /** The total number of trials shown in all cells, so that the page stays small. report.json has them all. */
@@ -18,7 +18,7 @@ const TRIALS_MAX = 5_000;
 export function Routes({ report }: { report: Report }): VNode {
   const { columns, rows, folded, footnotes, legend } = scorecardOf(report);
   if (rows.length === 0 && folded === undefined)
-    return <Facts facts={[...withoutScorecard(report), ...selectionLines(report, true)].map(capitalized)} />;
+    return <List items={[...withoutScorecard(report), ...selectionLines(report, true)].map(capitalized)} />;
   const unreached = (report.routes ?? []).filter(({ isUnreached, result }) => isUnreached && result === "skip");
   const causes = toldCauses(report);
   const causeOf = (route: string) => {
@@ -70,14 +70,8 @@ export function Routes({ report }: { report: Report }): VNode {
           <span>Each mark opens its candidates and trials.</span>
         </p>
       )}
-      {footnotes.length > 0 && (
-        <ol class="footnotes">
-          {footnotes.map((text) => (
-            <li key={text}>{text}</li>
-          ))}
-        </ol>
-      )}
-      <Facts facts={[...selectionLines(report, true), ...routeListLines(report, true)].map(capitalized)} />
+      <List items={footnotes} look="footnotes" Tag="ol" />
+      <List items={[...selectionLines(report, true), ...routeListLines(report, true)].map(capitalized)} />
       {folded !== undefined && (
         <details>
           <summary>{folded}</summary>

@@ -8,6 +8,7 @@ import { countsLabel, countsText } from "../reconciled-keys.ts";
 import { resumeText } from "../resume-text.ts";
 import { summaryRows } from "../summary-rows.ts";
 import { MARKS } from "../terminal/terminal-style.ts";
+import { List } from "./lists.tsx";
 
 export function Summary({ report }: { report: Report }): VNode | null {
   const rows = summaryRows(report);
@@ -32,19 +33,8 @@ export function Summary({ report }: { report: Report }): VNode | null {
 }
 
 /** Why the run as a whole is not decided, or did not reach its end. */
-export function Reasons({ report }: { report: Report }): VNode | null {
+export function Reasons({ report }: { report: Report }): VNode {
   const { reasons, resume } = report;
-  if (reasons.length === 0 && !resume) return null;
-  return (
-    <ul class="reasons">
-      {reasons.map((reason) => (
-        <li key={reason}>{reason}</li>
-      ))}
-      {resume && (
-        <li>
-          {resumeText(report)} <code>{resume}</code>
-        </li>
-      )}
-    </ul>
-  );
+  const resuming = resume ? [[`${resumeText(report)} `, <code key="command">{resume}</code>]] : [];
+  return <List items={[...reasons, ...resuming]} look="reasons" />;
 }

@@ -9,7 +9,8 @@ import { fewNames } from "../few-names.ts";
 import { isUnproved, proofOfRun } from "../proof-table.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
 import { leftOutOfRoutes } from "../route-limits.ts";
-import { Coverage, Facts, isGap } from "./coverage.tsx";
+import { Coverage, isGap } from "./coverage.tsx";
+import { List } from "./lists.tsx";
 import { Summary } from "./summary.tsx";
 
 export function Tested({ report }: { report: Report }): VNode {
@@ -18,7 +19,7 @@ export function Tested({ report }: { report: Report }): VNode {
       <div>
         <h2>What was tested</h2>
         <Summary report={report} />
-        <Facts facts={testedBy(report)} />
+        <List items={testedBy(report)} />
       </div>
       <Coverage report={report} gaps={[...remarksOf(report).filter(isGap).map(remarkText), ...gapsOfRoutes(report)]} />
     </div>

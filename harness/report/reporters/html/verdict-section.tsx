@@ -12,8 +12,9 @@ import { isProved } from "../reconciled-keys.ts";
 import { routeCounts } from "../route-rows.ts";
 import { isUnchanged, unchangedText } from "../selection-lines.ts";
 import { watchedText } from "../watched-text.ts";
-import { Facts, Remarks } from "./coverage.tsx";
+import { Remarks } from "./coverage.tsx";
 import { Keys } from "./keys.tsx";
+import { List } from "./lists.tsx";
 import { Questions } from "./questions.tsx";
 import { Routes } from "./routes.tsx";
 import { Reasons } from "./summary.tsx";
@@ -23,7 +24,7 @@ export function VerdictSection({ report }: { report: Report }): VNode {
   return (
     <section class="first" aria-labelledby="says">
       <h1 id="says">{headlineOf(report)}</h1>
-      <Facts facts={knownLines(report).map(capitalized)} />
+      <List items={knownLines(report).map(capitalized)} />
       <p class="lead">{`${leadOf(report)} ${capitalized(watchedText(report))}.`}</p>
       <Reasons report={report} />
       <Questions report={report} />

@@ -5,6 +5,8 @@ import { capitalized } from "../capitalized.ts";
 import { KEY_HEADINGS, keyRows } from "../key-table.ts";
 import { testedLines } from "../route-rows.ts";
 import { MEANINGS, type Scorecard, withoutScorecard } from "../scorecard.ts";
+import { tableOf } from "../table.ts";
+import { paragraph, tableBlock } from "./markdown-blocks.ts";
 import { cell } from "./markdown-cell.ts";
 
 export const MARKS = { known: "⚠️", pass: "✅", fail: "❌", inconclusive: "❔", skip: "➖", impossible: "·" };
@@ -14,7 +16,6 @@ export function scorecardMarkdown(report: Report, card: Scorecard): readonly str
   const blank = columns.map(() => "");
   const grid = [
     ["Route", ...columns.map(({ title }) => title), "A repeat"],
-    ["---", ...columns.map(() => ":-:"), "---"],
     ...rows.map(({ mark, route, footnote, cells, repeat, text }) => [
       `${MARKS[mark]} ${cell(route)}${raised(footnote)}`,
       ...(cells.length === 0
@@ -25,26 +26,21 @@ export function scorecardMarkdown(report: Report, card: Scorecard): readonly str
       ? []
       : [[`${MARKS.skip} ${cell(folded)}`, ...blank, "not tested. The HTML and JSON reports list all"]]),
   ];
+  const ruleOf = (column: number): string => (column === 0 || column > columns.length ? "---" : ":-:");
   return [
-    withoutScorecard(report).map((line) => `${capitalized(line)}.`),
-    testedLines(report),
-    rows.length === 0 ? [] : grid.map(tableRow),
-    legend.length === 0 ? [] : [legend.map((one) => `${MARKS[one]} ${MEANINGS[one]}`).join(", ")],
-    footnotes.map((text, index) => `${index + 1}. ${cell(text)}`),
-  ].flatMap((block) => (block.length === 0 ? [] : [...block, ""]));
+    ...paragraph(withoutScorecard(report).map((line) => `${capitalized(line)}.`)),
+    ...paragraph(testedLines(report)),
+    ...(rows.length === 0 ? [] : tableBlock(grid, ruleOf)),
+    ...(legend.length === 0 ? [] : [legend.map((one) => `${MARKS[one]} ${MEANINGS[one]}`).join(", "), ""]),
+    ...paragraph(footnotes.map((text, index) => `${index + 1}. ${cell(text)}`)),
+  ];
 }
 
 export function keysMarkdown(report: Report): readonly string[] {
   const keys = keyRows(report).map((row) => row.map(cell));
-  return keys.length === 0
-    ? []
-    : [...[KEY_HEADINGS.map(capitalized), KEY_HEADINGS.map(() => "---"), ...keys].map(tableRow), ""];
+  return tableBlock(tableOf(KEY_HEADINGS.map(capitalized), keys));
 }
 
 function raised(footnote: number | undefined): string {
   return footnote === undefined ? "" : `<sup>${footnote}</sup>`;
-}
-
-function tableRow(cells: readonly string[]): string {
-  return `| ${cells.join(" | ")} |`;
 }

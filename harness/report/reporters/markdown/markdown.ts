@@ -10,8 +10,7 @@ import { CHANGES_SHOWN_MAX, failureCounts, knownLines, knownNoun, resultOf, stat
 import { shownFailure } from "../failures/shown-failure.ts";
 import { limitText, partPrefix, permitText, type ToldCause, toldCauses } from "../failures/told-causes.ts";
 import { FIT_TITLE, fitRows } from "../fit-rows.ts";
-import { gapsOf } from "../gaps/gaps.ts";
-import { nextSteps } from "../gaps/next-steps.ts";
+import { gapsBesideScorecard } from "../gaps/open-scenarios.ts";
 import { skipCountLines } from "../gaps/skip-counts.ts";
 import { partsLines } from "../parts-text.ts";
 import { printable } from "../printable.ts";
@@ -22,12 +21,14 @@ import { remarksOf, remarkText } from "../remarks.ts";
 import { resumeText } from "../resume-text.ts";
 import { routeListLines } from "../route-list-lines.ts";
 import { allNotes } from "../route-rows.ts";
-import { isSaidIn, scorecardOf } from "../scorecard.ts";
+import { scorecardOf } from "../scorecard.ts";
 import { isUnchanged, selectionLines, unchangedText } from "../selection-lines.ts";
 import { fittedLines, SUMMARY_LINES_MAX } from "../short-scorecard.ts";
 import { stateLines } from "../state-lines.ts";
 import { summaryRows } from "../summary-rows.ts";
+import { tableOf } from "../table.ts";
 import { watchedText } from "../watched-text.ts";
+import { folded, paragraph, tableBlock, titled } from "./markdown-blocks.ts";
 import { causeMarkdown } from "./markdown-cause.ts";
 import { cell } from "./markdown-cell.ts";
 import { questionsMarkdown } from "./markdown-questions.ts";
@@ -64,15 +65,9 @@ export function markdownSummary(report: Report): string {
   return `${[...passSummary(printable(report)), "All results are in report.md and report.html.", ""].join("\n")}\n`;
 }
 
-function folded(title: string, lines: readonly string[]): readonly string[] {
-  return lines.length === 0 ? [] : [`<details><summary>${title}</summary>`, "", ...lines, "</details>", ""];
-}
-
 /** An indented line becomes a nested item. */
 function listed(lines: readonly string[]): readonly string[] {
-  return lines.length === 0
-    ? []
-    : [...lines.map((line) => `${line.startsWith("  ") ? "  " : ""}- ${cell(line.trimStart())}`), ""];
+  return paragraph(lines.map((line) => `${line.startsWith("  ") ? "  " : ""}- ${cell(line.trimStart())}`));
 }
 
 function head(report: Report, changesMax?: number): readonly string[] {
@@ -156,17 +151,17 @@ function titleOf(report: Report): string {
     : `# ${MARKS[result]} ${target}: ${result}`;
 }
 
-function contractFit(report: Report): string[] {
+function contractFit(report: Report): readonly string[] {
   const lines = fitRows(report).flatMap(({ label, text, details }) => [
     `- **${label}**: ${cell(text)}`,
     ...details.map((detail) => `  - ${cell(detail)}`),
   ]);
-  return lines.length === 0 ? [] : [`${FIT_TITLE}:`, "", ...lines, ""];
+  return titled(`${FIT_TITLE}:`, lines);
 }
 
-function summary(report: Report): string[] {
-  const rows = summaryRows(report).map(({ state, label, text }) => `| ${MARKS[state]} ${label} | ${cell(text)} |`);
-  return rows.length === 0 ? [] : ["| Looked for | Result |", "| --- | --- |", ...rows, ""];
+function summary(report: Report): readonly string[] {
+  const rows = summaryRows(report).map(({ state, label, text }) => [`${MARKS[state]} ${label}`, cell(text)]);
+  return tableBlock(tableOf(["Looked for", "Result"], rows));
 }
 
 function marked(state: keyof typeof MARKS): string {
@@ -174,15 +169,11 @@ function marked(state: keyof typeof MARKS): string {
 }
 
 function gaps(report: Report): string[] {
-  const { unchecked, inapplicable } = gapsOf(report);
-  const card = scorecardOf(report);
-  const steps = nextSteps(report).filter((step) => !isSaidIn(card, step));
-  const others = unchecked.filter((gap) => !steps.includes(gap) && !isSaidIn(card, gap));
+  const { steps, others, inapplicable } = gapsBesideScorecard(report);
+  const numbered = steps.map((step, index) => `${index + 1}. ${cell(step)}`);
   return [
     ...skipCountLines(report).flatMap((line) => [`${capitalized(line)}.`, ""]),
-    ...(steps.length > 0
-      ? ["To check next:", "", ...steps.map((step, index) => `${index + 1}. ${cell(step)}`), ""]
-      : []),
+    ...titled("To check next:", numbered),
     ...(others.length > 0 ? ["Not checked:", "", ...others.map((gap) => `- ${cell(gap)}`), ""] : []),
     ...(inapplicable.length > 0 ? [`Does not apply to this service: ${cell(inapplicable.join("; "))}.`, ""] : []),
   ];
@@ -227,21 +218,18 @@ function keys(report: Report): string[] {
     (one) =>
       `- unresolved: \`${one.reference}\` in \`${one.scenario}\`, key ${one.key === null ? "none" : `\`${one.key}\``}: ${cell(knownText(one))}`,
   );
-  return [
-    `${capitalized(countsLabel(report))}: ${cell(countsText(report))}.`,
-    "",
-    ...(unresolved.length > 0 ? [...unresolved, ""] : []),
-  ];
+  return [`${capitalized(countsLabel(report))}: ${cell(countsText(report))}.`, "", ...paragraph(unresolved)];
 }
 
 function limits(report: Report): readonly string[] {
   const lines = (report.limits ?? []).map((limit) => `- ${limit.harm}, ${limit.when}: ${cell(limitText(limit))}`);
-  return lines.length === 0 ? [] : ["## Documented limits that were seen", "", ...lines, ""];
+  return titled("## Documented limits that were seen", lines);
 }
 
 function causeSection(cause: ToldCause): readonly string[] {
   const { title, others, isAdvice, isKnown } = cause;
   const permit = permitText(shownFailure(cause));
+  const places = others.map((one) => `- \`${one.id}\` in \`${one.scenario}\`: ${cell(one.message)}`);
   return [
     `## ${isAdvice || isKnown ? MARKS.known : MARKS.fail} ${cell(partPrefix(cause))}${cause.lead.route ? cell(title) : title}`,
     "",
@@ -249,8 +237,6 @@ function causeSection(cause: ToldCause): readonly string[] {
     ...(isKnown && !isAdvice ? ["A known failure. It does not fail the run.", ""] : []),
     ...causeMarkdown(cause),
     ...(permit === "" ? [] : [`${cell(permit)}.`, ""]),
-    ...(others.length === 0 ? [] : ["The same cause also shows here:", ""]),
-    ...others.map((one) => `- \`${one.id}\` in \`${one.scenario}\`: ${cell(one.message)}`),
-    ...(others.length === 0 ? [] : [""]),
+    ...titled("The same cause also shows here:", places),
   ];
 }

@@ -2,22 +2,17 @@
 
 import { printable } from "../printable.ts";
 import { foldedProof, isFolded, PROOF_COLUMNS, type ProofBlock, placeText, proofCells } from "../proof-table.ts";
+import { folded, tableBlock } from "./markdown-blocks.ts";
 import { cell } from "./markdown-cell.ts";
 
 export function proofMarkdown(given: readonly ProofBlock[]): readonly string[] {
   const blocks = printable(given);
-  const short = foldedProof(blocks).flatMap(tableOf);
-  if (!isFolded(blocks)) return short;
-  return [...short, "<details><summary>All places</summary>", "", ...blocks.flatMap(tableOf), "</details>", ""];
+  const all = isFolded(blocks) ? blocks.flatMap(tableOf) : [];
+  return [...foldedProof(blocks).flatMap(tableOf), ...folded("All places", all)];
 }
 
 function tableOf({ heading, rows }: ProofBlock): readonly string[] {
-  const lineOf = ([place = "", second = "", missing = ""]: readonly string[]): string =>
-    `| ${[place, second, missing].map(cell).join(" | ")} |`;
-  return [
-    lineOf([heading, ...PROOF_COLUMNS]),
-    "| --- | --- | --- |",
-    ...rows.map((row) => lineOf([placeText(row), ...proofCells(row).map(({ text }) => text)])),
-    "",
-  ];
+  const cellsOf = ([place = "", second = "", missing = ""]: readonly string[]) => [place, second, missing].map(cell);
+  const results = rows.map((row) => [placeText(row), ...proofCells(row).map(({ text }) => text)]);
+  return tableBlock([[heading, ...PROOF_COLUMNS], ...results].map(cellsOf));
 }

@@ -3,16 +3,13 @@ import type { VNode } from "preact";
 import type { Cost } from "../../../../model/run/cost.ts";
 import { counted } from "../../../../report/reporters/counted.ts";
 import { documentOf } from "../../../../report/reporters/html/document.tsx";
-import {
-  dateText,
-  Facts,
-  Figures,
-  Reasons,
-  ResultTop,
-  sentence,
-} from "../../../../report/reporters/html/page-parts.tsx";
+import { Footer } from "../../../../report/reporters/html/footer.tsx";
+import { Facts } from "../../../../report/reporters/html/lists.tsx";
+import { dateText, Figures, Reasons, sentence } from "../../../../report/reporters/html/page-parts.tsx";
 import { readable } from "../../../../report/reporters/html/readable.ts";
+import { Top } from "../../../../report/reporters/html/top.tsx";
 import { CHART_STYLE } from "../../../report/charts/chart-style.ts";
+import { Thresholds } from "../../../report/html/thresholds.tsx";
 import { countOf, machineText, NOTHING } from "../../../report/load-words.ts";
 import { answerOf, figuresOf, microsText } from "../answer.ts";
 import type { BenchClass } from "../bench-class.ts";
@@ -34,12 +31,10 @@ import { ROUTE_UNITS, routeTable } from "../price-words.ts";
 import { bytesText, diskTexts } from "../storage-words.ts";
 import { OverheadChart, PercentileChart } from "./bench-charts.tsx";
 import { Costs, Disk, Latencies, OverTime } from "./bench-sections.tsx";
-import { Thresholds, Violations } from "./bench-verdicts.tsx";
-
-const TEXT_CHARACTERS_MAX = 4_000;
+import { Violations } from "./bench-violations.tsx";
 
 export function benchPage(given: BenchReport): string {
-  const report = readable(given, TEXT_CHARACTERS_MAX);
+  const report = readable(given);
   const { result, targets, thresholds, volume } = report;
   const name = firstOfEach(targets)
     .map(({ target }) => target)
@@ -59,9 +54,15 @@ export function benchPage(given: BenchReport): string {
           disk: !isAtUrl(only) && "Disk",
         }),
   };
+  const facts = {
+    Target: targets.map((one) => `${one.target} (${one.operation}, contract ${one.contract})`).join("; "),
+    Run: `${dateText(report.startedAt)}, ${loadText(report)}`,
+    Generator: generatorText(report),
+    Machine: machineText(report),
+  };
   const content = (
     <>
-      <ResultTop result={result} name={name} kind="bench" links={links} />
+      <Top result={result} name={name} kind="bench" links={links} />
       <main>
         <section class="first">
           <div class="head">
@@ -81,7 +82,7 @@ export function benchPage(given: BenchReport): string {
           </p>
         </section>
         <Violations targets={firstOfEach(targets)} />
-        <Thresholds thresholds={thresholds} />
+        <Thresholds all={thresholds} />
         {withOwnNames(report).targets.map((target, index) => {
           const props = { target, idEnd: only ? "" : `-${index}`, titleEnd: only ? "" : `: ${target.target}` };
           return (
@@ -102,20 +103,7 @@ export function benchPage(given: BenchReport): string {
           );
         })}
       </main>
-      <footer>
-        <dl>
-          <Facts
-            facts={{
-              Target: targets.map((one) => `${one.target} (${one.operation}, contract ${one.contract})`).join("; "),
-              Run: `${dateText(report.startedAt)}, ${loadText(report)}`,
-              Generator: generatorText(report),
-              Machine: machineText(report),
-              Again: <code>{report.command}</code>,
-              "Made by": `Idemproof ${report.version}`,
-            }}
-          />
-        </dl>
-      </footer>
+      <Footer facts={facts} command={report.command} version={report.version} />
     </>
   );
   return documentOf(`${headline} · ${name}`, content, CHART_STYLE);
@@ -149,16 +137,14 @@ function Counts({ target }: { target: BenchTarget }): VNode {
   };
   const shed = shedIn([target]);
   return (
-    <dl class="count plain">
-      <Facts
-        facts={{
-          Statements: cost("statements"),
-          Commits: cost("commits"),
-          "Redis commands": cost("redis-commands"),
-          Shed: shed.shed > 0 && `${percentText(shedShareOf(shed))} (${counted(shed.shed, "request")})`,
-        }}
-      />
-    </dl>
+    <Facts
+      facts={{
+        Statements: cost("statements"),
+        Commits: cost("commits"),
+        "Redis commands": cost("redis-commands"),
+        Shed: shed.shed > 0 && `${percentText(shedShareOf(shed))} (${counted(shed.shed, "request")})`,
+      }}
+    />
   );
 }
 
@@ -179,7 +165,7 @@ function Charts({ target, Heading }: { target: BenchTarget; Heading: "h2" | "h3"
 }
 
 function Routes({ report }: { report: BenchReport }): VNode {
-  const { head, rows } = routeTable(report.targets);
+  const [head = [], ...rows] = routeTable(report.targets);
   const linked = rows.map(([name, ...cells], index) => [
     <a key="name" href={`#target-${index}`}>
       {name}
@@ -189,7 +175,7 @@ function Routes({ report }: { report: BenchReport }): VNode {
   const [volume, ...sizes] = diskTexts(report);
   return (
     <>
-      <Figures label="Routes" head={head} rows={linked} />
+      <Figures label="Routes" table={[head, ...linked]} />
       <p class="after soft">
         {sentence(ROUTE_UNITS)} {volume !== undefined && sentence(`${volume} ${sizes.join(", ")}`)}
       </p>
@@ -219,7 +205,7 @@ function SideBySide({ targets }: Pick<BenchReport, "targets">): VNode {
     ];
   });
   const head = ["first use", "verdict", "p50 ms", "p50 overhead", "p99 ms", "p99 overhead", "statements", "commits"];
-  return <Figures label="Targets side by side" head={head} rows={rows} textColumns={2} />;
+  return <Figures label="Targets side by side" table={[head, ...rows]} textColumns={2} />;
 }
 
 function Verdict({ targets }: Pick<BenchReport, "targets">): VNode {

@@ -1,34 +1,32 @@
 /** The figures of one target in a bench, below the first screen. */
 import type { VNode } from "preact";
-import { Figures, Notes, sentence } from "../../../../report/reporters/html/page-parts.tsx";
+import { List } from "../../../../report/reporters/html/lists.tsx";
+import { Figures, sentence } from "../../../../report/reporters/html/page-parts.tsx";
 import { widthOf } from "../../../report/charts/text-width.ts";
-import { countOf, NOTHING } from "../../../report/load-words.ts";
+import { NOTHING } from "../../../report/load-words.ts";
+import { QUANTILES } from "../../../report/measurement.ts";
 import type { BenchReport, BenchTarget } from "../bench-report.ts";
 import { percentText, shedShareOf } from "../bench-shed.ts";
+import { differenceText, measuredIn } from "../bench-words.ts";
 import {
-  absoluteText,
-  againText,
-  asideText,
-  COST_NAMES,
-  costsIn,
-  costText,
-  countedIn,
+  againNotes,
+  asideNotes,
+  costTable,
   countedText,
-  differenceText,
-  measuredIn,
-  millis,
-  SHOWN_QUANTILES,
-} from "../bench-words.ts";
-import { CLEANUP_HEAD, cleanupRows, cleanupText } from "../cleanup-words.ts";
-import { PRICE_HEAD, priceRemarks, priceRows, priceText } from "../price-words.ts";
+  hasDifference,
+  LATENCY_HEAD,
+  latencyRow,
+  quantileCells,
+  unmeasuredNotes,
+} from "../class-tables.ts";
+import { cleanupTable, cleanupText } from "../cleanup-words.ts";
+import { priceRemarks, priceTable, priceText } from "../price-words.ts";
 import type { Projection } from "../storage-report.ts";
 import {
   bytesText,
-  PROJECTION_HEAD,
-  projectionRows,
+  projectionTable,
   recordText,
-  SIZE_HEAD,
-  sizeRows,
+  sizeTable,
   storageRemarks,
   volumeAndOptionsText,
 } from "../storage-words.ts";
@@ -66,58 +64,41 @@ export function OverTime({ target, idEnd, titleEnd }: SectionProps): VNode | nul
 
 export function Latencies({ target, idEnd, titleEnd }: SectionProps): VNode {
   const classes = measuredIn(target.classes);
-  const notes = [
-    ...classes.flatMap((one) => (asideText(one) === "" ? [] : [`${one.class}: ${asideText(one)}`])),
-    ...target.classes.flatMap(({ class: name, left }) =>
-      left === null || name === "again" ? [] : [`${name} is not measured: ${left}`],
+  const latencies = [
+    LATENCY_HEAD.toSpliced(2, 0, "shed"),
+    ...classes.map((one) =>
+      latencyRow(one).toSpliced(2, 0, one.shed === undefined ? NOTHING : percentText(shedShareOf(one))),
     ),
-    ...(target.againHoldsZero === null ? [] : [againText(target.againHoldsZero)]),
+  ];
+  const differences = [
+    [`difference to ${target.comparedWith}, with 95 % interval`, ...QUANTILES],
+    ...classes.filter(hasDifference).map((one) => [one.class, ...quantileCells(one, differenceText)]),
   ];
   return (
     <section id={`latency${idEnd}`}>
       <h2>{`Latency by class of request${titleEnd}`}</h2>
       <p>Milliseconds from the planned start of a request to the end of its response. A p99.9 needs 10,000 samples.</p>
-      <Figures
-        label={`Latencies${titleEnd}`}
-        head={["class", "samples", "shed", ...SHOWN_QUANTILES, "max"]}
-        rows={classes.map((one) => [
-          one.class,
-          countOf(one.samples),
-          one.shed === undefined ? NOTHING : percentText(shedShareOf(one)),
-          ...SHOWN_QUANTILES.map((quantile) => absoluteText(one, quantile)),
-          one.maxMicros === null ? NOTHING : millis(one.maxMicros),
-        ])}
-      />
-      <Figures
-        label={`Differences${titleEnd}`}
-        head={[`difference to ${target.comparedWith}, with 95 % interval`, ...SHOWN_QUANTILES]}
-        rows={classes
-          .filter(({ figures }) => figures.some(({ difference }) => difference !== null))
-          .map((one) => [one.class, ...SHOWN_QUANTILES.map((quantile) => differenceText(one, quantile))])}
-      />
-      <Notes notes={notes} />
+      <Figures label={`Latencies${titleEnd}`} table={latencies} />
+      <Figures label={`Differences${titleEnd}`} table={differences} />
+      <List look="notes" items={[...asideNotes(target), ...unmeasuredNotes(target), ...againNotes(target)]} />
     </section>
   );
 }
 
 export function Costs({ target, idEnd, titleEnd }: SectionProps): VNode {
-  const [costs, { price }] = [costsIn(target), target];
+  const [costs, { price }] = [costTable(target), target];
   return (
     <section id={`database${idEnd}`}>
       <h2>{`What one request costs the database${titleEnd}`}</h2>
       {costs.length > 0 && <p>{sentence(countedText(target))}</p>}
-      <Figures
-        label={`Costs${titleEnd}`}
-        head={["class", ...costs.map((cost) => COST_NAMES[cost])]}
-        rows={countedIn(target).map((one) => [one.class, ...costs.map((cost) => costText(one, cost))])}
-      />
+      <Figures label={`Costs${titleEnd}`} table={costs} />
       {price && (
         <>
           <p class="after soft">{sentence(`the statements of ${priceText(price)}`)}</p>
-          <Figures label={`Price of a key${titleEnd}`} head={PRICE_HEAD} rows={priceRows(price)} />
+          <Figures label={`Price of a key${titleEnd}`} table={priceTable(price)} />
         </>
       )}
-      <Notes notes={[target.costsNote ?? [], priceRemarks(target)].flat()} />
+      <List look="notes" items={[target.costsNote ?? [], priceRemarks(target)].flat()} />
     </section>
   );
 }
@@ -133,17 +114,17 @@ export function Disk({ target, idEnd, titleEnd, volume }: SectionProps & Pick<Be
           {storage.projections.map((projection) => (
             <DiskBar key={projection.answer} projection={projection} />
           ))}
-          <Figures label={`Projected size${titleEnd}`} head={PROJECTION_HEAD} rows={projectionRows(storage)} />
+          <Figures label={`Projected size${titleEnd}`} table={projectionTable(storage)} />
           <p class="after soft">{sentence(recordText(storage))}</p>
-          <Figures label={`Size of a record${titleEnd}`} head={SIZE_HEAD} rows={sizeRows(storage)} />
-          <Notes notes={storageRemarks(storage).map(sentence)} />
+          <Figures label={`Size of a record${titleEnd}`} table={sizeTable(storage)} />
+          <List look="notes" items={storageRemarks(storage).map(sentence)} />
         </>
       )}
       {(cleanup !== null || cleanupNote !== null) && (
         <>
           <h3 class="after">Cleanup of expired records</h3>
           <p class="soft">{cleanup === null ? cleanupNote : sentence(cleanupText(cleanup))}</p>
-          <Figures label={`Cleanup${titleEnd}`} head={CLEANUP_HEAD} rows={cleanupRows([target])} />
+          <Figures label={`Cleanup${titleEnd}`} table={cleanupTable([target])} />
         </>
       )}
     </section>

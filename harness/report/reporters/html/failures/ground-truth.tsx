@@ -2,7 +2,7 @@
 import type { VNode } from "preact";
 import type { Excerpt, ExcerptEffect } from "../../../failures/excerpt.ts";
 import type { ReportedViolation } from "../../../report.ts";
-import { Scrollable } from "../scrollable.tsx";
+import { Table } from "../table.tsx";
 
 const ROWS_MAX = 20;
 
@@ -42,33 +42,23 @@ export function GroundTruthReading({
 function Rows({ title, rows, excerpt }: { title: string; rows: readonly ExcerptEffect[]; excerpt: Excerpt }): VNode {
   const columns = Object.keys(rows[0]?.columns ?? {});
   if (rows.length === 0) return <p class="soft">{`${title}: none for this operation.`}</p>;
+  const head = [...columns, "Reported to the client"];
   return (
-    <Scrollable label={`${title}, ${excerpt.violation}`}>
-      <table class="small">
-        <caption>{title}</caption>
-        <thead>
-          <tr>
+    <>
+      <Table label={`${title}, ${excerpt.violation}`} head={head} look="small" caption={title}>
+        {rows.slice(0, ROWS_MAX).map(({ name, columns: values, request }) => (
+          <tr key={name}>
             {columns.map((column) => (
-              <th key={column}>{column}</th>
+              <td key={column} class="mono">
+                {values[column]}
+              </td>
             ))}
-            <th>Reported to the client</th>
+            <td>{toldBy(request, excerpt)}</td>
           </tr>
-        </thead>
-        <tbody>
-          {rows.slice(0, ROWS_MAX).map(({ name, columns: values, request }) => (
-            <tr key={name}>
-              {columns.map((column) => (
-                <td key={column} class="mono">
-                  {values[column]}
-                </td>
-              ))}
-              <td>{toldBy(request, excerpt)}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+        ))}
+      </Table>
       {rows.length > ROWS_MAX && <p class="soft">{`and ${rows.length - ROWS_MAX} more rows, see history.ndjson`}</p>}
-    </Scrollable>
+    </>
   );
 }
 

@@ -2,6 +2,7 @@
 import type { VNode } from "preact";
 import type { ReportedViolation } from "../../../report.ts";
 import { NO_DIAGNOSIS } from "../../failures/advice-lines.ts";
+import { List } from "../lists.tsx";
 
 interface RepairProps {
   readonly violation: ReportedViolation;
@@ -14,15 +15,7 @@ export function Repair({ violation: { advice, permit }, Heading }: RepairProps):
     <div>
       <Heading>{advice === undefined ? "No diagnosis" : `Repair: ${advice.title}`}</Heading>
       {advice?.code && <pre class="code">{advice.code}</pre>}
-      {advice?.steps ? (
-        <ol>
-          {advice.steps.map((step) => (
-            <li key={step}>{step}</li>
-          ))}
-        </ol>
-      ) : (
-        <p>{advice?.text ?? NO_DIAGNOSIS}</p>
-      )}
+      {advice?.steps ? <List items={advice.steps} look="" Tag="ol" /> : <p>{advice?.text ?? NO_DIAGNOSIS}</p>}
       {facts !== undefined && (
         <p>
           <strong>Evidence:</strong> {facts.join(" ")}

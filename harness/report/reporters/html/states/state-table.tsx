@@ -2,7 +2,7 @@
 import type { VNode } from "preact";
 import { hasEffect, stateName } from "../../../../model/run/object-states.ts";
 import type { ReportedState } from "../../../reported-objects.ts";
-import { Scrollable } from "../scrollable.tsx";
+import { Table } from "../table.tsx";
 import { nextText } from "./diagram.ts";
 import type { Move } from "./moves.ts";
 import { bookingTexts, markOf, markText } from "./step-words.ts";
@@ -20,31 +20,19 @@ export function StateTable({ label, states, moves }: TableProps): VNode {
     Refused: moves.filter(({ outcome }) => outcome === "refused"),
   }).filter(([, own]) => own.length > 0);
   return (
-    <Scrollable label={label}>
-      <table>
-        <thead>
-          <tr>
-            <th>State</th>
-            {columns.map(([title]) => (
-              <th key={title}>{title}</th>
-            ))}
-          </tr>
-        </thead>
-        <tbody>
-          {states.map(({ after, values }, position) => (
-            <tr key={position}>
-              <th scope="row">
-                {`#${position + 1} ${stateName(after)}`}
-                <div class="soft">{values.join(", ")}</div>
-              </th>
-              {columns.map(([title, own]) => (
-                <Steps key={title} moves={own.filter(({ from }) => from === position)} />
-              ))}
-            </tr>
+    <Table label={label} head={["State", ...columns.map(([title]) => title)]}>
+      {states.map(({ after, values }, position) => (
+        <tr key={position}>
+          <th scope="row">
+            {`#${position + 1} ${stateName(after)}`}
+            <div class="soft">{values.join(", ")}</div>
+          </th>
+          {columns.map(([title, own]) => (
+            <Steps key={title} moves={own.filter(({ from }) => from === position)} />
           ))}
-        </tbody>
-      </table>
-    </Scrollable>
+        </tr>
+      ))}
+    </Table>
   );
 }
 

@@ -7,6 +7,7 @@ import { capitalized } from "../../capitalized.ts";
 import { counted } from "../../counted.ts";
 import { fewNames } from "../../few-names.ts";
 import { differencesOf, objectName, outcomeText } from "../../state-lines.ts";
+import { List } from "../lists.tsx";
 import { diagramOf } from "./diagram.ts";
 import { type Layout, layoutOf } from "./layout.ts";
 import { findingsIn, type Move, moveName, movesOf } from "./moves.ts";
@@ -78,11 +79,7 @@ function ObjectView({ object, name }: ObjectProps): VNode {
       {differences.length > 0 && (
         <details open={findings.length === 0 && differences.length <= DIFFERENCES_OPEN_MAX}>
           <summary>{`${counted(differences.length, "difference")} from the snapshot, without a failure`}</summary>
-          <ul class="facts">
-            {differences.map((text) => (
-              <li key={text}>{text}</li>
-            ))}
-          </ul>
+          <List items={differences} />
         </details>
       )}
       {states.length > 0 && <Pictures object={object} name={name} moves={moves} />}

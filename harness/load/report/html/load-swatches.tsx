@@ -1,4 +1,4 @@
-/** Says what the areas and marks of a chart mean. */
+/** The small pictures by which the legends of a load's charts explain areas and marks. */
 import type { VNode } from "preact";
 import { HarmMark } from "./load-marks.tsx";
 
@@ -18,24 +18,3 @@ export const SWATCHES = {
   brokenDot: <circle class="broken-dot" cx={10} cy={7} r={6} />,
   harmMark: <HarmMark x={10} y={7} />,
 };
-
-/** False if the chart does not have this element. */
-type Entry = readonly [swatch: VNode, label: string] | false;
-
-export function Legend({ entries }: { entries: readonly Entry[] }): VNode {
-  return (
-    <ul class="legend">
-      {entries.map(
-        (entry) =>
-          entry && (
-            <li key={entry[1]}>
-              <svg width={20} height={14} aria-hidden="true">
-                {entry[0]}
-              </svg>
-              {entry[1]}
-            </li>
-          ),
-      )}
-    </ul>
-  );
-}
