@@ -13,7 +13,7 @@ import type { Sender } from "./sender/sender.ts";
 import type { PacedLoad, RunningLoad } from "./shapes/running-load.ts";
 import { Clients } from "./traffic/clients.ts";
 import { Requests } from "./traffic/requests.ts";
-import { directTransport } from "./traffic/transport.ts";
+import { directTransport, numbered } from "./traffic/transport.ts";
 import type { Windows } from "./traffic/windows.ts";
 
 interface Parts {
@@ -32,7 +32,7 @@ export function runningLoad(
   const plan = { ...options.plan, mix: mixFor(measured, options.plan.mix) };
   const meter = new Meter(measured.operations.length > 1);
   const paced = pacedLoad(ready, options, { sender, stop, meter });
-  const direct = stage.running.urls.slice(0, ready.replicas).map((url, number) => ({ number, url }));
+  const direct = numbered(stage.running.urls.slice(0, ready.replicas));
   const thread = stage.running.dependencies?.thread;
   const allowance = allowanceOf(stage.target);
   const parts = {
@@ -68,7 +68,7 @@ export function pacedLoad(
   { sender, stop, meter }: Pick<Parts, "sender" | "stop"> & { readonly meter: Meter },
 ): Omit<PacedLoad, "measured" | "clients" | "patientTransport" | "cuts"> {
   const { stage, faults } = ready;
-  const all = stage.running.urls.map((url, number) => ({ number, url }));
+  const all = numbered(stage.running.urls);
   const links = faults.some(usesToxiproxy) ? stage.running.clientLinks : [];
   const replicas = all.slice(0, ready.replicas).map(({ number, url }) => ({ number, url: links[number] ?? url }));
   return {

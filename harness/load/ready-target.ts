@@ -1,15 +1,12 @@
 /** Starts the target of a load, and checks with plain requests that it works. */
 
 import { devNull } from "node:os";
-import { join } from "node:path";
 import { Failure } from "../core/fail.ts";
 import { Journal } from "../history/journal.ts";
-import { makeLogs } from "../history/report-directory.ts";
 import type { RunFacts } from "../model/run/event.ts";
 import type { Progress } from "../model/run/progress.ts";
 import { newRunId } from "../model/run/run-id.ts";
 import type { ShardStart } from "../model/run/shard.ts";
-import { secretsOf } from "../model/target/secrets.ts";
 import type { Target } from "../model/target/target.ts";
 import { calibrate } from "../operations/run/calibration/calibrate.ts";
 import { checkPlainRequest } from "../operations/run/calibration/readiness.ts";
@@ -17,11 +14,10 @@ import { runFactsOf } from "../operations/run/run-facts.ts";
 import { type CheckUndisturbed, withSecondTry } from "../operations/run/second-try/second-try.ts";
 import { AttemptBuilder } from "../operations/run/sending/attempt-builder.ts";
 import { openStage, type Stage } from "../operations/run/stage.ts";
-import { type Backends, serversIn, urlOf } from "../service/backend.ts";
-import { Environment } from "../service/environment.ts";
+import type { Backends } from "../service/backend.ts";
 import type { RunningTarget } from "../service/running-target.ts";
-import { STORES } from "../service/stores/list.ts";
 import { type Aim, aimsOf } from "./aimed-faults.ts";
+import { calmEnvironment, untilStarted } from "./calm-environment.ts";
 import type { Deadline } from "./deadline.ts";
 import { FAULT_IDS, type FaultId, isAimed, usesToxiproxy, waysOf } from "./fault-list.ts";
 import { checkAccepted } from "./follow-up-notes.ts";
@@ -82,30 +78,16 @@ function withOnlyMix(target: Target, mix: OperationMix): Target {
 }
 
 async function startTarget(given: OperationMix, options: LoadOptions, check: CheckUndisturbed): Promise<ReadyTarget> {
-  const { plan, backends, directory, signal, deadline, progress } = options;
-  const logs = join(directory, "logs");
-  await makeLogs(logs);
-  const secrets = secretsOf(given.target.file, serversIn(backends).flatMap(urlOf));
+  const { plan, deadline, progress } = options;
   const wanted = plan.faults === "all" ? FAULT_IDS : plan.faults;
-  // Ctrl-C aborts only the start. Later the target must keep running, so that its effects can be read.
-  const starting = new AbortController();
-  const abort = (): void => starting.abort(signal.reason);
-  signal.throwIfAborted();
-  signal.addEventListener("abort", abort);
-  const environment = await Environment.open(given.target, {
-    ...backends,
-    logs,
-    secrets,
-    signal: starting.signal,
-    onStep: progress.step,
-    stores: STORES,
-    stage: "calm",
+  const { signal, markStarted } = untilStarted(options.signal);
+  const needs = {
     usesLinks: wanted.some(usesToxiproxy),
-    isBench: true,
     isLoad: true,
     showsChanges: plan.watches && given.target.file.tables?.watch !== false,
     startsBaseline: plan.shape.mode === "connections",
-  });
+  };
+  const { environment, secrets } = await calmEnvironment(given.target, { ...options, signal }, needs);
   const journal = new Journal(devNull);
   const end = async (): Promise<void> => {
     // After the deadline, the reaper process continues to stop the servers.
@@ -129,7 +111,7 @@ async function startTarget(given: OperationMix, options: LoadOptions, check: Che
       journal,
       secrets,
       now: () => Math.round((performance.now() - began) * 1000),
-      signal: starting.signal,
+      signal,
       timeoutMs: Math.max(PLAIN_TIMEOUT_MS, plan.timeoutMs),
     });
     progress.step("checking that the service works");
@@ -141,7 +123,7 @@ async function startTarget(given: OperationMix, options: LoadOptions, check: Che
     followUps.stopLearning();
     const aims = aimsOf(checked.stage, checked.watch).filter(({ id }) => wanted.includes(id));
     const faults = possibleFaults(plan.faults, running, aims);
-    signal.removeEventListener("abort", abort);
+    markStarted();
     const origin = performance.timeOrigin + began;
     return { ...checked, faults, aims, followUps, replicas: running.urls.length, origin, [Symbol.asyncDispose]: end };
   } catch (error) {

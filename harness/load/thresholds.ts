@@ -2,6 +2,7 @@
 
 import type { Micros } from "../model/target/operation.ts";
 import type { MeasuredStep } from "./figures/step-tally.ts";
+import { isShare } from "./report/baseline-lines.ts";
 import type { Disruption, LoadFigures, LoadReport } from "./report/load-report.ts";
 import { percentText, rateText, timeText } from "./report/load-words.ts";
 import { QUANTILES } from "./report/measurement.ts";
@@ -152,8 +153,4 @@ function inWords(figure: Figure, value: number): string {
 
 function isLatency(figure: Figure): boolean {
   return (LATENCIES as readonly string[]).includes(figure);
-}
-
-function isShare(figure: Figure): figure is "errors" | "shed" {
-  return figure === "errors" || figure === "shed";
 }

@@ -1,4 +1,6 @@
 /** Measures how closely the concurrent requests in a run's bursts overlapped. */
+
+import { median } from "../core/median.ts";
 import type { RaceReceipt } from "../model/run/event.ts";
 import type { Report } from "./report.ts";
 
@@ -10,9 +12,9 @@ export function raceOf(receipts: readonly RaceReceipt[]): Report["race"] {
   return {
     bursts: receipts.length,
     overlapped: overlapped.length,
-    medianReleaseSpreadMicros: median(receipts.map(({ releaseSpreadMicros }) => releaseSpreadMicros)) ?? 0,
-    medianArrivalSpreadMicros: median(arrivals),
-    medianInFlight: median(receipts.map(({ inFlight }) => inFlight)) ?? 0,
+    medianReleaseSpreadMicros: median(receipts.map(({ releaseSpreadMicros }) => releaseSpreadMicros)),
+    medianArrivalSpreadMicros: arrivals.length === 0 ? null : median(arrivals),
+    medianInFlight: median(receipts.map(({ inFlight }) => inFlight)),
     windowFoundMicros: windowFound(overlapped.map(({ closestMicros }) => closestMicros)),
   };
 }
@@ -27,9 +29,4 @@ function windowFound(closest: readonly number[]): number | null {
   const needed = 1 - 0.05 ** (1 / n);
   const sorted = [...closest].sort((one, other) => one - other);
   return sorted[Math.min(n - 1, Math.ceil(needed * n) - 1)] ?? null;
-}
-
-function median(values: readonly number[]): number | null {
-  const sorted = [...values].sort((one, other) => one - other);
-  return sorted[Math.floor(sorted.length / 2)] ?? null;
 }

@@ -52,7 +52,7 @@ import { StartWatch } from "./work/start-watch.ts";
 import { routedWorkers, startBeside } from "./work/start-workers.ts";
 import { Workers } from "./work/workers.ts";
 
-interface OpenOptions extends EnvironmentOptions {
+export interface OpenOptions extends EnvironmentOptions {
   /** The setup work, such as installing and migrating, that all environments of a run share. */
   readonly preparation?: Preparation;
   /** The target's processes start only after this function has resolved. */

@@ -16,6 +16,7 @@ import type { Priced } from "./price/key-price.ts";
 import { projectionOf } from "./projection.ts";
 import { BENCH_CLASSES } from "./report/bench-class.ts";
 import type { BenchReport, BenchTarget } from "./report/bench-report.ts";
+import { containsZero } from "./report/key-cost.ts";
 import type { Volume } from "./report/storage-report.ts";
 import { resultOf } from "./result.ts";
 import { joinedGenerated, type Loaded } from "./rounds.ts";
@@ -130,7 +131,7 @@ function targetReportOf(measured: MeasuredTarget, loaded: Loaded, at: number, vo
     contract: contract.id,
     comparedWith: operation.comparedWith,
     ...judged,
-    againHoldsZero: difference === null ? null : difference.low <= 0 && difference.high >= 0,
+    againHoldsZero: difference && containsZero(difference),
     classes,
     timeline: benchTimelineOf(planned[at] ?? [], measured.measurements, operation.comparedWith),
     costsNote: exactCosts.note,

@@ -8,7 +8,7 @@ import { changeableFields } from "../../model/target/payload.ts";
 import { withRequest } from "../../model/target/request-variant.ts";
 import type { Target, TargetOperation } from "../../model/target/target.ts";
 import { baselineOf, unknownOperation, whyNoMismatchOf } from "../traffic/operation-variants.ts";
-import type { BenchClass } from "./report/bench-class.ts";
+import { BENCH_CLASSES, type BenchClass } from "./report/bench-class.ts";
 
 export interface MeasuredOperation {
   /** The target, with the variants without a key (`baseline`) and with a large response added as extra operations. */
@@ -53,7 +53,6 @@ export function measuredOperationOf(target: Target, { operation: chosen, again }
   const hasBaseline = baseline !== null;
   const large = operation.large === undefined ? null : `${name} (large)`;
   const whyNotMeasured = reasonsAgainst(target, operation, hasBaseline, again);
-  const all: readonly BenchClass[] = ["baseline", "again", "first-use", "replay", "conflict", "mismatch"];
   const operations = {
     [name]: operation,
     ...withoutKeys,
@@ -67,7 +66,7 @@ export function measuredOperationOf(target: Target, { operation: chosen, again }
     slowMs: operation.slow?.ms ?? 0,
     caller: Object.keys(file.callers)[0] ?? "",
     comparedWith: hasBaseline ? "baseline" : "replay",
-    classes: all.filter((one) => whyNotMeasured[one] === undefined),
+    classes: BENCH_CLASSES.filter((one) => whyNotMeasured[one] === undefined),
     whyNotMeasured,
     changedField: changeableFields(operation)[0] ?? null,
   };

@@ -1,7 +1,8 @@
 /** Decides when a bench without `--duration` has enough samples. */
 import { randomOf } from "../../core/random.ts";
 import type { BenchClass } from "./report/bench-class.ts";
-import { compare, type Estimate } from "./statistics.ts";
+import type { Estimate } from "./report/bench-report.ts";
+import { compare } from "./statistics.ts";
 import type { Subject } from "./subject.ts";
 
 /** The allowed half-width of a confidence interval, as a share of its value. */

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { type Random, randomOf } from "../../core/random.ts";
-import { compare, type Estimate, quantile, type Sample } from "./statistics.ts";
+import type { Estimate } from "./report/bench-report.ts";
+import { compare, quantile, type Sample } from "./statistics.ts";
 
 const BLOCKS = 40;
 const SEEDS = Array.from({ length: 20 }, (_, index) => index + 1);

@@ -4,18 +4,12 @@
  * a slowdown that affected both cancels out.
  */
 import type { Random } from "../../core/random.ts";
+import type { Estimate } from "./report/bench-report.ts";
 
 /** Latencies of one class. `values[i]` was measured in block `blocks[i]`. */
 export interface Sample {
   readonly values: readonly number[];
   readonly blocks: readonly number[];
-}
-
-/** A figure with its 95 % interval. */
-export interface Estimate {
-  readonly value: number;
-  readonly low: number;
-  readonly high: number;
 }
 
 export interface Compared {

@@ -4,23 +4,22 @@ import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import { Journal } from "../../history/journal.ts";
-import { emptyOf, makeLogs } from "../../history/report-directory.ts";
+import { emptyOf } from "../../history/report-directory.ts";
 import type { Ending } from "../../model/run/event.ts";
 import type { InvariantId } from "../../model/run/invariant.ts";
 import { newRunId } from "../../model/run/run-id.ts";
 import { BENCH_SCENARIO } from "../../model/run/scenario.ts";
-import { secretsOf } from "../../model/target/secrets.ts";
 import { learnSetups } from "../../operations/run/calibration/learn-setups.ts";
 import { teachSetups } from "../../operations/run/calibration/lessons.ts";
 import { checkPlainRequest, checkSlowness } from "../../operations/run/calibration/readiness.ts";
 import { runFactsOf } from "../../operations/run/run-facts.ts";
 import { openStage, type Stage } from "../../operations/run/stage.ts";
 import { stoppedBesideReports } from "../../operations/run/wind-down.ts";
-import { serversIn, urlOf } from "../../service/backend.ts";
-import { Environment } from "../../service/environment.ts";
+import type { Environment } from "../../service/environment.ts";
 import { watchWallClock } from "../../service/machine/wall-clock.ts";
 import type { CountedReplicas } from "../../service/replicas/bench-replicas.ts";
-import { mainDatabases, STORES } from "../../service/stores/list.ts";
+import { mainDatabases } from "../../service/stores/list.ts";
+import { calmEnvironment } from "../calm-environment.ts";
 import { allowanceOf } from "../remote/allowance.ts";
 import { Sender } from "../sender/sender.ts";
 import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";
@@ -97,21 +96,12 @@ export class TargetBench implements Subject, AsyncDisposable {
     options: BenchOptions,
   ): Promise<TargetBench> {
     const { target } = given;
-    const { backends = {}, signal, progress, timeoutMs } = options;
+    const { signal, timeoutMs } = options;
     const folder = isOneOfMany ? target.file.name : "";
     const directory = join(options.directory, folder);
     await emptyOf(directory, REPORT_FILES);
-    await makeLogs(join(directory, "logs"));
-    const secrets = secretsOf(target.file, serversIn(backends).flatMap(urlOf));
-    const shared = { ...backends, logs: join(directory, "logs"), secrets, signal, onStep: progress.step };
-    const environment = await Environment.open(target, {
-      ...shared,
-      stores: STORES,
-      stage: "calm",
-      usesLinks: false,
-      isBench: true,
-      startsBaseline: true,
-    });
+    const needs = { usesLinks: false, startsBaseline: true };
+    const { environment, secrets } = await calmEnvironment(target, { ...options, directory }, needs);
     const journal = new Journal(join(directory, "history.ndjson"));
     try {
       const { target: running } = environment;

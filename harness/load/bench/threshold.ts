@@ -10,7 +10,7 @@ import { BENCH_CLASSES, type BenchClass } from "./report/bench-class.ts";
 import {
   type BenchTarget,
   type ClassReport,
-  type Estimated,
+  type Estimate,
   SAMPLES_MIN,
   type ThresholdResult,
 } from "./report/bench-report.ts";
@@ -98,7 +98,7 @@ export function judgeThreshold(threshold: Threshold, measured: BenchTarget, isLo
 }
 
 /** `reason`: why there is no such figure. */
-type Found = { readonly estimate: Estimated } | { readonly reason: string };
+type Found = { readonly estimate: Estimate } | { readonly reason: string };
 
 function estimateIn(threshold: Threshold, { classes, comparedWith }: BenchTarget): Found {
   const measured = classes.find((one) => one.class === threshold.class);

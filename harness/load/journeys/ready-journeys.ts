@@ -2,25 +2,21 @@
  * Starts a target, and prepares its journeys for many users. The service reaches its stores without the store proxy.
  */
 import { devNull } from "node:os";
-import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { Journal } from "../../history/journal.ts";
-import { makeLogs } from "../../history/report-directory.ts";
 import { RestorableTarget } from "../../journeys/play/service/restorable-target.ts";
 import { observeIdle } from "../../journeys/record/idle-service.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import { newRunId } from "../../model/run/run-id.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
-import { redacted, secretsOf } from "../../model/target/secrets.ts";
+import { redacted } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
 import { openStage, type Stage } from "../../operations/run/stage.ts";
-import { type Backends, serversIn, urlOf } from "../../service/backend.ts";
-import { Environment } from "../../service/environment.ts";
 import { rulesOf } from "../../service/stores/changes/table-rules.ts";
-import { STORES } from "../../service/stores/list.ts";
+import { calmEnvironment, type StartOptions, untilStarted } from "../calm-environment.ts";
 import { PLAIN_TIMEOUT_MS } from "../ready-target.ts";
 import { Sender } from "../sender/sender.ts";
-import { directTransport, type Transport } from "../traffic/transport.ts";
+import { directTransport, numbered, type Transport } from "../traffic/transport.ts";
 import { CleanPlays, type Stop } from "./clean-plays.ts";
 import { isRead, type Journey, lacksSecret } from "./journey.ts";
 import { type RecordedJourney, recordTwice } from "./record-twice.ts";
@@ -28,11 +24,7 @@ import { SumReader, withoutMocks } from "./sum-reader.ts";
 import { SumRoles } from "./sum-roles.ts";
 import { summedColumns } from "./summed-columns.ts";
 
-interface Options {
-  readonly backends?: Partial<Backends>;
-  readonly directory: string;
-  readonly signal: AbortSignal;
-  readonly progress: Progress;
+interface Options extends StartOptions {
   readonly usesLinks: boolean;
   /** Called with the journeys right after recording. It may throw, or remove steps from them. */
   readonly onRecorded: (journeys: readonly Journey[]) => void;
@@ -55,18 +47,9 @@ export interface ReadyJourneys extends AsyncDisposable {
 }
 
 export async function readyJourneys(target: Target, options: Options): Promise<ReadyJourneys> {
-  const { backends = {}, signal, progress, usesLinks } = options;
-  const logs = join(options.directory, "logs");
-  await makeLogs(logs);
-  const secrets = secretsOf(target.file, serversIn(backends).flatMap(urlOf));
-  // Ctrl-C aborts only the start. Later the target must keep running, so that its effects can be read.
-  const starting = new AbortController();
-  const abort = (): void => starting.abort(signal.reason);
-  signal.throwIfAborted();
-  signal.addEventListener("abort", abort);
-  const shared = { secrets, signal: starting.signal };
-  const settings = { logs, onStep: progress.step, stores: STORES, stage: "calm", usesLinks, isBench: true } as const;
-  const environment = await Environment.open(target, { ...backends, ...shared, ...settings });
+  const { progress, usesLinks } = options;
+  const { signal, markStarted } = untilStarted(options.signal);
+  const { environment, secrets } = await calmEnvironment(target, { ...options, signal }, { usesLinks });
   const [journal, sender] = [new Journal(devNull), new Sender(PLAIN_TIMEOUT_MS)];
   const opened: AsyncDisposable[] = [environment, journal];
   const end = async (): Promise<void> => {
@@ -76,7 +59,8 @@ export async function readyJourneys(target: Target, options: Options): Promise<R
   try {
     const running = (await environment.target.lateLinks?.open()) ?? environment.target;
     const stage = openStage({
-      ...shared,
+      secrets,
+      signal,
       name: "calm",
       runId: newRunId(),
       target,
@@ -89,12 +73,9 @@ export async function readyJourneys(target: Target, options: Options): Promise<R
     options.onRecorded(recorded.map(({ journey }) => journey));
     const reader = await SumReader.open(stage, summedColumns(recorded.map(({ journey }) => journey)));
     opened.unshift(reader);
-    const transport = directTransport(
-      sender,
-      running.urls.map((url, number) => ({ number, url })),
-    );
+    const transport = directTransport(sender, numbered(running.urls));
     const learned = await learn(stage, recorded, { reader, transport }, progress);
-    signal.removeEventListener("abort", abort);
+    markStarted();
     return { ...learned, gaps: [...learned.gaps, ...unread], stage, reader, transport, [Symbol.asyncDispose]: end };
   } catch (error) {
     await end();

@@ -6,20 +6,15 @@
 import type { Weight } from "../../journeys/judge/policy.ts";
 import { isNamedAsAmount } from "../../journeys/judge/roles/names.ts";
 import { isKnownQuantity, isOtherNumber } from "../../journeys/judge/roles/quantities.ts";
-import { isCounted, type Role, roleOf } from "../../journeys/judge/roles/roles.ts";
+import { isCounted, roleOf } from "../../journeys/judge/roles/roles.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { differencesBetween, type StateChange, type StateDifference } from "../../model/run/state-changes.ts";
 import { isNamedAsQuantity } from "../../model/run/usual-names.ts";
+import { ROLE_WORDS } from "../../report/reporters/route-limits.ts";
 import type { Journey, JourneyStep } from "./journey.ts";
 import { groupOf, type WritingStep, weightOfRetry } from "./step-group.ts";
 import { isNamedIn, type Site } from "./sums.ts";
 
-const ROLE_WORDS: Readonly<Record<Role["kind"], string>> = {
-  keys: "records of keys",
-  cache: "caches",
-  "request-log": "request logs",
-  log: "logs",
-};
 const EFFECT: Weight = { level: "failure", rule: "effect" };
 
 interface Write {

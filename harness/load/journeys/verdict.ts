@@ -8,7 +8,7 @@ import { grouped } from "../../core/grouped.ts";
 import { isListed, isPattern } from "../../model/run/writes.ts";
 import { acknowledgedEffectExists } from "../../operations/judge/invariants/acknowledged-effect-exists.ts";
 import { atMostOneEffect } from "../../operations/judge/invariants/at-most-one-effect.ts";
-import { type Findings, NO_FINDINGS } from "../judging/findings.ts";
+import { type Findings, NO_FINDINGS, NO_REQUESTS } from "../judging/findings.ts";
 import type { LoadViolation } from "../report/load-report.ts";
 import type { Books } from "./books.ts";
 import { QUIET_MS } from "./clean-plays.ts";
@@ -278,10 +278,7 @@ function violationsOf(
       message: `${own.slice(0, SHOWN_MAX).map(findingText).join("; ")}${more}. ${how}${when}${causeOf(own, ready)}`,
       expected,
       actual,
-      key: null,
-      attempts: [],
-      history: null,
-      page: null,
+      ...NO_REQUESTS,
     };
   });
 }

@@ -11,7 +11,7 @@ import { atMostOneEffect } from "../../operations/judge/invariants/at-most-one-e
 import { oneDownstreamOperation } from "../../operations/judge/invariants/one-downstream-operation.ts";
 import { totalsCountOnce } from "../../operations/judge/invariants/totals-count-once.ts";
 import type { LoadViolation } from "../report/load-report.ts";
-import { type Findings, NO_FINDINGS } from "./findings.ts";
+import { type Findings, NO_FINDINGS, NO_REQUESTS } from "./findings.ts";
 
 export interface LoadAccount extends Account {
   readonly tallies: readonly [Tally];
@@ -39,11 +39,10 @@ export function violationOf({ account: { tallies, evidence }, harm }: Decision):
   const [{ source, isMain }] = tallies;
   const [{ id, statement }, kind] =
     VIOLATED[harm === "twice" ? harm : "lost"][source === "call" ? source : isMain ? "main" : "part"];
-  const unnamed = { key: null, attempts: [], history: null, page: null };
   return {
     ...NO_FINDINGS,
     duplicated: harm === "twice" ? evidence.count : 0,
-    violations: [{ invariant: id, statement, kind, harm, ...evidence, ...unnamed }],
+    violations: [{ invariant: id, statement, kind, harm, ...evidence, ...NO_REQUESTS }],
     violatedAtMs: [evidence.atMs],
   };
 }

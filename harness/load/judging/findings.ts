@@ -47,6 +47,9 @@ export const NO_FINDINGS: Findings = {
   blindSpots: [],
 };
 
+/** The evidence of a violation that only counts or rules show. */
+export const NO_REQUESTS = { key: null, attempts: [], history: null, page: null };
+
 export function together(one: Findings, other: Findings): Findings {
   return {
     operations: one.operations + other.operations,

@@ -4,7 +4,7 @@ import { percentText, rateText, timeText } from "./load-words.ts";
 
 type Values = Readonly<Record<ComparedFigure, number>>;
 
-export function isShare(figure: ComparedFigure): boolean {
+export function isShare(figure: string): figure is "errors" | "shed" {
   return figure === "errors" || figure === "shed";
 }
 

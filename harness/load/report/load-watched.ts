@@ -3,7 +3,7 @@
 import { firstOfEach } from "../../core/grouped.ts";
 import { counted } from "../../report/reporters/counted.ts";
 import { isQuestion, questionLines } from "../../report/reporters/questions.ts";
-import { remarkText, unjudgedRemarks } from "../../report/reporters/remarks.ts";
+import { remarkText, unjudgedRemarks, warningRemarks } from "../../report/reporters/remarks.ts";
 import { namedPlaces, tablesAndFiles } from "../../report/reporters/watched-text.ts";
 import type { LoadReport } from "./load-report.ts";
 import { countText } from "./load-words.ts";
@@ -79,16 +79,11 @@ export function watchedLines({ watched, watching }: LoadReport): readonly string
  */
 export function doubtLines(report: LoadReport): readonly string[] {
   const { watched, weakEvidence = [] } = report;
-  const warnings = weakEvidence.filter((one) => !isQuestion(one));
   return [
     ...[
       ...(watched?.omitted ?? []).map((text) => ({ kind: "unwatched", text }) as const),
       ...unjudgedRemarks({ ...(watched && { watched }) }).slice(0, 1),
-      ...warnings.map(({ message, choices }) => ({
-        kind: "warning" as const,
-        text: message,
-        fixes: choices.map(({ when, line }) => `${line} (${when})`),
-      })),
+      ...warningRemarks(report),
     ].map(remarkText),
     ...weakEvidence.filter(isQuestion).flatMap(questionLines),
     ...defaultLimitLines(report),

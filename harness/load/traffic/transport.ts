@@ -21,3 +21,7 @@ export function directTransport(sender: Sender, replicas: Replicas): Transport {
     return sender.send(replica.url, write(replica.number));
   };
 }
+
+export function numbered(urls: readonly URL[]): Replicas {
+  return urls.map((url, number) => ({ number, url }));
+}

@@ -10,7 +10,7 @@ import type { Micros } from "../../model/target/operation.ts";
 import { ownerRulesHold } from "../../operations/judge/invariants/owner-rules-hold.ts";
 import { quietMsOf } from "../../operations/run/rules/record-rules.ts";
 import { TIME_IS_OVER } from "../deadline.ts";
-import { type Findings, gapOf, NO_FINDINGS, together } from "../judging/findings.ts";
+import { type Findings, gapOf, NO_FINDINGS, NO_REQUESTS, together } from "../judging/findings.ts";
 import type { LoadViolation } from "../report/load-report.ts";
 import { NOTHING_WATCHED } from "../report/load-watched.ts";
 import type { PacedLoad } from "../shapes/running-load.ts";
@@ -110,9 +110,6 @@ function violationOf(all: readonly [RuleRows, ...RuleRows[]]): LoadViolation {
     message: `the rule ${rule} returned ${actual}. The first turned up within ${within} before this time`,
     expected: "no row",
     actual,
-    key: null,
-    attempts: [],
-    history: null,
-    page: null,
+    ...NO_REQUESTS,
   };
 }

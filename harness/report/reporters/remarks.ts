@@ -40,14 +40,7 @@ const SOURCES: readonly ((report: Report, whole: Report) => readonly Remark[])[]
   loadRemarks,
   firstOperationRemarks,
   interleavingRemarks,
-  ({ weakEvidence = [] }) =>
-    weakEvidence
-      .filter((one) => !isQuestion(one))
-      .map(({ message, choices }) => ({
-        kind: "warning",
-        text: message,
-        fixes: choices.map(({ when, line }) => `${line} (${when})`),
-      })),
+  warningRemarks,
   (part, whole) => omittedIn(part, reportsIn(whole)).map((text) => ({ kind: "unwatched", text })),
   missedRemarks,
   unjudgedRemarks,
@@ -82,6 +75,15 @@ export function unjudgedRemarks({ watched }: Pick<Report, "watched">): readonly 
     `not judged: ${groups.map(({ names, why }) => `${fewNames(names, namesMax)} (${why})`).join("; ")}`;
   const [short, whole] = [textOf(UNJUDGED_NAMES_MAX), textOf(Infinity)];
   return [{ kind: "unwatched", text: short }, ...(short === whole ? [] : [{ kind: "detail", text: whole } as const])];
+}
+
+export function warningRemarks({ weakEvidence = [] }: Pick<Report, "weakEvidence">): readonly Remark[] {
+  const warnings = weakEvidence.filter((one) => !isQuestion(one));
+  return warnings.map(({ message, choices }) => ({
+    kind: "warning",
+    text: message,
+    fixes: choices.map(({ when, line }) => `${line} (${when})`),
+  }));
 }
 
 export function remarksOf(report: Report): readonly Remark[] {

@@ -7,7 +7,7 @@ import { singleQuestions } from "./questions.ts";
 
 type Role = NonNullable<ReportedRoute["roles"]>[number];
 
-const KINDS = { keys: "records of keys", cache: "caches", "request-log": "request logs", log: "logs" };
+export const ROLE_WORDS = { keys: "records of keys", cache: "caches", "request-log": "request logs", log: "logs" };
 const SOURCES = { experiment: "", snapshot: " in the snapshot", name: ", by a guess" };
 
 /** Returns at most three sentences. `namesMax` is the maximum number of columns to name. */
@@ -38,5 +38,5 @@ export function leftOutOfRoutes(
 
 function rolesInWords(roles: readonly [Role, ...Role[]]): string {
   const [{ kind, source }] = roles;
-  return `${[...new Set(roles.map(({ name }) => name))].join(", ")} (${KINDS[kind]}${SOURCES[source]})`;
+  return `${[...new Set(roles.map(({ name }) => name))].join(", ")} (${ROLE_WORDS[kind]}${SOURCES[source]})`;
 }

@@ -48,13 +48,15 @@ export function footnotesOf(rows: readonly ScoreRow[]): number[] {
 /** Keeps only the footnotes with these numbers, and numbers them anew. */
 export function withFootnotes(card: Scorecard, numbers: readonly number[]): Scorecard {
   const kept = numbers.toSorted((one, other) => one - other);
-  const renumbered = <One extends { readonly footnote?: number | undefined }>(one: One): One => ({
+  const footnotes = kept.flatMap((one) => card.footnotes[one - 1] ?? []);
+  return renumbered({ ...card, footnotes }, (number) => kept.indexOf(number) + 1 || undefined);
+}
+
+/** Gives each row and cell the new number of its footnote. */
+export function renumbered(card: Scorecard, numberOf: (old: number) => number | undefined): Scorecard {
+  const changed = <One extends { readonly footnote?: number | undefined }>(one: One): One => ({
     ...one,
-    footnote: kept.indexOf(one.footnote ?? 0) + 1 || undefined,
+    footnote: one.footnote && numberOf(one.footnote),
   });
-  return {
-    ...card,
-    rows: card.rows.map((row) => ({ ...renumbered(row), cells: row.cells.map(renumbered) })),
-    footnotes: kept.flatMap((one) => card.footnotes[one - 1] ?? []),
-  };
+  return { ...card, rows: card.rows.map((row) => ({ ...changed(row), cells: row.cells.map(changed) })) };
 }

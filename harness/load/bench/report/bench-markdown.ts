@@ -9,7 +9,6 @@ import { answerOf } from "./answer.ts";
 import type { BenchReport, BenchTarget } from "./bench-report.ts";
 import {
   differenceText,
-  firstOfEach,
   generatorText,
   hasRoutes,
   heldRulesOf,
@@ -17,6 +16,7 @@ import {
   measuredIn,
   noteLines,
   ratioText,
+  targetsText,
   withOwnNames,
 } from "./bench-words.ts";
 import {
@@ -43,9 +43,7 @@ export function benchMarkdown(report: BenchReport): string {
     ...noteLines(report),
   ];
   const lines = [
-    `# What idempotency keys cost: ${firstOfEach(report.targets)
-      .map(({ target }) => target)
-      .join(", ")}`,
+    `# What idempotency keys cost: ${targetsText(report.targets)}`,
     "",
     cell(answerOf(report).join(" ")),
     "",

@@ -5,7 +5,7 @@ import { scaleLinear, scaleLog } from "d3-scale";
 import { line } from "d3-shape";
 import type { BenchReport, BenchTarget, ClassReport } from "./bench-report.ts";
 import { measuredIn, millis, signed } from "./bench-words.ts";
-import { at, svg, text, WIDTH } from "./svg.ts";
+import { at, gridLine, svg, text, WIDTH } from "./svg.ts";
 
 const LEFT = 70;
 const RIGHT = 110;
@@ -53,10 +53,7 @@ function panel({ target, classes }: BenchTarget, top: number): string {
   const sparse = ticks.filter((_, index) => index % Math.ceil(ticks.length / 6) === 0);
   return [
     title,
-    ...sparse.map(
-      (tick) =>
-        `<line x1="${LEFT}" x2="${WIDTH - RIGHT}" y1="${at(y(tick))}" y2="${at(y(tick))}" stroke="#e4e4e4"/>${text(LEFT - 6, y(tick) + 4, millis(tick), "end")}`,
-    ),
+    ...sparse.map((tick) => gridLine(LEFT, WIDTH - RIGHT, y(tick), millis(tick))),
     ...MARKED.filter((share) => nines(share) <= (x.domain()[1] ?? 0)).map((share) =>
       text(x(nines(share)), top + PANEL - FOOT + 16, `p${Number((share * 100).toFixed(2))}`, "middle"),
     ),

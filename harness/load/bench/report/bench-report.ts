@@ -247,7 +247,7 @@ export type StoreWork = z.output<typeof storeWork>;
 export type Capacity = z.output<typeof capacity>;
 export type BenchPoint = z.output<typeof point>;
 export type ClassReport = z.output<typeof benchClass>;
-export type Estimated = z.output<typeof estimate>;
+export type Estimate = z.output<typeof estimate>;
 export type ThresholdResult = z.output<typeof threshold>;
 
 /** Formats statuses as ` (429, 503)`, the most frequent first. Returns an empty string if there are none. */

@@ -86,6 +86,10 @@ export function firstOfEach(targets: readonly BenchTarget[]): BenchTarget[] {
   return targets.filter((one, at) => targets.findIndex(({ target }) => target === one.target) === at);
 }
 
+export function targetsText(targets: readonly BenchTarget[]): string {
+  return [...new Set(targets.map(({ target }) => target))].join(", ");
+}
+
 /** A name that distinguishes this entry from the others. */
 export function nameOf({ target, operation }: BenchTarget, all: readonly BenchTarget[]): string {
   if (!hasRoutes(all)) return target;

@@ -4,11 +4,11 @@
  */
 import type { Cost } from "../../../model/run/cost.ts";
 import type { BenchClass } from "./bench-class.ts";
-import type { BenchTarget, ClassReport, Estimated } from "./bench-report.ts";
+import type { BenchTarget, ClassReport, Estimate } from "./bench-report.ts";
 
 export interface KeyCost {
   /** The latency that the key adds, in microseconds. */
-  readonly time: Estimated;
+  readonly time: Estimate;
   /** `time` as a share of the time of a request without a key. */
   readonly share: number;
   /** True if `time` covers only the time in the data stores. */
@@ -27,7 +27,7 @@ export function medianOf(target: BenchTarget, name: BenchClass): ClassReport["fi
   return classIn(target, name)?.figures.find(({ quantile }) => quantile === "p50");
 }
 
-export function containsZero({ low, high }: Estimated): boolean {
+export function containsZero({ low, high }: Estimate): boolean {
   return low <= 0 && high >= 0;
 }
 

@@ -4,7 +4,7 @@ import { area, line } from "d3-shape";
 import type { BenchReport } from "./bench-report.ts";
 import type { Moment, Projection } from "./storage-report.ts";
 import { bytesText, volumeText } from "./storage-words.ts";
-import { at, svg, text, WIDTH } from "./svg.ts";
+import { gridLine, svg, text, WIDTH } from "./svg.ts";
 
 const LEFT = 80;
 const RIGHT = 180;
@@ -46,12 +46,7 @@ function panel(target: string, { answer, overTime, plateauBytes, naiveBytes }: P
   );
   return [
     text(LEFT, top + 10, `${target}, ${answer} responses: ${bytesText(plateauBytes)} in total`, "start", "bold"),
-    ...y
-      .ticks(4)
-      .map(
-        (tick) =>
-          `<line x1="${LEFT}" x2="${WIDTH - RIGHT}" y1="${at(y(tick))}" y2="${at(y(tick))}" stroke="#e4e4e4"/>${text(LEFT - 6, y(tick) + 4, bytesText(tick), "end")}`,
-      ),
+    ...y.ticks(4).map((tick) => gridLine(LEFT, WIDTH - RIGHT, y(tick), bytesText(tick))),
     ...x.ticks(6).map((tick) => text(x(tick), bottom + 16, String(tick), "middle")),
     text((LEFT + WIDTH - RIGHT) / 2, bottom + 32, "days", "middle"),
     ...LAYERS.map(({ name, color }, index) => {

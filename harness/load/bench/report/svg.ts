@@ -1,4 +1,4 @@
-/** SVG helpers for all plots: the root element and text. */
+/** SVG helpers for all plots: the root element, text, and grid lines. */
 
 export const WIDTH = 760;
 
@@ -19,6 +19,11 @@ export function text(
 ): string {
   const safe = words.replaceAll("&", "&amp;").replaceAll("<", "&lt;");
   return `<text x="${at(x)}" y="${at(y)}" text-anchor="${anchor}" font-weight="${weight}" fill="#333333">${safe}</text>`;
+}
+
+/** A horizontal line at the height `y`, with its label at the left end. */
+export function gridLine(left: number, right: number, y: number, label: string): string {
+  return `<line x1="${left}" x2="${right}" y1="${at(y)}" y2="${at(y)}" stroke="#e4e4e4"/>${text(left - 6, y + 4, label, "end")}`;
 }
 
 /** A coordinate, rounded to a tenth of a pixel. */

@@ -14,7 +14,7 @@ import type { Sums } from "../../journeys/sums.ts";
 import { verdictOf } from "../../journeys/verdict.ts";
 import { gapOf } from "../../judging/findings.ts";
 import type { Sender } from "../../sender/sender.ts";
-import { directTransport } from "../../traffic/transport.ts";
+import { directTransport, numbered } from "../../traffic/transport.ts";
 import type { BenchOptions } from "../bench-options.ts";
 import { commitCaveats } from "../caveats/cheap-commits.ts";
 import { developmentCaveats } from "../caveats/development-server.ts";
@@ -118,8 +118,7 @@ export class JourneyTarget implements AsyncDisposable {
       ...(await commitCaveats(ready.stage)),
     ];
     const surveys = await surveyRoutes(ready, steps, options);
-    const replicas = ready.stage.running.urls.map((url, number) => ({ number, url }));
-    const transport = directTransport(sender, replicas);
+    const transport = directTransport(sender, numbered(ready.stage.running.urls));
     for (const journey of ready.journeys) {
       const users = new WaitingUsers(journey, { ready, transport: ready.transport, books, signal: options.signal });
       this.#users.push(users);

@@ -5,6 +5,7 @@ import { capitalized } from "../capitalized.ts";
 import { counted } from "../counted.ts";
 import { MEANINGS, type ShownCell } from "../scorecard.ts";
 import { CellCandidates } from "./cell-candidates.tsx";
+import { List } from "./lists.tsx";
 
 const RESULTS = {
   failed: { mark: "fail", words: "failed" },
@@ -16,6 +17,13 @@ const RESULTS = {
 export function CellTrials({ cell, rowId, trialsMax }: { cell: ShownCell; rowId: string; trialsMax: number }): VNode {
   const { title, meaning, mark, reason, candidates } = cell;
   const trials = Object.keys(RESULTS).flatMap((result) => cell.trials.filter((one) => one.result === result));
+  const items = trials.map(({ name, result, detail }) => (
+    <>
+      <b class={RESULTS[result].mark}>{RESULTS[result].words}</b>
+      {` ${name}`}
+      {detail && <span class="soft">{` (${detail})`}</span>}
+    </>
+  ));
   return (
     <div>
       <p>
@@ -28,16 +36,7 @@ export function CellTrials({ cell, rowId, trialsMax }: { cell: ShownCell; rowId:
       {trials.length > 0 && (
         <details open={candidates === undefined || mark === "fail"}>
           <summary>{`The results of ${counted(trials.length, "trial")}`}</summary>
-          <ul>
-            {trials.slice(0, trialsMax).map(({ name, result, detail }) => (
-              <li key={name}>
-                <b class={RESULTS[result].mark}>{RESULTS[result].words}</b>
-                {` ${name}`}
-                {detail && <span class="soft">{` (${detail})`}</span>}
-              </li>
-            ))}
-          </ul>
-          {trials.length > trialsMax && <p class="soft">{`and ${trials.length - trialsMax} more in report.json`}</p>}
+          <List items={items} look="" most={trialsMax} />
         </details>
       )}
     </div>

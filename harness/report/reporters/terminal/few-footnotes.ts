@@ -5,6 +5,7 @@
 
 import { grouped } from "../../../core/grouped.ts";
 import type { Scorecard } from "../scorecard.ts";
+import { renumbered } from "../short-scorecard.ts";
 
 /** Splits a footnote around the list of names at the end of its first sentence. */
 const AROUND_NAMES = /^((?:[^\s,.]+ ){4,}?)((?:[^\s,]+, )*[^\s,]+)(\. .*)$/;
@@ -17,15 +18,9 @@ export function withFewFootnotes(card: Scorecard): Scorecard {
     return { number: index + 1, start, names: names.split(", "), end };
   });
   const groups = [...grouped(parts, ({ start, end }) => start + end).values()];
-  const renumbered = <One extends { readonly footnote?: number | undefined }>(one: One): One => ({
-    ...one,
-    footnote: one.footnote && groups.findIndex((same) => same.some(({ number }) => number === one.footnote)) + 1,
-  });
-  return {
-    ...card,
-    rows: card.rows.map((row) => ({ ...renumbered(row), cells: row.cells.map(renumbered) })),
-    footnotes: groups.map(
-      (same) => same[0].start + [...new Set(same.flatMap(({ names }) => names))].join(", ") + same[0].end,
-    ),
-  };
+  const footnotes = groups.map(
+    (same) => same[0].start + [...new Set(same.flatMap(({ names }) => names))].join(", ") + same[0].end,
+  );
+  const numberOf = (old: number): number => groups.findIndex((same) => same.some(({ number }) => number === old)) + 1;
+  return renumbered({ ...card, footnotes }, numberOf);
 }

@@ -23,6 +23,7 @@ import {
   generatorText,
   hasRoutes,
   loadText,
+  targetsText,
   unseenIn,
   withOwnNames,
 } from "../bench-words.ts";
@@ -36,9 +37,7 @@ import { Violations } from "./bench-violations.tsx";
 export function benchPage(given: BenchReport): string {
   const report = readable(given);
   const { result, targets, thresholds, volume } = report;
-  const name = firstOfEach(targets)
-    .map(({ target }) => target)
-    .join(", ");
+  const name = targetsText(targets);
   const [first, ...sentences] = answerOf(report);
   const headline = first.slice(0, -1);
   const only = targets.length === 1 ? targets[0] : undefined;
