@@ -16,6 +16,7 @@ export function startsWithDate(text: string): boolean {
   return /^\d{4}-\d\d-\d\d/.test(text);
 }
 
+/** Whether the text starts with a date, or is a Unix time. */
 export function isDateOrTime(text: string): boolean {
   return startsWithDate(text) || WHOLE_TIME.test(text);
 }

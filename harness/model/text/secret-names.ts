@@ -20,7 +20,9 @@ export const SECRET_HEADER = /auth|token|secret|cookie|key|passw|session|signatu
 export const PUBLIC_HEADER = /^(accept.*|content-.*|user-agent|idempotency-.*|prefer|cache-control|expect)$/i;
 /** Matches the names of variables whose value is always a secret, even if it is an ordinary word. */
 export const SECRET_VARIABLE = /(pass(word|wd|phrase)?|pwd?|secret|token|salt|pepper|mnemonic|(^|_)pin)(_?\d+)?$/;
+/** Such a variable holds a secret unless its value looks like a setting. */
 export const LIKELY_SECRET_VARIABLE = /key|token|pass|auth|sign|hmac|hash|salt|cred|private|licen[cs]e|cookie|seed/;
+/** A variable of a Compose service whose value is redacted in its logs. */
 export const SECRET_OF_CONTAINER = /PASS|SECRET|TOKEN|KEY$/i;
 /** A key of the target file whose value no error message shows. */
 export const SECRET_SETTING = /^(headers|authorization|cookie|(.*_)?(secret|password))$/i;

@@ -1,5 +1,6 @@
 /** Reads the text of a statement as the store proxy records it: in lower case, with single spaces, without values. */
 
+/** Matches the clause with which a query locks the rows that it reads. */
 export const ROW_LOCK = /\bfor (no key |key )?(update|share)\b|\block in share mode\b/;
 
 /** Whether it is a query, a change, or a call in SQL. False for a Redis command. */
