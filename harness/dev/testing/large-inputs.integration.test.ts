@@ -12,7 +12,7 @@ const READERS = [
 
 test.each(READERS)("%s: a long text is read, and other huge SQL conflicts with everything", async (store, read) => {
   const found = await inSmallHeap(
-    `stores/${store}/statements`,
+    `service/stores/${store}/statements`,
     `const read = ${read};
     const insert = (values) => read("insert into documents values " + values)[0];
     const texts = ["x".repeat(12e6), "''".repeat(6e6)].map((text) => insert("('" + text + "')").writes);
@@ -32,9 +32,9 @@ test.each(READERS)("%s: a long text is read, and other huge SQL conflicts with e
 
 test("a change with ten million quotes is read, and so is an array with a long element", async () => {
   const change = `return tested.decodedChange("table a.b: INSERT: c[text]:'" + "''".repeat(1e7) + "'").after[0].text.length`;
-  expect(await inSmallHeap("stores/postgres/decoded-change", change)).toBe(1e7);
+  expect(await inSmallHeap("service/stores/postgres/decoded-change", change)).toBe(1e7);
   const array = `return tested.plainValue('{"' + "a ".repeat(6e6) + '"}', { isArray: true, moneyScale: null }).length`;
-  expect(await inSmallHeap("stores/postgres/plain-values", array)).toBe(12e6 + 4);
+  expect(await inSmallHeap("service/stores/postgres/plain-values", array)).toBe(12e6 + 4);
 });
 
 test("a reply of Redis may be deep and long", async () => {
@@ -42,7 +42,7 @@ test("a reply of Redis may be deep and long", async () => {
     const [reader, values] = [new tested.RespReader(), []];
     for (let at = 0; at < bytes.length; at += 1000) values.push(...reader.read(bytes.subarray(at, at + 1000)));
     return values.map((value) => value.equals(bytes));`;
-  expect(await inSmallHeap("stores/redis/resp", body)).toEqual([true]);
+  expect(await inSmallHeap("service/stores/redis/resp", body)).toEqual([true]);
 });
 
 test.each([
@@ -51,7 +51,9 @@ test.each([
 ])("a command that prints %s is refused", async (_, command) => {
   const body = `return tested.readCommand("${command}", { directory: ".", names: {} }, new AbortController().signal, 90_000)
     .catch(({ message }) => message)`;
-  expect(await inSmallHeap("probes/command", body)).toContain("found more than 200000 rows or 67108864 characters");
+  expect(await inSmallHeap("operations/probes/command", body)).toContain(
+    "found more than 200000 rows or 67108864 characters",
+  );
 });
 
 test.each([

@@ -44,7 +44,7 @@ async function search(hasEngine: boolean) {
     DOCKER_HOST: `unix://${named}`,
     TESTCONTAINERS_HOST_OVERRIDE: undefined,
   };
-  return { named, result: await inSmallHeap("environment/containers/testcontainers", SEARCH, env) };
+  return { named, result: await inSmallHeap("service/containers/testcontainers", SEARCH, env) };
 }
 
 describe("with DOCKER_HOST", { tags: "docker" }, () => {

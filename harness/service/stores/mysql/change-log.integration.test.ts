@@ -160,7 +160,7 @@ test("the stream ends at the limit for changed rows, within one transaction", as
   await run("create table digits select 0 as n union select 1 union select 2 union select 3 union select 4");
   await run("create table bulk (n int)");
   const rows = [..."abcdefgh"].map((alias) => `digits ${alias}`).join(", ");
-  const body = `const { MysqlSession } = await import(${moduleAt("stores/mysql/session")});
+  const body = `const { MysqlSession } = await import(${moduleAt("service/stores/mysql/session")});
     const url = ${JSON.stringify(server.url)};
     const log = await tested.openChangeLog(url, { signal: new AbortController().signal });
     const session = await MysqlSession.open(url);
@@ -168,5 +168,5 @@ test("the stream ends at the limit for changed rows, within one transaction", as
     const found = await log.read().next().then(() => "read", ({ message }) => message);
     await Promise.all([session, log].map((one) => one[Symbol.asyncDispose]()));
     return found;`;
-  expect(await inSmallHeap("stores/mysql/change-log", body)).toContain("changed rows. Raise the heap");
+  expect(await inSmallHeap("service/stores/mysql/change-log", body)).toContain("changed rows. Raise the heap");
 });

@@ -172,7 +172,7 @@ test.each([
   ["select n, null from generate_series(1, 200000) n", "changed rows. Raise the heap"],
 ])("one transaction beyond a limit is refused before it is read: %s", async (rows, words) => {
   await run("create table if not exists bulk (n int, content text)");
-  const body = `const { PostgresSession } = await import(${moduleAt("stores/postgres/session")});
+  const body = `const { PostgresSession } = await import(${moduleAt("service/stores/postgres/session")});
     const url = ${JSON.stringify(server.url)};
     const log = await tested.openChangeLog(url, { signal: new AbortController().signal, isOwnServer: false });
     const session = await PostgresSession.open(url);
@@ -180,7 +180,7 @@ test.each([
     const found = await log.read().next().then(() => "read", ({ message }) => message);
     await Promise.all([session.end(), log[Symbol.asyncDispose]()]);
     return found;`;
-  expect(await inSmallHeap("stores/postgres/change-log", body)).toContain(words);
+  expect(await inSmallHeap("service/stores/postgres/change-log", body)).toContain(words);
 });
 
 test("a truncate is one delete for each table, and a dropped table is named, but not a dropped partition", async () => {
