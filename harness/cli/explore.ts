@@ -6,13 +6,11 @@ import { resolve } from "node:path";
 import { Command } from "commander";
 import { type ExploreChoices, exploreTarget } from "../api/explore/explore-target.ts";
 import { partsAt } from "../api/target/target-parts.ts";
-import { interruption } from "../api/terminal/interruption.ts";
-import { progressOn } from "../api/terminal/progress.ts";
 import { durationMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
-import { folderPath } from "./options/options.ts";
+import { folderPath, TARGET_HELP } from "./options/options.ts";
 import { addShardOptions } from "./options/shard.ts";
-import { showVerdict } from "./output/verdict.ts";
+import { runAndShow } from "./output/verdict.ts";
 
 interface Options extends ExploreChoices {
   readonly budget?: number;
@@ -20,10 +18,7 @@ interface Options extends ExploreChoices {
 }
 
 export function exploreCommand(): Command {
-  const command = new Command("explore").argument(
-    "[target]",
-    "a target file, its folder, or a name from `idemproof list targets` (default: reference)",
-  );
+  const command = new Command("explore").argument("[target]", TARGET_HELP);
   return addShardOptions(addEnvironmentOptions(command))
     .option(
       "--budget <time>",
@@ -37,15 +32,7 @@ export function exploreCommand(): Command {
 
 async function explore(path: string | undefined, options: Options): Promise<void> {
   const parts = await partsAt(path);
-  const progress = progressOn(process.stderr);
-  const signal = interruption();
   const choices = { ...options, budgetMs: options.budget };
-  await exploreTarget(parts, choices, {
-    signal,
-    progress,
-    onJudged: (whole) => {
-      progress.end();
-      return showVerdict(whole, { json: options.json, directory: resolve(options.reportDir), isExplored: true });
-    },
-  }).finally(progress.end);
+  const showing = { json: options.json, directory: resolve(options.reportDir), isExplored: true };
+  await runAndShow((observer) => exploreTarget(parts, choices, observer), showing);
 }

@@ -5,14 +5,12 @@ import { Command } from "commander";
 import { type FuzzChoices, fuzzTarget } from "../api/fuzz/fuzz-target.ts";
 import { CONCURRENCY_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../api/run/run-size.ts";
 import { partsAt } from "../api/target/target-parts.ts";
-import { interruption } from "../api/terminal/interruption.ts";
-import { progressOn } from "../api/terminal/progress.ts";
 import { collect, several } from "../api/terminal/repeatable-options.ts";
 import { durationMs, upToMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
-import { folderPath, upTo } from "./options/options.ts";
+import { folderPath, TARGET_HELP, upTo } from "./options/options.ts";
 import { addShardOptions } from "./options/shard.ts";
-import { showVerdict } from "./output/verdict.ts";
+import { runAndShow } from "./output/verdict.ts";
 
 interface Options extends FuzzChoices {
   readonly budget?: number;
@@ -21,10 +19,7 @@ interface Options extends FuzzChoices {
 }
 
 export function fuzzCommand(): Command {
-  const command = new Command("fuzz").argument(
-    "[target]",
-    "a target file, its folder, or a name from `idemproof list targets` (default: reference)",
-  );
+  const command = new Command("fuzz").argument("[target]", TARGET_HELP);
   return addShardOptions(addEnvironmentOptions(command))
     .option("--budget <time>", "how long to search; shrinking can add a minute (default: 2m)", durationMs)
     .option("--route <text>", "test only this route, such as 'POST /orders' (repeatable)", collect)
@@ -47,15 +42,6 @@ export function fuzzCommand(): Command {
 
 async function fuzz(path: string | undefined, { budget, timeout, json, ...options }: Options): Promise<void> {
   const parts = await partsAt(path);
-  const progress = progressOn(process.stderr);
-  const signal = interruption();
   const choices = { ...options, budgetMs: budget, ...(timeout !== undefined && { timeoutMs: timeout }) };
-  await fuzzTarget(parts, choices, {
-    signal,
-    progress,
-    onJudged: (whole) => {
-      progress.end();
-      return showVerdict(whole, { json, directory: resolve(options.reportDir) });
-    },
-  }).finally(progress.end);
+  await runAndShow((observer) => fuzzTarget(parts, choices, observer), { json, directory: resolve(options.reportDir) });
 }

@@ -6,7 +6,6 @@ import { type FoundShards, findShards } from "../api/merge/find-shards.ts";
 import { mergeLoads } from "../api/merge/merge-loads.ts";
 import { mergeRuns } from "../api/merge/merge-runs.ts";
 import type { MergeChoices } from "../api/merge/output.ts";
-import { progressOn } from "../api/terminal/progress.ts";
 import { collect } from "../api/terminal/repeatable-options.ts";
 import { exitCodeOf } from "../core/exit.ts";
 import { loadMarkdown } from "../load/report/load-markdown.ts";
@@ -14,7 +13,7 @@ import { printLoad } from "./load/print-load.ts";
 import { folderPath } from "./options/options.ts";
 import { writeJobSummary } from "./output/job-summary.ts";
 import { openPage } from "./output/open-page.ts";
-import { showVerdict } from "./output/verdict.ts";
+import { runAndShow } from "./output/verdict.ts";
 
 interface Options extends MergeChoices {
   readonly json?: boolean;
@@ -47,15 +46,8 @@ async function printRuns(shards: FoundShards, options: Options): Promise<void> {
   const { json, open } = options;
   const { command, settings } = shards[0].mark;
   const isNarrowed = "--only" in settings || "--except" in settings;
-  const progress = progressOn(process.stderr);
-  const directory = resolve(options.reportDir);
-  await mergeRuns(shards, options, {
-    // This signal never aborts. A merge starts nothing, so Ctrl-C can end the process at once.
-    signal: new AbortController().signal,
-    progress,
-    onJudged: (whole) => {
-      progress.end();
-      return showVerdict(whole, { json, directory, isNarrowed, open, isExplored: command === "explore" });
-    },
-  }).finally(progress.end);
+  const showing = { json, directory: resolve(options.reportDir), isNarrowed, open, isExplored: command === "explore" };
+  // This signal never aborts. A merge starts nothing, so Ctrl-C can end the process at once.
+  const { signal } = new AbortController();
+  await runAndShow((observer) => mergeRuns(shards, options, observer), showing, signal);
 }

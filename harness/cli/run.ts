@@ -15,7 +15,7 @@ import { keepUntilStopped } from "./keep.ts";
 import { budgetOf } from "./options/budget.ts";
 import { upToMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
-import { addSizeOptions, folderPath } from "./options/options.ts";
+import { addSizeOptions, folderPath, TARGET_HELP } from "./options/options.ts";
 import { addShardOptions } from "./options/shard.ts";
 import { addUrlOptions } from "./options/url-options.ts";
 import { keylessNotice } from "./output/keyless-notice.ts";
@@ -38,10 +38,7 @@ interface Options extends RunChoices, DirectOptions {
 }
 
 export function runCommand(): Command {
-  const command = new Command("run").argument(
-    "[target]",
-    "a target file, its folder, or a name from `idemproof list targets` (default: reference)",
-  );
+  const command = new Command("run").argument("[target]", TARGET_HELP);
   addShardOptions(addEnvironmentOptions(addSizeOptions(command)))
     .option("--route <text>", "test only this route, such as 'POST /orders' (repeatable)", collect)
     .option("--against <ref>", "test what changed since this Git branch or commit, and fail only for new problems")

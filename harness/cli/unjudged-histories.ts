@@ -1,9 +1,11 @@
 /** Tells the user how to judge the recorded histories, if a command must exit before it has written its reports. */
+
 import { readdirSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ownCommand } from "../api/own-command.ts";
 import { shownPath } from "../api/reports/shown-path.ts";
 import { escaped } from "../core/escaped.ts";
+import { orElse } from "../core/or-else.ts";
 import { shellWord } from "../core/shell-word.ts";
 
 /** `zoo --seeds` and `load` keep their histories this deep in the report folder. */
@@ -38,18 +40,11 @@ function unjudgedIn(folder: string, depth: number): readonly string[] {
 
 /** Whether this command wrote the file, and not an earlier one. */
 function wasWritten(path: string): boolean {
-  try {
-    const { size, mtimeMs } = statSync(path);
-    return size > 0 && mtimeMs >= performance.timeOrigin;
-  } catch {
-    return false;
-  }
+  const facts = orElse(() => statSync(path), null);
+  return facts !== null && facts.size > 0 && facts.mtimeMs >= performance.timeOrigin;
 }
 
 function foldersIn(folder: string): readonly string[] {
-  try {
-    return readdirSync(folder, { withFileTypes: true }).flatMap((entry) => (entry.isDirectory() ? entry.name : []));
-  } catch {
-    return [];
-  }
+  const entries = orElse(() => readdirSync(folder, { withFileTypes: true }), []);
+  return entries.flatMap((entry) => (entry.isDirectory() ? entry.name : []));
 }

@@ -18,7 +18,7 @@ import { loadMarkdown } from "../../load/report/load-markdown.ts";
 import { PACES } from "../../load/report/measurement.ts";
 import { durationMs } from "../options/duration.ts";
 import { addEnvironmentOptions } from "../options/environment-options.ts";
-import { folderPath, upTo } from "../options/options.ts";
+import { folderPath, TARGET_HELP, upTo } from "../options/options.ts";
 import { addShardOptions } from "../options/shard.ts";
 import { addTrafficOptions, type TrafficOptions, withUsualContract } from "../options/traffic-options.ts";
 import { writeJobSummary } from "../output/job-summary.ts";
@@ -46,7 +46,7 @@ const LEFTOVERS_MS = 2_000;
 export function loadCommand(): Command {
   const { mix, timeoutMs, latenessMs } = DEFAULTS;
   const command = new Command("load")
-    .argument("[target]", "a target file, its folder, or a name from `idemproof list targets` (default: reference)")
+    .argument("[target]", TARGET_HELP)
     .option(
       "--rate <number>",
       "operations or journeys per second (default: search for the highest rate, unless --rate-limit or --max-objects is set)",

@@ -1,10 +1,13 @@
 /**
  * Ends a command that judges the parts of a target: sets one exit code, and prints one report whose last line shows it.
  */
+
 import { join } from "node:path";
 import { PAGE } from "../../api/reports/save-reports.ts";
+import type { Observer } from "../../api/run/run-parts.ts";
 import { excerptsOfWhole, jsonOfParts, type WholeRun } from "../../api/run/whole-run.ts";
-import { expectSignal } from "../../api/terminal/interruption.ts";
+import { expectSignal, interruption } from "../../api/terminal/interruption.ts";
+import { progressOn } from "../../api/terminal/progress.ts";
 import { exitCodeOf, exitCodes } from "../../core/exit.ts";
 import { isIdleShard } from "../../report/parts/shard-report.ts";
 import { markdownSummary } from "../../report/reporters/markdown/markdown.ts";
@@ -17,6 +20,20 @@ import { annotate, type Printing, readableReport, terminalOptions } from "./run-
 interface Showing extends Pick<Printing, "json" | "directory" | "isNarrowed" | "notice"> {
   readonly isExplored?: boolean;
   readonly open?: boolean | undefined;
+}
+
+/** Shows the progress of `work`, and then its verdict. The default signal aborts at Ctrl-C. */
+export async function runAndShow(
+  work: (observer: Observer) => Promise<WholeRun>,
+  showing: Showing,
+  signal = interruption(),
+): Promise<void> {
+  const progress = progressOn(process.stderr);
+  const onJudged = (whole: WholeRun): Promise<void> => {
+    progress.end();
+    return showVerdict(whole, showing);
+  };
+  await work({ signal, progress, onJudged }).finally(progress.end);
 }
 
 /** Prints the verdict, and sets the exit code. */
