@@ -5,6 +5,7 @@ import type { Written } from "../../http/samples/sample.ts";
 import { TEST_SECRET } from "../../http/samples/test-values.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { withStart } from "../operations/trial.ts";
 import { BROKER } from "../project/databases/kafka-broker.ts";
 import { makingIn } from "../project/databases/scratch-copy.ts";
 import { readmeSqlCommand, SQL_CLIENTS, sqlFilesCommand } from "../project/databases/sql-files.ts";
@@ -21,9 +22,13 @@ import type { Service } from "../start/service.ts";
 import { type Change, namesMissingTable, outputOf } from "./lead.ts";
 import { errorsOf, namesVariable } from "./named-cause.ts";
 
-export interface Retraction extends Change {
+interface Retraction {
   /** The guess that is reverted: a variable name, or a key of `start`. */
   readonly subject: string;
+  readonly title: string;
+  readonly start: Written;
+  /** Tells the user what changed in the file, and why. */
+  readonly note: string;
 }
 
 const STEPS = [
@@ -36,7 +41,7 @@ const NO_FILE = /cannot find module|no such file|ERR_UNSUPPORTED_DIR_IMPORT/i;
 const COMPILER = /(?<=^|&& )(?:npx |[./]*node_modules\/\.bin\/)tsc(?: [^&|;]*[^&|; ])?(?= &&|$)/;
 const DOWNLOADS = /^.*test -d node_modules \|\| [^&]*[^& ](?: && npx prisma generate)?/;
 
-export function retractions(failure: Failure, given: Given, service: Service): readonly Retraction[] {
+export function retractions(failure: Failure, given: Given, service: Service) {
   if (failure.step === "install" && !isProposed(given, ["install"], service.steps["install"])) return [];
   const finders =
     failure.step === "install"
@@ -52,7 +57,9 @@ export function retractions(failure: Failure, given: Given, service: Service): r
             withOwnMigration,
             withOtherCommands,
           ];
-  return finders.flatMap((find) => find(failure, given, service));
+  return finders
+    .flatMap((find) => find(failure, given, service))
+    .map((one) => ({ subject: one.subject, ...noted(given, one) }));
 }
 
 /**
@@ -70,7 +77,7 @@ function withOutsideKeys(failure: Failure, given: Given, { variables }: Service)
   const env = { ...mapIn(start, ["env"]), ...Object.fromEntries(names.map((name) => [name, TEST_SECRET])) };
   const title = `a made-up ${names.join(", ")}`;
   const note = `the service needs a value of ${names.join(", ")}, so it may call a third party where no sandbox runs`;
-  return [{ subject: "outside keys", title, given: noted(given, { ...start, env }, note) }];
+  return [{ subject: "outside keys", title, start: { ...start, env }, note }];
 }
 
 function withoutVariables(failure: Failure, given: Given, service: Service): readonly Retraction[] {
@@ -82,7 +89,7 @@ function withoutVariables(failure: Failure, given: Given, service: Service): rea
     .map(({ name }) => {
       const { [name]: _, ...env } = mapIn(start, ["env"]);
       const note = `the service failed with the value that init chose for ${name}, so the file does not set it`;
-      return { subject: name, title: `without ${name}`, given: noted(given, { ...start, env }, note) };
+      return { subject: name, title: `without ${name}`, start: { ...start, env }, note };
     });
 }
 
@@ -127,9 +134,7 @@ function withoutEngine(failure: Failure, given: Given, { steps, project }: Servi
   // Point Prisma to a dummy engine. It only checks that the file exists.
   const install = `export PRISMA_SCHEMA_ENGINE_BINARY=/usr/bin/false; ${start["install"]}`;
   const note = "Prisma could not download its engine for migrations, so the file does without it";
-  return [
-    { subject: "install", title: "without Prisma's engine", given: noted(given, { ...start, install, migrate }, note) },
-  ];
+  return [{ subject: "install", title: "without Prisma's engine", start: { ...start, install, migrate }, note }];
 }
 
 /** Skips `prisma generate`. An earlier install may have generated the client, or the service may not need it. */
@@ -142,7 +147,7 @@ function withoutGenerate(failure: Failure, given: Given, { steps, project }: Ser
   const ofFiles = isOurs ? sqlFilesCommand(project.files, sqlKindOf(project.stack?.libraries ?? "")) : undefined;
   const next = { ...start, install, ...(ofFiles !== undefined && { migrate: ofFiles }) };
   const note = "`npx prisma generate` failed, so the file does without it";
-  return [{ subject: "install", title: "without `prisma generate`", given: noted(given, next, note) }];
+  return [{ subject: "install", title: "without `prisma generate`", start: next, note }];
 }
 
 /** Accepts exit code 2 from `tsc`, which means that it found type errors but still wrote its output. */
@@ -152,13 +157,7 @@ function withTypeErrors(failure: Failure, given: Given): readonly Retraction[] {
   const isCompiled = /error TS\d+/.test(outputOf(failure)) && failure.exitCode === 2 && install !== start["install"];
   if (!isCompiled) return [];
   const note = "the project has type errors, so start.install goes on after them";
-  return [
-    {
-      subject: "install",
-      title: "the build in spite of its type errors",
-      given: noted(given, { ...start, install }, note),
-    },
-  ];
+  return [{ subject: "install", title: "the build in spite of its type errors", start: { ...start, install }, note }];
 }
 
 /**
@@ -170,8 +169,7 @@ function withoutBuild(_: Failure, given: Given, service: Service): readonly Retr
   const [install] = DOWNLOADS.exec(String(start["install"])) ?? [];
   const isBuilt = install !== undefined && install !== start["install"] && start["beside"] === undefined;
   if (!isBuilt) return [];
-  const unbuilt = { ...given, place: { ...given.place, start: { ...start, install } } };
-  return otherCommands(unbuilt, service, "the build failed")
+  return otherCommands(withStart(given, { install }), service, "the build failed")
     .filter(({ command }) => /\.[cm]?ts\b/.test(command))
     .map((one) => ({ ...one, subject: "install" }));
 }
@@ -181,7 +179,7 @@ function withoutInstall(failure: Failure, given: Given, { plain }: Service): rea
   if (plain === undefined) return [];
   const { install, ...start } = mapIn(given.place, ["start"]);
   const note = `\`${install}\` failed, so the file has no start.install. Check that the command runs your current code${errorIn(failure)}`;
-  return [{ subject: "install", title: "without start.install", given: noted(given, start, note) }];
+  return [{ subject: "install", title: "without start.install", start, note }];
 }
 
 /** Drops the guessed migration if the user's own start command creates the tables too. */
@@ -194,7 +192,7 @@ function withOwnMigration(failure: Failure, given: Given, { steps, plain }: Serv
     [isProposed(given, ["prepare"], steps["prepare"]) ? "seed" : "prepare"]: prepare,
   };
   const note = "the command creates the tables by itself, so the file has no start.migrate";
-  return [{ subject: "migrate", title: "without the migration", given: noted(given, { ...data, ...rest }, note) }];
+  return [{ subject: "migrate", title: "without the migration", start: { ...data, ...rest }, note }];
 }
 
 /** Creates a missing schema. A project's database container often creates schemas before any migration runs. */
@@ -210,9 +208,7 @@ function withSchemas(failure: Failure, given: Given, { steps, project: { files }
   const creating = `echo '${names.map((name) => `create schema if not exists "${name}"`).join("; ")}' | ${SQL_CLIENTS.postgres}`;
   const migrate = [creating, start["migrate"] ?? []].flat().join(" && ");
   const note = `the schema ${missing} was missing, so start.migrate creates it`;
-  return [
-    { subject: "schemas", title: `creating the schema ${missing}`, given: noted(given, { ...start, migrate }, note) },
-  ];
+  return [{ subject: "schemas", title: `creating the schema ${missing}`, start: { ...start, migrate }, note }];
 }
 
 /**
@@ -236,11 +232,7 @@ function withSqlFiles(failure: Failure, given: Given, service: Service): readonl
   if (migrate === undefined || migrate === start["migrate"] || !isUsed || blockNotes(given).length > 0) return [];
   const note = `${hasFailed ? `\`${start["migrate"]}\` failed` : isLate ? "the service created no tables" : "the service failed without a migration"}, so start.migrate runs ${source}`;
   return [
-    {
-      subject: "migrate",
-      title: ofFiles ? "the project's files of SQL" : source,
-      given: noted(given, { ...start, migrate }, note),
-    },
+    { subject: "migrate", title: ofFiles ? "the project's files of SQL" : source, start: { ...start, migrate }, note },
   ];
 }
 
@@ -258,7 +250,7 @@ function withoutStep(failure: Failure, given: Given, { steps }: Service): readon
   if (making !== undefined && making !== step && blockNotes(given).length === 0) {
     const failed = String(step).replace(`${making} && `, "");
     const note = `\`${failed}\` failed, so start.migrate only copies the project. ${advice}${errorIn(failure)}`;
-    return [{ subject, title, given: noted(given, { ...rest, migrate: making }, note) }];
+    return [{ subject, title, start: { ...rest, migrate: making }, note }];
   }
   // If the migration is dropped, `prepare` must move to `seed`, because the tables then exist only after the service
   // has started.
@@ -268,17 +260,8 @@ function withoutStep(failure: Failure, given: Given, { steps }: Service): readon
   const joinsBroker = subject === "seed" && mapIn(rest, ["beside"])[BROKER] !== undefined;
   if (isNeeded || joinsBroker || blockNotes(given).length > 0) return [];
   const start = isLate ? { ...unprepared, seed: prepare } : rest;
-  return [
-    {
-      subject,
-      title,
-      given: noted(
-        given,
-        start,
-        `\`${step}\` failed, so the file has no start.${subject}. ${advice}${errorIn(failure)}`,
-      ),
-    },
-  ];
+  const note = `\`${step}\` failed, so the file has no start.${subject}. ${advice}${errorIn(failure)}`;
+  return [{ subject, title, start, note }];
 }
 
 /** Returns a sentence that quotes the log line most likely to explain a failed step. */
@@ -317,11 +300,8 @@ export function otherCommands(given: Given, { steps, project }: Service, why: st
     subject: "command",
     command: other,
     title: `\`${other}\``,
-    given: noted(
-      given,
-      { ...start, command: whole.replace(command, () => other) },
-      `${why}, so start.command is another command of the project`,
-    ),
+    start: { ...start, command: whole.replace(command, () => other) },
+    note: `${why}, so start.command is another command of the project`,
   }));
 }
 
@@ -333,6 +313,7 @@ export function isProposed({ place, own }: Given, path: readonly string[], propo
   return proposed !== undefined && plain === proposed && valueIn(own, at) === undefined;
 }
 
-export function noted(given: Given, start: Written, note: string): Given {
-  return { ...given, place: { ...given.place, start }, notes: [...(given.notes ?? []), note] };
+/** The change that replaces `start`, and explains that in a note. */
+export function noted(given: Given, { title, start, note }: Omit<Retraction, "subject">): Change {
+  return { title, given: { ...given, place: { ...given.place, start }, notes: [...(given.notes ?? []), note] } };
 }

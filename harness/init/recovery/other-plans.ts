@@ -69,7 +69,8 @@ export function lastLeads(failure: Failure, given: Given, service: Service): rea
   if (!mayChange(failure, given) || !namesCommand(failure) || wantsOtherStore(failure)) return [];
   const why = `\`${service.project.stack?.command}\` gave no working service`;
   // Skips commands that run build output, which may be outdated.
-  const changes = otherCommands(given, service, why).filter(({ command }) => !/\b(dist|build|out|lib)\//.test(command));
+  const others = otherCommands(given, service, why).filter(({ command }) => !/\b(dist|build|out|lib)\//.test(command));
+  const changes = others.slice(0, COMMANDS_MAX).map((one) => noted(given, one));
   const isUnsolved = (next: Failure) =>
     !wantsOtherStore(next) &&
     (namesCommand(next) ||
@@ -79,7 +80,7 @@ export function lastLeads(failure: Failure, given: Given, service: Service): rea
     takenPortIn(outputOf(next)) === undefined &&
     (isStopped(next) || next.service?.at === "start");
   return [
-    ...(changes.length === 0 ? [] : [{ subject: "command", changes: changes.slice(0, COMMANDS_MAX), isUnsolved }]),
+    ...(changes.length === 0 ? [] : [{ subject: "command", changes, isUnsolved }]),
     ...lead("program", isTool, () => otherPrograms(given, service))(failure),
   ];
 }
@@ -103,7 +104,7 @@ function otherPrograms(given: Given, { steps, project }: Service): readonly Chan
       command: String(start["command"]).replace(first.command, () => command),
     };
     const note = `${first.path} ended without serving, so start.install builds ${path}`;
-    return { title: `the main package ${path}`, given: noted(given, next, note) };
+    return noted(given, { title: `the main package ${path}`, start: next, note });
   });
 }
 
@@ -187,7 +188,7 @@ function inScratch(failure: Failure, given: Given, { project, steps }: Service):
 function inProject(given: Given): readonly Change[] {
   const start = withoutRaisedLimit(mapIn(given.place, ["start"]));
   const note = "the service did not start in a copy with a higher rate limit, so raise that limit for the test";
-  return start === null ? [] : [{ title: "the project's own folder", given: noted(given, start, note) }];
+  return start === null ? [] : [noted(given, { title: "the project's own folder", start, note })];
 }
 
 function inBuild(given: Given, service: Service): readonly Change[] {
@@ -212,10 +213,10 @@ function withSubcommands(text: string, given: Given, { steps }: Service): readon
   if (!isProposed(given, ["command"], steps["command"])) return [];
   const words = (text.slice(text.search(USAGE)).match(/[\w:-]+/g) ?? []).filter(isSubcommand);
   const listed = ranked([...new Set(words)], (word) => Number(!new RegExp(`^\\s+${word}\\b`, "m").test(text)));
-  return listed.slice(0, COMMANDS_MAX).map((word) => ({
-    title: `its command \`${word}\``,
-    given: noted(given, { ...start, command: `${start["command"]} ${word}` }, `the program serves with \`${word}\``),
-  }));
+  return listed.slice(0, COMMANDS_MAX).map((word) => {
+    const next = { ...start, command: `${start["command"]} ${word}` };
+    return noted(given, { title: `its command \`${word}\``, start: next, note: `the program serves with \`${word}\`` });
+  });
 }
 
 /**
@@ -234,6 +235,6 @@ function withoutSwitches(given: Given, { variables }: Service): readonly Change[
       const once = `(export ${name}=${value}; ${start["command"]})`;
       const prepare = [once, start["prepare"]].filter(Boolean).join(" && ");
       const note = `with ${name}=${value} the program ends by itself, so only start.prepare has that switch`;
-      return { title: `${name} only in start.prepare`, given: noted(given, { ...start, prepare, env }, note) };
+      return noted(given, { title: `${name} only in start.prepare`, start: { ...start, prepare, env }, note });
     });
 }
