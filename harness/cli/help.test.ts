@@ -19,9 +19,8 @@ test("--help and --version need only a few of our files and commander", async ()
     ..."cli/main cli/program cli/commands core/exit api/package core/bug core/escaped core/fail core/user-paths".split(
       " ",
     ),
-    ..."terminal/interruption terminal/interruption-rules terminal/watchdog runner/wind-down core/user-paths".split(
-      " ",
-    ),
+    ..."api/terminal/interruption api/terminal/interruption-rules api/terminal/watchdog".split(" "),
+    "operations/run/wind-down",
   ];
   const files = names.map((name) => `dist/harness/${name}.js`);
   for (const file of ["package.json", ...files]) await cp(join(PROJECT, file), join(directory, file));
