@@ -42,9 +42,9 @@ export async function finish(found: FinishedRun, observer: PartObserver): Promis
   return finished;
 }
 
-function asInterrupted(finished: FinishedRun): FinishedRun {
-  const report = withoutPass(finished.report);
-  return report === finished.report ? finished : { ...finished, report, result: resultOf(report) };
+export function asInterrupted<Run extends Pick<FinishedRun, "report" | "result">>(run: Run): Run {
+  const report = withoutPass(run.report);
+  return report === run.report ? run : { ...run, report, result: resultOf(report) };
 }
 
 async function save({ report, judgement, directory }: FinishedRun): Promise<void> {

@@ -4,10 +4,9 @@ import { join } from "node:path";
 import { crashed, outliveCrash } from "../../core/bug.ts";
 import { emptyOf, ReportDirectory, RUN_FILES } from "../../history/report-directory.ts";
 import type { Progress } from "../../model/run/progress.ts";
-import { resultOf } from "../../report/reporters/failures/known-text.ts";
-import { withoutPass } from "../../report/without-pass.ts";
 import { saveThenShow } from "../reports/save-then-show.ts";
 import type { FinishedRun, PartObserver } from "./finished-run.ts";
+import { asInterrupted } from "./finished-run.ts";
 import { type PartPlace, saveWhole, type WholeRun, wholeOf } from "./whole-run.ts";
 
 /** The callbacks and signal that the command line or the API passes to a run. */
@@ -93,11 +92,6 @@ async function conclude(found: WholeRun, directory: string, { signal, onJudged }
   });
   await onJudged?.(whole);
   return whole;
-}
-
-function asInterrupted(whole: WholeRun): WholeRun {
-  const report = withoutPass(whole.report);
-  return report === whole.report ? whole : { ...whole, report, result: resultOf(report) };
 }
 
 export function prefixed(words: string, progress: Progress): Progress {

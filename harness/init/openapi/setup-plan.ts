@@ -3,6 +3,7 @@
  * `/payments/{id}/capture`, or a `payment_id` in a body. If a step needs other resources, earlier steps create them.
  */
 import { stepsOf } from "../../core/json.ts";
+import { onceFor } from "../../core/once-for.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { isLikelyKey } from "../../http/samples/key-place.ts";
 import { isLasting } from "../../http/samples/lasting-resources.ts";
@@ -58,11 +59,6 @@ interface Maker {
   readonly idName: string | null;
 }
 
-/**
- * Caches the operations that create resources. A document can have thousands of operations, and each needs this list.
- */
-const makersOf = new WeakMap<readonly Write[], readonly Maker[]>();
-
 /** Returns null if no other operation creates an object that this one needs. */
 export function withSetup(write: Write, body: string, options: PlanOptions): Sample | null {
   const steps = new Map<string, Written>();
@@ -115,19 +111,18 @@ function supplied(write: Write, body: string, outer: Plan, known: ReadonlyMap<st
   return requestFor(write, filled, values, plan.mayInvent);
 }
 
-function makersIn(writes: readonly Write[]): readonly Maker[] {
-  const makers =
-    makersOf.get(writes) ??
-    writes
-      .filter((write) => !isDestructive(write) && !onlyReads(write))
-      .map((write) => ({
-        write,
-        shape: shapeOf(write.path),
-        idName: write.method === "POST" && !write.path.includes("{") ? `_${thingIn(write.path)}_id` : null,
-      }));
-  makersOf.set(writes, makers);
-  return makers;
-}
+/**
+ * Caches the operations that create resources. A document can have thousands of operations, and each needs this list.
+ */
+const makersIn = onceFor((writes: readonly Write[]): readonly Maker[] =>
+  writes
+    .filter((write) => !isDestructive(write) && !onlyReads(write))
+    .map((write) => ({
+      write,
+      shape: shapeOf(write.path),
+      idName: write.method === "POST" && !write.path.includes("{") ? `_${thingIn(write.path)}_id` : null,
+    })),
+);
 
 /** Adds the step that creates the object to the plan, and returns the placeholder `${name}` for its id. */
 function made(name: string, maker: Write, wanted: string, plan: Plan): string {

@@ -165,9 +165,16 @@ export function isMarkedReplay(contract: Contract, responded: RecordedResponse):
 
 /** Returns the attempt whose successful response arrived first, or null. */
 export function firstSuccess(history: History, attempts: readonly Recorded[]): RecordedResponse | null {
+  return firstCompleted(attempts, (one) => isSuccess(history, one));
+}
+
+export function firstCompleted(
+  attempts: readonly Recorded[],
+  isWanted: (recorded: Recorded) => recorded is RecordedResponse,
+): RecordedResponse | null {
   let first: RecordedResponse | null = null;
-  for (const recorded of attempts) {
-    if (isSuccess(history, recorded) && (first === null || recorded.completedAt < first.completedAt)) first = recorded;
+  for (const one of attempts) {
+    if (isWanted(one) && (first === null || one.completedAt < first.completedAt)) first = one;
   }
   return first;
 }

@@ -1,4 +1,5 @@
 /** Looks for a text in the rows of a table. The versions of a large table share one index. */
+import { onceFor } from "../../core/once-for.ts";
 import { isLargeCell } from "./large-cells.ts";
 import { firstOf, hashOf, type Leaf, leavesOf, type Rows } from "./layered-rows.ts";
 import type { Row } from "./store-state.ts";
@@ -16,7 +17,6 @@ interface Page {
 }
 
 const indexes = new WeakMap<Rows, TextIndex>();
-const leafTexts = new WeakMap<Leaf, string>();
 
 /**
  * Whether the text occurs in the JSON form of a row's id or values. A text in quotes therefore matches only whole
@@ -80,11 +80,7 @@ class TextIndex {
   }
 }
 
-function leafText(leaf: Leaf): string {
-  const text = leafTexts.get(leaf) ?? [...leaf].map(([id, { row }]) => (row ? textOf(id, row) : "")).join();
-  leafTexts.set(leaf, text);
-  return text;
-}
+const leafText = onceFor((leaf: Leaf): string => [...leaf].map(([id, { row }]) => (row ? textOf(id, row) : "")).join());
 
 function textOf(id: string, row: Row = {}): string {
   return JSON.stringify([id, ...Object.values(row).filter((cell) => !isLargeCell(cell))]);

@@ -5,6 +5,7 @@
 
 import { fieldIn, isPattern, withField } from "../../core/field.ts";
 import { parseJson, pointerTo } from "../../core/json.ts";
+import { onceFor } from "../../core/once-for.ts";
 import { inLayout, withValue } from "../../core/payload-text.ts";
 import type { Contract } from "./contract.ts";
 import { withInvalidLastItem } from "./invalid-item.ts";
@@ -133,21 +134,11 @@ function fieldsWithoutReference(operation: TargetOperation): readonly string[] {
   );
 }
 
-/** Caches the serialised body of each operation, because a benchmark sends thousands of requests per second. */
-const plainTexts = new WeakMap<TargetOperation, string>();
-
-/** Returns the default body from the target file as text. */
-export function plainText(operation: TargetOperation): string {
-  const { body } = operation.request;
+/** Returns the default body from the target file as text. Cached, because a benchmark asks for every request. */
+export const plainText = onceFor(({ request: { body } }: TargetOperation): string => {
   if (body === undefined) return "";
-  if (typeof body === "string") return body;
-  let text = plainTexts.get(operation);
-  if (text === undefined) {
-    text = JSON.stringify(body);
-    plainTexts.set(operation, text);
-  }
-  return text;
-}
+  return typeof body === "string" ? body : JSON.stringify(body);
+});
 
 /** Parses the default body. Returns null if it is not a JSON object. */
 function plainBody(operation: TargetOperation): JsonObject | null {

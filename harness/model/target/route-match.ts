@@ -66,6 +66,6 @@ export function differInPrefix(one: string, other: string): boolean {
   return method === otherMethod && (path.endsWith(otherPath) || otherPath.endsWith(path));
 }
 
-function segmentsOf(path: string): readonly string[] {
+export function segmentsOf(path: string): readonly string[] {
   return path.split("/").filter(Boolean);
 }

@@ -4,6 +4,7 @@
  * So the handler is the only source line that a report can show.
  */
 import type { SourceLine } from "../../core/source-line.ts";
+import { segmentsOf } from "../../model/target/route-match.ts";
 
 interface Text {
   readonly path: string;
@@ -97,8 +98,4 @@ function fitOf({ methods, segments }: Handler, method: string, sent: readonly st
   const { length: words } = segments.filter((one) => !one.includes("{"));
   if (skipped > 0 && (words === 0 || sent.slice(0, skipped).some((one) => one.startsWith(":")))) return 0;
   return 1 + segments.length + words / (sent.length + 1);
-}
-
-function segmentsOf(path: string): readonly string[] {
-  return path.split("/").filter(Boolean);
 }

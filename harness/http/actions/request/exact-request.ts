@@ -1,6 +1,7 @@
 /** A request that is sent byte for byte as it was recorded, and copies of it with one thing changed. */
 import { setImmediate } from "node:timers/promises";
 import { grouped } from "../../../core/grouped.ts";
+import { onceFor } from "../../../core/once-for.ts";
 import { bodyFields, fieldText, formFields } from "../../../model/client/request-fields.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { isWhole, type Outline, piecesOf } from "./body-outline.ts";
@@ -15,8 +16,6 @@ const PIECE = { bytes: 128 * 1024, overlap: 4 * 1024 };
 const PART = /; name="([^"]+)"(?:; filename="([^"]*)"|\r\n\r\n(.*)\r\n)/g;
 
 type Pairs = readonly (readonly [name: string, value: string])[];
-
-const knownFields = new WeakMap<HttpRequest, ReadonlyMap<string, string>>();
 
 export function pairsOf(rawHeaders: readonly string[]): Pairs {
   return rawHeaders.flatMap((name, index) => (index % 2 === 0 ? [[name, rawHeaders[index + 1] ?? ""] as const] : []));
@@ -54,11 +53,7 @@ export function wholeBodyOf(request: HttpRequest, encoding: BufferEncoding = "ut
 }
 
 /** The fields of a request's query and body, by JSON pointer. */
-export function fieldsOf(request: HttpRequest): ReadonlyMap<string, string> {
-  const fields = knownFields.get(request) ?? fieldsIn(request);
-  knownFields.set(request, fields);
-  return fields;
-}
+export const fieldsOf = onceFor(fieldsIn);
 
 function fieldsIn(request: HttpRequest): ReadonlyMap<string, string> {
   const [body, type = ""] = [bodyTextOf(request), request.headers["content-type"]];

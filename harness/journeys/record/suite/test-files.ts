@@ -1,7 +1,7 @@
-import { type Dirent, readdirSync, readFileSync, statSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { orElse } from "../../../core/or-else.ts";
 import type { Target } from "../../../model/target/target.ts";
+import { entriesOf } from "../../../service/machine/files.ts";
 import type { SourceFile } from "../../../service/source/project-files.ts";
 
 const SKIPPED = /^(\..*|node_modules|v?env|site-packages|vendor|dist|build|coverage|htmlcov|__pycache__|logs?|te?mp)$/;
@@ -23,7 +23,7 @@ export function projectOf({ directory, file }: Pick<Target, "directory" | "file"
 export function testFilesIn(project: string): readonly SourceFile[] {
   const [folders, files] = [[""], [] as SourceFile[]];
   for (const folder of folders)
-    for (const entry of entriesIn(join(project, folder))) {
+    for (const entry of entriesOf(join(project, folder))) {
       const path = join(folder, entry.name);
       if (entry.isDirectory() && !SKIPPED.test(entry.name) && folders.length < FOLDERS_MAX) folders.push(path);
       if (entry.isFile() && OF_TESTS.test(path) && !WRITTEN.test(path))
@@ -34,11 +34,6 @@ export function testFilesIn(project: string): readonly SourceFile[] {
 
 export function usesInProcessClient(files: readonly SourceFile[]): boolean {
   return files.some(({ text }) => IN_PROCESS.test(text));
-}
-
-function entriesIn(folder: string): readonly Dirent[] {
-  // The folder belongs to another user, so the suite cannot read it either.
-  return orElse(() => readdirSync(folder, { withFileTypes: true }), []);
 }
 
 function textAt(path: string): string {

@@ -3,6 +3,7 @@
  * checks, and compares the results with those under `neutral`, which promises nothing.
  */
 
+import { byRanks } from "../../../core/by-ranks.ts";
 import { firstOfEach } from "../../../core/grouped.ts";
 import { ietf07 } from "../../../model/contracts/ietf-07.ts";
 import { contracts } from "../../../model/contracts/list.ts";
@@ -111,8 +112,7 @@ function fits({ kept, differences }: Standing): boolean {
 }
 
 function byFit(one: Standing, other: Standing): number {
-  const [ours, theirs] = [distancesOf(one), distancesOf(other)];
-  return ours.map((distance, index) => distance - (theirs[index] ?? 0)).find((gap) => gap !== 0) ?? 0;
+  return byRanks(distancesOf(one), distancesOf(other));
 }
 
 /** The sort criteria, most important first. In a tie, the order of the list of contracts decides. */

@@ -11,6 +11,7 @@ import {
   violation,
 } from "../../../model/run/invariant.ts";
 import {
+  firstCompleted,
   firstSuccess,
   isConflict,
   isConflictOrMismatch,
@@ -328,17 +329,6 @@ function asksTheSame(contract: Contract, one: Recorded, other: Recorded): boolea
 
 function isEqual(contract: Contract, error: RecordedResponse, later: RecordedResponse): boolean {
   return difference(error.outcome, later.outcome, contract, []) === null;
-}
-
-function firstCompleted(
-  attempts: readonly Recorded[],
-  isWanted: (recorded: Recorded) => recorded is RecordedResponse,
-): RecordedResponse | null {
-  let first: RecordedResponse | null = null;
-  for (const one of attempts) {
-    if (isWanted(one) && (first === null || one.completedAt < first.completedAt)) first = one;
-  }
-  return first;
 }
 
 function accuse(contract: Contract, { error, expected }: Trial, broken: RecordedResponse): Violation {

@@ -60,6 +60,6 @@ export function triggerOf(incident: Incident, shown: readonly Recorded[], faults
   return others.some((other) => overlap(first, other)) || overlapsAny(shown) ? "concurrent" : "plain";
 }
 
-function overlapsAny(shown: readonly Recorded[]): boolean {
+export function overlapsAny(shown: readonly Recorded[]): boolean {
   return shown.some((one) => shown.some((other) => overlap(one, other)));
 }

@@ -3,10 +3,10 @@ import { counted } from "../../../../core/counted.ts";
 import { hasSucceeded } from "../../../../model/run/responses.ts";
 import type { RelatedEntry } from "../../../judge/ledger/related-entries.ts";
 import { symptomOf } from "../../failures/keyless-symptom.ts";
-import { overlap } from "../attempts.ts";
 import type { Incident } from "../incident.ts";
 import { blindGuardOf } from "../key-steps.ts";
 import { fitsOneTransaction, readsWithoutLock } from "../preconditions.ts";
+import { overlapsAny } from "../proof.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { quoted } from "../statements.ts";
 import { evidenceOf, isInOneDatabase, isSequence, trialsOf, wrongMeasures } from "./related.ts";
@@ -189,7 +189,7 @@ function byOverlap(harm: "twice" | "lost"): (incident: Incident) => Evidence | n
     const sequences = group.filter((one) => isSequence(one) && one.trial.sent.length > 1);
     if (entry === undefined || !hasHarm(entry) || sequences.length === 0 || sequences.some(hasHarm)) return null;
     const isPlainRace = (one: RelatedEntry): boolean => !isSequence(one) && !one.trial.fault && hasHarm(one);
-    if (!isPlainRace(entry) && !(hasOverlap(entry) && group.some(isPlainRace))) return null;
+    if (!isPlainRace(entry) && !(overlapsAny(entry.use.attempts) && group.some(isPlainRace))) return null;
     return evidenceOf(incident, "It needs overlap, and no fault. One after another, they did not show it.");
   };
 }
@@ -199,11 +199,7 @@ function faultedAlone(incident: Incident): RelatedEntry | undefined {
   const { entry, group } = trialsOf(incident);
   if (entry?.trial.fault === undefined) return undefined;
   const failureOf = ({ trial, harms }: RelatedEntry): string => JSON.stringify([trial.fault, harms]);
-  return [entry, ...group].find((one) => failureOf(one) === failureOf(entry) && !hasOverlap(one));
-}
-
-function hasOverlap({ use: { attempts } }: RelatedEntry): boolean {
-  return attempts.some((one) => attempts.some((other) => overlap(one, other)));
+  return [entry, ...group].find((one) => failureOf(one) === failureOf(entry) && !overlapsAny(one.use.attempts));
 }
 
 function faultFact({ trial }: RelatedEntry): string {
