@@ -1,4 +1,4 @@
-/** Tries one draft: it must exit with 1, and with 0 when it sends its requests as the clean play did. */
+/** Tries one draft: it must exit with 1, and with 0 when it sends its requests as the baseline did. */
 import { isRace, type ScriptDraft } from "../../report/scripts/draft.ts";
 import { scriptOf } from "../../report/scripts/script-text.ts";
 import { runScript, type ScriptEnd } from "./script-process.ts";

@@ -145,7 +145,7 @@ function draftsFor(failed: FailedTrial, script: TrialScript): readonly ScriptDra
   ];
 }
 
-/** False if a clean play had written each harmed table before its jobs began. */
+/** False if a baseline had written each harmed table before its jobs began. */
 function mayBeOfJob({ group, trial, wrong }: FailedTrial): boolean {
   const { changes, beforeJobs } = assessmentsOf(group).get(trial)?.clean.end ?? {};
   const ofHarm = (all: typeof changes) =>
@@ -156,7 +156,7 @@ function mayBeOfJob({ group, trial, wrong }: FailedTrial): boolean {
 }
 
 /**
- * A repaired service handles a race as it handles those requests in turn, so that is the most telling clean play.
+ * A repaired service handles a race as it handles those requests in turn, so that is the most telling baseline.
  * If even that repeats the work, each request is sent once. A request that reuses a key is left out.
  */
 function cleanStepsOf(

@@ -38,8 +38,8 @@ export function playsFor(group: RouteGroup, trial: RouteTrial): readonly RouteTr
   const hasWaited = !isAboutTime && (trial.end.agedMs !== undefined || trial.end.isSecondPlay);
   const isInTime = ({ agedMs, hasOutlastedKeys }: RouteTrial["end"]): boolean =>
     (hasWaited || !agedMs) && (!hasOutlastedKeys || trial.fault !== undefined);
-  const cleanPlays = group.trials.filter(({ kind, story }) => kind === "clean" && story === trial.story);
-  return cleanPlays.filter(({ sent, end }) => isInTime(end) && wanted.has(JSON.stringify(sent)));
+  const baselines = group.trials.filter(({ kind, story }) => kind === "clean" && story === trial.story);
+  return baselines.filter(({ sent, end }) => isInTime(end) && wanted.has(JSON.stringify(sent)));
 }
 
 /** Whether the baseline accepts each request that succeeded in the trial, and none that was only refused. */

@@ -17,9 +17,9 @@ import { calmEnvironment, type StartOptions, untilStarted } from "../calm-enviro
 import { PLAIN_TIMEOUT_MS } from "../ready-target.ts";
 import { Sender } from "../sender/sender.ts";
 import { directTransport, numbered, type Transport } from "../traffic/transport.ts";
-import { CleanPlays, type Stop } from "./clean-plays.ts";
 import { isRead, type Journey, lacksSecret } from "./journey.ts";
 import { type RecordedJourney, recordTwice } from "./record-twice.ts";
+import { StepBaselines, type Stop } from "./step-baselines.ts";
 import { SumReader, withoutMocks } from "./sum-reader.ts";
 import { SumRoles } from "./sum-roles.ts";
 import { summedColumns } from "./summed-columns.ts";
@@ -34,7 +34,7 @@ export interface ReadyJourneys extends AsyncDisposable {
   readonly stage: Stage;
   readonly journeys: readonly Journey[];
   readonly reader: SumReader;
-  readonly plays: CleanPlays;
+  readonly plays: StepBaselines;
   /** Has a long timeout, and bypasses Toxiproxy. */
   readonly transport: Transport;
   /** The changes that the recorded requests made in the stores. */
@@ -112,7 +112,7 @@ async function learn(
   const changes = recorded.flatMap((one) => one.changes);
   const journeys = recorded.map(({ journey }) => journey).filter(({ steps }) => steps.length > 0);
   const roles = new SumRoles(journeys, reader.sites, rulesOf(file));
-  const plays = new CleanPlays(reader, transport, roles.counts);
+  const plays = new StepBaselines(reader, transport, roles.counts);
   const [gaps, notes] = [new Set<string>(), new Set(recorded.flatMap((one) => one.notes))];
   const failure = (lines: readonly string[]) => new Failure("not-ready", redacted(lines.join("\n  "), secrets));
   for (const journey of journeys) {

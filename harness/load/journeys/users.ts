@@ -15,8 +15,8 @@ import type { LoadClients } from "../shapes/running-load.ts";
 import { type Extra, extraAt, retryWaitMs, triesIn } from "../traffic/client-habits.ts";
 import type { Transport } from "../traffic/transport.ts";
 import { Books } from "./books.ts";
-import type { Stop } from "./clean-plays.ts";
 import { isRead, type Journey, type JourneyStep } from "./journey.ts";
+import type { Stop } from "./step-baselines.ts";
 import { type Answer, answerText, polled, statusOf, User } from "./user.ts";
 
 /** Enough tries for their waits to outlast a fault. Each user who gives up makes the sums less exact. */

@@ -11,11 +11,11 @@ import { atMostOneEffect } from "../../operations/judge/invariants/at-most-one-e
 import { type Findings, NO_FINDINGS, NO_REQUESTS } from "../judging/findings.ts";
 import type { LoadViolation } from "../report/load-report.ts";
 import type { Books } from "./books.ts";
-import { QUIET_MS } from "./clean-plays.ts";
 import { isRead, type JourneyStep, routesOf } from "./journey.ts";
 import { lostInBursts, playBurst } from "./lost-in-bursts.ts";
 import { onsetOf, type RateReading } from "./onset.ts";
 import type { ReadyJourneys } from "./ready-journeys.ts";
+import { QUIET_MS } from "./step-baselines.ts";
 import { findingText, mayStillHide, type SumFinding, sumFindings } from "./sum-findings.ts";
 import { growth, type Site, type Sums } from "./sums.ts";
 

@@ -7,7 +7,7 @@ import { valueAt } from "../../core/json.ts";
 import { lossInWords, sendOnce } from "../../http/burst/send-once.ts";
 import type { HttpRequest, Responded } from "../../model/target/operation.ts";
 import type { Reading } from "../../service/stores/reading.ts";
-import { type ListSource, PageWalker } from "./list/page-walker.ts";
+import { type ListSource, PageReader } from "./list/page-reader.ts";
 import { type ListRows, type PagedList, rowsOn } from "./list/paged-list.ts";
 
 /** The size limit for one response. A test produces far less data. */
@@ -70,13 +70,13 @@ export async function readHttp(
   const known = followed.get(groundTruth);
   if (known) return known.read(extent);
   const [method, path = "/"] = groundTruth.http.split(" ");
-  const walker = new PageWalker(listSourceOf(urls, groundTruth, sending), groundTruth.rows, groundTruth.columns["id"]);
-  const first = await walker.page(path);
+  const reader = new PageReader(listSourceOf(urls, groundTruth, sending), groundTruth.rows, groundTruth.columns["id"]);
+  const first = await reader.page(path);
   if (!Array.isArray(valueAt(first.document, groundTruth.rows))) {
     const place = groundTruth.rows === "" ? "the top of its response" : groundTruth.rows;
     throw new Error(`${groundTruth.http}: found no list at ${place}, expected the rows there`);
   }
-  const { rows, ...rest } = await rowsOn(walker.from(first, method === "GET" && extent !== "announced"));
+  const { rows, ...rest } = await rowsOn(reader.from(first, method === "GET" && extent !== "announced"));
   return { ...readingOf(rows, groundTruth), ...rest };
 }
 

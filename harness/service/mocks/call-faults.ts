@@ -50,7 +50,7 @@ interface Armed extends Placed {
  * What happens to a call: it continues (`go`), gets a server error (`fail`), or loses its connection without a response
  * (`close`).
  */
-export type Passage = "go" | "fail" | "close";
+export type CallTreatment = "go" | "fail" | "close";
 
 export class CallFaults {
   /** While true, each write call is delayed briefly, to learn whether the service's response waits for it. */
@@ -61,7 +61,7 @@ export class CallFaults {
   /** If set, each call waits for this function before the mock handles it. */
   gate: ((call: SeenCall) => Promise<void>) | undefined;
   /** If set, decides the fate of each call and then of its response. All other faults are bypassed. */
-  decide: ((call: SeenCall, position: CallPosition) => Promise<Passage>) | undefined;
+  decide: ((call: SeenCall, position: CallPosition) => Promise<CallTreatment>) | undefined;
   readonly #instructions = new Set<Instruction>();
   readonly #armed = new Set<Armed>();
   readonly #forced = new WeakMap<SeenCall, ProcessorBehaviour>();
@@ -139,7 +139,7 @@ export class CallFaults {
   }
 
   /** Resolves when the call, or its response, may continue. */
-  async pass(call: SeenCall, position: CallPosition): Promise<Passage> {
+  async pass(call: SeenCall, position: CallPosition): Promise<CallTreatment> {
     if (this.decide) return this.decide(call, position);
     const isWrite = call.noun !== null && call.marker === undefined;
     if (this.isLearning && position === "before" && isWrite) await sleep(AWAITED_MS);

@@ -1,6 +1,6 @@
 /** Hooks into the database proxies and the mocks, so that each statement and outgoing call waits for a handler. */
 
-import type { CallFaults, Passage } from "../../../service/mocks/call-faults.ts";
+import type { CallFaults, CallTreatment } from "../../../service/mocks/call-faults.ts";
 import type { SeenCall } from "../../../service/mocks/seen-call.ts";
 import type { RunningTarget } from "../../../service/running-target.ts";
 import type { HeldSession, StepResult } from "../../../service/store-proxy/held-session.ts";
@@ -19,7 +19,7 @@ interface Interceptor {
   beforeStatement(passing: Passing, process: Process): Promise<Action>;
   afterStatement(passing: Passing, result: StepResult): Promise<Action>;
   statementFailed(session: HeldSession): void;
-  atCall(call: SeenCall, position: Position, faults: CallFaults): Promise<Passage>;
+  atCall(call: SeenCall, position: Position, faults: CallFaults): Promise<CallTreatment>;
 }
 
 /** Returns the function that stops intercepting. */

@@ -44,7 +44,7 @@ export async function lastListReading(list: PagedList, reader: Reader): Promise<
   const listed = whole.effects?.map(({ operation }) => operation) ?? [];
   const isCovered = list.end === "proven" || (list.end === "silent" && spansRun(listed, acknowledged));
   const mayBeCut = lacks(whole) && !isCovered;
-  const cut = `${list.walker.source.line} lacks objects of this run, and does not show where it ends: ask for a larger page, such as with ?limit=1000`;
+  const cut = `${list.reader.source.line} lacks objects of this run, and does not show where it ends: ask for a larger page, such as with ?limit=1000`;
   const partial = whole.failure ?? whole.partial ?? (mayBeCut ? cut : undefined);
   return { ...(countOf(whole) >= countOf(last) ? whole : last), quiet: true, ...(partial && { partial }) };
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { spansRun } from "./list-end.ts";
-import { PageWalker } from "./page-walker.ts";
+import { PageReader } from "./page-reader.ts";
 import { PagedList } from "./paged-list.ts";
 
 async function read(documentAt: (query: URLSearchParams) => unknown) {
@@ -9,7 +9,7 @@ async function read(documentAt: (query: URLSearchParams) => unknown) {
     const text = JSON.stringify(documentAt(new URL(path, base).searchParams));
     return { kind: "responded", status: 200, headers: {}, body: { text, bytes: text.length } } as const;
   };
-  const list = new PagedList(new PageWalker({ line: "GET /p", base, get }), "/p");
+  const list = new PagedList(new PageReader({ line: "GET /p", base, get }), "/p");
   return [(await list.readWhole()).rows.length, list.end];
 }
 

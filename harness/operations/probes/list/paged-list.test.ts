@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseJsonWithIds, valueAt } from "../../../core/json.ts";
 import { PAGINGS, type Reply } from "../../../dev/testing/pagings.ts";
-import { PageWalker } from "./page-walker.ts";
+import { PageReader } from "./page-reader.ts";
 import { PagedList } from "./paged-list.ts";
 
 const base = new URL("http://127.0.0.1:1");
@@ -18,8 +18,8 @@ async function readAfterRun(paging: keyof typeof PAGINGS, old: number, isOldestF
     const text = JSON.stringify(reply.body);
     return { kind: "responded", status: 200, headers: {}, ...reply, body: { text, bytes: text.length } } as const;
   };
-  const list = new PagedList(new PageWalker({ line: "GET /p", base, get }), "/p");
-  await list.open(await list.walker.page("/p"));
+  const list = new PagedList(new PageReader({ line: "GET /p", base, get }), "/p");
+  await list.open(await list.reader.page("/p"));
   rows.push({ id: "own-first" });
   await list.locate((row) => valueAt(row, "/id") === "own-first", new AbortController().signal);
   rows.push(...rowsNamed("own", 120));

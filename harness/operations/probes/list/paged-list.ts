@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../core/fail.ts";
 import { endOf, type ListEnd } from "./list-end.ts";
 import { listsIn, type Page } from "./page.ts";
-import type { PageWalker } from "./page-walker.ts";
+import type { PageReader } from "./page-reader.ts";
 import { nearEnd, widened } from "./shortcuts.ts";
 
 export interface ListRows {
@@ -30,7 +30,7 @@ const GUESS_AFTER_MS = 3_000;
 const PAGES_PER_TURN = 4;
 
 export class PagedList {
-  readonly walker: PageWalker;
+  readonly reader: PageReader;
   /** The longest time that an object took to appear. */
   lagMs = 0;
   /** The first row of this run that was found. */
@@ -48,17 +48,17 @@ export class PagedList {
   #trail: string[] = [];
   #towardsEnd: AsyncGenerator<Page, void> | undefined;
 
-  constructor(walker: PageWalker, path: string) {
-    this.walker = walker;
+  constructor(reader: PageReader, path: string) {
+    this.reader = reader;
     this.#path = path;
   }
 
   /** Call this method with the first page, before the run writes anything. */
   async open(first: Page): Promise<void> {
     this.#old = await this.#widened(first, true);
-    const second = await this.walker.nextOf(this.#old, false);
+    const second = await this.reader.nextOf(this.#old, false);
     if (this.#old.rows.length > 0) this.#grows = "unknown";
-    this.#trail = [second === undefined ? this.#path : await nearEnd(this.walker, second)];
+    this.#trail = [second === undefined ? this.#path : await nearEnd(this.reader, second)];
   }
 
   /** Waits for a new object, and resolves to its rows on one page. The result is empty if it did not appear. */
@@ -100,25 +100,25 @@ export class PagedList {
   async readWhole(): Promise<ListRows> {
     this.#grows = "anywhere";
     const pages: Page[] = [];
-    const read = await rowsOn(this.walker.from(await this.walker.page(this.#path), true), pages);
+    const read = await rowsOn(this.reader.from(await this.reader.page(this.#path), true), pages);
     this.end = endOf(pages);
     return this.#withFirstRow(read);
   }
 
   #withFirstRow(read: ListRows): ListRows {
-    const { source } = this.walker;
-    const identityOf = this.walker.recogniserFor(read);
+    const { source } = this.reader;
+    const identityOf = this.reader.recogniserFor(read);
     if (this.firstRow === undefined || read.rows.map(identityOf).includes(identityOf(this.firstRow))) return read;
     const partial = `${source.line} no longer shows the first object of the run: ask for a larger page, such as with ?limit=1000`;
     return { partial, ...read };
   }
 
   async *#window(guesses: boolean): AsyncGenerator<Page, void> {
-    const { walker } = this;
-    if (this.#grows === "at-end") return yield* walker.from(await walker.page(this.#nearEnd()), guesses);
+    const { reader } = this;
+    if (this.#grows === "at-end") return yield* reader.from(await reader.page(this.#nearEnd()), guesses);
     let hasPassedOld = false;
     try {
-      for await (const page of walker.from(await this.#widened(await walker.page(this.#path), guesses), guesses)) {
+      for await (const page of reader.from(await this.#widened(await reader.page(this.#path), guesses), guesses)) {
         yield page;
         // Stop one page after the first old row, because rows created in the same second may come in any order.
         if (hasPassedOld) return;
@@ -131,7 +131,7 @@ export class PagedList {
   }
 
   async #atBothEnds(isWanted: IsWanted, guesses: boolean): Promise<readonly unknown[]> {
-    const head = await this.walker.page(this.#path);
+    const head = await this.reader.page(this.#path);
     const found = this.#wantedOn(head, isWanted);
     if (this.#firstOldIn(head) !== 0) this.#grows = "at-head";
     else if (found.length > 0) this.#grows = "anywhere";
@@ -139,7 +139,7 @@ export class PagedList {
     if (this.#towardsEnd === undefined) {
       const path = this.#nearEnd();
       this.#trail = [];
-      this.#towardsEnd = this.walker.from(path === head.path ? head : await this.walker.page(path), guesses);
+      this.#towardsEnd = this.reader.from(path === head.path ? head : await this.reader.page(path), guesses);
     }
     for (let pages = 0; pages < PAGES_PER_TURN && this.#towardsEnd; pages += 1) {
       // Ignore errors, because the object may still appear on the first page. The final search reports the error.
@@ -169,23 +169,23 @@ export class PagedList {
 
   /** If the location of the rows is still unknown, it is the array that contains the wanted object. */
   #wantedOn({ document, rows }: Page, isWanted: IsWanted): readonly unknown[] {
-    if (this.walker.rowsAt !== undefined) return rows.filter(isWanted);
+    if (this.reader.rowsAt !== undefined) return rows.filter(isWanted);
     const list = listsIn(document).find((one) => one.rows.some(isWanted));
-    this.walker.rowsAt = list?.pointer;
+    this.reader.rowsAt = list?.pointer;
     return list?.rows.filter(isWanted) ?? [];
   }
 
   #firstOldIn({ rows }: Page): number {
-    const nameOf = this.walker.recogniserFor({ rows });
+    const nameOf = this.reader.recogniserFor({ rows });
     const old = new Set(this.#old?.rows.map(nameOf));
     return rows.findIndex((row) => old.has(nameOf(row)));
   }
 
   async #widened(first: Page, guesses: boolean): Promise<Page> {
-    const next = this.#isWidened ? undefined : await this.walker.nextOf(first, guesses);
+    const next = this.#isWidened ? undefined : await this.reader.nextOf(first, guesses);
     if (next === undefined) return first;
     this.#isWidened = true;
-    const wide = await widened(this.walker, first, next);
+    const wide = await widened(this.reader, first, next);
     this.#path = wide.path;
     return wide;
   }

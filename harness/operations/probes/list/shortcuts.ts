@@ -1,7 +1,7 @@
 /** Saves requests on a long list: larger pages, and a jump to its end. */
 
 import { type Page, parametersOf, withParameter } from "./page.ts";
-import type { PageWalker } from "./page-walker.ts";
+import type { PageReader } from "./page-reader.ts";
 import { sizeParametersFor } from "./pagers.ts";
 
 /** The page size to request. Most services allow it. */
@@ -14,9 +14,9 @@ const JUMP_PAGES_MAX = 1_000_000;
  * Returns the first page with a larger page size if possible, and otherwise unchanged. `next` is the path of the second
  * page.
  */
-export async function widened(walker: PageWalker, first: Page, next: string): Promise<Page> {
+export async function widened(reader: PageReader, first: Page, next: string): Promise<Page> {
   for (const name of first.rows.length < PAGE_ROWS ? sizeParametersFor(first, next) : []) {
-    const wide = await walker.pageIfAny(withParameter(first.path, name, PAGE_ROWS));
+    const wide = await reader.pageIfAny(withParameter(first.path, name, PAGE_ROWS));
     if (wide && wide.rows.length > first.rows.length) return wide;
   }
   return first;
@@ -26,9 +26,9 @@ export async function widened(walker: PageWalker, first: Page, next: string): Pr
  * Finds the path of a page near the end by bisection, if the list uses page numbers or offsets. Otherwise returns
  * `second`.
  */
-export async function nearEnd(walker: PageWalker, second: string): Promise<string> {
-  const page = await walker.pageIfAny(second);
-  const third = page && (await walker.nextOf(page, false));
+export async function nearEnd(reader: PageReader, second: string): Promise<string> {
+  const page = await reader.pageIfAny(second);
+  const third = page && (await reader.nextOf(page, false));
   const [[name, value] = [], other] = [...parametersOf(third ?? "")].filter(
     ([one, text]) => parametersOf(second).get(one) !== text,
   );
@@ -36,7 +36,7 @@ export async function nearEnd(walker: PageWalker, second: string): Promise<strin
   const step = Number(value) - start;
   if (name === undefined || other !== undefined || !Number.isSafeInteger(step) || step < 1) return second;
   const pathAt = (pages: number): string => withParameter(second, name, start + pages * step);
-  const firstRowAt = async (pages: number) => (await walker.pageIfAny(pathAt(pages)))?.rows.map(walker.identityOf)[0];
+  const firstRowAt = async (pages: number) => (await reader.pageIfAny(pathAt(pages)))?.rows.map(reader.identityOf)[0];
   // Learn what a page number past the end returns. Some services return their last page instead of an empty one.
   const beyond = new Set([undefined, await firstRowAt(JUMP_PAGES_MAX)]);
   let [low, high] = [0, JUMP_PAGES_MAX];

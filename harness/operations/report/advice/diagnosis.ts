@@ -11,7 +11,7 @@ import { controlsOf } from "./controls.ts";
 import { fits } from "./experiment.ts";
 import { type Incident, type IncidentReader, incidentReader, inOrder } from "./incident.ts";
 import { ingredientsIn, isOfJob, mayBeChance, triggerOfRecipe } from "./ingredients.ts";
-import { passageOf } from "./key-steps.ts";
+import { bypassOf } from "./key-steps.ts";
 import { provingAttempts, triggerOf } from "./proof.ts";
 import type { Evidence, Repair } from "./repair.ts";
 import { commitWritesTogether } from "./repairs/footprints.ts";
@@ -95,8 +95,8 @@ function lossesDuringJob({ history, violation, attempts, first, calls }: Inciden
 
 /** Describes how a second request passed the key check. Ignores a takeover, which is not a mistake in itself. */
 function gapOf(incident: Incident): string | undefined {
-  const passage = passageOf(incident);
-  return passage === null || passage.how === "taken-over" ? undefined : `${passage.how} ${passage.text}`;
+  const bypass = bypassOf(incident);
+  return bypass === null || bypass.how === "taken-over" ? undefined : `${bypass.how} ${bypass.text}`;
 }
 
 /** Whether an extra write is attributed only by time, so that it may be another operation's late write. */

@@ -25,7 +25,7 @@ const ANTI_JOIN = /\bnot (exists|in) ?\(\s*select\b/;
 
 export type Statement = Deed<TracedStatement>;
 
-export interface Passage {
+export interface Bypass {
   /**
    * How a second request passed the key check:
    * - `removed`: a request deleted a record that was complete, or that another request held.
@@ -42,13 +42,13 @@ export interface Passage {
 }
 
 /** Finds how a second request passed the key check. Returns null if there is no trace, or it shows no known pattern. */
-export function passageOf(incident: Incident): Passage | null {
+export function bypassOf(incident: Incident): Bypass | null {
   const own = statementsBy(incident, incident.attempts);
   const executions = own.filter(effectTest(incident)).filter(isLasting);
   const [first] = executions;
   const second = executions.find(({ makers }) => !makers.some((one) => first?.makers.includes(one)));
   const removal = own.find((deed) => isWrongRemoval(incident, deed, own));
-  if (removal !== undefined) return passage("removed", removal);
+  if (removal !== undefined) return bypass("removed", removal);
   if (first === undefined || second?.makers.length !== 1) return null;
   const stepsOf = ({ makers: [maker] }: Statement) => own.filter(({ makers }) => makers.every((one) => one === maker));
   return (
@@ -204,24 +204,24 @@ function isWrongRemoval(incident: Incident, removal: Statement, all: readonly St
 }
 
 /** Detects `read-before-lock` and `ignored`. `steps` belong to the request that made `effect`. */
-function pastKey(steps: readonly Statement[], effect: Statement): Passage | null {
+function pastKey(steps: readonly Statement[], effect: Statement): Bypass | null {
   const before = steps.slice(0, steps.indexOf(effect));
   const lock = before.findIndex(isLock);
   const isLookUp = ({ step }: Statement): boolean =>
     step.hasKey === true && (/\bfrom\b/.test(step.text) || step.kind === "read");
   const stale = before.slice(0, Math.max(0, lock)).findLast(isLookUp);
   if (stale !== undefined && !before.slice(lock + 1).some(isLookUp) && !before[lock]?.step.text.includes(" from "))
-    return passage("read-before-lock", stale);
+    return bypass("read-before-lock", stale);
   const writes = steps.filter(
     (one) => one.step.hasKey && one.step.writes.length > 0 && !isRemoval(one) && !isLock(one),
   );
   const [claim] = writes;
   const hasClaimed = writes.some((one) => (one === claim || before.includes(one)) && isChange(one));
-  return claim && !hasClaimed && (rowsOf(claim.step) === 0 || claim.step.hasFailed) ? passage("ignored", claim) : null;
+  return claim && !hasClaimed && (rowsOf(claim.step) === 0 || claim.step.hasFailed) ? bypass("ignored", claim) : null;
 }
 
 /** Detects `found`: the loser reads the record that the winner has written, and continues without taking it over. */
-function pastClaim(winner: readonly Statement[], loser: readonly Statement[], effect: Statement): Passage | null {
+function pastClaim(winner: readonly Statement[], loser: readonly Statement[], effect: Statement): Bypass | null {
   const before = loser.slice(0, loser.indexOf(effect)).filter(({ step }) => step.hasKey);
   const read = before.findLast(
     ({ step }) =>
@@ -230,11 +230,11 @@ function pastClaim(winner: readonly Statement[], loser: readonly Statement[], ef
       rowsOf(step) !== 0 &&
       winner.some((one) => one.step.text === step.text && rowsOf(one.step) === 0),
   );
-  return read === undefined || before.some(isChange) ? null : passage("found", read);
+  return read === undefined || before.some(isChange) ? null : bypass("found", read);
 }
 
 /** Classifies the cases in which both requests changed the key's record. */
-function bothHold(all: readonly Statement[], first: Statement, second: Statement): Passage | null {
+function bothHold(all: readonly Statement[], first: Statement, second: Statement): Bypass | null {
   const [one, other] = [first, second]
     .flatMap(({ makers: [maker] }) => {
       const isOwn = (deed: Statement): boolean => deed.makers.every((each) => each === maker) && isLasting(deed);
@@ -245,10 +245,10 @@ function bothHold(all: readonly Statement[], first: Statement, second: Statement
   // An update that both requests run completes the record. It is not a takeover.
   const same = all.find(({ step, makers }) => step.text === other.step.text && makers[0] !== other.makers[0]);
   if (other.step.text.startsWith("update ") && same !== undefined && same.step.at > other.step.at)
-    return rowsOf(same.step) === 0 ? passage("ignored", same) : null;
+    return rowsOf(same.step) === 0 ? bypass("ignored", same) : null;
   if (/^update |\bdo update\b/.test(other.step.text) && other.step.at < second.step.at)
-    return passage("taken-over", other);
-  return onlyInserts(other.step.text) && one.step.text === other.step.text ? passage("not-unique", other) : null;
+    return bypass("taken-over", other);
+  return onlyInserts(other.step.text) && one.step.text === other.step.text ? bypass("not-unique", other) : null;
 }
 
 /** Compares by prefix, because only the start of a fault-free write is stored. */
@@ -256,6 +256,6 @@ function isLike({ step }: Statement, write: { readonly text: string }): boolean 
   return step.text.startsWith(write.text);
 }
 
-function passage(how: Passage["how"], { step, makers }: Statement): Passage {
+function bypass(how: Bypass["how"], { step, makers }: Statement): Bypass {
   return { how, text: step.text, by: makers.length === 1 ? makers[0] : undefined };
 }

@@ -58,7 +58,7 @@ export function learnList(setting: Setting, plain: Sent, other: Sent): Promise<L
     const canFind = pointers.length > 0 || JSON.stringify(operationOf(stage.target).request).includes(MARKER);
     const row = canFind ? await rowOf(setting, plain, pointers) : undefined;
     const id = idOf(row, plain, pointers);
-    list.walker.idAt = id?.inRow;
+    list.reader.idAt = id?.inRow;
     const given = markedBy(setting, stage.target, plain, row, id);
     if (given) return { target: given, notes: [] };
     for (const pointer of markerCandidates(stage.target, row).slice(0, MARKER_TRIES)) {
@@ -72,7 +72,7 @@ export function learnList(setting: Setting, plain: Sent, other: Sent): Promise<L
     }
     if (id) return withoutMarker(setting, plain, row, id);
     throw new Error(
-      `${list.walker.source.line} did not show the object of a plain request within ${LAG_MS_MAX / 1000} s: name the list that has it, or ${ADD_MARKER}`,
+      `${list.reader.source.line} did not show the object of a plain request within ${LAG_MS_MAX / 1000} s: name the list that has it, or ${ADD_MARKER}`,
     );
   });
 }
@@ -82,7 +82,7 @@ async function rowOf({ list, stage }: Setting, sent: Sent, pointers: readonly st
   const rows = await list.locate((row) => isMarked(row) || idOf(row, sent, pointers) !== undefined, stage.signal);
   if (rows.length < 2) return rows[0];
   throw new Error(
-    `${list.walker.source.line} has ${rows.length} rows for one plain request, expected one: add a filter to its query, or name another list`,
+    `${list.reader.source.line} has ${rows.length} rows for one plain request, expected one: add a filter to its query, or name another list`,
   );
 }
 
@@ -170,7 +170,7 @@ function withEffects(
   markerAt: string,
   read: (rows: readonly unknown[]) => Reading,
 ): Target {
-  const { source, rowsAt = "", idAt = "/id" } = list.walker;
+  const { source, rowsAt = "", idAt = "/id" } = list.reader;
   const effects = {
     http: source.line,
     headers: listHeaders(stage),

@@ -4,7 +4,7 @@ import { Failure, messageOf } from "../../../core/fail.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { followList, listSourceOf, readingOf } from "../../probes/http.ts";
 import { hasMore } from "../../probes/list/page.ts";
-import { PageWalker } from "../../probes/list/page-walker.ts";
+import { PageReader } from "../../probes/list/page-reader.ts";
 import { PagedList } from "../../probes/list/paged-list.ts";
 import type { Stage } from "../stage.ts";
 import { listedOf } from "./created.ts";
@@ -29,14 +29,14 @@ export async function openList(stage: Stage): Promise<PagedList | undefined> {
     return response && response.status < 500 ? response : source.get(path);
   };
   const path = http.slice("GET ".length);
-  const list = new PagedList(new PageWalker({ ...source, get }, written?.rows, written?.columns["id"]), path);
+  const list = new PagedList(new PageReader({ ...source, get }, written?.rows, written?.columns["id"]), path);
   listedOf(meter).list = list;
   if (written === undefined) {
-    await onList(stage, async () => list.open(await list.walker.page(path)));
+    await onList(stage, async () => list.open(await list.reader.page(path)));
     return list;
   }
   // Ignore a read error here. The first plain request reports it with its line in the target file.
-  const first = await list.walker.page(path).catch(() => undefined);
+  const first = await list.reader.page(path).catch(() => undefined);
   if (first === undefined || hasMore(first) === undefined) return undefined;
   await onList(stage, () => list.open(first));
   followList(written, list, (rows) => readingOf(rows, written));

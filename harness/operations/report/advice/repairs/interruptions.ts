@@ -9,7 +9,7 @@ import { bodyOf, hasUnknownOutcome, isBefore, isSameRequest, isSameResponse, ove
 import { effectsFact, freshSuccesses, mayFinishLater, type Pair, repeatedAfterFailure } from "../executions.ts";
 import type { Incident } from "../incident.ts";
 import { isOfJob } from "../ingredients.ts";
-import { passageOf, storedTooEarly } from "../key-steps.ts";
+import { bypassOf, storedTooEarly } from "../key-steps.ts";
 import { staysInOneDatabase } from "../preconditions.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { lockOf, quoted, repeatedWriteOf } from "../statements.ts";
@@ -186,10 +186,10 @@ export function cameBetween(incident: Incident): Evidence | null {
   if (other === undefined || (recipe === null && controls.repeatsWithoutFault())) return null;
   const fault = faults.find(({ phase }) => phase === "before-completion" || phase === "effect-committed");
   const lock = faults.length === 0 ? lockOf(incident) : undefined;
-  const passage = passageOf(incident);
-  if (passage?.how === "taken-over") {
-    const fact = `${name(passage.by ?? other)} took the unfinished key over with ${quoted(passage.text)}.`;
-    return { facts: [fact, effectsFact(incident)], attempts: [first, passage.by ?? other] };
+  const bypass = bypassOf(incident);
+  if (bypass?.how === "taken-over") {
+    const fact = `${name(bypass.by ?? other)} took the unfinished key over with ${quoted(bypass.text)}.`;
+    return { facts: [fact, effectsFact(incident)], attempts: [first, bypass.by ?? other] };
   }
   if (fault === undefined && lock === undefined) return null;
   const fact = fault

@@ -8,7 +8,7 @@ import { apart, bodyOf, CREDENTIAL_SCENARIO, hasUnknownOutcome, isBefore, overla
 import { effectsFact, executions, freshSuccesses, mayFinishLater, type Pair, raced } from "../executions.ts";
 import { isFineWithout } from "../experiment.ts";
 import type { Incident } from "../incident.ts";
-import { type Passage, passageOf } from "../key-steps.ts";
+import { type Bypass, bypassOf } from "../key-steps.ts";
 import { possibleExecutions } from "../proof.ts";
 import type { Evidence, Repair } from "../repair.ts";
 import { quoted } from "../statements.ts";
@@ -28,10 +28,10 @@ export const releaseOwnClaim: Repair = {
   explains: [askTheProvider, findEarlierEffect],
   evidence(incident) {
     const { first, faults } = incident;
-    const passage = passageOf(incident);
-    if (passage?.how === "removed") {
-      const fact = `${whoOf(passage)} removed the key with ${quoted(passage.text)}, when it was completed or held by another request.`;
-      return { facts: [fact, effectsFact(incident)], attempts: [...possibleExecutions(incident), passage.by ?? first] };
+    const bypass = bypassOf(incident);
+    if (bypass?.how === "removed") {
+      const fact = `${whoOf(bypass)} removed the key with ${quoted(bypass.text)}, when it was completed or held by another request.`;
+      return { facts: [fact, effectsFact(incident)], attempts: [...possibleExecutions(incident), bypass.by ?? first] };
     }
     const [taker, again] = executions(incident);
     if (taker === undefined || again === undefined || !isServerError(first) || faults.some(destroysState)) return null;
@@ -146,10 +146,10 @@ function gapOf(incident: Incident): { readonly fact?: string; readonly text?: st
       fact: "Concurrent duplicates took effect once when they went to the same replica.",
       text: "What keeps duplicates apart seems to live in one process, such as a mutex or a map. Decide in the store that all replicas share: write a unique key before the effect or in its transaction, and replay if it exists.",
     };
-  const passage = passageOf(incident);
-  if (passage === null) return {};
-  const [who, statement] = [whoOf(passage), quoted(passage.text)];
-  switch (passage.how) {
+  const bypass = bypassOf(incident);
+  if (bypass === null) return {};
+  const [who, statement] = [whoOf(bypass), quoted(bypass.text)];
+  switch (bypass.how) {
     case "read-before-lock":
       return {
         fact: `${who} ran ${statement} before it had its lock, and not after.`,
@@ -177,15 +177,14 @@ function gapOf(incident: Incident): { readonly fact?: string; readonly text?: st
 
 /** Detects a takeover from a first request that was slow without any fault. */
 function tookOver(incident: Incident): Evidence | null {
-  const passage = passageOf(incident);
+  const bypass = bypassOf(incident);
   const pair = raced(incident);
-  if (passage?.how !== "taken-over" || pair === null || pair[0] !== incident.first || cameBetween(incident))
-    return null;
-  const fact = `${whoOf(passage)} took the key over with ${quoted(passage.text)} while the other request still ran.`;
+  if (bypass?.how !== "taken-over" || pair === null || pair[0] !== incident.first || cameBetween(incident)) return null;
+  const fact = `${whoOf(bypass)} took the key over with ${quoted(bypass.text)} while the other request still ran.`;
   return { facts: [fact, ...raceFacts(incident, pair)], attempts: pair };
 }
 
-function whoOf({ by }: Passage): string {
+function whoOf({ by }: Bypass): string {
   return by === undefined ? "A request" : name(by);
 }
 

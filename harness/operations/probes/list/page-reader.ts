@@ -25,7 +25,7 @@ const STALE_PAGES_MAX = 1;
 /** The status codes for a page number after the last page. */
 const BEYOND = [204, 404, 416];
 
-export class PageWalker {
+export class PageReader {
   readonly source: ListSource;
   rowsAt: string | undefined;
   idAt: string | undefined;

@@ -30,7 +30,7 @@ export interface Stop {
   readonly lacksValue?: boolean;
 }
 
-export class CleanPlays {
+export class StepBaselines {
   /**
    * The sites that a background job or another user's request changes. Their growth is known only per journey, and not
    * per step.
