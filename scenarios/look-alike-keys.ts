@@ -76,7 +76,7 @@ function padded(unique: string, length: number): string {
   return unique.padEnd(length - UNIQUE_CHARACTERS + UNIQUE.length, "x");
 }
 
-/** The length of the text that `runner/sending/operation-names.ts` substitutes for `UNIQUE`. */
+/** The length of the text that `operation-names.ts` substitutes for `UNIQUE`. */
 const UNIQUE_CHARACTERS = 12;
 
 function ownKey({ contract }: PlanContext, name: string): string {

@@ -55,7 +55,7 @@ test.each([
 /** A script for `--import`. It runs `bug` before each trial that follows a confirmed failure. */
 function afterFailure(bug: string): string {
   return `import { RouteRun } from ${moduleAt("journeys/play/route-run")};
-    import { TrialTraces } from ${moduleAt("runner/trace/trial-traces")};
+    import { TrialTraces } from ${moduleAt("service/trace/trial-traces")};
     const original = RouteRun.prototype.try;
     const fail = () => { throw new Error("planted") };
     RouteRun.prototype.try = function (plan) {

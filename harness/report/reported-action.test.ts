@@ -1,16 +1,16 @@
 /** The reports of recorded runs of `once`, `scheduled`, and `race`. */
+
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { expect, test } from "vitest";
 import { repeatWithoutRecipe } from "../api/failures/replay.ts";
+import { provedRun } from "../api/judge/judge-run.ts";
 import { reportOf } from "../api/reports/run-report.ts";
 import { FIXTURES } from "../dev/testing/released-files.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 import { readHistory } from "../history/read-history.ts";
 import { invariants } from "../operations/judge/invariants/list.ts";
-import { judge } from "../operations/judge/judge.ts";
-import { withProof } from "../operations/judge/proof/proof.ts";
 import { excerptsOf } from "../operations/report/failures/make-excerpt.ts";
 import { type Report, reportSchema } from "./report.ts";
 import { shownFailure } from "./reporters/failures/shown-failure.ts";
@@ -26,7 +26,7 @@ async function judged(name: string, edit = (history: string) => history) {
   const path = join(await temporaryFiles(), "history.ndjson");
   await writeFile(path, edit(gunzipSync(await readFile(join(FIXTURES, "keyless", `${name}.ndjson.gz`))).toString()));
   const history = await readHistory(path);
-  const judgement = withProof(history, judge(history, invariants));
+  const judgement = provedRun(history, invariants);
   const report = reportOf(judgement);
   const options = { color: false, callerHeaders: {}, excerpts: excerptsOf(judgement, report) };
   return { judgement, report, options, brief: briefReport(report, options) };

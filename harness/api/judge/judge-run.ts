@@ -12,23 +12,25 @@ import { selectionReasons, selectsNoRoute } from "../../journeys/judge/selection
 import { inconclusiveReasons, unrunCheckReason, weight } from "../../model/judging/check.ts";
 import { incompleteReasons } from "../../model/judging/incomplete-run.ts";
 import { announced, type Judgement, judgementOf, type ScenarioVerdict } from "../../model/judging/judgement.ts";
+import type { AnyPlanter } from "../../model/judging/place.ts";
+import { withProof } from "../../model/judging/self-check.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { combine, type Invariant } from "../../model/run/invariant.ts";
 import { hasRoutes, routeGroupsIn } from "../../model/run/route-group.ts";
 import { invariantsOfRun } from "../../operations/judge/applicable.ts";
 import { judgeOperations } from "../../operations/judge/judge.ts";
-import { withProof } from "../../operations/judge/proof/proof.ts";
+import { Planter } from "../../operations/judge/proof/planter.ts";
 import { operationReasons } from "../../operations/judge/run-reasons.ts";
 import { type OnShare, scenarioVerdict, skipped } from "../../operations/judge/scenario-verdict.ts";
 
 /** Also runs the self-check with planted defects. `onShare` receives the progress, from 0 to 1. */
 export function provedRun(recorded: RunHistory, invariants: readonly Invariant[], onShare?: OnShare): Judgement {
   const judgement = judgeRun(recorded, invariants, onShare);
-  return withProof(
-    recorded,
-    judgement,
-    recorded.scenarios.some(hasRoutes) ? () => routePlanter(judgement.history) : undefined,
-  );
+  return withProof(judgement, () => planterOf(recorded, judgement));
+}
+
+export function planterOf(recorded: RunHistory, judgement: Judgement): AnyPlanter {
+  return recorded.scenarios.some(hasRoutes) ? routePlanter(judgement.history) : new Planter(recorded, judgement);
 }
 
 export function judgeRun(recorded: RunHistory, invariants: readonly Invariant[], onShare?: OnShare): Judgement {

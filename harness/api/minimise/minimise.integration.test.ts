@@ -10,11 +10,10 @@ import { expect, onTestFinished, test } from "vitest";
 import { Failure } from "../../core/fail.ts";
 import { readHistory } from "../../history/read-history.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import { judge } from "../../operations/judge/judge.ts";
-import { withProof } from "../../operations/judge/proof/proof.ts";
 import { comparedWith } from "../../report/known.ts";
 import { reportSchema } from "../../report/report.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
+import { provedRun } from "../judge/judge-run.ts";
 import { reportOf } from "../reports/run-report.ts";
 import { run } from "../run/engine.ts";
 import { loadScenarios } from "../scenarios.ts";
@@ -99,9 +98,9 @@ async function runAgainst(defects: Defects, scenarios: readonly string[]) {
   });
   const report = reportSchema.parse(reportOf(judgement));
   const stored = await readHistory(join(directory, "history.ndjson"));
-  expect(reportOf(withProof(stored, judge(stored, invariants)))).toEqual(report);
+  expect(reportOf(provedRun(stored, invariants))).toEqual(report);
   const { experiments: _, ...withoutTrials } = stored;
-  return { report, events, plain: reportOf(withProof(withoutTrials, judge(withoutTrials, invariants))) };
+  return { report, events, plain: reportOf(provedRun(withoutTrials, invariants)) };
 }
 
 test("a key that a newer one displaces gets a recipe of three requests, and the trials change no count", async () => {

@@ -12,6 +12,7 @@ import { hasRoutes, routeGroupsIn } from "../../model/run/route-group.ts";
 import { operationFindings } from "../../operations/report/failures/causes.ts";
 import { operationQuestions } from "../../operations/report/remarks/make-watched.ts";
 import { operationRows } from "../../operations/report/scorecard/operation-rows.ts";
+import { withTraces } from "../../operations/report/trace/with-traces.ts";
 import type { Findings, IsKnown } from "../../report/findings.ts";
 import { reportedQuestion } from "../../report/findings.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
@@ -24,17 +25,18 @@ type ReportedCause = Findings["causes"][number];
 
 /** In a run of journeys, the engine of operations judges only the scenarios that check keys against their contract. */
 export function allFindings(judgement: Judgement, isKnown?: IsKnown): Findings {
-  if (!isOfJourneys(judgement)) return operationFindings(judgement);
+  if (!isOfJourneys(judgement)) return withTraces(operationFindings(judgement), judgement.history);
   const checks = judgement.scenarios.flatMap(({ history, checks }) => (hasRoutes(history) ? checks : []));
   const ofTrials = routeFindings(checks, isKnown);
   const scenarios = judgement.scenarios.filter(({ history }) => !hasRoutes(history));
   const invariants = judgement.invariants.map(({ invariant }) => overall(invariant, scenarios));
   // Lists all violations, because `--known` compares them individually.
-  const ofKeys = operationFindings({ ...judgement, scenarios, invariants }, Infinity);
-  return {
-    violations: [...ofTrials.violations, ...ofKeys.violations],
-    causes: [...ofTrials.causes, ...ofKeys.causes.flatMap((cause) => byKnown(cause, ofKeys.violations, isKnown))],
-  };
+  const { violations, causes } = operationFindings({ ...judgement, scenarios, invariants }, Infinity);
+  const ofKeys = withTraces(
+    { violations, causes: causes.flatMap((one) => byKnown(one, violations, isKnown)) },
+    judgement.history,
+  );
+  return { violations: [...ofTrials.violations, ...ofKeys.violations], causes: [...ofTrials.causes, ...ofKeys.causes] };
 }
 
 export function allQuestions(judgement: Judgement): readonly Warning[] {

@@ -2,6 +2,7 @@
 
 import { withAskedRepeats } from "../../journeys/advice/asked-repeats.ts";
 import type { Check } from "../../model/judging/check.ts";
+import { foundIn } from "../../model/judging/found.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
 import type { ScenarioFacts } from "../../model/run/history.ts";
 import { together } from "../../model/run/reconciliation.ts";
@@ -14,11 +15,9 @@ import { unfollowedReasons } from "../../operations/judge/evidence/effects/jobs.
 import { agedClaimNotes, endingClaimsText } from "../../operations/judge/evidence/keys/claim-words.ts";
 import { goneRowNotes } from "../../operations/judge/owner-rule-reasons.ts";
 import { reportedLimits } from "../../operations/report/failures/causes.ts";
-import { foundIn } from "../../operations/report/failures/found.ts";
-import { searchIn, withSequence } from "../../operations/report/fuzz/make-sequence-report.ts";
+import { searchIn } from "../../operations/report/fuzz/make-sequence-report.ts";
 import { excusedIn } from "../../operations/report/remarks/excused-counts.ts";
 import { watchedIn } from "../../operations/report/remarks/make-watched.ts";
-import { withTraces } from "../../operations/report/trace/with-traces.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import { routesToday, withRenames } from "../../report/known-renames.ts";
 import { isKnownIn } from "../../report/known-routes.ts";
@@ -40,7 +39,7 @@ export function reportOf(judgement: Judgement, known?: readonly KnownFile[]): Re
 }
 
 function makeReport(judgement: Judgement, known?: readonly KnownFile[]): Report {
-  const report = withTraces(withoutSummary(judgement, known), judgement.history);
+  const report = withoutSummary(judgement, known);
   const [abandoned] = judgement.scenarios.flatMap((scenario) => scenario.abandoned);
   const endingClaims = endingClaimsText(judgement.history.scenarios);
   const blindSpot = judgement.history.watchedTables?.blindSpots[0];
@@ -90,7 +89,7 @@ function withoutSummary(judgement: Judgement, known: readonly KnownFile[] | unde
         ),
       }),
       violationCount: violations.length,
-      violations: listed.filter((one) => one.invariant === invariant.id).map((one) => withSequence(one, judgement)),
+      violations: listed.filter((one) => one.invariant === invariant.id),
     }),
   );
   const since = joinedSelection((history.selections ?? []).map(({ selection }) => selection));

@@ -33,8 +33,8 @@ async function vitest(files: Readonly<Record<string, string>>, skips = "", seed 
 const flaky = (action: string, options = "{}"): string => `
   import { test } from "vitest";
   import { idemproof } from ${urlOf("../testing/command.js")};
-  import { judge } from ${urlOf("../../judge/judge.js")};
-  import { invariants } from ${urlOf("../../judge/invariants/list.js")};
+  import { judge } from ${urlOf("../../operations/judge/judge.js")};
+  import { invariants } from ${urlOf("../../operations/judge/invariants/list.js")};
   import { readHistory } from ${urlOf("../../history/read-history.js")};
   const at = (name) => import.meta.dirname + "/" + name;
   let tries = 0;

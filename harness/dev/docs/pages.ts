@@ -23,7 +23,7 @@ export async function referencePages(): Promise<readonly Page[]> {
     page("docs/reference/contracts.md", "harness/model/target/contract.ts and harness/model/contracts", contractPage()),
     page(
       "docs/reference/client-file.md",
-      "harness/model/client/client.ts, client/play, and client/judge",
+      "harness/model/client/client.ts, clients/play, and clients/judge",
       clientsPage(),
     ),
     page("harness/journeys/judge/POLICY.md", "harness/journeys/judge/*policy.ts", policyPage()),

@@ -3,9 +3,9 @@
  */
 import { join } from "node:path";
 import { readHistory } from "../../history/read-history.ts";
+import { foundIn } from "../../model/judging/found.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
 import { judge } from "../../operations/judge/judge.ts";
-import { foundIn } from "../../operations/report/failures/found.ts";
 import { Reaper } from "../../service/process/reaper.ts";
 import { idemproof } from "../testing/command.ts";
 import type { Library } from "./library.ts";

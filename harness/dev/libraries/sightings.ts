@@ -2,12 +2,12 @@
  * Extracts the results of one library's run: the symptoms in each situation, their steps, and the scenarios that ran.
  */
 
+import { foundIn } from "../../model/judging/found.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
 import type { History, Recorded } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
 import { isConflict, isSuccess } from "../../model/run/responses.ts";
 import { sameBody } from "../../model/target/operation.ts";
-import { foundIn } from "../../operations/report/failures/found.ts";
 import { isInTable, situationOf } from "./situation-of.ts";
 import { stepsOf } from "./steps.ts";
 import type { Situation, Symptom } from "./vocabulary.ts";

@@ -2,14 +2,11 @@
  * Plants defects into the history of a run: in each table or call, in each scenario, and in many operations at once.
  */
 
-import { judgeRun } from "../../api/judge/judge-run.ts";
+import { judgeRun, planterOf } from "../../api/judge/judge-run.ts";
 import { grouped } from "../../core/grouped.ts";
-import { routePlanter } from "../../journeys/judge/route-planter.ts";
 import type { AnyPlanter, Defect, Victim } from "../../model/judging/place.ts";
 import type { RunHistory } from "../../model/run/history.ts";
-import { hasRoutes } from "../../model/run/route-group.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import { Planter } from "../../operations/judge/proof/planter.ts";
 import type { Planted } from "./planted.ts";
 
 const ONCE: Readonly<Record<Defect, string>> = {
@@ -28,10 +25,7 @@ export function plantedInto(recorded: RunHistory, isDrawn: () => boolean = () =>
   const judgement = judgeRun(recorded, invariants);
   // Use only scenarios that passed. If a real application already fails, a planted defect changes nothing.
   const isUnharmed = ({ scenario }: Victim): boolean => judgement.scenarios[scenario]?.result === "pass";
-  const planter = recorded.scenarios.some(hasRoutes)
-    ? routePlanter(judgement.history)
-    : new Planter(recorded, judgement);
-  return plantedBy(planter, recorded, isUnharmed, isDrawn);
+  return plantedBy(planterOf(recorded, judgement), recorded, isUnharmed, isDrawn);
 }
 
 export function plantedBy(

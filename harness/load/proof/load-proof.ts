@@ -2,7 +2,7 @@
  * Runs the same self-check as `run`: adds a duplicate and a missing write at each place of one window, and checks that
  * they are detected.
  */
-import { proofBy } from "../../operations/judge/proof/proof.ts";
+import { proofBy } from "../../model/judging/self-check.ts";
 import { type Findings, NO_FINDINGS, omission, together } from "../judging/findings.ts";
 import type { JudgedWindow } from "../judging/judged-window.ts";
 import { slackText } from "../watching/place-findings.ts";

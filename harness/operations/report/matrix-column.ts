@@ -1,12 +1,12 @@
 /** Makes a column of the matrix from a judged run. It reads the judgement, since a report lists only some violations. */
 
+import { type Found, foundIn } from "../../model/judging/found.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
 import { HARM_IDS } from "../../model/target/harm.ts";
 import { cleanResult, foundResult } from "../../report/make-summary.ts";
 import type { Cell, Column, Evidence } from "../../report/matrix/matrix.ts";
 import type { Report } from "../../report/report.ts";
 import type { SummaryResult } from "../../report/summary.ts";
-import { type Found, foundIn } from "./failures/found.ts";
 
 export interface JudgedTarget extends Pick<Column, "name" | "versions"> {
   readonly judgement: Judgement;

@@ -118,7 +118,7 @@ test("a migration that stores a path of its environment runs in each one", async
 });
 
 const nodeWith = (module: string, code: string): string =>
-  `echo migrate >>calls; node -e 'import("${new URL(`../stores/${module}.js`, import.meta.url)}").then(async (m) => { ${code}; process.exit() })'`;
+  `echo migrate >>calls; node -e 'import("${new URL(`../../service/stores/${module}.js`, import.meta.url)}").then(async (m) => { ${code}; process.exit() })'`;
 
 async function expectClones(store: string, session: string): Promise<void> {
   const url = "S://${S.user}:${S.password}@${S.host}:${S.port}/${S.database}".replaceAll("S", store);

@@ -7,9 +7,9 @@ import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { copyPythonHook } from "./python-hook.ts";
 
 const SOURCES = [
-  "../lines/idemproof_lines",
+  "../hooks/idemproof_lines",
   "../../journeys/record/suite/hooks/idemproof_suite",
-  "../dependencies/idemproof_proxy",
+  "../mocks/idemproof_proxy",
 ].map((path) => join(import.meta.dirname, path));
 const PRINT_HOOKS = "import sys; print(*sorted(m for m in sys.modules if m.startswith('idemproof_') and '.' not in m))";
 

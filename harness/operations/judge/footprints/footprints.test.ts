@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { provedRun } from "../../../api/judge/judge-run.ts";
 import { reportOf } from "../../../api/reports/run-report.ts";
 import { answer, HistorySketch, lost, SCENARIO } from "../../../dev/testing/history-builder.ts";
 import { historyOf } from "../../../history/history-builder.ts";
@@ -11,7 +12,6 @@ import type { Job } from "../../../model/target/job.ts";
 import { invariants } from "../invariants/list.ts";
 import { judge } from "../judge.ts";
 import { undecidedReasons } from "../ledger/questions.ts";
-import { withProof } from "../proof/proof.ts";
 import { summaryOf } from "./summary.ts";
 
 const KEY = "3f1c0a52-7d1e-4c57-9a55-0d6a4f6b1e01";
@@ -376,7 +376,7 @@ test("the proof plants at each table by itself, and says what the file excuses",
   const footprint = [ORDERS, learned("notes", [], apart), learned("fees", ["amount"]), learned("audit", [], apart)];
   const writes = footprint.map(({ table }) => rows(table));
   const run = recorded(retried(), footprint, writes, { rules });
-  const { proof = [] } = withProof(run, judge(run, invariants));
+  const { proof = [] } = provedRun(run, invariants);
   expect(proof.map(({ name, second, missing }) => [name, second, missing])).toEqual([
     ["orders", "fails", "fails"],
     ["notes", "asks", "asks"],

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
+import { provedRun } from "../../../api/judge/judge-run.ts";
 import { answer, HistorySketch, lost } from "../../../dev/testing/history-builder.ts";
 import { historyOf } from "../../../history/history-builder.ts";
 import type { Event } from "../../../model/run/event.ts";
 import type { Sample, SampleWrite, TableReading, TableRules, Trait } from "../../../model/run/writes.ts";
 import { invariants } from "../invariants/list.ts";
 import { judge } from "../judge.ts";
-import { withProof } from "../proof/proof.ts";
 
 const BALANCE = { table: "x1", column: "x2", kind: "sum", net: 50, commits: 1 } as const;
 
@@ -95,7 +95,9 @@ function judged(changes: Readonly<Record<number, readonly number[]>>, options: O
     harms: [...new Set(violations.flatMap(({ harm, attempts }) => (harm ? `${harm} ${attempts.join()}` : [])))],
     questions: found.history.watchedTables?.warnings.map(({ name }) => name),
     isUndecided: found.reasons.length > 0,
-    ...(options.plants && { proof: withProof(recorded, found).proof?.map(({ second, missing }) => [second, missing]) }),
+    ...(options.plants && {
+      proof: provedRun(recorded, invariants).proof?.map(({ second, missing }) => [second, missing]),
+    }),
   };
 }
 

@@ -1,12 +1,11 @@
 import { expect, test } from "vitest";
+import { provedRun } from "../../../api/judge/judge-run.ts";
 import { plantedInto } from "../../../dev/planted/histories.ts";
 import { eventsOfGroup, groupOf, type TrialSketch } from "../../../dev/testing/group-sketch.ts";
 import { historyOf } from "../../../history/history-builder.ts";
 import { ACCEPTED, type RelatedGroup, type RelatedMeasure } from "../../../model/run/related.ts";
 import { invariants } from "../invariants/list.ts";
-import { judge } from "../judge.ts";
 import { groupPlaces } from "./group-places.ts";
-import { withProof } from "./proof.ts";
 
 const MAIL = "DATA at smtp";
 const rows = (place: string): RelatedMeasure => ({ source: "table", kind: "count", place, traits: ["named"] });
@@ -17,7 +16,7 @@ const runOf = (facts: Parameters<typeof groupOf>[0], trials: readonly TrialSketc
   historyOf(eventsOfGroup(groupOf({ members: ["a"], ...facts }, trials)));
 
 function proofOf(history: ReturnType<typeof runOf>): readonly string[] {
-  const { proof = [] } = withProof(history, judge(history, invariants));
+  const { proof = [] } = provedRun(history, invariants);
   return proof.map(({ name, amount, second, missing }) => `${name}, ${amount}: ${second} ${missing}`);
 }
 

@@ -12,6 +12,7 @@ import { diagnoser } from "../advice/diagnosis.ts";
 import { type Cause, causesOf } from "../advice/grouping.ts";
 import { groupOf, handlerOf, keyLayerOf } from "../advice/key-layers.ts";
 import { withExperiment } from "../advice/minimised.ts";
+import { withSequence } from "../fuzz/make-sequence-report.ts";
 import { recipeFor } from "./make-recipe.ts";
 import { otherRequestsOf } from "./other-traffic.ts";
 import { reportedViolation } from "./reported-violation.ts";
@@ -44,7 +45,7 @@ export function operationFindings(judgement: Judgement, listedMax = VIOLATIONS_L
     return { ...reported, ...(otherRequests && { otherRequests }) };
   });
   return {
-    violations,
+    violations: violations.map((one) => withSequence(one, judgement)),
     causes: causes.map(({ lead, members }) => ({
       ...(lead.violation.harm && { harm: lead.violation.harm }),
       ...(lead.repair && { repair: lead.repair.id }),

@@ -3,13 +3,13 @@
  * correct.
  */
 
+import type { Found } from "../../../model/judging/found.ts";
 import { situationOf } from "../../../model/run/contract-checks.ts";
 import type { RunFacts } from "../../../model/run/event.ts";
 import { type CellTrial, type ScoreCell, SITUATION_IDS, type SituationId } from "../../../model/run/scorecard.ts";
 import { firstSentence } from "../../../report/first-sentence.ts";
 import type { Report } from "../../../report/report.ts";
 import { columnsOfScenario } from "../../../report/scenario-columns.ts";
-import type { Found } from "../failures/found.ts";
 import { lackIn, leftOutOf, onlyResponses, provesNothing } from "./operation-gaps.ts";
 import type { OperationTrial } from "./operation-trials.ts";
 

@@ -1,6 +1,7 @@
 /** Builds the report's route table rows for the `operations` of a target file. */
 
 import { grouped } from "../../../core/grouped.ts";
+import { foundIn } from "../../../model/judging/found.ts";
 import type { Judgement } from "../../../model/judging/judgement.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { hasDefaultContract } from "../../../model/run/replay-settings.ts";
@@ -11,7 +12,6 @@ import { sameBody } from "../../../model/target/operation.ts";
 import type { Report } from "../../../report/report.ts";
 import type { ReportedRoute } from "../../../report/reported-route.ts";
 import { undecidedReasons } from "../../judge/ledger/questions.ts";
-import { foundIn } from "../failures/found.ts";
 import { cellsOf, QUESTION_IS_OPEN } from "./operation-cells.ts";
 import { type OperationTrial, trialsOf } from "./operation-trials.ts";
 

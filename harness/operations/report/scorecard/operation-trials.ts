@@ -1,6 +1,7 @@
 /** Splits the results of one scenario by operation and by scorecard column. */
 
 import { grouped } from "../../../core/grouped.ts";
+import type { Found } from "../../../model/judging/found.ts";
 import type { ScenarioVerdict } from "../../../model/judging/judgement.ts";
 import { situationOf } from "../../../model/run/contract-checks.ts";
 import type { History, OperationRecord } from "../../../model/run/history.ts";
@@ -15,7 +16,6 @@ import {
 } from "../../../report/scenario-columns.ts";
 import { throttledOperations } from "../../judge/rate-limit.ts";
 import { groupObstacles } from "../../judge/trials/related/related-footprints.ts";
-import type { Found } from "../failures/found.ts";
 
 interface Placed {
   /** The scenario id, or the description of a group's trial. */

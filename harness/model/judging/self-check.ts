@@ -3,25 +3,24 @@
  * verifies that the judge notices them.
  */
 
-import type { Judgement } from "../../../model/judging/judgement.ts";
-import type { AnyPlanter, Place, Victim } from "../../../model/judging/place.ts";
-import type { Question } from "../../../model/run/footprint.ts";
-import type { RunHistory } from "../../../model/run/history.ts";
-import type { ControlResult, PlaceProof } from "../../../model/run/proof.ts";
-import { PROOF_ATTEMPTS_MAX } from "../../../model/run/tolerances.ts";
-import { Planter } from "./planter.ts";
+import type { Question } from "../run/footprint.ts";
+import type { RunHistory } from "../run/history.ts";
+import type { ControlResult, PlaceProof } from "../run/proof.ts";
+import { PROOF_ATTEMPTS_MAX } from "../run/tolerances.ts";
+import type { Judgement } from "./judgement.ts";
+import type { AnyPlanter, Place, Victim } from "./place.ts";
 
 type Control = "second" | "missing";
 
-/** `recorded` is the history behind `judgement`. `planter` replaces that of operations. A failed run needs no self-check. */
-export function withProof(recorded: RunHistory, judgement: Judgement, planter?: () => AnyPlanter): Judgement {
+/** A failed run needs no self-check, so `plant` is called only for the others. */
+export function withProof(judgement: Judgement, plant: () => AnyPlanter): Judgement {
   const { result, history } = judgement;
   if (result === "fail" || history.ending !== "done") return judgement;
   if (history.attempts > PROOF_ATTEMPTS_MAX) {
     const note = `no defects were planted, because the history has more than ${PROOF_ATTEMPTS_MAX} requests`;
     return { ...judgement, proof: [], history: { ...history, notes: [...history.notes, note] } };
   }
-  const { proof, unproved } = proofBy(planter?.() ?? new Planter(recorded, judgement), recorded);
+  const { proof, unproved } = proofBy(plant(), history);
   const proved = { ...judgement, proof, unproved };
   if (unproved.length === 0 || history.run?.undecided === undefined) return proved;
   const reasons = [...judgement.reasons, ...new Set(unproved.map(({ message }) => message))];

@@ -1,8 +1,8 @@
 /** Every violation of a judgement, with what it means for the verdict. A report lists only some of them. */
 
-import { weight } from "../../../model/judging/check.ts";
-import type { Judgement } from "../../../model/judging/judgement.ts";
-import type { Violation } from "../../../model/run/invariant.ts";
+import type { Violation } from "../run/invariant.ts";
+import { weight } from "./check.ts";
+import type { Judgement } from "./judgement.ts";
 
 export interface Found {
   readonly invariant: string;
