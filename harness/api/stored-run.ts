@@ -7,7 +7,6 @@ import { readAnyHistory } from "../history/read-history.ts";
 import type { Judgement } from "../model/judging/judgement.ts";
 import type { RunHistory } from "../model/run/history.ts";
 import type { Progress } from "../model/run/progress.ts";
-import { invariants } from "../operations/judge/invariants/list.ts";
 import { withFit } from "../operations/report/with-fit.ts";
 import type { Report } from "../report/report.ts";
 import { provedRun } from "./judge/judge-run.ts";
@@ -31,7 +30,7 @@ export async function storedRun(
   try {
     const stored = await readAnyHistory(path, (share) => computing?.("reading the history", share));
     if ("rounds" in stored) return { report: clientReportOf(judgeClient(stored)), judgement: null };
-    const judgement = provedRun(edited(stored), invariants, (share) => computing?.("judging", share));
+    const judgement = provedRun(edited(stored), (share) => computing?.("judging", share));
     return { report: withFit(reportOf(judgement), judgement), judgement };
   } catch (error) {
     if (error instanceof Failure) throw error;

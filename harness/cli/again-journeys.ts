@@ -11,7 +11,6 @@ import { ONLY_PROGRESS } from "../api/run/only-progress.ts";
 import { progressOn } from "../api/terminal/progress.ts";
 import { isVerbose } from "../api/terminal/verbose.ts";
 import { SITUATIONS } from "../model/run/scorecard.ts";
-import { invariants } from "../operations/judge/invariants/list.ts";
 import { cellsOfViolation } from "../report/failure-cells.ts";
 import type { ReportedViolation } from "../report/report.ts";
 import { routeHeadline } from "../report/reported-route.ts";
@@ -47,7 +46,7 @@ export async function recheckJourneys(
   );
   const directory = resolve(options.reportDir);
   const progress = progressOn(process.stderr);
-  const judgement = await run(replay.target, await recheckScenarios(all, options.times), invariants, {
+  const judgement = await run(replay.target, await recheckScenarios(all, options.times), {
     ...runOptionsOf(replay, { options, directory, signal, progress }),
     watch: ONLY_PROGRESS,
   }).finally(progress.end);

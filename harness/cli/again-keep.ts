@@ -18,7 +18,6 @@ import { removedAtEnd } from "../history/removed-at-end.ts";
 import { TestFailure } from "../journeys/record/record-test.ts";
 import { keylessKindOf } from "../model/run/related.ts";
 import { redacted } from "../model/target/secrets.ts";
-import { invariants } from "../operations/judge/invariants/list.ts";
 import { runRecipe } from "../operations/run/run-recipe.ts";
 import { runAll } from "../operations/run/running-order.ts";
 import type { Stage } from "../operations/run/stage.ts";
@@ -34,7 +33,7 @@ export async function debugFailure(replay: RecordedViolation, options: Repeating
   const progress = progressOn(process.stderr);
   // Hides the progress of the run's final steps, such as judging, which do not matter here.
   const untilStop = { ...progress, step: (text: string) => void (signal.aborted || progress.step(text)) };
-  await run(replay.target, [session.scenario], invariants, {
+  await run(replay.target, [session.scenario], {
     ...runOptionsOf(replay, { options, directory, signal, progress: untilStop }),
     play: async ([first, ...others], scenarios, size, shown, journeys) => {
       const played: string[] = [];

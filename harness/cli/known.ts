@@ -11,7 +11,6 @@ import { reportOf } from "../api/reports/run-report.ts";
 import { escaped } from "../core/escaped.ts";
 import { Failure } from "../core/fail.ts";
 import { warn } from "../core/warning.ts";
-import { invariants } from "../operations/judge/invariants/list.ts";
 import { knownFileOf } from "../report/known.ts";
 import { type KnownFile, knownFileText } from "../report/known-file.ts";
 import type { Report } from "../report/report.ts";
@@ -76,6 +75,6 @@ async function withOpenFailures(path: string): Promise<Report | KnownFile> {
 async function withJoinedCauses(file: Report, path: string): Promise<Report> {
   const history = join(dirname(path), "history.ndjson");
   if (!file.known?.new.some(({ trial }) => trial) || !existsSync(history)) return file;
-  const { startedAt, version, causes } = reportOf(await judgedFile(history, invariants, {}));
+  const { startedAt, version, causes } = reportOf(await judgedFile(history, {}));
   return causes && startedAt === file.startedAt && version === file.version ? { ...file, causes } : file;
 }

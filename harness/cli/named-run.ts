@@ -7,7 +7,6 @@ import { progressOn } from "../api/terminal/progress.ts";
 import type { Judgement } from "../model/judging/judgement.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
-import { invariants } from "../operations/judge/invariants/list.ts";
 
 export interface NamedTarget {
   readonly name: string;
@@ -21,7 +20,7 @@ export interface NamedRunOptions extends EngineChoices, Pick<RunOptions, "size" 
 }
 
 export function namedRun(named: NamedTarget, options: NamedRunOptions): Promise<Judgement> {
-  return withProgress(named, options, (runOptions) => run(named.target, options.scenarios, invariants, runOptions));
+  return withProgress(named, options, (runOptions) => run(named.target, options.scenarios, runOptions));
 }
 
 export function namedFuzz(named: NamedTarget, options: NamedRunOptions): Promise<Judgement> {

@@ -13,7 +13,6 @@ import { progressOn } from "../api/terminal/progress.ts";
 import { warn } from "../core/warning.ts";
 import type { Judgement } from "../model/judging/judgement.ts";
 import { isGenerated } from "../model/run/generated-plan.ts";
-import { invariants } from "../operations/judge/invariants/list.ts";
 import { meterOf } from "../operations/run/remote/meter.ts";
 import type { ReportedViolation } from "../report/report.ts";
 import { writeReports } from "./output/run-reports.ts";
@@ -141,7 +140,7 @@ async function runOnce(
   const told = prefixed(`repeat ${number} of ${options.times}: `, progress);
   const runOptions = runOptionsOf(replay, { options, directory, signal, progress: told });
   try {
-    const judgement = await run(replay.target, [replay.scenario], invariants, runOptions);
+    const judgement = await run(replay.target, [replay.scenario], runOptions);
     await writeReports(reportOf(judgement), judgement, directory);
     return signal.aborted ? null : judgement;
   } catch (error) {

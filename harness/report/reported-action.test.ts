@@ -10,7 +10,6 @@ import { reportOf } from "../api/reports/run-report.ts";
 import { FIXTURES } from "../dev/testing/released-files.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 import { readHistory } from "../history/read-history.ts";
-import { invariants } from "../operations/judge/invariants/list.ts";
 import { excerptsOf } from "../operations/report/failures/make-excerpt.ts";
 import { type Report, reportSchema } from "./report.ts";
 import { shownFailure } from "./reporters/failures/shown-failure.ts";
@@ -26,7 +25,7 @@ async function judged(name: string, edit = (history: string) => history) {
   const path = join(await temporaryFiles(), "history.ndjson");
   await writeFile(path, edit(gunzipSync(await readFile(join(FIXTURES, "keyless", `${name}.ndjson.gz`))).toString()));
   const history = await readHistory(path);
-  const judgement = provedRun(history, invariants);
+  const judgement = provedRun(history);
   const report = reportOf(judgement);
   const options = { color: false, callerHeaders: {}, excerpts: excerptsOf(judgement, report) };
   return { judgement, report, options, brief: briefReport(report, options) };

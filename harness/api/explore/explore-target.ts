@@ -5,7 +5,6 @@ import { Failure } from "../../core/fail.ts";
 import { ReportDirectory } from "../../history/report-directory.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import { divideInterleavings } from "../../operations/run/division.ts";
 import { runAll } from "../../operations/run/running-order.ts";
 import { endpointsWithSign } from "../../operations/run/work/work-lesson.ts";
@@ -117,7 +116,7 @@ async function exploreFirst(
   const own = shard ? withTasks(all, division?.[shard.index - 1] ?? []) : all;
   if (shard && own.length === 0) return await finishIdle({ target, shard, seed: size.seed, directory }, observer);
   const scenarios = own.map((one) => budget.limit(one, watch));
-  const judgement = await run(forInterleavings(target), scenarios, invariants, {
+  const judgement = await run(forInterleavings(target), scenarios, {
     ...options,
     shard,
     explores: true,

@@ -7,7 +7,6 @@ import type { Scenario } from "../../model/run/scenario.ts";
 import type { GroupSearch } from "../../model/run/trial-plan.ts";
 import { groupOutlinesOf } from "../../model/target/related.ts";
 import type { Target } from "../../model/target/target.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import { minimisesByDefault } from "../minimise/minimise.ts";
 import { type RunOptions, run } from "../run/engine.ts";
 import { loadScenarios } from "../scenarios.ts";
@@ -35,7 +34,7 @@ export async function searchGroups(
       return "length" in plan ? plan.map((step) => (step.do === "related" ? { ...step, search: own } : step)) : plan;
     },
   });
-  return run(target, scenariosOfPart(target, await loadScenarios()).map(searching), invariants, {
+  return run(target, scenariosOfPart(target, await loadScenarios()).map(searching), {
     ...options,
     // Minimises failures, because a random trial can be repeated only from its recipe.
     minimises: minimisesByDefault,

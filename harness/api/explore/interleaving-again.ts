@@ -3,7 +3,6 @@
 import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import type { ReportedViolation } from "../../report/report.ts";
 import { orderOf } from "../../report/reported-interleaving.ts";
 import type { Repeat } from "../failures/replay.ts";
@@ -37,7 +36,7 @@ export async function runInterleavingAgain(
     only: { endpoint, start, sides, moves, times },
   };
   const size = { ...options.size, interleavings };
-  const judgement = await run(forInterleavings(target), [scenario], invariants, { ...options, size });
+  const judgement = await run(forInterleavings(target), [scenario], { ...options, size });
   return { judgement, repeats: repeatsIn(judgement, violation) };
 }
 

@@ -8,7 +8,6 @@ import { hasLongLease } from "../../model/run/retry-policy.ts";
 import type { RouteChoice } from "../../model/run/route-choice.ts";
 import { shardText } from "../../model/run/shard.ts";
 import type { Target } from "../../model/target/target.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import { batchScenario } from "../../operations/plan/sequence-batch.ts";
 import { onlyForRun } from "../../operations/run/calibration/failing-plain.ts";
 import type { RunSize } from "../../operations/run/plan-context.ts";
@@ -67,7 +66,7 @@ export function fuzzRun(
       { do: "fuzz", ms: budgetMs ?? BUDGET_MS, seed: options.size.seed },
       { ...options, command },
     );
-  return run(target, [needs], invariants, {
+  return run(target, [needs], {
     ...options,
     command,
     onEvent: (event) => recorded.add(event),
@@ -99,7 +98,7 @@ async function fuzzJourneys(target: Target, choice: RouteChoice, options: RunOpt
     usesLinks: false,
   }));
   const watch = new FailureWatch({ bail: false, failOnLimits: false, known: undefined }, options.progress);
-  return run(await withRoutesInCode(target, false), scenarios, invariants, {
+  return run(await withRoutesInCode(target, false), scenarios, {
     ...options,
     onEvent: watch.onEvent,
     watch,

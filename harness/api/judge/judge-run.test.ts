@@ -5,7 +5,6 @@ import { historyOf } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import { routeEvent } from "../../model/run/stored-route.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import { judgeRun } from "./judge-run.ts";
 
 /** The verdict of a journey whose only route has baselines, but no trial. */
@@ -20,7 +19,7 @@ function withoutTrials(facts: Partial<RouteFacts>) {
         event.type === "run" ? { ...event, run: { ...event.run, isRelated: true, groupKinds: ["journey"] } } : event,
     )
     .toSpliced(-2, 0, routeEvent(group, SCENARIO, 30_000));
-  return judgeRun(historyOf(events), invariants).scenarios[0];
+  return judgeRun(historyOf(events)).scenarios[0];
 }
 
 test("a route that gets no trial because its repeat is allowed names the cause and the fix, and is not run again", () => {

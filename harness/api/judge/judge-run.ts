@@ -15,17 +15,18 @@ import { announced, type Judgement, judgementOf, type ScenarioVerdict } from "..
 import type { AnyPlanter } from "../../model/judging/place.ts";
 import { withProof } from "../../model/judging/self-check.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
-import { combine, type Invariant } from "../../model/run/invariant.ts";
+import { combine } from "../../model/run/invariant.ts";
 import { hasRoutes, routeGroupsIn } from "../../model/run/route-group.ts";
 import { invariantsOfRun } from "../../operations/judge/applicable.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
 import { judgeOperations } from "../../operations/judge/judge.ts";
 import { Planter } from "../../operations/judge/proof/planter.ts";
 import { operationReasons } from "../../operations/judge/run-reasons.ts";
 import { type OnShare, scenarioVerdict, skipped } from "../../operations/judge/scenario-verdict.ts";
 
 /** Also runs the self-check with planted defects. `onShare` receives the progress, from 0 to 1. */
-export function provedRun(recorded: RunHistory, invariants: readonly Invariant[], onShare?: OnShare): Judgement {
-  const judgement = judgeRun(recorded, invariants, onShare);
+export function provedRun(recorded: RunHistory, onShare?: OnShare): Judgement {
+  const judgement = judgeRun(recorded, onShare);
   return withProof(judgement, () => planterOf(recorded, judgement));
 }
 
@@ -33,7 +34,7 @@ export function planterOf(recorded: RunHistory, judgement: Judgement): AnyPlante
   return recorded.scenarios.some(hasRoutes) ? routePlanter(judgement.history) : new Planter(recorded, judgement);
 }
 
-export function judgeRun(recorded: RunHistory, invariants: readonly Invariant[], onShare?: OnShare): Judgement {
+export function judgeRun(recorded: RunHistory, onShare?: OnShare): Judgement {
   const all = selectsNoRoute(recorded) ? [] : recorded.scenarios;
   const operations = judgeOperations(
     { ...recorded, scenarios: all.filter((one) => !hasRoutes(one)) },

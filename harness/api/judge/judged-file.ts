@@ -2,15 +2,10 @@
 
 import { readHistory } from "../../history/read-history.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
-import type { Invariant } from "../../model/run/invariant.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import { provedRun } from "./judge-run.ts";
 
-export async function judgedFile(
-  path: string,
-  invariants: readonly Invariant[],
-  { computing }: Pick<Progress, "computing">,
-): Promise<Judgement> {
+export async function judgedFile(path: string, { computing }: Pick<Progress, "computing">): Promise<Judgement> {
   const history = await readHistory(path, (share) => computing?.("reading the history", share));
-  return provedRun(history, invariants, (share) => computing?.("judging", share));
+  return provedRun(history, (share) => computing?.("judging", share));
 }

@@ -22,12 +22,12 @@ const SHARDS: Joining = {
 };
 
 test("each place has the worst result of the shards that tried it, and its question once", () => {
-  expect(joined(SHARDS, [])).toMatchObject({
+  expect(joined(SHARDS)).toMatchObject({
     proof: [row("orders", "fails", "asks"), row("fees", "fails", "passes"), row("mails", "untried", "untried")],
     unproved: [question],
   });
 });
 
 test("a failure of one shard leaves no proof", () => {
-  expect(joined({ ...SHARDS, hasFailed: true }, []).proof).toBeUndefined();
+  expect(joined({ ...SHARDS, hasFailed: true }).proof).toBeUndefined();
 });

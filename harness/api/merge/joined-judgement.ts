@@ -5,9 +5,10 @@ import { overall } from "../../model/judging/judgement.ts";
 import { joinedQuestions } from "../../model/judging/questions.ts";
 import type { WatchedTables } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
-import { combine, type Invariant } from "../../model/run/invariant.ts";
+import { combine } from "../../model/run/invariant.ts";
 import { gapsIn } from "../../model/run/watch-gaps.ts";
 import { invariantsOfRun } from "../../operations/judge/applicable.ts";
+import { invariants } from "../../operations/judge/invariants/list.ts";
 import { joinedProof } from "../../operations/judge/proof/joined-proof.ts";
 import { concludeSearch } from "../../operations/judge/search.ts";
 import { joinedExperiments } from "../../operations/judge/trials/minimised.ts";
@@ -29,10 +30,7 @@ export interface Joining {
   readonly proofs: readonly Pick<Judgement, "proof" | "unproved">[];
 }
 
-export function joined(
-  { histories, scenarios, hasFailed, proofs, ...given }: Joining,
-  invariants: readonly Invariant[],
-): Judgement {
+export function joined({ histories, scenarios, hasFailed, proofs, ...given }: Joining): Judgement {
   const whole = joinedHistory(histories, scenarios);
   const reasons = [...new Set([...given.reasons, ...reasonsOfWhole(whole, scenarios)])];
   const results = scenarios.map(({ result }) => (result === "fail" ? "inconclusive" : result));

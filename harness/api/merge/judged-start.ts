@@ -7,7 +7,6 @@ import type { Judgement } from "../../model/judging/judgement.ts";
 import { isKeyCheck } from "../../model/run/contract-checks.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import type { Report } from "../../report/report.ts";
 import { judgedFile } from "../judge/judged-file.ts";
 import { readReport } from "../reports/report-file.ts";
@@ -61,7 +60,7 @@ export async function judgedStart(
 
 async function judgementOf(path: string, progress: Pick<Progress, "computing">): Promise<Judgement | null> {
   try {
-    const judgement = await judgedFile(path, invariants, progress);
+    const judgement = await judgedFile(path, progress);
     return judgement.history.run === null && !selectsNoRoute(judgement.history) ? null : judgement;
   } catch (error) {
     // A missing or empty history is expected if the shard was killed while its target was starting.

@@ -5,7 +5,6 @@ import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import { droppedRoutes } from "../../model/run/route-deal.ts";
 import { shardText } from "../../model/run/shard.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import { excerptsOf } from "../../operations/report/failures/make-excerpt.ts";
 import type { Excerpt } from "../../report/failures/excerpt.ts";
 import type { MergedShards } from "../../report/parts/shard-report.ts";
@@ -96,7 +95,7 @@ function judgementOf(starts: readonly JudgedStart[], scenarios: readonly Counted
   const hasFailed = failed.length + lost.length > 0;
   const proofs = best.flatMap(({ judgement }) => judgement ?? []);
   const verdicts = scenarios.map(({ verdict }) => verdict);
-  return joined({ histories, scenarios: verdicts, reasons, hasFailed, proofs }, invariants);
+  return joined({ histories, scenarios: verdicts, reasons, hasFailed, proofs });
 }
 
 /** The routes that no shard has taken. Empty while a shard is missing or incomplete, which is a reason by itself. */

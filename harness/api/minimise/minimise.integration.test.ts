@@ -9,7 +9,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { Failure } from "../../core/fail.ts";
 import { readHistory } from "../../history/read-history.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import { comparedWith } from "../../report/known.ts";
 import { reportSchema } from "../../report/report.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
@@ -85,7 +84,7 @@ async function runAgainst(defects: Defects, scenarios: readonly string[]) {
     effects: { http: "GET /orders", rows: "/orders", columns: { operation: "/reference" } },
   };
   const target = parseTarget(file, ".", (complaints) => new Failure("usage", JSON.stringify(complaints)));
-  const judgement = await run(target, await loadScenarios(scenarios), invariants, {
+  const judgement = await run(target, await loadScenarios(scenarios), {
     size: { seed: 1, rounds: 2, samples: 1, concurrency: 4 },
     timeoutMs: 40_000,
     directory,
@@ -98,9 +97,9 @@ async function runAgainst(defects: Defects, scenarios: readonly string[]) {
   });
   const report = reportSchema.parse(reportOf(judgement));
   const stored = await readHistory(join(directory, "history.ndjson"));
-  expect(reportOf(provedRun(stored, invariants))).toEqual(report);
+  expect(reportOf(provedRun(stored))).toEqual(report);
   const { experiments: _, ...withoutTrials } = stored;
-  return { report, events, plain: reportOf(provedRun(withoutTrials, invariants)) };
+  return { report, events, plain: reportOf(provedRun(withoutTrials)) };
 }
 
 test("a key that a newer one displaces gets a recipe of three requests, and the trials change no count", async () => {

@@ -13,7 +13,6 @@ import { emptyOf, makeLogs, RUN_FILES } from "../../history/report-directory.ts"
 import { TestFailure } from "../../journeys/record/record-test.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Event, StageName } from "../../model/run/event.ts";
-import type { Invariant } from "../../model/run/invariant.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import { newRunId } from "../../model/run/run-id.ts";
 import type { ProgressLog, Resumption } from "../../model/run/saved-progress.ts";
@@ -93,23 +92,17 @@ export type RunningEnvironments = ReadonlyMap<StageName, RunningTarget>;
  * Runs and judges the scenarios. Throws a `Failure` if the run could not start, or if a restart emptied the tables.
  * Other problems are reported in the judgement.
  */
-export function run(
-  described: Target,
-  scenarios: readonly Scenario[],
-  invariants: readonly Invariant[],
-  given: RunOptions,
-): Promise<Judgement> {
+export function run(described: Target, scenarios: readonly Scenario[], given: RunOptions): Promise<Judgement> {
   const { target, notes } = withoutQueries(described);
   const options = { ...given, notes: [...notes, ...(given.notes ?? []), ...(given.resumption?.notes ?? [])] };
   // A plain run adds nothing, because `init` has announced a maximum number of requests.
   const used = options.isPlain ? {} : { ...proxiesOf(target, scenarios), showsChanges: true };
-  return withSecondTry(target, { ...options, used }, (check) => runOnce(target, scenarios, invariants, options, check));
+  return withSecondTry(target, { ...options, used }, (check) => runOnce(target, scenarios, options, check));
 }
 
 async function runOnce(
   target: Target,
   scenarios: readonly Scenario[],
-  invariants: readonly Invariant[],
   given: RunOptions,
   check: CheckUndisturbed,
 ): Promise<Judgement> {
@@ -125,7 +118,7 @@ async function runOnce(
   const environments = taken ?? (await openEnvironments(target, scenarios, secrets, options));
   const judged: Judgement[] = [];
   try {
-    return await recordAndStop(path, { target, scenarios, invariants, environments, secrets, check, judged }, options);
+    return await recordAndStop(path, { target, scenarios, environments, secrets, check, judged }, options);
   } catch (error) {
     // If the run has already failed, returns that verdict. An internal error during minimising or shutdown must not
     // hide it.
@@ -149,7 +142,6 @@ async function recordAndStop(path: string, setting: Setting, options: RunOptions
 interface Setting {
   readonly target: Target;
   readonly scenarios: readonly Scenario[];
-  readonly invariants: readonly Invariant[];
   readonly environments: Environments;
   readonly secrets: readonly string[];
   readonly check: CheckUndisturbed;
@@ -160,7 +152,7 @@ interface Setting {
 /** Runs the scenarios and judges their history. If some scenarios must be repeated, runs them and judges again. */
 async function record(
   path: string,
-  { target, scenarios, invariants, environments, secrets, check, judged }: Setting,
+  { target, scenarios, environments, secrets, check, judged }: Setting,
   given: RunOptions,
 ): Promise<Judgement> {
   const clockSetMs = watchWallClock();
@@ -219,7 +211,7 @@ async function record(
     options.progress.phase?.("judging and reports");
     options.progress.step("judging");
     await journal.written();
-    const judgement = await judgedFile(path, invariants, options.progress);
+    const judgement = await judgedFile(path, options.progress);
     judged.push(judgement);
     const next = repeats.after(judgement);
     if (next === null) {
@@ -229,7 +221,7 @@ async function record(
       const isDue =
         judgement.result === "fail" && judgement.history.ending === "done" && options.minimises?.(judgement);
       // Records traces before minimising, because a history accepts no traces of the run after its first trial.
-      const traced = await withOverheardTraces(judgement, stages, invariants);
+      const traced = await withOverheardTraces(judgement, stages);
       return await withTriedScripts(isDue ? await minimise(traced, afterwards) : traced, afterwards);
     }
     work = next;

@@ -3,18 +3,13 @@
 import { grouped } from "../../core/grouped.ts";
 import { readHistory } from "../../history/read-history.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
-import type { Invariant } from "../../model/run/invariant.ts";
 import type { Stages } from "../../operations/run/running-order.ts";
 import { overheardTrace } from "../../operations/run/trace/overheard.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import { judgeRun } from "../judge/judge-run.ts";
 import { reportOf } from "../reports/run-report.ts";
 
-export async function withOverheardTraces(
-  judgement: Judgement,
-  stages: Stages,
-  invariants: readonly Invariant[],
-): Promise<Judgement> {
+export async function withOverheardTraces(judgement: Judgement, stages: Stages): Promise<Judgement> {
   const [{ journal, now, target }] = stages;
   if (judgement.result !== "fail" || !target.isRelated) return judgement;
   const leads = toldCauses(reportOf(judgement)).map(({ lead }) => lead);
@@ -28,5 +23,5 @@ export async function withOverheardTraces(
     if (trace !== undefined) journal.record({ type: "trace", at: now(), scenario, trace });
   }
   await journal.written();
-  return judgeRun(await readHistory(journal.path), invariants);
+  return judgeRun(await readHistory(journal.path));
 }

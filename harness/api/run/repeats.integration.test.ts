@@ -43,7 +43,7 @@ async function runAgainst(statusOf: (request: number) => number | null) {
     contract: { extends: "neutral", replay: { marker: { header: "replayed", value: "true" } } },
   };
   const target = parseTarget(file, ".", (complaints) => new Failure("usage", JSON.stringify(complaints)));
-  const judgement = await run(target, [SCENARIO], invariants, {
+  const judgement = await run(target, [SCENARIO], {
     size: { seed: 1, rounds: 1, samples: 1, concurrency: 2 },
     timeoutMs: 20_000,
     directory,

@@ -10,7 +10,6 @@ import type { Scenario } from "../../model/run/scenario.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import type { Target } from "../../model/target/target.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import { withFit } from "../../operations/report/with-fit.ts";
 import { type Division, divideScenarios } from "../../operations/run/division.ts";
 import { outlineOf } from "../../operations/run/outline.ts";
@@ -252,7 +251,7 @@ async function runOnce(
       { ...given, ...(known && { knownRoutes: known.flatMap(failingRoutesIn) }) },
       !choices.route?.length,
     );
-    return run(target, scenarios, invariants, {
+    return run(target, scenarios, {
       ...options,
       started: choices.started,
       notes:

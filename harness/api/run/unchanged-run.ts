@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { Journal } from "../../history/journal.ts";
 import { emptyOf, RUN_FILES } from "../../history/report-directory.ts";
 import type { Selection } from "../../model/target/selection.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import { judgedFile } from "../judge/judged-file.ts";
 import { finishIdle, type Idle } from "../shards/idle-shard.ts";
 import type { FinishedRun, PartObserver } from "./finished-run.ts";
@@ -21,5 +20,5 @@ export async function finishUnchanged(
     journal.record({ type: "selected", at: 0, journey: "", selection, withoutRoute: [] });
     journal.record({ type: "ended", at: 0, ending: "done", message: null, clockSetMs: 0 });
   }
-  return finishIdle(idle, observer, await judgedFile(path, invariants, observer.progress));
+  return finishIdle(idle, observer, await judgedFile(path, observer.progress));
 }

@@ -8,7 +8,6 @@ import { Failure } from "../../core/fail.ts";
 import { readHistory } from "../../history/read-history.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
 import { isDescribedAsIn } from "../../model/run/replay-settings.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import type { RunSize } from "../../operations/run/plan-context.ts";
 import { type NamedRunOptions, type NamedTarget, namedRun } from "../named-run.ts";
 
@@ -45,6 +44,6 @@ async function storedRun({ target, path }: NamedTarget, options: MatrixRunOption
     [{ kind: "file", path }, size, options.timeoutMs, new Set(options.scenarios.map(({ id }) => id))],
   );
   if (!isSame || !isDescribedAsIn(replaySettings, target)) return null;
-  const judgement = provedRun(history, invariants);
+  const judgement = provedRun(history);
   return judgement.result === "inconclusive" ? null : judgement;
 }

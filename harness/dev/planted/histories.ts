@@ -6,7 +6,6 @@ import { judgeRun, planterOf } from "../../api/judge/judge-run.ts";
 import { grouped } from "../../core/grouped.ts";
 import type { AnyPlanter, Defect, Victim } from "../../model/judging/place.ts";
 import type { RunHistory } from "../../model/run/history.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import type { Planted } from "./planted.ts";
 
 const ONCE: Readonly<Record<Defect, string>> = {
@@ -22,7 +21,7 @@ const EVERY = 3;
 
 /** `isDrawn` decides for each single-operation defect whether to plant it. */
 export function plantedInto(recorded: RunHistory, isDrawn: () => boolean = () => true): readonly Planted[] {
-  const judgement = judgeRun(recorded, invariants);
+  const judgement = judgeRun(recorded);
   // Use only scenarios that passed. If a real application already fails, a planted defect changes nothing.
   const isUnharmed = ({ scenario }: Victim): boolean => judgement.scenarios[scenario]?.result === "pass";
   return plantedBy(planterOf(recorded, judgement), recorded, isUnharmed, isDrawn);

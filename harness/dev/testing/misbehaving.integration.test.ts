@@ -7,7 +7,6 @@ import { run } from "../../api/run/engine.ts";
 import { loadScenarios } from "../../api/scenarios.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import { readTarget } from "../../target-file/target-file.ts";
 import { idemproof, type Ran } from "./command.ts";
 import { misbehaving, writeTargetFolder } from "./target-folder.ts";
@@ -59,7 +58,7 @@ async function runHere(
     ...parts,
   });
   const target = await readTarget(place);
-  return run(target, scenarios, invariants, {
+  return run(target, scenarios, {
     size: { seed: 1, rounds: 4, samples: 2, concurrency: 50 },
     timeoutMs: 1_500,
     directory: join(place, "report"),

@@ -14,7 +14,6 @@ import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { routeEvent } from "../../model/run/stored-route.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import type { Report } from "../../report/report.ts";
 import { groupOf } from "./group-sketch.ts";
@@ -95,7 +94,7 @@ function judgementWith(
           ? { ...event, state: "skipped", title: "Tested", reason: "no time", kind: "no-time", isCutShort: true }
           : event,
     );
-  return judgeRun(historyOf([...events.toSpliced(-2, 0, ...groups), ...later]), invariants);
+  return judgeRun(historyOf([...events.toSpliced(-2, 0, ...groups), ...later]));
 }
 
 function groupOfRoute(sketch: RouteSketch, index: number): RouteGroup {

@@ -21,7 +21,6 @@ import { TIMEOUT_MS } from "../../http/traffic.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { YamlSource } from "../../target-file/text/yaml-source.ts";
@@ -111,7 +110,7 @@ export async function judged(
       { ...choices, skipAddressCheck: true, timeoutMs: TIMEOUT_MS.most },
       setting,
     );
-    return await run(target, scenarios, invariants, { ...options, isPlain: true, ...(watch && { watch }) });
+    return await run(target, scenarios, { ...options, isPlain: true, ...(watch && { watch }) });
   } finally {
     progress.end();
   }

@@ -6,7 +6,6 @@ import { readableReport } from "../../cli/output/run-reports.ts";
 import { HistorySketch } from "../../dev/testing/history-builder.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import { runSummaryOf } from "../../report/reporters/run-summary.ts";
 
 /** Judges a run in which `--since` has selected no route. */
@@ -17,7 +16,7 @@ function judged(isNew: boolean) {
     { type: "routes", at: 0, list: { from: "source", count: 2, unreached, journey: "smoke", gaps: [] } },
     { type: "selected", at: 0, journey: "smoke", selection, withoutRoute: [] },
   ];
-  return judgeRun(historyOf(new HistorySketch().events().toSpliced(1, 0, ...added)), invariants);
+  return judgeRun(historyOf(new HistorySketch().events().toSpliced(1, 0, ...added)));
 }
 
 test.each([
@@ -33,7 +32,7 @@ test("merged shards ask once about a new route", () => {
   const shards = [judged(true), judged(true)];
   const histories = shards.map(({ history }) => history);
   const reasons = shards.flatMap(reasonsOfShard);
-  const whole = joined({ histories, scenarios: [], reasons, hasFailed: false, proofs: [] }, invariants);
+  const whole = joined({ histories, scenarios: [], reasons, hasFailed: false, proofs: [] });
   expect(runSummaryOf(reportOf(whole))).toMatchObject({
     result: "inconclusive",
     questions: [{ answers: [{ line: "journeys.smoke.routes.POST /refunds: untested" }] }],

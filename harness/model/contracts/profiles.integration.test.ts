@@ -13,7 +13,6 @@ import { run } from "../../api/run/engine.ts";
 import { loadScenarios } from "../../api/scenarios.ts";
 import { Failure } from "../../core/fail.ts";
 import { isSuccess, type Page, publishedServer, type Response } from "../../dev/testing/published-server.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import type { Judgement } from "../judging/judgement.ts";
 import { contracts } from "./list.ts";
@@ -282,7 +281,7 @@ async function judged(id: string, page: Page, name: string): Promise<Judgement> 
     effects: { http: "GET /ledger", columns: { operation: "/operation", amount: "/amount" } },
   };
   const target = parseTarget(file, ".", (complaints) => new Failure("usage", JSON.stringify(complaints)));
-  return await run(target, await loadScenarios(SCENARIOS), invariants, {
+  return await run(target, await loadScenarios(SCENARIOS), {
     size: { seed: 1, rounds: 2, samples: 2, concurrency: 10, takesTurns: true },
     timeoutMs: 5_000,
     directory: join(folder, `${id}-${name}`),

@@ -376,7 +376,7 @@ test("the proof plants at each table by itself, and says what the file excuses",
   const footprint = [ORDERS, learned("notes", [], apart), learned("fees", ["amount"]), learned("audit", [], apart)];
   const writes = footprint.map(({ table }) => rows(table));
   const run = recorded(retried(), footprint, writes, { rules });
-  const { proof = [] } = provedRun(run, invariants);
+  const { proof = [] } = provedRun(run);
   expect(proof.map(({ name, second, missing }) => [name, second, missing])).toEqual([
     ["orders", "fails", "fails"],
     ["notes", "asks", "asks"],

@@ -96,7 +96,7 @@ function judged(changes: Readonly<Record<number, readonly number[]>>, options: O
     questions: found.history.watchedTables?.warnings.map(({ name }) => name),
     isUndecided: found.reasons.length > 0,
     ...(options.plants && {
-      proof: provedRun(recorded, invariants).proof?.map(({ second, missing }) => [second, missing]),
+      proof: provedRun(recorded).proof?.map(({ second, missing }) => [second, missing]),
     }),
   };
 }

@@ -3,7 +3,6 @@ import { provedRun } from "../../../api/judge/judge-run.ts";
 import { eventsOfGroup, groupOf, type TrialSketch } from "../../../dev/testing/group-sketch.ts";
 import { historyOf } from "../../../history/history-builder.ts";
 import type { RelatedMeasure } from "../../../model/run/related.ts";
-import { invariants } from "../invariants/list.ts";
 
 const MAIL = "POST /send at mail";
 const rows = (place: string): RelatedMeasure => ({ source: "table", kind: "count", place, traits: ["named"] });
@@ -30,7 +29,7 @@ test("the proof of a group covers its rows, sums, and calls", () => {
   ];
   const rules = { count: [], ignore: ["notes"], queried: [], records: [] };
   const history = historyOf(eventsOfGroup(groupOf({ kind: "same", measures, rules }, trials)));
-  const { proof = [] } = provedRun(history, invariants);
+  const { proof = [] } = provedRun(history);
   expect(proof.map(({ name, second, missing }) => `${name} ${second} ${missing}`)).toEqual([
     "orders fails fails",
     "notes excused excused",

@@ -4,7 +4,6 @@ import { plantedInto } from "../../../dev/planted/histories.ts";
 import { eventsOfGroup, groupOf, type TrialSketch } from "../../../dev/testing/group-sketch.ts";
 import { historyOf } from "../../../history/history-builder.ts";
 import { ACCEPTED, type RelatedGroup, type RelatedMeasure } from "../../../model/run/related.ts";
-import { invariants } from "../invariants/list.ts";
 import { groupPlaces } from "./group-places.ts";
 
 const MAIL = "DATA at smtp";
@@ -16,7 +15,7 @@ const runOf = (facts: Parameters<typeof groupOf>[0], trials: readonly TrialSketc
   historyOf(eventsOfGroup(groupOf({ members: ["a"], ...facts }, trials)));
 
 function proofOf(history: ReturnType<typeof runOf>): readonly string[] {
-  const { proof = [] } = provedRun(history, invariants);
+  const { proof = [] } = provedRun(history);
   return proof.map(({ name, amount, second, missing }) => `${name}, ${amount}: ${second} ${missing}`);
 }
 
