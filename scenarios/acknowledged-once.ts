@@ -16,7 +16,7 @@ const PHASE = "before-commit";
 const SAMPLES_MAX = 2;
 const REFUSED_WRITES = both(REFUSABLE_WRITES, SHORT_LEASE);
 
-const scenario: Scenario = {
+export default {
   id: "acknowledged-once",
   title: "The commit fails at the end of a request",
   requirement:
@@ -50,7 +50,7 @@ const scenario: Scenario = {
       ...(REFUSED_WRITES.unmet(context) === null ? refusedSteps(context, others) : []),
     ];
   },
-};
+} satisfies Scenario;
 
 /** Makes the database refuse each write in turn. Only some clients of the first endpoint retry after a success. */
 function refusedSteps(context: PlanContext, endpoints: readonly Endpoint[]): readonly Step[] {
@@ -88,5 +88,3 @@ function firedAndRead(attempts: readonly AttemptPlan[]): readonly Step[] {
     { do: "observe" },
   ];
 }
-
-export default scenario;

@@ -7,7 +7,7 @@ import { attemptAt, copies, times } from "../harness/operations/plan/attempts.ts
 import { barrierOf } from "../harness/operations/plan/bursts.ts";
 import { CALLS } from "../harness/operations/plan/needs.ts";
 
-const scenario: Scenario = {
+export default {
   id: "calls-one-at-a-time",
   title: "Outbound calls, one operation at a time",
   requirement: "A retry or a duplicate makes no second call to a dependency",
@@ -33,6 +33,4 @@ const scenario: Scenario = {
         }).flat(),
       );
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -22,7 +22,7 @@ const KEYS = 4;
 /** The client's timeout for a request that waits for the processor. */
 const CLIENT_TIMEOUT_MS = 450;
 
-const scenario: Scenario = {
+export default {
   id: "changed-fingerprint-algorithm",
   title: "A new fingerprint algorithm between two retries",
   requirement:
@@ -93,7 +93,7 @@ const scenario: Scenario = {
       { do: "observe" },
     ];
   },
-};
+} satisfies Scenario;
 
 /** The old version begins these operations, and the new version finishes them or finds them finished. */
 function unfinished(
@@ -138,5 +138,3 @@ function frozenHolder(
     { do: "join" },
   ];
 }
-
-export default scenario;

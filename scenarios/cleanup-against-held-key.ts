@@ -26,7 +26,7 @@ const RESPONDED_MS = 300;
 const RECONCILED_MS = 4_000;
 const CLIENT_TIMEOUT_MS = 3_000;
 
-const scenario: Scenario = {
+export default {
   id: "cleanup-against-held-key",
   title: "Cleanup runs while an outcome is still unknown",
   requirement:
@@ -57,6 +57,4 @@ const scenario: Scenario = {
       ]),
     ];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

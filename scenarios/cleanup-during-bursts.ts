@@ -14,7 +14,7 @@ const RETENTION_MS_MAX = 30_000;
 const KEYS_AT_ONCE = 5;
 const EXPIRING_KEYS = { usual: 100, quick: 30 };
 
-const scenario: Scenario = {
+export default {
   id: "cleanup-during-bursts",
   title: "Cleanup during bursts",
   requirement: "Deleting expired keys never frees a key that is in use, and never breaks concurrent duplicates",
@@ -40,6 +40,4 @@ const scenario: Scenario = {
       ]).flat(),
     ];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

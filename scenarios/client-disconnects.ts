@@ -7,7 +7,7 @@ import { needed } from "../harness/operations/plan/need.ts";
 import { SLOW } from "../harness/operations/plan/needs.ts";
 import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
-const scenario: Scenario = {
+export default {
   id: "client-disconnects",
   title: "The client disconnects while the handler is running",
   requirement: "If the client disconnects, the request takes effect at most once, and a retry gets its response",
@@ -34,6 +34,4 @@ const scenario: Scenario = {
       { do: "observe" },
     ];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -24,7 +24,7 @@ const BEYOND_LEASE_MS = 1_000;
 const RETRIES = 4;
 const BETWEEN_RETRIES_MS = 100;
 
-const scenario: Scenario = {
+export default {
   id: "client-gives-up",
   title: "The client gives up after the downstream call",
   requirement:
@@ -70,7 +70,7 @@ const scenario: Scenario = {
       { do: "persist", attempts: declined },
     ];
   },
-};
+} satisfies Scenario;
 
 function isReconciled({ isDownstream, phases }: Endpoint): boolean {
   return isDownstream && phases.includes(RECONCILING);
@@ -89,5 +89,3 @@ function failedRetries(attempt: AttemptPlan, leaseMs: number): readonly Step[] {
     { do: "wait", ms: BEYOND_LEASE_MS },
   ]);
 }
-
-export default scenario;

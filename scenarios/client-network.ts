@@ -14,7 +14,7 @@ import { warmUp } from "../harness/operations/plan/warm-up.ts";
 const CLIENT_TIMEOUT_MS = 500;
 const FAULTY_REPLICA = 0;
 
-const scenario: Scenario = {
+export default {
   id: "client-network",
   title: "The client's network fails",
   requirement:
@@ -33,7 +33,7 @@ const scenario: Scenario = {
       { do: "observe" },
     ];
   },
-};
+} satisfies Scenario;
 
 /**
  * Injects one network fault, and retries right after it. With a short retention, keys would expire if all retries
@@ -61,5 +61,3 @@ function underFault({ endpoints, callers }: PlanContext, fault: NetworkFault): r
     { do: "send", attempts },
   ];
 }
-
-export default scenario;

@@ -21,7 +21,7 @@ const PHASE = "claimed";
 const LATE_MS = 400;
 const LAST_RESPONDED = 5;
 
-const scenario: Scenario = {
+export default {
   id: "database-crash",
   title: "The database crashes after the responses",
   requirement: "After a database crash, a retry gets the response from before the crash and is not executed again",
@@ -39,7 +39,7 @@ const scenario: Scenario = {
   ],
 
   plan: (context) => atEachDatabase(context, { fault: "database-crash" }, (fault, mark) => round(context, fault, mark)),
-};
+} satisfies Scenario;
 
 function round(context: PlanContext, fault: FaultStep, mark: string): readonly Step[] {
   const { completed, running, begin } = operationsBefore(context, mark);
@@ -66,5 +66,3 @@ function round(context: PlanContext, fault: FaultStep, mark: string): readonly S
     { do: "observe" },
   ];
 }
-
-export default scenario;

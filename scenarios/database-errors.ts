@@ -26,7 +26,7 @@ const placed = faultsAt({
   together: true,
 });
 
-const scenario: Scenario = {
+export default {
   ...placed,
   requirement: "A statement that the database rejects has no effect, and a client that retries gets a final response",
   needs: [POSTGRES],
@@ -39,7 +39,7 @@ const scenario: Scenario = {
       ...("skip" in atPhases || "lacking" in atPhases ? [] : atPhases),
     ];
   },
-};
+} satisfies Scenario;
 
 /**
  * Injects each error at the first write, one endpoint at a time. Otherwise, with slow handlers, early keys would expire
@@ -91,5 +91,3 @@ function poolExhausted(context: PlanContext): readonly Step[] {
     { do: "observe" },
   ];
 }
-
-export default scenario;

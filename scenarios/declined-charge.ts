@@ -11,7 +11,7 @@ import { PROCESSOR } from "../harness/operations/plan/needs.ts";
 
 const REPLICA = 0;
 
-const scenario: Scenario = {
+export default {
   id: "declined-charge",
   title: "A declined call",
   requirement: "A declined call has no effect, and a retry gets the same decline or executes the whole operation",
@@ -42,7 +42,7 @@ const scenario: Scenario = {
       { do: "observe" },
     ];
   },
-};
+} satisfies Scenario;
 
 /**
  * Whether the response waits for a dependency's call. Only then can a single refusal be tested: `${processor}` stores
@@ -51,5 +51,3 @@ const scenario: Scenario = {
 function waitsForDependency({ calls = [], usualCall }: Endpoint): boolean {
   return calls.some((call) => call.isAwaited && siteOf(call) === usualCall);
 }
-
-export default scenario;

@@ -12,7 +12,7 @@ const CALL_MS = 250;
 /** When the client disconnects. This falls within the processor call, even if the call starts late. */
 const CLIENT_TIMEOUT_MS = 150;
 
-const scenario: Scenario = {
+export default {
   id: "disconnect-during-call",
   title: "The client disconnects during the downstream call",
   requirement:
@@ -37,6 +37,4 @@ const scenario: Scenario = {
       { do: "observe" },
     ];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

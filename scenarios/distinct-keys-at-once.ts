@@ -10,7 +10,7 @@ const ROUNDS_PER_BURST = 10;
 /** A small burst is enough, because any two requests reveal a target that treats equal bodies as duplicates. */
 const EQUAL_BODIES_MAX = 10;
 
-const scenario: Scenario = {
+export default {
   id: "distinct-keys-at-once",
   title: "Concurrent requests with different keys",
   requirement: "Requests with different keys are all executed, even if their bodies are equal or empty",
@@ -42,6 +42,4 @@ const scenario: Scenario = {
       .flat()
       .concat(further);
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -3,13 +3,11 @@
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { groupNeed, groupSteps } from "../harness/operations/plan/trials/related.ts";
 
-const scenario: Scenario = {
+export default {
   id: "double-click",
   title: "Double click",
   requirement: "If a request about one object comes again, it takes effect once: in a row, at once, and after a fault",
   exercises: ["once-per-object"],
   needs: [groupNeed("once")],
   plan: (context) => groupSteps("once", context),
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -10,7 +10,7 @@ import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 const KEYS_AT_ONCE = 5;
 
-const scenario: Scenario = {
+export default {
   id: "duplicates-against-slow-handler",
   title: "Duplicates while a slow request is running",
   requirement: "While a request is running, its duplicates must wait and are not executed",
@@ -33,6 +33,4 @@ const scenario: Scenario = {
       { do: "send" as const, attempts: times(keys, (number) => slow(`r${round}-k${number}`)) },
     ]).flat();
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -29,7 +29,7 @@ const SHIFT_MS = 5;
 const WAVES = 5;
 const BETWEEN_WAVES_MS = 20;
 
-const scenario: Scenario = {
+export default {
   id: "duplicates-at-completion",
   title: "Duplicates just as the first request finishes",
   requirement:
@@ -60,6 +60,4 @@ const scenario: Scenario = {
     });
     return [...steps.flat(), { do: "observe" }];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

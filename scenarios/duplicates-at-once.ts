@@ -15,7 +15,7 @@ const LARGEST_ROUNDS_MIN = 10;
  */
 const OTHERS = { size: 10, share: 0.2, roundsMin: 2 };
 
-const scenario: Scenario = {
+export default {
   id: "duplicates-at-once",
   title: "Concurrent duplicates",
   requirement:
@@ -56,6 +56,4 @@ const scenario: Scenario = {
     );
     return [...ofFirst.flat(), ...ofOthers.flat(), { do: "observe" }];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

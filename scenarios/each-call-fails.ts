@@ -13,7 +13,7 @@ import { CALLS } from "../harness/operations/plan/needs.ts";
 import { wavesOf } from "../harness/operations/plan/sizes.ts";
 import { withTwin } from "../harness/operations/plan/stopping-clients.ts";
 
-const scenario: Scenario = {
+export default {
   id: "each-call-fails",
   title: "Each call to a dependency fails",
   requirement:
@@ -33,7 +33,7 @@ const scenario: Scenario = {
       ...declines(context, endpoint),
     ]),
   ],
-};
+} satisfies Scenario;
 
 /** Whether a quick run's other faults miss this call. They reach only the first write to each route. */
 function isLeftOut({ noun, nth }: CallPoint): boolean {
@@ -86,5 +86,3 @@ function declines({ callers, isCoreOnly }: PlanContext, { name, calls = [], usua
     );
   });
 }
-
-export default scenario;

@@ -15,7 +15,7 @@ import { isQuick, repeatsOf } from "../harness/operations/plan/quick-run.ts";
  */
 const MAY_BE_EQUAL = ["fraction", "case", "accent", "space-after", "space-inside", "longer"];
 
-const scenario: Scenario = {
+export default {
   id: "each-field-changed",
   title: "One payload field changes at a time",
   requirement: "A request that reuses a key and changes one field that affects the outcome is refused",
@@ -50,7 +50,7 @@ const scenario: Scenario = {
       ...changeable.slice(0, isQuick(context) ? 1 : undefined).flatMap((endpoint) => variedSteps(endpoint, callers[0])),
     ];
   },
-};
+} satisfies Scenario;
 
 function changedAlone({ name: endpoint }: Endpoint, caller: string, operation: string, field: string): AttemptPlan[] {
   const first: AttemptPlan = { operation, endpoint, caller };
@@ -83,5 +83,3 @@ function variedSteps({ name: endpoint, variations }: Endpoint, caller: string): 
     ];
   });
 }
-
-export default scenario;

@@ -9,7 +9,7 @@ import { atStatements, placesFor, readAndRetried } from "../harness/operations/p
 import { endpointNeed } from "../harness/operations/plan/need.ts";
 import { SHORT_LEASE } from "../harness/operations/plan/needs.ts";
 
-const scenario: Scenario = {
+export default {
   id: "each-reply-lost",
   title: "The reply to each Redis write is lost in turn",
   requirement: "If Redis executes a write and its reply is lost, the operation still takes effect once",
@@ -37,6 +37,4 @@ const scenario: Scenario = {
     const retries = readAndRetried(requestsIn(injections));
     return [{ do: "while-fired", injections, inTime: retries }, ...retries];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -17,7 +17,7 @@ const LOCKING_STATEMENTS = need(
   "the store proxy saw no statement that can end in a deadlock",
 );
 
-const scenario: Scenario = {
+export default {
   id: "each-write-refused",
   title: "The database rejects each write and each commit in turn",
   requirement:
@@ -44,6 +44,4 @@ const scenario: Scenario = {
       return refusedInTurn(context, endpoint, readAndRetried, { clientsOf, also });
     });
   },
-};
-
-export default scenario;
+} satisfies Scenario;

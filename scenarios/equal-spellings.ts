@@ -5,7 +5,7 @@ import { attemptAt, times } from "../harness/operations/plan/attempts.ts";
 import { endpointNeed } from "../harness/operations/plan/need.ts";
 import { repeatsOf } from "../harness/operations/plan/quick-run.ts";
 
-const scenario: Scenario = {
+export default {
   id: "equal-spellings",
   title: "The same request, serialized differently",
   requirement:
@@ -34,6 +34,4 @@ const scenario: Scenario = {
       }),
     );
   },
-};
-
-export default scenario;
+} satisfies Scenario;

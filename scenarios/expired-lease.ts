@@ -27,7 +27,7 @@ const RACERS_PER_KEY = 3;
 /** How long to wait for the resumed old holder (the zombie) to finish its remaining work. */
 const AFTERMATH_MS = 400;
 
-const scenario: Scenario = {
+export default {
   id: "expired-lease",
   title: "A paused request outlives its lease",
   requirement:
@@ -60,7 +60,7 @@ const scenario: Scenario = {
       ),
     ];
   },
-};
+} satisfies Scenario;
 
 function onePause(
   context: PlanContext,
@@ -93,5 +93,3 @@ function onePause(
     { do: "observe" },
   ];
 }
-
-export default scenario;

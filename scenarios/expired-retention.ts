@@ -15,7 +15,7 @@ import { warmUp } from "../harness/operations/plan/warm-up.ts";
 const RETENTION_MS_MAX = 30_000;
 const MARGIN_MS = 700;
 
-const scenario: Scenario = {
+export default {
   id: "expired-retention",
   title: "The key's retention expires",
   requirement: "Within retention, a retry gets the stored response; after it, the same key starts a new operation",
@@ -64,6 +64,4 @@ const scenario: Scenario = {
       { do: "send", attempts: reused },
     ];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

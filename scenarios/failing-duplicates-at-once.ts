@@ -13,7 +13,7 @@ const DUPLICATES = 10;
 /** The minimum number of rounds. Rounds are cheap, because the failing requests execute nothing. */
 const ROUNDS_MIN = 2;
 
-const scenario: Scenario = {
+export default {
   id: "failing-duplicates-at-once",
   title: "Concurrent duplicates of a failing request",
   requirement: "Concurrent duplicates of an invalid request are refused without a 5xx and have no effect",
@@ -45,7 +45,7 @@ const scenario: Scenario = {
         : burst(round, { ...attemptAt(context, failing.name, `failing-${round}`), condition: "fails" })),
     ]).flat();
   },
-};
+} satisfies Scenario;
 
 /**
  * Retries without the failure, because only a retry shows whether an unfinished key is free or still held. If the
@@ -54,5 +54,3 @@ const scenario: Scenario = {
 function retried({ operation, endpoint, caller }: AttemptPlan, isDownstream: boolean): Step {
   return { do: isDownstream ? "persist" : "send", attempts: [{ operation, endpoint, caller }] };
 }
-
-export default scenario;

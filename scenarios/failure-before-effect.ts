@@ -9,7 +9,7 @@ import { furtherEndpoints } from "../harness/operations/plan/further-endpoints.t
 import { needed } from "../harness/operations/plan/need.ts";
 import { FAILURE } from "../harness/operations/plan/needs.ts";
 
-const scenario: Scenario = {
+export default {
   id: "failure-before-effect",
   title: "Failure before any effect",
   requirement: "After a 5xx without any effect, the service stores the error or releases the key, as the contract says",
@@ -28,6 +28,4 @@ const scenario: Scenario = {
     });
     return [{ do: "send", attempts: attempts.flat() }];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -14,7 +14,7 @@ import { repeatsOf } from "../harness/operations/plan/quick-run.ts";
  */
 const USUAL_VALUES = ["true", "false", "1", "0", "force", "bypass", "skip", "refresh", "new"];
 
-const scenario: Scenario = {
+export default {
   id: "forged-internal-headers",
   title: "Forged internal headers",
   requirement: "The service ignores its internal idempotency headers when a client sends them",
@@ -48,10 +48,8 @@ const scenario: Scenario = {
       }),
     ).flat();
   },
-};
+} satisfies Scenario;
 
 function withValues(header: string): readonly string[] {
   return header.includes(":") ? [header] : USUAL_VALUES.map((value) => `${header}: ${value}`);
 }
-
-export default scenario;

@@ -22,7 +22,7 @@ const OLD_REPLICA = 0;
 const OLD_GOES_ON_MS = 600;
 const NEW_IS_HELD_MS = 900;
 
-const scenario: Scenario = {
+export default {
   id: "holder-finishes-during-takeover",
   title: "The first request finishes while a retry takes over its key",
   requirement:
@@ -54,6 +54,4 @@ const scenario: Scenario = {
       { do: "observe" },
     ];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -27,7 +27,7 @@ const ONLY_REQUESTS = need(
   "a message cannot be sent to one replica",
 );
 
-const scenario: Scenario = {
+export default {
   id: "holder-killed",
   title: "The process that holds a key is killed",
   requirement:
@@ -59,7 +59,7 @@ const scenario: Scenario = {
       ]),
     ];
   },
-};
+} satisfies Scenario;
 
 function oneKill(attempts: readonly AttemptPlan[], slowMs: number): readonly Step[] {
   return [
@@ -91,5 +91,3 @@ function amidRequests(context: PlanContext, kill: number): readonly Step[] {
     { do: "observe" },
   ];
 }
-
-export default scenario;

@@ -21,7 +21,7 @@ const UNRELATED = 3;
 /** The holder's client disconnects this long after the fault fires. */
 const CLIENT_TIMEOUT_MS = 400;
 
-const scenario: Scenario = {
+export default {
   id: "holder-lost",
   title: "The process that holds a key dies or freezes",
   requirement:
@@ -56,7 +56,7 @@ const scenario: Scenario = {
       { do: "observe" },
     ];
   },
-};
+} satisfies Scenario;
 
 /** Injects the fault into the replica when this attempt has claimed its key. */
 function fired(
@@ -71,5 +71,3 @@ function fired(
     ...meanwhile,
   ]);
 }
-
-export default scenario;

@@ -3,7 +3,7 @@
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { endpointNeed } from "../harness/operations/plan/need.ts";
 
-const scenario: Scenario = {
+export default {
   id: "invalid-last-item",
   title: "A list with an invalid last item, then the corrected retry",
   requirement: "When a list is refused for its last item, the corrected retry does not store the first items again",
@@ -25,6 +25,4 @@ const scenario: Scenario = {
         return { do: "send", attempts: [{ ...corrected, payload: { kind: "invalid", item: "last" } }, corrected] };
       });
   },
-};
-
-export default scenario;
+} satisfies Scenario;

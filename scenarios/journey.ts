@@ -3,7 +3,7 @@
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { groupNeed, groupSteps } from "../harness/operations/plan/trials/related.ts";
 
-const scenario: Scenario = {
+export default {
   id: "journey",
   title: "Journey",
   requirement: "Each recorded request that writes ends as a clean sequence does: after a repeat, a race, and a fault",
@@ -12,6 +12,4 @@ const scenario: Scenario = {
   usesLinks: true,
   needs: [groupNeed("journey")],
   plan: (context) => groupSteps("journey", context),
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -18,7 +18,7 @@ const SUFFIXES = [
   ...[".lock", ".response", "_lock", "_response", "/lock"],
 ];
 
-const scenario: Scenario = {
+export default {
   id: "keys-with-suffixes",
   title: "Keys with suffixes such as :lock",
   requirement: "A key such as abc:lock does not collide with the key abc",
@@ -56,6 +56,4 @@ const scenario: Scenario = {
       { do: "persist", attempts: atOnce },
     ];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -4,7 +4,7 @@ import type { Scenario } from "../harness/model/run/scenario.ts";
 import { callOutages } from "../harness/operations/plan/call-outages.ts";
 import { need } from "../harness/operations/plan/need.ts";
 
-const scenario: Scenario = {
+export default {
   id: "late-calls-fail",
   title: "Each call after the response fails",
   requirement:
@@ -22,10 +22,8 @@ const scenario: Scenario = {
   ],
 
   plan: (context) => callOutages(context, isLate),
-};
+} satisfies Scenario;
 
 function isLate({ isAwaited }: CallPoint): boolean {
   return !isAwaited;
 }
-
-export default scenario;

@@ -26,7 +26,7 @@ const CALL_MS = 400;
 /** How long after its lease the old holder fails. This falls in the middle of the retry's processor call. */
 const IN_CALL_MS = TAKEOVER_MS + CALL_MS / 2;
 
-const scenario: Scenario = {
+export default {
   id: "late-failure",
   title: "A request fails after its lease has expired",
   requirement:
@@ -63,7 +63,7 @@ const scenario: Scenario = {
       { do: "observe" },
     ];
   },
-};
+} satisfies Scenario;
 
 function canFailLate({ phases, canFail }: Endpoint): boolean {
   return canFail && phases.includes(PHASE);
@@ -93,5 +93,3 @@ function duringCall(context: PlanContext, leaseMs: number): readonly Step[] {
     [...failingHolders(context, attempts), { do: "send", attempts }],
   );
 }
-
-export default scenario;

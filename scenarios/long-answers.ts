@@ -9,7 +9,7 @@ import { need } from "../harness/operations/plan/need.ts";
 
 const RETRIES = 2;
 
-const scenario: Scenario = {
+export default {
   id: "long-answers",
   title: "Large responses",
   requirement: "A retry gets the complete response, however large it is",
@@ -29,7 +29,7 @@ const scenario: Scenario = {
     const attempts = withLongResponses(context);
     return attempts.map((attempt) => ({ do: "send", attempts: copies(1 + RETRIES, attempt) }));
   },
-};
+} satisfies Scenario;
 
 /**
  * Builds requests that get a large response. Without a `large` request it sends long text fields, which many services
@@ -49,5 +49,3 @@ function withLongResponses({ endpoints, callers }: PlanContext): readonly Attemp
     );
   });
 }
-
-export default scenario;

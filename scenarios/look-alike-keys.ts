@@ -4,7 +4,7 @@ import type { AttemptPlan, PlanContext, Scenario } from "../harness/model/run/sc
 import { attemptAt } from "../harness/operations/plan/attempts.ts";
 import { bodyOf, keyOf, UNIQUE } from "../harness/operations/plan/keys.ts";
 
-const scenario: Scenario = {
+export default {
   id: "look-alike-keys",
   title: "Similar keys",
   requirement: "Keys that differ in case, in length, or in their last character are different keys",
@@ -22,7 +22,7 @@ const scenario: Scenario = {
     // idempotency code.
     return [{ do: "send", attempts: [...attempts, ...attempts, ...longKeys(context)] }, { do: "observe" }];
   },
-};
+} satisfies Scenario;
 
 function similarKeys(context: PlanContext): readonly string[] {
   const { format, maxLength, caseSensitive } = context.contract.key;
@@ -82,5 +82,3 @@ const UNIQUE_CHARACTERS = 12;
 function ownKey({ contract }: PlanContext, name: string): string {
   return contract.key.format === "uuid" ? keyOf(name) : `${name}-${UNIQUE}`;
 }
-
-export default scenario;

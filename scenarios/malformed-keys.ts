@@ -6,7 +6,7 @@ import { attemptAt } from "../harness/operations/plan/attempts.ts";
 import { UNIQUE } from "../harness/operations/plan/keys.ts";
 import { need } from "../harness/operations/plan/need.ts";
 
-const scenario: Scenario = {
+export default {
   id: "malformed-keys",
   title: "Malformed keys",
   requirement:
@@ -29,6 +29,4 @@ const scenario: Scenario = {
     );
     return [{ do: "send", attempts: [...attempts, ...attempts] }];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

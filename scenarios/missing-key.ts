@@ -4,7 +4,7 @@ import type { Scenario } from "../harness/model/run/scenario.ts";
 import { times } from "../harness/operations/plan/attempts.ts";
 import { need } from "../harness/operations/plan/need.ts";
 
-const scenario: Scenario = {
+export default {
   id: "missing-key",
   title: "Missing key",
   requirement: "If a key is required, a request without one is refused and has no effect",
@@ -29,6 +29,4 @@ const scenario: Scenario = {
       })),
     }));
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -8,7 +8,7 @@ import { times } from "../harness/operations/plan/attempts.ts";
 import { barrierOf } from "../harness/operations/plan/bursts.ts";
 import { need, needed } from "../harness/operations/plan/need.ts";
 
-const scenario: Scenario = {
+export default {
   id: "other-credential",
   title: "Retry with another credential",
   requirement: "A retry with another credential of the same account gets the stored response and is not executed again",
@@ -39,6 +39,4 @@ const scenario: Scenario = {
       ];
     }).flat();
   },
-};
-
-export default scenario;
+} satisfies Scenario;

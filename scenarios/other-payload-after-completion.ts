@@ -6,7 +6,7 @@ import { withOtherPayload } from "../harness/operations/plan/keys.ts";
 import { needed } from "../harness/operations/plan/need.ts";
 import { OUTCOME } from "../harness/operations/plan/needs.ts";
 
-const scenario: Scenario = {
+export default {
   id: "other-payload-after-completion",
   title: "A different payload after the first request has completed",
   requirement:
@@ -24,6 +24,4 @@ const scenario: Scenario = {
       return { do: "send" as const, attempts: [first, other, other, first, first] };
     });
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -11,7 +11,7 @@ import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 const KEYS_AT_ONCE = 5;
 
-const scenario: Scenario = {
+export default {
   id: "other-payload-in-flight",
   title: "A different payload while the first request is running",
   requirement: "If two different payloads arrive at once with the same key, at most one is accepted",
@@ -52,6 +52,4 @@ const scenario: Scenario = {
       ];
     }).flat();
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -15,7 +15,7 @@ const MESSAGES = 4;
 /** The interval between the signature timestamps of two messages. */
 const APART_MS = 10_000;
 
-const scenario: Scenario = {
+export default {
   id: "out-of-order",
   title: "Messages out of order",
   requirement: "If an older message arrives after newer ones, each takes effect once, and the newest state stays",
@@ -33,6 +33,4 @@ const scenario: Scenario = {
       return [{ do: "send", attempts: [...newestFirst, ...newestFirst.toReversed()] }, { do: "observe" }];
     });
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -10,7 +10,7 @@ import { DELIVERIES } from "../harness/operations/plan/needs.ts";
 /** The other messages must be processed before the broker gives up on the failing message. */
 const CLIENT_TIMEOUT_MS = { others: 5_000, poison: 6_000 };
 
-const scenario: Scenario = {
+export default {
   id: "poison-message",
   title: "A message that always fails",
   requirement: "While a message fails again and again, the messages after it are processed",
@@ -23,7 +23,7 @@ const scenario: Scenario = {
     const receiving = context.endpoints.filter(({ delivery }) => delivery !== null);
     return receiving.flatMap((endpoint) => oneEndpoint(context, endpoint));
   },
-};
+} satisfies Scenario;
 
 function oneEndpoint({ callers, replicas, samples }: PlanContext, { name, delivery }: Endpoint): readonly Step[] {
   const plain = { endpoint: name, caller: callers[0] };
@@ -43,5 +43,3 @@ function oneEndpoint({ callers, replicas, samples }: PlanContext, { name, delive
   // Webhooks have no broker, so resend the poison messages as their sender would.
   return [...others.map((other): Step => ({ do: "send", attempts: [...poison, other] })), { do: "observe" }];
 }
-
-export default scenario;

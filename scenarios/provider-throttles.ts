@@ -11,7 +11,7 @@ const BUSY: CallFault = { name: "503", behaviours: [{ do: "busy-before" }] };
 const LASTING: CallFault = { name: "429 four times", behaviours: Array(4).fill(THROTTLED) };
 const LIMIT_OVER_MS = PROVIDER_RETRY_AFTER_S * 1000 + 500;
 
-const scenario: Scenario = {
+export default {
   id: "provider-throttles",
   title: "A provider refuses a call for a moment",
   requirement:
@@ -32,7 +32,7 @@ const scenario: Scenario = {
       { do: "persist", attempts },
     ];
   },
-};
+} satisfies Scenario;
 
 /**
  * A background job's call is refused only once, because its backoff may be long. Calls that do not identify their
@@ -50,5 +50,3 @@ function newOperations({ endpoints, callers }: PlanContext): readonly Step[] {
     .map(({ name }) => ({ operation: `${name} after the limit`, endpoint: name, caller: callers[0] }));
   return attempts.length === 0 ? [] : [{ do: "send", attempts }];
 }
-
-export default scenario;

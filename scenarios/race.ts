@@ -6,13 +6,11 @@
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { groupNeed, groupSteps } from "../harness/operations/plan/trials/related.ts";
 
-const scenario: Scenario = {
+export default {
   id: "race",
   title: "Race for a limited thing",
   requirement: "If different requests compete, they end as some sequence of them would",
   exercises: ["race-ends-as-sequence"],
   needs: [groupNeed("race")],
   plan: (context) => groupSteps("race", context),
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -33,7 +33,7 @@ const CLIENT_TIMEOUT_MS = 450;
 /** The reconciler is held this much longer than its lease. */
 const BEYOND_LEASE_MS = 300;
 
-const scenario: Scenario = {
+export default {
   id: "reconciler-against-retry",
   title: "Background recovery races with a retry",
   requirement:
@@ -66,7 +66,7 @@ const scenario: Scenario = {
       { do: "observe" },
     ];
   },
-};
+} satisfies Scenario;
 
 /**
  * The processor charges every second operation. The target cannot tell which, because it gets no response in either
@@ -122,5 +122,3 @@ function race(attempts: readonly AttemptPlan[], leaseMs: number): readonly Step[
     ...resolved(attempts),
   ];
 }
-
-export default scenario;

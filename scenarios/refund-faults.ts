@@ -21,7 +21,7 @@ const OTHERS: readonly CallFault[] = [
   { name: "429", behaviours: [{ do: "throttle-before" }] },
 ];
 
-const scenario: Scenario = {
+export default {
   id: "refund-faults",
   title: "A request fails after its charge, and the refund fails too",
   requirement:
@@ -34,7 +34,7 @@ const scenario: Scenario = {
 
   plan: (context) =>
     compensatedEndpoints(context).flatMap((endpoint) => [...repeats(context, endpoint), ...faults(context, endpoint)]),
-};
+} satisfies Scenario;
 
 function repeats(context: PlanContext, endpoint: Endpoint): readonly Step[] {
   const once = failingAttempt(context, endpoint, "fails");
@@ -65,5 +65,3 @@ function faults(context: PlanContext, endpoint: Endpoint): readonly Step[] {
     return twins.length === 0 ? steps : [...steps, { do: "persist", attempts: twins }];
   });
 }
-
-export default scenario;

@@ -30,7 +30,7 @@ const KILL: Need = {
   },
 };
 
-const scenario: Scenario = {
+export default {
   id: "refund-killed",
   title: "A process is killed between a charge and its refund",
   requirement:
@@ -44,7 +44,7 @@ const scenario: Scenario = {
     killsOf(context)
       .filter((kill) => isDecidable(context, kill))
       .flatMap((kill) => stepsOf(context, kill)),
-};
+} satisfies Scenario;
 
 /** Always includes a kill right before the refund, where the service has written the most and has the most to lose. */
 function killsOf(context: PlanContext): readonly Kill[] {
@@ -85,5 +85,3 @@ function stepsOf(context: PlanContext, { endpoint, point, position }: Kill): rea
     { do: "persist", attempts, only: "unanswered" },
   ];
 }
-
-export default scenario;

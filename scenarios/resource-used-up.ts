@@ -7,7 +7,7 @@ import { attemptAt, copies, times } from "../harness/operations/plan/attempts.ts
 import { barrierOf } from "../harness/operations/plan/bursts.ts";
 import { SETUP } from "../harness/operations/plan/needs.ts";
 
-const scenario: Scenario = {
+export default {
   id: "resource-used-up",
   title: "The operation uses up its resource",
   requirement:
@@ -34,7 +34,7 @@ const scenario: Scenario = {
         }).flat(),
       );
   },
-};
+} satisfies Scenario;
 
 /**
  * Sends a duplicate during a slow request. The duplicate finds no completed key, waits for the resource's lock, and
@@ -47,5 +47,3 @@ function inFlight(attempt: AttemptPlan): readonly Step[] {
     { do: "join" },
   ];
 }
-
-export default scenario;

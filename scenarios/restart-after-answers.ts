@@ -5,7 +5,7 @@ import { attemptAt, numbered, onReplica, times } from "../harness/operations/pla
 import { everyPlaceAt } from "../harness/operations/plan/failpoints.ts";
 import { RESTART } from "../harness/operations/plan/needs.ts";
 
-const scenario: Scenario = {
+export default {
   id: "restart-after-answers",
   title: "Every process restarts after the responses",
   requirement: "After a restart, a retry gets the response from before the restart and is not executed again",
@@ -37,6 +37,4 @@ const scenario: Scenario = {
     });
     return [...restarts.flat(), { do: "send", attempts: numbers.flatMap(attemptsOf) }, { do: "observe" }];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -15,7 +15,7 @@ import { whileReconcilerIsBusy } from "../harness/operations/plan/reconciler.ts"
 const PHASE = "downstream-called";
 const AFTERMATH_MS = 400;
 
-const scenario: Scenario = {
+export default {
   id: "resumed-after-call",
   title: "A retry resumes after the downstream call",
   requirement:
@@ -47,6 +47,4 @@ const scenario: Scenario = {
       { do: "observe" },
     ];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

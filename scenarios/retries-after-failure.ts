@@ -19,7 +19,7 @@ const QUICK_ROUNDS = 2;
 /** Two to four retries come at once. */
 const RETRIES = [2, 3, 4] as const;
 
-const scenario: Scenario = {
+export default {
   id: "retries-after-failure",
   title: "Several retries at once after a failure",
   requirement:
@@ -50,7 +50,7 @@ const scenario: Scenario = {
       return [{ do: "start", attempts: first }, { do: "join" }, ...retriedAtOnce(context, round, attempts)];
     }).flat();
   },
-};
+} satisfies Scenario;
 
 function retriedAtOnce(context: PlanContext, round: number, attempts: readonly AttemptPlan[]): readonly Step[] {
   const retries = RETRIES[round % RETRIES.length] ?? RETRIES[0];
@@ -65,5 +65,3 @@ function retriedAtOnce(context: PlanContext, round: number, attempts: readonly A
     { do: "persist", attempts, only: "begun" },
   ];
 }
-
-export default scenario;

@@ -13,7 +13,7 @@ import { repeatsOf } from "../harness/operations/plan/quick-run.ts";
 const RETRIES = 4;
 const RETRIES_AT_ONCE = 10;
 
-const scenario: Scenario = {
+export default {
   id: "retry-after-answer",
   title: "Retry after the response",
   requirement: "A retry of a completed request gets the stored response: status, body, and promised headers",
@@ -48,6 +48,4 @@ const scenario: Scenario = {
     });
     return [...inTurn, ...between, ...atOnce, { do: "observe" }];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

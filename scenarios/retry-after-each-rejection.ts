@@ -6,7 +6,7 @@ import { keyOf } from "../harness/operations/plan/keys.ts";
 import { either, needed } from "../harness/operations/plan/need.ts";
 import { INVALID, OUTCOME } from "../harness/operations/plan/needs.ts";
 
-const scenario: Scenario = {
+export default {
   id: "retry-after-each-rejection",
   title: "Retry after each kind of rejection",
   requirement:
@@ -26,7 +26,7 @@ const scenario: Scenario = {
       ];
     }).flat();
   },
-};
+} satisfies Scenario;
 
 function rejections({ fields, hasInvalid }: Endpoint, first: AttemptPlan): readonly AttemptPlan[] {
   const kinds = [...(fields.length > 0 ? ["other" as const] : []), ...(hasInvalid ? ["invalid" as const] : [])];
@@ -50,5 +50,3 @@ function inFlightRejection({ slowMs }: Endpoint, attempt: AttemptPlan): readonly
     { do: "send", attempts: copies(2, attempt) },
   ];
 }
-
-export default scenario;

@@ -26,7 +26,7 @@ const RETRIES_PER_KEY = 3;
 /** The client's timeout during the outage. */
 const CLIENT_TIMEOUT_MS = 250;
 
-const scenario: Scenario = {
+export default {
   id: "retry-storm-after-outage",
   title: "Retry storm after an outage",
   requirement:
@@ -41,7 +41,7 @@ const scenario: Scenario = {
     const outages = outagesOf(context);
     return outages.flatMap((outage) => oneOutage(context, outage));
   },
-};
+} satisfies Scenario;
 
 interface Outage {
   readonly name: string;
@@ -84,5 +84,3 @@ function oneOutage(context: PlanContext, { name, faults }: Outage): readonly Ste
     { do: "observe" },
   ];
 }
-
-export default scenario;

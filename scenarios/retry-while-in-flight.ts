@@ -7,7 +7,7 @@ import { SLOW } from "../harness/operations/plan/needs.ts";
 import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
 import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
-const scenario: Scenario = {
+export default {
   id: "retry-while-in-flight",
   title: "Retry while the first request is running",
   requirement: "A client that retries early and obeys Retry-After gets the response of its first request",
@@ -29,6 +29,4 @@ const scenario: Scenario = {
       { do: "observe" },
     ];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -14,7 +14,7 @@ const KEYS_PER_WAVE = 16;
 /** How long a replica stays down. */
 const AWAY_MS = 100;
 
-const scenario: Scenario = {
+export default {
   id: "rolling-restart-under-load",
   title: "Rolling restart under load",
   requirement: "While the replicas restart one by one, every operation gets a final response and takes effect once",
@@ -45,6 +45,4 @@ const scenario: Scenario = {
     });
     return [...restarts.flat(), { do: "observe" }];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -6,13 +6,11 @@
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { groupNeed, groupSteps } from "../harness/operations/plan/trials/related.ts";
 
-const scenario: Scenario = {
+export default {
   id: "same-fact",
   title: "Several messages about one fact",
   requirement: "If several messages announce one fact, it takes effect once: in each order, at once, and repeated",
   exercises: ["same-fact-counts-once"],
   needs: [groupNeed("same")],
   plan: (context) => groupSteps("same", context),
-};
-
-export default scenario;
+} satisfies Scenario;

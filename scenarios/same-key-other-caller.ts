@@ -8,7 +8,7 @@ import { bodyOf, keyOf } from "../harness/operations/plan/keys.ts";
 import { needed } from "../harness/operations/plan/need.ts";
 import { TWO_CALLERS } from "../harness/operations/plan/needs.ts";
 
-const scenario: Scenario = {
+export default {
   id: "same-key-other-caller",
   title: "Same key, another caller",
   requirement:
@@ -62,6 +62,4 @@ const scenario: Scenario = {
       ];
     });
   },
-};
-
-export default scenario;
+} satisfies Scenario;

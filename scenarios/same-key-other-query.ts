@@ -6,7 +6,7 @@ import { rivalsInTurnAndRacing } from "../harness/operations/plan/bursts.ts";
 import { bodyOf, keyOf } from "../harness/operations/plan/keys.ts";
 import { endpointNeed, needed } from "../harness/operations/plan/need.ts";
 
-const scenario: Scenario = {
+export default {
   id: "same-key-other-query",
   title: "Same key, another query",
   requirement:
@@ -36,6 +36,4 @@ const scenario: Scenario = {
       return [first, second];
     });
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -5,7 +5,7 @@ import { rivalsInTurnAndRacing } from "../harness/operations/plan/bursts.ts";
 import { keyOf } from "../harness/operations/plan/keys.ts";
 import { SETUP } from "../harness/operations/plan/needs.ts";
 
-const scenario: Scenario = {
+export default {
   id: "same-key-other-resource",
   title: "Same key, another resource",
   requirement:
@@ -35,6 +35,4 @@ const scenario: Scenario = {
           : []),
       ]);
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -7,7 +7,7 @@ import { rivalsInTurnAndRacing } from "../harness/operations/plan/bursts.ts";
 import { bodyOf, keyOf } from "../harness/operations/plan/keys.ts";
 import { need, needed } from "../harness/operations/plan/need.ts";
 
-const scenario: Scenario = {
+export default {
   id: "same-key-other-route",
   title: "Same key, another route",
   requirement:
@@ -40,7 +40,7 @@ const scenario: Scenario = {
       },
     ]);
   },
-};
+} satisfies Scenario;
 
 /**
  * Sends one event to two endpoints. If they share an inbox table, the second may skip an event that only the first has
@@ -76,5 +76,3 @@ function afterSubscriber(context: PlanContext, endpoint: string, subscriber: Sub
     ],
   };
 }
-
-export default scenario;

@@ -7,7 +7,7 @@ import type { Scenario, Step } from "../harness/model/run/scenario.ts";
 import { endpointNeed } from "../harness/operations/plan/need.ts";
 import { CALLS } from "../harness/operations/plan/needs.ts";
 
-const scenario: Scenario = {
+export default {
   id: "same-resource-new-key",
   title: "A second operation on the same resource",
   requirement: "Two operations on the same resource use different idempotency keys when they call a dependency",
@@ -33,6 +33,4 @@ const scenario: Scenario = {
         { do: "send", attempts: [second, first, second] },
       ];
     }),
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -3,7 +3,7 @@
 import type { Scenario } from "../harness/model/run/scenario.ts";
 import { groupNeed, groupSteps } from "../harness/operations/plan/trials/related.ts";
 
-const scenario: Scenario = {
+export default {
   id: "scheduled-run",
   title: "Scheduled run",
   requirement:
@@ -11,6 +11,4 @@ const scenario: Scenario = {
   exercises: ["each-item-once"],
   needs: [groupNeed("scheduled")],
   plan: (context) => groupSteps("scheduled", context),
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -10,7 +10,7 @@ import { endpointNeed } from "../harness/operations/plan/need.ts";
 /** The age of an expired signature. Receivers accept signatures for five minutes. */
 const EXPIRED_MS = 600_000;
 
-const scenario: Scenario = {
+export default {
   id: "signed-anew",
   title: "A redelivered message with a new signature",
   requirement: "A message takes effect once, even if some of its deliveries have an expired signature",
@@ -34,6 +34,4 @@ const scenario: Scenario = {
       }),
     );
   },
-};
-
-export default scenario;
+} satisfies Scenario;

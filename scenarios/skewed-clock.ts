@@ -22,7 +22,7 @@ const BURSTS = 5;
 /** How long to wait for a cleanup job, which may delete keys early if it uses the wrong clock. */
 const CLEANUP_MS = 600;
 
-const scenario: Scenario = {
+export default {
   id: "skewed-clock",
   title: "One replica's clock is wrong",
   requirement: "A replica whose clock is a day ahead handles leases and key expiry like every other replica",
@@ -83,6 +83,4 @@ const scenario: Scenario = {
     ];
     return [{ do: "during", fault: { fault: "skewed-clock", replica: WRONG_REPLICA }, steps }, { do: "observe" }];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

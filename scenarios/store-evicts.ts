@@ -4,7 +4,7 @@ import type { Scenario } from "../harness/model/run/scenario.ts";
 import { need } from "../harness/operations/plan/need.ts";
 import { needsEffectsElsewhere, storeFaultSteps } from "../harness/operations/plan/store-fault.ts";
 
-const scenario: Scenario = {
+export default {
   id: "store-evicts",
   title: "The key store evicts keys early",
   requirement: "After the store has evicted keys, a retry gets the first response and is not executed again",
@@ -24,6 +24,4 @@ const scenario: Scenario = {
   plan(context) {
     return storeFaultSteps(context, { fault: "store-evicts" });
   },
-};
-
-export default scenario;
+} satisfies Scenario;

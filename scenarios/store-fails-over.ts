@@ -4,7 +4,7 @@ import type { Scenario } from "../harness/model/run/scenario.ts";
 import { need } from "../harness/operations/plan/need.ts";
 import { failoverSteps, needsEffectsElsewhere } from "../harness/operations/plan/store-fault.ts";
 
-const scenario: Scenario = {
+export default {
   id: "store-fails-over",
   title: "The key store fails over to its replica",
   requirement: "After a failover of the store, a retry gets the first response and is not executed again",
@@ -29,6 +29,4 @@ const scenario: Scenario = {
   plan(context) {
     return failoverSteps(context, { fault: "store-fails-over" });
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -4,7 +4,7 @@ import type { Scenario } from "../harness/model/run/scenario.ts";
 import { need } from "../harness/operations/plan/need.ts";
 import { needsEffectsElsewhere, storeFaultSteps } from "../harness/operations/plan/store-fault.ts";
 
-const scenario: Scenario = {
+export default {
   id: "store-restarts",
   title: "The key store restarts",
   requirement: "After a restart of the store, a retry gets the first response and is not executed again",
@@ -23,6 +23,4 @@ const scenario: Scenario = {
   plan(context) {
     return storeFaultSteps(context, { fault: "store-restarts" });
   },
-};
-
-export default scenario;
+} satisfies Scenario;

@@ -25,7 +25,7 @@ const BETWEEN_BURSTS_MS = 20;
 const KILLED_REPLICA = 0;
 const OTHER_REPLICA = 1;
 
-const scenario: Scenario = {
+export default {
   id: "takeover-race",
   title: "Retries race for an expired lease",
   requirement:
@@ -54,7 +54,7 @@ const scenario: Scenario = {
     const slow = needed(slowEndpoint(context));
     return killedHolders(numbered(keys, { operation: "killed", endpoint: slow.name, caller }), slow.slowMs, leaseMs);
   },
-};
+} satisfies Scenario;
 
 /** The holders claim their keys and then hang. */
 function hungHolders(attempts: readonly AttemptPlan[], leaseMs: number): readonly Step[] {
@@ -99,5 +99,3 @@ function race(attempts: readonly AttemptPlan[], leftMs: number): readonly Step[]
     { do: "observe" },
   ];
 }
-
-export default scenario;

@@ -11,7 +11,7 @@ const CLIENTS = 100;
 /** The number of requests with new keys that check whether the rate limit has ended. */
 const NEWCOMERS = 3;
 
-const scenario: Scenario = {
+export default {
   id: "throttled-clients",
   title: "Rate-limited clients",
   requirement: "A rate-limited client that waits for Retry-After gets a normal response, and not a stored 429",
@@ -34,6 +34,4 @@ const scenario: Scenario = {
       { do: "send", attempts, only: "unanswered" },
     ];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

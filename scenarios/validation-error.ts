@@ -8,7 +8,7 @@ import { numbered, times } from "../harness/operations/plan/attempts.ts";
 import { needed } from "../harness/operations/plan/need.ts";
 import { INVALID } from "../harness/operations/plan/needs.ts";
 
-const scenario: Scenario = {
+export default {
   id: "validation-error",
   title: "Validation error, retry, corrected retry",
   requirement:
@@ -40,6 +40,4 @@ const scenario: Scenario = {
       { do: "persist", attempts: [...repeated, ...corrected] },
     ];
   },
-};
-
-export default scenario;
+} satisfies Scenario;

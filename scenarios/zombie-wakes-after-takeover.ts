@@ -32,7 +32,7 @@ const TOLD_MS = 80;
 const RACERS_PER_KEY = 3;
 const AFTERMATH_MS = 400;
 
-const scenario: Scenario = {
+export default {
   id: "zombie-wakes-after-takeover",
   title: "A frozen request resumes after its key was taken over",
   requirement: "A request that lost its key while it was frozen runs none of its remaining steps when it resumes",
@@ -47,7 +47,7 @@ const scenario: Scenario = {
       onePause(context, places),
     );
   },
-};
+} satisfies Scenario;
 
 function onePause(context: PlanContext, places: readonly Place[]): readonly Step[] {
   const leaseMs = assumedLeaseMs(context.contract);
@@ -91,5 +91,3 @@ function onePause(context: PlanContext, places: readonly Place[]): readonly Step
     { do: "observe" },
   ];
 }
-
-export default scenario;

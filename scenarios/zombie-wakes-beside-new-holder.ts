@@ -26,7 +26,7 @@ const OLD_REPLICA = 0;
 const OLD_DELAY_LEASES = 1.75;
 const NEW_DELAY_LEASES = 0.9;
 
-const scenario: Scenario = {
+export default {
   id: "zombie-wakes-beside-new-holder",
   title: "A stalled request resumes while its retry is running",
   requirement:
@@ -67,6 +67,4 @@ const scenario: Scenario = {
       { do: "observe" },
     ];
   },
-};
-
-export default scenario;
+} satisfies Scenario;
