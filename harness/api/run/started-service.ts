@@ -119,14 +119,14 @@ export class StartedService implements AsyncDisposable {
    */
   async prepareFor([written, ...others]: readonly Target[]): Promise<void> {
     const { dependencies, useReadyOf } = this.running;
-    const { standIns = [], log } = dependencies ?? {};
-    for (const mock of standIns) {
+    const { mocks = [], log } = dependencies ?? {};
+    for (const mock of mocks) {
       const hasKeyedCall = log?.calls.some(({ dependency, key }) => dependency === mock.name && key !== null);
       if (mock.file.key && !written?.file.dependencies?.[mock.name]?.key && !hasKeyedCall) mock.dropKey();
     }
     const started = {
       ...this.#target.file,
-      dependencies: Object.fromEntries(standIns.map((one) => [one.name, one.file])),
+      dependencies: Object.fromEntries(mocks.map((one) => [one.name, one.file])),
     };
     if (written?.file.start && others.length === 0 && startsAlike(started, written.file))
       useReadyOf?.(written.file.start);

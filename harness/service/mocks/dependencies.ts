@@ -42,7 +42,7 @@ export class Dependencies implements Disposable {
   storeProxies: readonly StoreProxy[] = [];
   /** Set only for a load, whose mocks run in this separate thread. */
   thread: MockThread | undefined;
-  readonly standIns: readonly Mock[];
+  readonly mocks: readonly Mock[];
   readonly #servers: Server[] = [];
   readonly #sockets = new Set<Socket>();
   readonly #names = new Map<Caller, Names>();
@@ -55,7 +55,7 @@ export class Dependencies implements Disposable {
     this.log = new CallLog(!isBench || isLoad === true, (site) => this.plans.isLate(site), secrets);
     this.late = new LateCalls(this.log, this.plans, signal);
     faults.late = this.late;
-    this.standIns = Object.entries(dependencies).map(([name, one]) => new Mock(name, one, this.log, this.faults));
+    this.mocks = Object.entries(dependencies).map(([name, one]) => new Mock(name, one, this.log, this.faults));
   }
 
   static async open(
@@ -71,9 +71,9 @@ export class Dependencies implements Disposable {
       for (const [caller, names] of await opened.thread.names) opened.#names.set(caller, names);
       return opened;
     }
-    const hosts = opened.standIns.flatMap(({ file }) => file.host ?? []);
+    const hosts = opened.mocks.flatMap(({ file }) => file.host ?? []);
     // Load the certificate library only if needed. It is slow to load, and most targets need no TLS.
-    const hasTls = opened.standIns.some(({ file }) => usesTls(file));
+    const hasTls = opened.mocks.some(({ file }) => usesTls(file));
     const tls = hasTls && (await (await import("../processor/test-authority.ts")).testCertificates(hosts));
     const bundle = tls && (await writeProxyFiles(await reaper.makeDirectory("idemproof-proxy-"), tls.authority, hosts));
     if (tls && bundle) opened.#tls = { certificates: tls, bundle };
@@ -82,7 +82,7 @@ export class Dependencies implements Disposable {
   }
 
   get facts(): Readonly<Record<string, DependencyFacts>> {
-    return Object.fromEntries(this.standIns.map(({ name, facts }) => [name, facts]));
+    return Object.fromEntries(this.mocks.map(({ name, facts }) => [name, facts]));
   }
 
   /**
@@ -94,7 +94,7 @@ export class Dependencies implements Disposable {
     if (known !== undefined) return known;
     if (this.thread !== undefined) return this.namesOf(null);
     const { certificates, bundle } = this.#tls ?? {};
-    const hasHosts = this.standIns.some(({ file }) => file.host !== undefined);
+    const hasHosts = this.mocks.some(({ file }) => file.host !== undefined);
     const proxy = certificates && hasHosts && { proxy: await this.#openProxy(certificates, caller) };
     const names = {
       ...(await this.#openMocks(caller, certificates)),
@@ -116,11 +116,11 @@ export class Dependencies implements Disposable {
   announce(body: string): void {
     // Ignore the error here, because a failed thread ends the load with its own message.
     this.thread?.ask("announce", body).catch(() => undefined);
-    for (const { file, announced } of this.standIns) if (file.preset === "stripe") announced.add(body);
+    for (const { file, announced } of this.mocks) if (file.preset === "stripe") announced.add(body);
   }
 
   forgetBefore(time: number): void {
-    for (const mock of this.standIns) mock.forgetBefore(time);
+    for (const mock of this.mocks) mock.forgetBefore(time);
   }
 
   [Symbol.dispose](): void {
@@ -138,7 +138,7 @@ export class Dependencies implements Disposable {
 
   async #openMocks(caller: Caller, tls?: Tls): Promise<Names> {
     const names: Record<string, string> = {};
-    for (const mock of this.standIns) {
+    for (const mock of this.mocks) {
       const api = this.#apiOf(mock, caller);
       names[`dependency.${mock.name}`] =
         mock.file.preset === "smtp"
@@ -153,7 +153,7 @@ export class Dependencies implements Disposable {
 
   #openProxy(tls: Tls, caller: Caller): Promise<string> {
     const apiOf = (host: string): Api | undefined => {
-      const mock = this.standIns.find(({ file }) => file.host === host);
+      const mock = this.mocks.find(({ file }) => file.host === host);
       return mock && this.#apiOf(mock, caller);
     };
     return this.#listen("http", proxyServer({ tls, apiOf, onRefused: (host) => this.log.refuse(host) }));

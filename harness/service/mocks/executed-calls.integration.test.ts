@@ -6,7 +6,7 @@ const respond = { "POST /*": { status: 201, body: { id: "${id}" } }, "PUT /*": {
 
 async function provider(declared: object) {
   const mocks = await openMocks({ bank: declared });
-  const store = mocks.dependencies.standIns[0]?.restorable() ?? expect.unreachable();
+  const store = mocks.dependencies.mocks[0]?.restorable() ?? expect.unreachable();
   const call = async (line: string, key?: string) => {
     const [method = "", path = "", form] = line.split(" ");
     const request = {

@@ -39,7 +39,7 @@ async function teamsBank({ honoursKeys = true, settings = {} } = {}) {
   await once(server.listen(0, "127.0.0.1"), "listening");
   const forward = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const mocks = await openMocks({ bank: { forward, ...settings } });
-  const store = mocks.dependencies.standIns[0]?.restorable() ?? expect.unreachable();
+  const store = mocks.dependencies.mocks[0]?.restorable() ?? expect.unreachable();
   onTestFinished(async () => {
     for (const one of [store, mocks]) await one[Symbol.asyncDispose]();
     server.close();

@@ -27,7 +27,7 @@ export interface Processor extends Disposable {
   readonly ended: () => string | null;
   /** The next three members are absent if the processor runs in another process. */
   readonly tap?: CallTap;
-  readonly standIn?: Mock;
+  readonly mock?: Mock;
   readonly faults?: CallFaults;
   account(): Promise<Account>;
 }
@@ -39,7 +39,7 @@ export async function openProcessor(honoursKeys: boolean, faults: CallFaults): P
   await listenLocally(server);
   const url = `http://${HOST}:${portOf(server)}`;
   const close = (): void => server.close().closeAllConnections();
-  return { url, tap, standIn: mock, faults, ended: () => null, account: () => accountAt(url), [Symbol.dispose]: close };
+  return { url, tap, mock, faults, ended: () => null, account: () => accountAt(url), [Symbol.dispose]: close };
 }
 
 /** Starts the processor in its own process, because `bench` and `load` keep theirs busy. The reaper stops it. */

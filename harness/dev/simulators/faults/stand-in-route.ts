@@ -91,7 +91,7 @@ export function standInRoute(sketch: Sketch, situation = "") {
   Object.assign(target.state, sketch.state);
   Object.assign(target.waits, sketch.waits);
   Object.assign(target.gate, { sweeps: { on: () => [] } }, sketch.gate);
-  const dependencies = { standIns: [{ name: "", file: {}, facts: {}, ...sketch.mock }], log: { calls: [] } };
+  const dependencies = { mocks: [{ name: "", file: {}, facts: {}, ...sketch.mock }], log: { calls: [] } };
   const context = {
     state: { trialPlans: new Map() },
     signal: new AbortController().signal,

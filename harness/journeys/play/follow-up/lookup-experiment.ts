@@ -39,7 +39,7 @@ interface Occasion {
 export async function learnLookup(experiment: Experiment, guess: Guess): Promise<boolean> {
   const { target, service, requests } = experiment.setting;
   const { guesses } = target.noise;
-  const learned = service.running.dependencies?.standIns.find(({ name }) => name === guess.dependency)?.lookups.learned;
+  const learned = service.running.dependencies?.mocks.find(({ name }) => name === guess.dependency)?.lookups.learned;
   if (learned === undefined || guess.found === undefined) return false;
   if (!guesses.learned.has(siteOf(guess)) && guesses.isFirstTry(guess, requests.main.name)) {
     const occasion = await occasionOf(experiment, guess);

@@ -43,7 +43,7 @@ export async function openStores(
     // Read each store now: the first read reserves its table names, so name clashes resolve the same way in every run.
     await store.read();
   };
-  const standIns = [running.dependencies?.standIns ?? [], running.processor?.standIn ?? []].flat();
+  const mocks = [running.dependencies?.mocks ?? [], running.processor?.mock ?? []].flat();
   try {
     const urls = new Map<string, string>();
     for (const [name, url] of Object.entries(running.databases))
@@ -63,7 +63,7 @@ export async function openStores(
       stores.push(databases);
       await databases.read();
     }
-    for (const standIn of standIns) await add(standIn.name, standIn.restorable());
+    for (const mock of mocks) await add(mock.name, mock.restorable());
     if (running.broker !== null) await add("RabbitMQ", running.broker.restorable());
     const options = { ignored: target.file.tables?.ignore ?? [], owners, signal, logsWrites };
     folders.push(...folderStores(running, options), ...(await containerStores(running, options)));

@@ -10,7 +10,7 @@ const finds = "POST /charges";
 
 async function provider(respond: object, settings = {}) {
   const mocks = await openMocks({ bank: { respond: { ...respond, ...GUESS, ...respond }, ...settings } });
-  const store = mocks.dependencies.standIns[0]?.restorable() ?? expect.unreachable();
+  const store = mocks.dependencies.mocks[0]?.restorable() ?? expect.unreachable();
   const call = async (path: string, body?: object, method = body ? "POST" : "GET") => {
     const response = await fetch(new URL(path, mocks.urlOf("bank")), {
       method,

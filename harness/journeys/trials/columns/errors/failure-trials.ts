@@ -136,7 +136,7 @@ export async function callsOf(route: JourneyRoute, extent: Extent): Promise<read
 
 function standInOf({ service }: JourneyRoute, { place }: HandlerPoint) {
   const { dependencies, processor } = service.running;
-  return dependencies?.standIns.find(({ name }) => name === routeAt(place).dependency) ?? processor?.standIn;
+  return dependencies?.mocks.find(({ name }) => name === routeAt(place).dependency) ?? processor?.mock;
 }
 
 function isPayment({ place, cells }: StateChange): boolean {
