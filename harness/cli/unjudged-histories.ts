@@ -1,12 +1,13 @@
 /** Tells the user how to judge the recorded histories, if a command must exit before it has written its reports. */
 
-import { readdirSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ownCommand } from "../api/own-command.ts";
 import { shownPath } from "../api/reports/shown-path.ts";
 import { escaped } from "../core/escaped.ts";
 import { orElse } from "../core/or-else.ts";
 import { shellWord } from "../core/shell-word.ts";
+import { entriesOf } from "../service/machine/files.ts";
 
 /** `zoo --seeds` and `load` keep their histories this deep in the report folder. */
 const DEPTH_MAX = 2;
@@ -45,6 +46,5 @@ function wasWritten(path: string): boolean {
 }
 
 function foldersIn(folder: string): readonly string[] {
-  const entries = orElse(() => readdirSync(folder, { withFileTypes: true }), []);
-  return entries.flatMap((entry) => (entry.isDirectory() ? entry.name : []));
+  return entriesOf(folder).flatMap((entry) => (entry.isDirectory() ? entry.name : []));
 }

@@ -4,11 +4,13 @@ import { RecentMap } from "./recent-map.ts";
 const TEXTS_MAX = 500;
 const CHARACTERS_MAX = 8 * 1024;
 
-/** Remembers the result of a pure function for each object, for as long as that object lives. */
-export function onceFor<Key extends object, Value>(compute: (key: Key) => Value): (key: Key) => Value {
+/** Remembers the result for each object, for as long as that object lives. Only its first call uses `others`. */
+export function onceFor<Key extends object, Value, Others extends unknown[] = []>(
+  compute: (key: Key, ...others: Others) => Value,
+): (key: Key, ...others: Others) => Value {
   const known = new WeakMap<Key, Value>();
-  return (key) => {
-    if (!known.has(key)) known.set(key, compute(key));
+  return (key, ...others) => {
+    if (!known.has(key)) known.set(key, compute(key, ...others));
     return known.get(key) as Value;
   };
 }

@@ -2,6 +2,7 @@
  * Indexes the final reading of an environment's ground truth by marker and by key, or records why it is unavailable.
  */
 
+import { grouped } from "../core/grouped.ts";
 import type { Effect, GroundTruthReading, KeyRecord, RunFacts } from "../model/run/event.ts";
 import type { GroundTruth, History } from "../model/run/history.ts";
 import type { Outbound } from "../model/run/outbound.ts";
@@ -86,13 +87,7 @@ function statesByKey(records: readonly KeyRecord[]): ReadonlyMap<string, readonl
 }
 
 export function effectsByReference(effects: readonly Effect[]): ReadonlyMap<string, readonly Effect[]> {
-  const byReference = new Map<string, Effect[]>();
-  for (const effect of effects) {
-    const known = byReference.get(effect.operation);
-    if (known) known.push(effect);
-    else byReference.set(effect.operation, [effect]);
-  }
-  return byReference;
+  return grouped(effects, ({ operation }) => operation);
 }
 
 function absenceOf(what: keyof typeof KINDS): string {

@@ -1,5 +1,6 @@
 /** Arranges the events of a run into one history for each scenario. It reads them once, in order. */
 
+import { remembered } from "../core/remembered.ts";
 import { contracts } from "../model/contracts/list.ts";
 import type { Event, RunFacts, StageName } from "../model/run/event.ts";
 import type { History, InterleavingStep, RunHistory } from "../model/run/history.ts";
@@ -249,8 +250,7 @@ export class HistoryBuilder {
       truths.set(draft.stage, known);
       const neighbours = drafts.filter((other) => other !== draft && other.stage === draft.stage);
       const otherFaults = neighbours.flatMap(({ faults }) => faults.windows);
-      const environment = environments.get(draft.stage) ?? [];
-      environments.set(draft.stage, environment);
+      const environment = remembered(environments, draft.stage, () => []);
       const ruleReadings = this.#ruleReadings.get(draft.stage);
       const around = { otherFaults, environment, busy: this.#busy, ...(ruleReadings && { ruleReadings }) };
       const history = draft.history(run, known, around);
@@ -260,11 +260,7 @@ export class HistoryBuilder {
   }
 
   #draft(id: string): ScenarioDraft {
-    const known = this.#drafts.get(id);
-    if (known !== undefined) return known;
-    const draft = new ScenarioDraft(id, this.#attempts.of(id));
-    this.#drafts.set(id, draft);
-    return draft;
+    return remembered(this.#drafts, id, () => new ScenarioDraft(id, this.#attempts.of(id)));
   }
 }
 

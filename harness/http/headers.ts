@@ -1,5 +1,6 @@
 /** Turns the headers of a target file into those of a request. */
 
+import { mapValues } from "../core/map-values.ts";
 import { filledIn } from "../core/placeholder.ts";
 import type { Headers } from "../model/target/operation.ts";
 import type { Values } from "../model/target/payload-format.ts";
@@ -9,9 +10,7 @@ import type { Values } from "../model/target/payload-format.ts";
  * end a header are percent-encoded.
  */
 export function lowerCased(headers: Headers | undefined, values: Values = {}): Headers {
-  const texts = Object.fromEntries(
-    Object.entries(values).map(([name, value]) => [name, String(value).replace(/[^ -~]+/g, encodeURIComponent)]),
-  );
+  const texts = mapValues(values, (value) => String(value).replace(/[^ -~]+/g, encodeURIComponent));
   return Object.fromEntries(
     Object.entries(headers ?? {}).map(([name, value]) => [name.toLowerCase(), filledIn(value, texts)]),
   );

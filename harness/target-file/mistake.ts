@@ -1,4 +1,5 @@
 /** A validation error in a target file: where it is, what was found, and what was expected. */
+import { truncated } from "../core/truncated.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
 import { SECRET_SETTING } from "../model/text/secret-names.ts";
 
@@ -14,7 +15,9 @@ export interface Mistake {
 
 /** A mistake on one line: `operations.create-order.success: found 201, expected a list …`. */
 export function lineOf({ path, problem }: Mistake): string {
-  return path.length === 0 ? problem : `${path.map((name) => shortened(String(name))).join(".")}: ${problem}`;
+  return path.length === 0
+    ? problem
+    : `${path.map((name) => truncated(String(name), FOUND_CHARACTERS_MAX)).join(".")}: ${problem}`;
 }
 
 const FOUND_CHARACTERS_MAX = 80;
@@ -31,11 +34,7 @@ export function found(value: unknown): string {
   if (value === null) return "an empty value (null)";
   const plain = typeof value === "number" ? String(value) : (JSON.stringify(value, withoutSecrets) ?? String(value));
   // Escape a non-breaking space, because it looks like an ordinary space.
-  return shortened(plain.replaceAll("\u00a0", "\\u00a0"));
-}
-
-function shortened(text: string): string {
-  return text.length > FOUND_CHARACTERS_MAX ? `${text.slice(0, FOUND_CHARACTERS_MAX)}…` : text;
+  return truncated(plain.replaceAll("\u00a0", "\\u00a0"), FOUND_CHARACTERS_MAX);
 }
 
 /** Like `found`, but a value that may be a secret is only described. */

@@ -1,10 +1,8 @@
 /** The texts of a target file in which Idemproof replaces `${port}` and other names. */
 import { namesIn, withoutParts } from "../core/placeholder.ts";
-import { type Json, mapIn, type Path, valueIn } from "./file-value.ts";
+import { type Json, mapIn, type Path, type PlacedText, valueIn } from "./file-value.ts";
 
-export interface StartText {
-  readonly path: Path;
-  readonly text: string;
+export interface StartText extends PlacedText {
   /** Whether a shell runs the text, which may then also contain shell variables. */
   readonly isCommand: boolean;
 }

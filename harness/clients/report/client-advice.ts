@@ -1,6 +1,7 @@
 /** Turns an API's idempotency contract into advice for its clients, with one statement per promise. */
 
 import { counted } from "../../core/counted.ts";
+import { mapValues } from "../../core/map-values.ts";
 import type { InvariantId } from "../../model/run/invariant.ts";
 import { type Contract, patternsText, type ResponsePattern, type Storage } from "../../model/target/contract.ts";
 import type { Harm } from "../../model/target/harm.ts";
@@ -39,9 +40,7 @@ export function adviceOn(
     "How long a key is kept": ofTime(contract),
     "Known limits": limits.map(({ says, source }) => ({ text: `${plain(says)} (${plain(source)})` })),
   };
-  return Object.fromEntries(
-    Object.entries(sections).map(([title, all]) => [title, all.filter((one) => one !== false)]),
-  );
+  return mapValues(sections, (all) => all.filter((one) => one !== false));
 }
 
 /** The harms that can contradict a statement, by the invariant that checks it. */

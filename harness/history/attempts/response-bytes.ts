@@ -2,6 +2,7 @@
  * A buffer for the canonical JSON of one response: only the kept headers, in a fixed order. Equal responses therefore
  * have equal bytes. It is filled from a response object, or from a history line without parsing.
  */
+import { parseJson } from "../../core/json.ts";
 import type { Responded } from "../../model/target/operation.ts";
 import type { ByteStore } from "./byte-store.ts";
 import type { LineCursor } from "./line-cursor.ts";
@@ -76,11 +77,7 @@ export class ResponseBytes {
 
   /** Parses the body of a response that was read from a line. Returns undefined if it is not valid JSON. */
   parsedBody(): unknown {
-    try {
-      return JSON.parse(this.#line.toString("utf8", this.#from + BODY.length, this.#until - 1));
-    } catch {
-      return undefined;
-    }
+    return parseJson(this.#line.toString("utf8", this.#from + BODY.length, this.#until - 1));
   }
 
   /** Moves the cursor to the brace after the last header. If a name occurs twice, the last one counts, as in JSON. */

@@ -2,6 +2,7 @@
 import { isPattern } from "../../core/field.ts";
 import { stepsOf } from "../../core/json.ts";
 import { filledIn } from "../../core/placeholder.ts";
+import { remembered } from "../../core/remembered.ts";
 import { snakeCased } from "../../core/snake-cased.ts";
 import { asLiteral, type ScriptRequest } from "../../model/run/script-plan.ts";
 import { isOpaqueId } from "../../model/text/ids.ts";
@@ -145,9 +146,7 @@ export class ScriptValues {
   }
 
   #nameOf(value: Taken | string, prefix: string): string {
-    const name = this.#placeholders.get(value) ?? `${prefix}${this.#placeholders.size + 1}`;
-    this.#placeholders.set(value, name);
-    return name;
+    return remembered(this.#placeholders, value, () => `${prefix}${this.#placeholders.size + 1}`);
   }
 
   /** Also finds the client's long ids inside other texts. */

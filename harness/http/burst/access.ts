@@ -1,5 +1,6 @@
 /** Stores the TLS settings and the proxy for each origin. All code in this process that sends requests uses them. */
 import type { ConnectionOptions } from "node:tls";
+import { remembered } from "../../core/remembered.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { environmentProxy, type HttpProxy, proxyHeaders } from "./proxy-choice.ts";
 
@@ -20,9 +21,7 @@ export function setAccess({ origin }: URL, access: Access): void {
 }
 
 export function accessOf(base: URL): Access {
-  const access = byOrigin.get(base.origin) ?? { proxy: environmentProxy(base) };
-  byOrigin.set(base.origin, access);
-  return access;
+  return remembered(byOrigin, base.origin, () => ({ proxy: environmentProxy(base) }));
 }
 
 /**

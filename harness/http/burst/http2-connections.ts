@@ -1,6 +1,7 @@
 /**
  * The HTTP/2 connections of a burst. Each replica has one, or as many as its limit for simultaneous requests requires.
  */
+import { remembered } from "../../core/remembered.ts";
 import { Http2Connection } from "./http2-exchange.ts";
 import { urlOf } from "./replica-url.ts";
 
@@ -45,11 +46,7 @@ export class Http2Connections implements Disposable {
 
   #to(replica: number): Connected {
     const url = urlOf(this.#urls, replica);
-    const known = this.#open.get(url.href);
-    if (known) return known;
-    const connected = { all: [new Http2Connection(url)], streamsMax: Infinity };
-    this.#open.set(url.href, connected);
-    return connected;
+    return remembered(this.#open, url.href, () => ({ all: [new Http2Connection(url)], streamsMax: Infinity }));
   }
 
   /** Resolves when everything that was written has reached the replicas, or their connections have failed. */

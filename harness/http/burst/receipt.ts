@@ -1,6 +1,7 @@
 /** The race receipt: the proof that the attempts of a burst were in flight together. */
 
 import { grouped } from "../../core/grouped.ts";
+import { mostAtOnce } from "../../core/most-at-once.ts";
 import type { Barrier, RaceReceipt } from "../../model/run/event.ts";
 import type { Headers, Micros, Outcome } from "../../model/target/operation.ts";
 
@@ -139,20 +140,4 @@ function closestIn(races: readonly (readonly Span[])[]): number {
     }
   }
   return Number.isFinite(smallest) ? smallest : 0;
-}
-
-/** The largest number of time spans that overlap. A span that ends exactly when another begins does not overlap it. */
-function mostAtOnce(spans: readonly Span[]): number {
-  const changes = spans.flatMap(({ from, until }) => [
-    { at: from, by: 1 },
-    { at: until, by: -1 },
-  ]);
-  changes.sort((one, other) => one.at - other.at || one.by - other.by);
-  let now = 0;
-  let most = 0;
-  for (const { by } of changes) {
-    now += by;
-    most = Math.max(most, now);
-  }
-  return most;
 }

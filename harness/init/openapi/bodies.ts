@@ -5,6 +5,7 @@
 
 import { isDeeperThan } from "../../core/depth.ts";
 import { parseJson } from "../../core/json.ts";
+import { orElse } from "../../core/or-else.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { BODY_DEPTH_MAX, isTooDeep } from "../../http/samples/body-depth.ts";
 import { type Leaf, leavesIn, nameAt } from "../../http/samples/sample.ts";
@@ -69,13 +70,10 @@ function likelyValue({ pointer, value }: Leaf, field: Field, turn: number): unkn
 
 /** Returns the texts that match `pattern`. Skips long texts, on which a regular expression could be very slow. */
 function matching(pattern: string, texts: readonly string[]): readonly string[] {
-  try {
-    const expression = new RegExp(pattern);
-    return texts.filter((text) => text.length <= MATCHED_CHARACTERS_MAX && expression.test(text));
-  } catch {
-    // The pattern uses the regular expression syntax of another language.
-    return texts;
-  }
+  const expression = orElse(() => new RegExp(pattern), null);
+  // The pattern uses the regular expression syntax of another language.
+  if (expression === null) return texts;
+  return texts.filter((text) => text.length <= MATCHED_CHARACTERS_MAX && expression.test(text));
 }
 
 /** The allowed values of each field that has `enum` or `const`. */

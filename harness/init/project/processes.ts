@@ -2,6 +2,7 @@
 import { join } from "node:path";
 import { parse } from "yaml";
 import { isMap } from "../../core/json.ts";
+import { orElse } from "../../core/or-else.ts";
 import type { Written } from "../../http/samples/sample.ts";
 import { ProjectFiles } from "../../service/source/project-files.ts";
 import type { Assignment } from "./settings/env-files.ts";
@@ -85,13 +86,9 @@ function builtServices(files: ProjectFiles): readonly (readonly [string, Written
 
 function servicesIn(files: ProjectFiles, folder: string): readonly (readonly [string, Written])[] {
   const text = COMPOSE_FILES.map((name) => files.text(join(folder, name))).find(Boolean) ?? "";
-  try {
-    const services: unknown = parse(text, { merge: true, logLevel: "error" })?.services;
-    return Object.entries(isMap(services) ? services : {}).flatMap(([name, one]) =>
-      isMap(one) ? [[name, one] as const] : [],
-    );
-  } catch {
-    // Ignores an invalid compose file. With --compose, Docker reports the error.
-    return [];
-  }
+  // Ignores an invalid compose file. With --compose, Docker reports the error.
+  const services: unknown = orElse(() => parse(text, { merge: true, logLevel: "error" })?.services, undefined);
+  return Object.entries(isMap(services) ? services : {}).flatMap(([name, one]) =>
+    isMap(one) ? [[name, one] as const] : [],
+  );
 }

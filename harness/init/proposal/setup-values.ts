@@ -1,6 +1,7 @@
 /** Finds the response field that a `setup` step must pass to the request, by trying the fields in turn. */
 import { Failure } from "../../core/fail.ts";
 import { fieldText } from "../../core/field.ts";
+import { mapValues } from "../../core/map-values.ts";
 import { leavesIn, nameAt, operationName, ranked, type Sample, type Written } from "../../http/samples/sample.ts";
 import { isDateOrTime } from "../../model/text/dates.ts";
 import type { Client } from "../../operations/detect/client.ts";
@@ -64,9 +65,7 @@ async function valuesOf(
 
 function withPointer(sample: Sample, names: readonly string[], value: string): Sample {
   const changed = (steps: Written): Written =>
-    Object.fromEntries(
-      Object.entries(steps).map(([name, step]) => [name, names.includes(name) ? { ...mapIn(step, []), value } : step]),
-    );
+    mapValues(steps, (step, name) => (names.includes(name) ? { ...mapIn(step, []), value } : step));
   const { setup, ownSetup } = sample;
   return { ...sample, ...(setup && { setup: changed(setup) }), ...(ownSetup && { ownSetup: changed(ownSetup) }) };
 }

@@ -5,11 +5,9 @@
 
 import { grouped } from "../../core/grouped.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
-import type { StateChange, StateDifference } from "../../model/run/state-changes.ts";
+import type { Changes, StateDifference } from "../../model/run/state-changes.ts";
 import { isListedIn, varyingIn } from "./differences.ts";
 import { isOfEachTry } from "./right-ends.ts";
-
-type Changes = readonly StateChange[];
 
 export function brokenReferences(group: RouteGroup, trial: RouteTrial, clean: RouteTrial): readonly StateDifference[] {
   const [actual, varying] = [trial.end.changes, varyingIn(group, trial)];

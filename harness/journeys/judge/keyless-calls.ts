@@ -1,13 +1,10 @@
 /** Predicates for the policy rules about calls to providers that do not support idempotency keys. */
 
 import { routeAt } from "../../model/run/outbound.ts";
-import { differencesBetween, type StateDifference } from "../../model/run/state-changes.ts";
+import { differencesBetween } from "../../model/run/state-changes.ts";
 import { varyingIn } from "./differences.ts";
 import { mayBePayment, moneyIn } from "./roles/calls.ts";
-import { mayBeLostOrRepeated } from "./signs.ts";
-import type { Comparison } from "./violation.ts";
-
-type DifferenceContext = Comparison & { readonly difference: StateDifference };
+import { type DifferenceContext, mayBeLostOrRepeated } from "./signs.ts";
 
 /**
  * Whether an extra call comes from a lease holder that was paused just before it.

@@ -3,16 +3,18 @@
  * The baselines of each request alone show which request wrote what.
  */
 
-import { differencesBetween, type StateChange, type StateDifference } from "../../model/run/state-changes.ts";
+import {
+  type Changes,
+  differencesBetween,
+  type StateChange,
+  type StateDifference,
+} from "../../model/run/state-changes.ts";
 import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import { isSurplus, varyingIn } from "./differences.ts";
 import { cleanOf } from "./right-ends.ts";
 import { amountOfCall, hasClearQuantity, isOtherNumber, movesAmount } from "./roles/quantities.ts";
 import { isInbox, isRecord } from "./roles/roles.ts";
-import type { Comparison } from "./violation.ts";
-
-type Changes = readonly StateChange[];
-type DifferenceContext = Comparison & { readonly difference: StateDifference };
+import type { DifferenceContext } from "./signs.ts";
 
 /**
  * - `harm`: the late event undoes the early request, or the early one was acknowledged and did nothing.

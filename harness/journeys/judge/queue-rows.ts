@@ -1,21 +1,13 @@
 /** A queue's own rows are not the work. Once a job has ended, its business rows and calls decide the trial. */
 import type { RouteGroup } from "../../model/run/route-group.ts";
-import {
-  differencesBetween,
-  isNumeric,
-  type StateChange,
-  type StateDifference,
-} from "../../model/run/state-changes.ts";
+import { differencesBetween, isNumeric, type StateChange } from "../../model/run/state-changes.ts";
 import { baseNameOf } from "../../model/run/writes.ts";
 import { isSurplus, varyingIn } from "./differences.ts";
 import { writesOnce } from "./right-ends.ts";
-import { isMarkOfRetry } from "./signs.ts";
-import type { Comparison } from "./violation.ts";
+import { type DifferenceContext, isMarkOfRetry } from "./signs.ts";
 
 /** A priority or a limit of retries up to this may equal a field of the request by chance. */
 const SETTING_MAX = 3;
-
-type DifferenceContext = Comparison & { readonly difference: StateDifference };
 
 /** Whether the difference is in the row of a job that has ended, while no work is missing. */
 export function isOfEndedJob(context: DifferenceContext): boolean {

@@ -11,7 +11,7 @@ import { hasClearQuantity, isKnownQuantity, isOtherNumber, quantitiesIn } from "
 import { countsTries, promisesOnce } from "./roles/roles.ts";
 import type { Comparison } from "./violation.ts";
 
-type DifferenceContext = Comparison & { readonly difference: StateDifference };
+export type DifferenceContext = Comparison & { readonly difference: StateDifference };
 
 export function isMarkOfRetry({ group, trial, difference }: DifferenceContext): boolean {
   const hasFurtherTry = isDisturbed(trial) || new Set(trial.sent).size > 1;

@@ -1,6 +1,7 @@
 /** A play is one run of a trial from a restored checkpoint. This class sends its requests, and reads what they changed. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { remembered } from "../../core/remembered.ts";
 import { isGenerated } from "../../model/run/generated-plan.ts";
 import type { ReadResponse, TrialEnd } from "../../model/run/route-facts.ts";
 import type { RouteTrial } from "../../model/run/route-group.ts";
@@ -150,9 +151,7 @@ export class Play {
   memberOf(name: string): Member {
     const fixed = this.setting.requests.named(name);
     const message = () => ({ request: this.#toSend(fixed), id: fixed.key ?? null });
-    const member = this.#members.get(name) ?? { name, way: "request", message };
-    this.#members.set(name, member);
-    return member;
+    return remembered(this.#members, name, () => ({ name, way: "request", message }));
   }
 
   /** Lets the name stand for another request from now on. */

@@ -165,16 +165,21 @@ export function verdictOf(checked: number, violations: readonly Violation[], not
   return checked > 0 ? { result: "pass", checked } : { result: "skip", reason: nothing, excused: false };
 }
 
+/** Builds the skip verdict for a check that the user's configuration leaves nothing to do. */
+export function excusedSkip(reason: string, kind?: SkipKind): Verdict {
+  return { result: "skip", ...(kind && { kind }), reason, excused: true };
+}
+
 /** Builds the skip verdict for a promise that the contract does not document. */
 export function undocumented(promise: string): Verdict {
-  return { result: "skip", kind: "not-promised", reason: `the contract leaves ${promise} undocumented`, excused: true };
+  return excusedSkip(`the contract leaves ${promise} undocumented`, "not-promised");
 }
 
 /** Builds the skip verdict for a `thing` that the contract or the target file does not define. */
 export function unnamed(thing: string): Verdict {
   const kind = thing === "deliveries" ? "no-deliveries" : "not-promised";
   const source = thing === "deliveries" ? "the target file" : "the contract";
-  return { result: "skip", kind, reason: `${source} names no ${thing}`, excused: true };
+  return excusedSkip(`${source} names no ${thing}`, kind);
 }
 
 /**

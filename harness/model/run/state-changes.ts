@@ -43,7 +43,7 @@ export type StateDifference = { readonly change: StateChange } & (
     }
 );
 
-type Changes = readonly StateChange[];
+export type Changes = readonly StateChange[];
 
 /** Sums are rounded to this many decimals, which removes the error of binary fractions. */
 const SUM_DECIMALS = 8;

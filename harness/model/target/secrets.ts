@@ -6,6 +6,7 @@
 
 import { hideInBugs } from "../../core/bug.ts";
 import { parseJson } from "../../core/json.ts";
+import { onceFor } from "../../core/once-for.ts";
 import { orElse } from "../../core/or-else.ts";
 import { namesIn } from "../../core/placeholder.ts";
 import { isSecretName, LOGIN_COOKIE, LOGIN_SECRET, PUBLIC_HEADER, SECRET_HEADER } from "../text/secret-names.ts";
@@ -206,15 +207,12 @@ export function redacted(whole: string, secrets: readonly string[]): string {
  * Caches, for each list of secrets, those that contain no other secret. Searching for them is enough to show that a
  * text is clean. This saves time in load tests, where every request is checked ten times.
  */
-const shortestOf = new WeakMap<readonly string[], readonly string[]>();
+const shortestOf = onceFor((secrets: readonly string[]) =>
+  secrets.filter((one) => !secrets.some((other) => other !== one && one.includes(other))),
+);
 
 function holdsAny(text: string, secrets: readonly string[]): boolean {
-  let shortest = shortestOf.get(secrets);
-  if (shortest === undefined) {
-    shortest = secrets.filter((one) => !secrets.some((other) => other !== one && one.includes(other)));
-    shortestOf.set(secrets, shortest);
-  }
-  return shortest.some((secret) => text.includes(secret));
+  return shortestOf(secrets).some((secret) => text.includes(secret));
 }
 
 /** Returns the replacement for a secret. A number becomes nines, so that an unquoted JSON number stays valid. */

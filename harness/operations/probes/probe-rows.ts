@@ -1,4 +1,5 @@
 /** Converts the rows of the `effects`, `records`, and `totals` sources into effects and key records. */
+import { mapValues } from "../../core/map-values.ts";
 import type { Effect, KeyRecord } from "../../model/run/event.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { Reading, Row } from "../../service/stores/reading.ts";
@@ -41,9 +42,7 @@ export function checkedRows(name: ProbeName, { columns, rows }: Reading): readon
 export function effectOf({ operation, ...columns }: Row, secrets: readonly string[]): Effect {
   return {
     operation: textOf(operation),
-    columns: Object.fromEntries(
-      Object.entries(columns).map(([name, value]) => [name, redacted(textOf(value), secrets)]),
-    ),
+    columns: mapValues(columns, (value) => redacted(textOf(value), secrets)),
   };
 }
 

@@ -1,5 +1,6 @@
 /** Collects the facts about the target that the history stores at the start of a run. They contain no secrets. */
 
+import { mapValues } from "../../core/map-values.ts";
 import type { EndpointFacts, RunFacts } from "../../model/run/event.ts";
 import type { ReplaySettings } from "../../model/run/replay-settings.ts";
 import type { Resumption } from "../../model/run/saved-progress.ts";
@@ -126,11 +127,4 @@ function withoutPassword(url: URL): string {
   copy.username = "";
   copy.password = "";
   return copy.href;
-}
-
-function mapValues<Value, Result>(
-  record: Readonly<Record<string, Value>>,
-  map: (value: Value, name: string) => Result,
-): Record<string, Result> {
-  return Object.fromEntries(Object.entries(record).map(([name, value]) => [name, map(value, name)]));
 }

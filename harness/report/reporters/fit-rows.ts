@@ -3,6 +3,7 @@
  * format prints these rows.
  */
 
+import { truncated } from "../../core/truncated.ts";
 import { HARMS, type Harm } from "../../model/target/harm.ts";
 import { noneFound, notCovered } from "../not-covered.ts";
 import type { Report } from "../report.ts";
@@ -96,9 +97,5 @@ function detailsOf({ differences, overlooked }: ReportedStanding): readonly stri
 }
 
 function differenceText({ check, failsRun, expected, actual }: ReportedDifference): string {
-  return `${check}${failsRun ? "" : " (a recommendation)"}: expected ${shortened(expected)}, found ${shortened(actual)}`;
-}
-
-function shortened(text: string): string {
-  return text.length > VALUE_CHARACTERS_MAX ? `${text.slice(0, VALUE_CHARACTERS_MAX)}…` : text;
+  return `${check}${failsRun ? "" : " (a recommendation)"}: expected ${truncated(expected, VALUE_CHARACTERS_MAX)}, found ${truncated(actual, VALUE_CHARACTERS_MAX)}`;
 }

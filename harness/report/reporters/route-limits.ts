@@ -2,7 +2,6 @@
 import { grouped } from "../../core/grouped.ts";
 import type { Report } from "../report.ts";
 import type { ReportedRoute } from "../reported-route.ts";
-import { fewNames } from "./few-names.ts";
 import { singleQuestions } from "./questions.ts";
 
 type Role = NonNullable<ReportedRoute["roles"]>[number];
@@ -10,11 +9,11 @@ type Role = NonNullable<ReportedRoute["roles"]>[number];
 export const ROLE_WORDS = { keys: "records of keys", cache: "caches", "request-log": "request logs", log: "logs" };
 const SOURCES = { experiment: "", snapshot: " in the snapshot", name: ", by a guess" };
 
-/** Returns at most three sentences. `namesMax` is the maximum number of columns to name. */
-export function leftOutOfRoutes(
-  { routes = [], weakEvidence }: Pick<Report, "routes" | "weakEvidence">,
-  namesMax = Infinity,
-): readonly string[] {
+/** Returns at most three sentences. */
+export function leftOutOfRoutes({
+  routes = [],
+  weakEvidence,
+}: Pick<Report, "routes" | "weakEvidence">): readonly string[] {
   const roles = grouped(
     routes.flatMap((one) => one.roles ?? []),
     ({ kind, source }) => `${kind} ${source}`,
@@ -30,9 +29,7 @@ export function leftOutOfRoutes(
   return [
     ...(older.length > 0 ? [ofOlder] : []),
     ...(roles.size > 0 ? [`not counted as effects: ${[...roles.values()].map(rolesInWords).join("; ")}${except}`] : []),
-    ...(masked.length > 0
-      ? [`not compared, because they differ between equal requests: ${fewNames(masked, namesMax)}`]
-      : []),
+    ...(masked.length > 0 ? [`not compared, because they differ between equal requests: ${masked.join(", ")}`] : []),
   ];
 }
 

@@ -1,4 +1,5 @@
 /** Follows the messages that a broker delivers on one connection, until the consumer acknowledges or rejects them. */
+import { remembered } from "../../core/remembered.ts";
 import { FRAME, type Frame, methodFrame } from "./frames.ts";
 import { acknowledgementOf, contentHeaderOf, type Envelope, type Method, methodOf } from "./methods.ts";
 
@@ -98,12 +99,7 @@ export class DeliveryWatch {
   }
 
   #channel(number: number): Channel {
-    let channel = this.#channels.get(number);
-    if (channel === undefined) {
-      channel = new Channel();
-      this.#channels.set(number, channel);
-    }
-    return channel;
+    return remembered(this.#channels, number, () => new Channel());
   }
 
   #follow(number: number, channel: Channel, method: Method): void {

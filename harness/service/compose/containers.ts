@@ -2,6 +2,7 @@
 import { dirname, join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { filledIn, namesIn } from "../../core/placeholder.ts";
+import { remembered } from "../../core/remembered.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import type { Variables } from "../../model/run/controls.ts";
 import { unlessAborted } from "../abort.ts";
@@ -66,9 +67,7 @@ export class Containers {
       this.#running.push(relay);
       return relay;
     };
-    const relay = this.#relays.get(unit) ?? start();
-    this.#relays.set(unit, relay);
-    return relay;
+    return remembered(this.#relays, unit, start);
   }
 
   /**

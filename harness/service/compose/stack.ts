@@ -4,6 +4,7 @@
  */
 
 import { Failure } from "../../core/fail.ts";
+import { remembered } from "../../core/remembered.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import type { Variables } from "../../model/run/controls.ts";
 import { unlessAborted } from "../abort.ts";
@@ -146,9 +147,7 @@ export class Stack implements ReplicaContainers {
   }
 
   #start(name: string): Promise<readonly OtherService[]> {
-    const started = this.#started.get(name) ?? this.#untilDependenciesMet(name).then(() => this.#startNow(name));
-    this.#started.set(name, started);
-    return started;
+    return remembered(this.#started, name, () => this.#untilDependenciesMet(name).then(() => this.#startNow(name)));
   }
 
   async #startNow(name: string): Promise<readonly OtherService[]> {
@@ -198,9 +197,7 @@ export class Stack implements ReplicaContainers {
       });
       return this.#all(checks);
     };
-    const healthy = this.#healthy.get(service) ?? check();
-    this.#healthy.set(service, healthy);
-    return healthy;
+    return remembered(this.#healthy, service, check);
   }
 
   /** Whether `name` depends on `other`, directly or indirectly. The recursion ends, because Compose refuses cycles. */

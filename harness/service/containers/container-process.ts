@@ -66,13 +66,8 @@ async function start({ server, label }: ContainerRequest, containers: Engine): P
 }
 
 function hasImage(containers: Engine, image: string): Promise<boolean> {
-  return containers
-    .getImage(image)
-    .inspect()
-    .then(
-      () => true,
-      () => false,
-    );
+  const inspected = containers.getImage(image).inspect();
+  return inspected.then(Boolean, () => false);
 }
 
 /** Writes the file atomically, because Idemproof reads it as soon as it exists. */

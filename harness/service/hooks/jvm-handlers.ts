@@ -5,11 +5,7 @@
  */
 import type { SourceLine } from "../../core/source-line.ts";
 import { segmentsOf } from "../../model/target/route-match.ts";
-
-interface Text {
-  readonly path: string;
-  readonly text: string;
-}
+import type { SourceFile } from "../source/project-files.ts";
 
 interface Handler {
   /** The HTTP methods of the handler. An empty list means that it accepts every method. */
@@ -34,7 +30,7 @@ const PATHS = new RegExp(
 const CLIENT = /@(FeignClient|RegisterRestClient|Client)\b|import retrofit2/;
 
 /** Returns a function that finds the handler of a route such as `POST /orders/:id/pay`, if exactly one fits best. */
-export function handlerFinder(texts: readonly Text[]): (route: string) => SourceLine | undefined {
+export function handlerFinder(texts: readonly SourceFile[]): (route: string) => SourceLine | undefined {
   const handlers = texts
     .filter(({ path, text }) => /\.(java|kt)$/.test(path) && !CLIENT.test(text))
     .flatMap(handlersIn);
@@ -47,7 +43,7 @@ export function handlerFinder(texts: readonly Text[]): (route: string) => Source
   };
 }
 
-function handlersIn({ path: file, text }: Text): readonly Handler[] {
+function handlersIn({ path: file, text }: SourceFile): readonly Handler[] {
   const code = text.replace(STRING_OR_COMMENT, (one) => (/^"(?!"")/.test(one) ? one : one.replace(/.+/g, "")));
   let ofType = { prefixes: [""] as readonly string[], end: 0 };
   return [...code.matchAll(ANNOTATIONS)].flatMap(({ 0: group, index }) => {

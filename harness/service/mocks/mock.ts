@@ -23,6 +23,7 @@ import { digestWithoutKey, likenessOf } from "./call-digest.ts";
 import type { CallFaults } from "./call-faults.ts";
 import type { CallLog } from "./call-log.ts";
 import { subjectOf } from "./call-subject.ts";
+import type { ServedCall } from "./call-tap.ts";
 import { executedBy, handlerOf, isRead, routeOf } from "./declared-routes.ts";
 import { eventIdFieldIn } from "./event-id.ts";
 import { callRow, ExecutedCalls } from "./executed-calls.ts";
@@ -36,11 +37,6 @@ import type { SeenCall } from "./seen-call.ts";
 
 /** A stalled call is closed after this time, as a gateway would do. Stripe's SDKs would wait for 80 s. */
 const STALL_MS = 2_000;
-
-interface Served {
-  readonly call: SeenCall;
-  readonly reaction: Reaction;
-}
 
 export class Mock {
   readonly name: string;
@@ -92,7 +88,7 @@ export class Mock {
    * Handles one call to the mock. `caller` is a replica's number, a worker's name, or null for any other process.
    * `proxy` is the replica's store proxy.
    */
-  async serve(request: Incoming, caller: number | string | null, proxy?: StoreProxy): Promise<Served> {
+  async serve(request: Incoming, caller: number | string | null, proxy?: StoreProxy): Promise<ServedCall> {
     const { method, path, query, headers } = request;
     const text = unpacked(request.body, headers["content-encoding"]);
     const fields = bodyFields(text, headers["content-type"] ?? "");

@@ -3,7 +3,6 @@ import { basename, dirname, extname, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
 import { orElse } from "../../core/or-else.ts";
-import type { TargetFile } from "../../model/target/target.ts";
 import { migrationOf } from "../../model/target/target-start.ts";
 import { pathsMatching } from "./file-pattern.ts";
 import {
@@ -18,8 +17,7 @@ import {
   whyNotForward,
 } from "./migration-files.ts";
 import { SQL_LOADER } from "./sql-command.ts";
-
-type Start = NonNullable<TargetFile["start"]>;
+import type { TargetStart } from "./target-command.ts";
 
 const FILE_ENDING = /\.(sql|[cm]?[jt]s|py|sh)$|\/[^/]*\*$/;
 const DIALECT = /[._-](mysql|mariadb|postgres(?:ql)?|pg|sqlite3?|mssql)[._-]/i;
@@ -27,7 +25,7 @@ const DIALECT = /[._-](mysql|mariadb|postgres(?:ql)?|pg|sqlite3?|mssql)[._-]/i;
 const FILTERED_LIST = /\bls (\S+) \| grep -Eiv '([^']+)'(?: \| grep -Fxv((?: -e \S+)+))?/g;
 const LOADER_ARGUMENTS = new RegExp(`(?<=${SQL_LOADER} +\\S+ )[^;&|\\n]+`, "g");
 
-export function checkMigrations(start: Start, directory: string): void {
+export function checkMigrations(start: TargetStart, directory: string): void {
   const omitted = [...new Set(omittedMigrations(start, directory))];
   const [first] = omitted;
   if (first === undefined) return;
@@ -43,7 +41,7 @@ export function checkMigrations(start: Start, directory: string): void {
   );
 }
 
-function omittedMigrations(start: Start, directory: string): readonly string[] {
+function omittedMigrations(start: TargetStart, directory: string): readonly string[] {
   const find = (pattern: string, base = directory) =>
     pathsMatching(base, pattern).map((path) => relative(directory, path));
   const textOf = (path: string): string => orElse(() => sqlTextAt(resolve(directory, path)), "");

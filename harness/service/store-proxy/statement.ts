@@ -161,7 +161,7 @@ export function isEnd({ kind }: Statement): boolean {
   return kind === "commit" || kind === "rollback";
 }
 
-function touched({ reads, writes }: Statement): readonly string[] {
+export function touched({ reads, writes }: Statement): readonly string[] {
   return [...reads, ...writes];
 }
 

@@ -10,11 +10,7 @@ import type { Target } from "../../model/target/target.ts";
 import { isDataStatement } from "../../model/text/sql.ts";
 import { handlerFinder } from "../hooks/jvm-handlers.ts";
 import { repositoryOf } from "../hooks/line-hook.ts";
-
-export interface Text {
-  readonly path: string;
-  readonly text: string;
-}
+import type { SourceFile } from "../source/project-files.ts";
 
 const TOKEN = /\$\d+|\w+|[^\s"`]/g;
 /** Matches what source code may have between two SQL tokens: white space, quotes, and string concatenation. */
@@ -26,7 +22,7 @@ const OMITTED = '(?:[^;"`]|"\\s*\\+\\s*"|\\\\"){0,2000}?';
 const [START, END] = ["(?<=[\"'`;]\\s{0,80}|^)", '\\s*(?:;|["\'`](?!\\s*\\+\\s*"))'];
 const COMMENT = /^[ \t]*(\/\/|--|#|\/?\*).*/gm;
 
-export const textsOf = onceFor(({ directory, file, texts }: Target): readonly Text[] => {
+export const textsOf = onceFor(({ directory, file, texts }: Target): readonly SourceFile[] => {
   const project = resolve(directory, file.start?.directory ?? ".");
   const folder = relative(repositoryOf(project) ?? project, project);
   return (texts?.() ?? []).map(({ path, text }) => ({ path: join(folder, path), text }));
@@ -52,7 +48,7 @@ export function withSearchedLines(steps: readonly TracedStep[], target: Target):
 }
 
 /** Returns a function that finds a statement's source line. It returns undefined unless there is exactly one match. */
-export function lineFinder(texts: readonly Text[]): (statement: string) => SourceLine | undefined {
+export function lineFinder(texts: readonly SourceFile[]): (statement: string) => SourceLine | undefined {
   const code = texts.map(({ path, text }) => ({ path, text: text.replace(COMMENT, "") }));
   const known = new Map<string, readonly SourceLine[]>();
   const linesOf = (sql: string): readonly SourceLine[] => {

@@ -5,9 +5,9 @@ import { sourceText } from "../../core/source-line.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { LineHook } from "../hooks/line-hook.ts";
 import { Reaper } from "../process/reaper.ts";
+import type { SourceFile } from "../source/project-files.ts";
 import { startPostgres } from "../stores/postgres/postgres.ts";
 import { startRedis } from "../stores/redis/redis.ts";
-import type { Text } from "./searched-lines.ts";
 import { SentLines } from "./sent-lines.ts";
 
 const NODE_PATH = join(import.meta.dirname, "../../../../node_modules");
@@ -38,7 +38,7 @@ async function sentBy(
   directory: string,
   command: string,
   own: Record<string, string>,
-  texts: readonly Text[] = [],
+  texts: readonly SourceFile[] = [],
 ) {
   using hook = await LineHook.add(reaper, directory, "all");
   hook.switchOn();

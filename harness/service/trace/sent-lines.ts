@@ -6,9 +6,9 @@ import { orElse } from "../../core/or-else.ts";
 import { CALLERS_MAX, lineText, type Source, type SourceLine } from "../../core/source-line.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { LineNote } from "../hooks/line-notes.ts";
+import type { SourceFile } from "../source/project-files.ts";
 import { type NotedSent, notedTexts, type Sent } from "./noted-texts.ts";
 import { withoutPassingLines } from "./passing-lines.ts";
-import type { Text } from "./searched-lines.ts";
 import { subclassesIn, withShownSubclass, withSubclass } from "./subclass-lines.ts";
 
 /** How far from its call a statement's text may be in the source. */
@@ -25,11 +25,11 @@ export class SentLines {
   readonly #callers = new Map<string, Set<string>>();
   /** For each stack frame seen so far, the number of distinct statements that have passed through it. */
   readonly #uses = new Map<string, number>();
-  readonly #texts: () => readonly Text[];
+  readonly #texts: () => readonly SourceFile[];
   #subclasses: ReturnType<typeof subclassesIn> | undefined;
 
   /** `texts` reads the project's files. It is called only when a stack frame is a method, to look up its class. */
-  constructor(root: string, secrets: readonly string[], texts: () => readonly Text[] = () => []) {
+  constructor(root: string, secrets: readonly string[], texts: () => readonly SourceFile[] = () => []) {
     this.#root = root;
     this.#texts = texts;
     this.#secrets = secrets;

@@ -5,7 +5,7 @@
  */
 import { grouped } from "../../core/grouped.ts";
 import { CALLERS_MAX, type Source, type SourceLine } from "../../core/source-line.ts";
-import type { Text } from "./searched-lines.ts";
+import type { SourceFile } from "../source/project-files.ts";
 
 type Frame = SourceLine & { readonly receiver?: string | undefined };
 
@@ -15,7 +15,7 @@ interface Declaration extends SourceLine {
 }
 
 /** Finds the classes that extend another class, keyed by name. A name that two classes share is left out. */
-export function subclassesIn(texts: readonly Text[]): ReadonlyMap<string, Declaration> {
+export function subclassesIn(texts: readonly SourceFile[]): ReadonlyMap<string, Declaration> {
   const all = texts.flatMap(({ path, text }) =>
     [...text.matchAll(/^([ \t]*)(?:[\w.= ]* )?class (\w+)(?:<.*>)?\s+extends\b/gm)].map((found): Declaration => {
       const { 1: indent, 2: subclass = "", index } = found;

@@ -1,6 +1,7 @@
 /** Decompresses the body of a recorded request according to its Content-Encoding. */
 
 import { parseJson } from "../../../core/json.ts";
+import { remembered } from "../../../core/remembered.ts";
 import { excerpt, type HttpRequest } from "../../../model/target/operation.ts";
 import { decoded, encodedLike, unknownEncodingIn } from "../../burst/content-encoding.ts";
 import { type Outline, outlineOf } from "./body-outline.ts";
@@ -31,9 +32,7 @@ export function contentOf({ headers, body, exact }: Request): Content {
   const header = headers["content-encoding"];
   if (exact === undefined) return { bytes: Buffer.from(body) };
   if (header === undefined) return { bytes: bufferOf(exact.body) };
-  const content = contents.get(exact) ?? contentIn(bufferOf(exact.body), header);
-  contents.set(exact, content);
-  return content;
+  return remembered(contents, exact, () => contentIn(bufferOf(exact.body), header));
 }
 
 /** The cached, shortened form of a request's body. Pass `known` if the request was built from that form. */

@@ -1,6 +1,7 @@
 /** Replaces a PEM key by a new one of the same type and encoding. */
 import { createPublicKey, generateKeyPairSync, type KeyPairKeyObjectResult } from "node:crypto";
 import { orElse } from "../../../core/or-else.ts";
+import { remembered } from "../../../core/remembered.ts";
 
 const HEAD = /-----BEGIN (?:(RSA|EC) )?(PRIVATE|PUBLIC) KEY-----/;
 /** Caches one key pair per type, so that a public key in one variable matches the private key in another. */
@@ -35,7 +36,5 @@ function pairOf(type: string, namedCurve = "prime256v1"): KeyPairKeyObjectResult
     if (type === "ec") return generateKeyPairSync("ec", { namedCurve });
     return type === "ed25519" ? generateKeyPairSync("ed25519") : generateKeyPairSync("rsa", { modulusLength: 2048 });
   };
-  const pair = pairs.get(type + namedCurve) ?? generate();
-  pairs.set(type + namedCurve, pair);
-  return pair;
+  return remembered(pairs, type + namedCurve, generate);
 }

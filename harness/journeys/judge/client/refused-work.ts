@@ -2,7 +2,7 @@
 
 import { routeAt } from "../../../model/run/outbound.ts";
 import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
-import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
+import type { Changes, StateChange, StateDifference } from "../../../model/run/state-changes.ts";
 import { differencesBetween, siteOfDifference } from "../../../model/run/state-changes.ts";
 import { isListedIn, varyingIn } from "../differences.ts";
 import { hasSuccess, writesOfRequest, writesOnce } from "../right-ends.ts";
@@ -10,8 +10,6 @@ import { isPayment } from "../roles/calls.ts";
 import { amountSentBy, movesAmount, quantitiesIn } from "../roles/quantities.ts";
 import { isCounted, isRecord } from "../roles/roles.ts";
 import type { ClientView } from "./operation.ts";
-
-type Changes = readonly StateChange[];
 
 const UNDOES = /refund|void|cancel|revers/i;
 

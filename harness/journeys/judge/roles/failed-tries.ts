@@ -4,18 +4,15 @@
  */
 
 import type { RouteTrial } from "../../../model/run/route-group.ts";
-import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
+import type { StateChange } from "../../../model/run/state-changes.ts";
 import { isState } from "../../../model/run/usual-names.ts";
 import { isExtraRow } from "../differences.ts";
 import { writesOnce } from "../right-ends.ts";
-import { isDisturbed, usualRows } from "../signs.ts";
-import type { Comparison } from "../violation.ts";
+import { type DifferenceContext, isDisturbed, usualRows } from "../signs.ts";
 import { movesAmount } from "./quantities.ts";
 
 const FAILED =
   /(^|[_.-])(fail(ed|ure)?|declined|cancell?ed|error(ed)?|refused|rejected|duplicated?|ignored|skipped|abandoned|void(ed)?|stale|expired)($|[_.-])/i;
-
-type DifferenceContext = Comparison & { readonly difference: StateDifference };
 
 /** Whether a value in the row marks it as having no effect, such as the status `failed` of a payment. */
 export function saysFailed({ cells }: Pick<StateChange, "cells">): boolean {

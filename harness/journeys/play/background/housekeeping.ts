@@ -8,7 +8,7 @@
  * - It only maintains a queue that has no running job, and it has found nothing.
  */
 import { rowsIn } from "../../../service/store-proxy/held-session.ts";
-import type { Statement } from "../../../service/store-proxy/statement.ts";
+import { type Statement, touched } from "../../../service/store-proxy/statement.ts";
 import type { Passing } from "../../../service/store-proxy/statement-watch.ts";
 import { keepsBooksOfQueue } from "../../../service/stores/list.ts";
 import type { Process } from "./job-pace.ts";
@@ -51,13 +51,9 @@ export function noteStatement(polls: Polls, name: string, statement: Statement, 
 export function pollNameOf({ name, step: { statement } }: Passing): string {
   if (!statement.namesKeys) return name;
   const text = statement.text.replace(/^eval(sha)? /, "eval ");
-  return isBookkeeping(statement) ? `${text.replace(/ .*/s, "")} ${keysOf(statement).join(" ")}` : text;
+  return isBookkeeping(statement) ? `${text.replace(/ .*/s, "")} ${touched(statement).join(" ")}` : text;
 }
 
 function isBookkeeping(statement: Statement): boolean {
-  return statement.namesKeys === true && keepsBooksOfQueue(keysOf(statement));
-}
-
-function keysOf({ reads, writes }: Statement): readonly string[] {
-  return [...reads, ...writes];
+  return statement.namesKeys === true && keepsBooksOfQueue(touched(statement));
 }

@@ -1,16 +1,14 @@
 /** Compares the changes of two plays of one route, and learns which values differ by chance. */
 
 import {
+  type Changes,
   differencesBetween,
-  type StateChange,
   type StateDifference,
   siteOfDifference,
   type Varying,
 } from "../../../model/run/state-changes.ts";
 import type { PlaySetting } from "../play.ts";
 import { shardedCountersIn } from "./noise.ts";
-
-export type Changes = readonly StateChange[];
 
 interface Learning {
   readonly members?: readonly string[];

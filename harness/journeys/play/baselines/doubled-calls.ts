@@ -4,7 +4,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { differencesBetween, type StateChange, type Varying } from "../../../model/run/state-changes.ts";
+import { type Changes, differencesBetween, type StateChange, type Varying } from "../../../model/run/state-changes.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../background/polls.ts";
 import { LATE_WRITE_MS } from "../background/stray-writes.ts";
@@ -18,7 +18,6 @@ import type { DoubledCall } from "./noise.ts";
 const SERIES = { confirming: { plays: 30, ms: 20_000 }, probing: { plays: 6, ms: 600 } };
 
 type Series = typeof SERIES.probing;
-type Changes = readonly StateChange[];
 
 /**
  * Lists the outgoing calls that both plays make, but a different number of times. It ignores a call that one play does

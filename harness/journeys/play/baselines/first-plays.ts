@@ -3,7 +3,7 @@
  * to check that it is reproducible and to learn its timing, statements, and calls.
  */
 
-import type { StateDifference } from "../../../model/run/state-changes.ts";
+import type { Changes, StateDifference } from "../../../model/run/state-changes.ts";
 import { until } from "../../../service/until.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { beforeJob, lastLateStepOf, usualPauseMs } from "../background/pauses.ts";
@@ -12,7 +12,6 @@ import { isSamePoint } from "../gate/point-names.ts";
 import type { RouteSetting } from "../route-setting.ts";
 import { QUIET_MS } from "../service/waits.ts";
 import { confirmedWrites, type Reading, sharesOneProxy, unseenWritesIn } from "./blind-spots.ts";
-import type { Changes } from "./comparison.ts";
 import { learnDoubledCalls } from "./doubled-calls.ts";
 import { isSlight } from "./noise.ts";
 import { changesInWords, likelyCause, refusalInWords } from "./play-difference.ts";

@@ -3,6 +3,7 @@
  * Comparisons ignore them and the report lists them, so the rest of a route can be tested.
  */
 
+import { remembered } from "../../../core/remembered.ts";
 import type { MemberFacts } from "../../../model/run/route-facts.ts";
 import type { StateChange, StateDifference, Varying } from "../../../model/run/state-changes.ts";
 import { differencesBetween, isNumeric } from "../../../model/run/state-changes.ts";
@@ -83,16 +84,12 @@ export class Noise {
   /** The nondeterministic columns of a route. With `other`: those that vary only when both routes get a request. */
   ofRoute(route: string, other?: string): Growing {
     const id = JSON.stringify([route, other]);
-    const own = this.#ofRoutes.get(id) ?? {};
-    this.#ofRoutes.set(id, own);
-    return own;
+    return remembered(this.#ofRoutes, id, () => ({}));
   }
 
   /** Returns the outgoing calls that this request sometimes makes too often, keyed by the dependency's route. */
   doubledCallsOf(request: string): Map<string, DoubledCall> {
-    const own = this.#doubledCalls.get(request) ?? new Map();
-    this.#doubledCalls.set(request, own);
-    return own;
+    return remembered(this.#doubledCalls, request, () => new Map());
   }
 
   /** The patterns of expiring Redis keys that the trials of this route do not compare. */

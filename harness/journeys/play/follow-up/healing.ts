@@ -17,7 +17,7 @@ export interface Healer extends FixedRequest {
   readonly doubt?: CellGap;
 }
 
-interface Wrong {
+export interface Wrong {
   readonly play: Play;
   /** The state of the stores at the end of the failed trial. */
   readonly ended: Checkpoint;

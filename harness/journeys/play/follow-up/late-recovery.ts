@@ -14,18 +14,14 @@ import { AGES_MS } from "../ending/ending.ts";
 import { hasKill } from "../findings.ts";
 import type { Play } from "../play.ts";
 import type { RouteSetting } from "../route-setting.ts";
-import type { Checkpoint } from "../state/checkpoint.ts";
+import type { Wrong } from "./healing.ts";
 
 /** How long to wait, once the service is ready, for a recovery task that runs at startup. */
 const FIRST_SWEEP_MS = 1_000;
 const LOOK_EVERY_MS = 50;
 const ACCEPTED = 202;
 
-interface Wrong {
-  readonly play: Play;
-  /** The state of the stores at the end of the failed trial. */
-  readonly ended: Checkpoint;
-  readonly review: TrialReview;
+interface Unfinished extends Wrong {
   /** The names of the statements that the service sent during the trial. */
   readonly statements: readonly (string | undefined)[];
   /** Judges the same trial as if it had ended with these changes. */
@@ -33,7 +29,7 @@ interface Wrong {
 }
 
 /** Finds the table that holds unfinished work which may still complete. Undefined if waiting would not help. */
-export async function placeOfStoredWork(setting: RouteSetting, wrong: Wrong): Promise<string | undefined> {
+export async function placeOfStoredWork(setting: RouteSetting, wrong: Unfinished): Promise<string | undefined> {
   const { play, review } = wrong;
   const { changes, isInJob, responses } = play.end;
   const rows = changes.filter(({ kind }) => kind === "insert" || kind === "update");
@@ -65,13 +61,16 @@ function unfinishedPlaces(setting: RouteSetting, { end }: Play, { trial, points 
 }
 
 /** Whether an unknown recovery task may handle this table: no known poll reads it, or a rare background statement has used it. */
-function mayBeSwept({ target: { polls } }: RouteSetting, place: string, steps: Wrong["statements"]): boolean {
+function mayBeSwept({ target: { polls } }: RouteSetting, place: string, steps: Unfinished["statements"]): boolean {
   const table = isInRedis({ table: place }) ? ANY_TABLE : baseNameOf(place);
   return !polls.reads(table) || (table !== ANY_TABLE && polls.rareOn(table).some((name) => !steps.includes(name)));
 }
 
 /** Restarts a process, and returns whether that finishes the work. Most recovery tasks also run at startup. */
-async function isFinishedByStart(setting: RouteSetting, { play, ended, review, reviewWith }: Wrong): Promise<boolean> {
+async function isFinishedByStart(
+  setting: RouteSetting,
+  { play, ended, review, reviewWith }: Unfinished,
+): Promise<boolean> {
   const { target, learnt, plays } = setting;
   await target.state.restore(ended, { keepsTimes: true });
   await target.state.age(play.base, AGES_MS.claim, false, (_, site) => !learnt.keptTimes.has(site));

@@ -15,13 +15,13 @@ import { changedRows, tablesIn } from "../../play/state/checkpoint.ts";
 import { tableOfSpreadId } from "../../play/state/spread-ids.ts";
 import type { Exchanged } from "../record-test.ts";
 import { storedFormsOf } from "../stored-ids.ts";
+import { READS } from "../suite/ways.ts";
 
 type Sent = Pick<Exchanged, "request" | "outcome" | "before" | "settled" | "steps">;
 
 /** Matches a statement whose only condition compares one column with a parameter, as in `where id = $1`. */
 const BY_ONE_COLUMN =
   /\bwhere \(?(?:\w+\.)*(\w+) ?= ?(?:\?|\$\d+)(?:::\w+)?\)?(?: (?:limit|for|order|returning)\b.*)?$/;
-const READS = /^(GET|HEAD|OPTIONS)$/;
 
 /** Explains why the test seems to use hard-coded ids. The text contains no values from requests. */
 export function signOfFixedIds(all: readonly Sent[]): string | undefined {

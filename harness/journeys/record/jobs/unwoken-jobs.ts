@@ -2,11 +2,7 @@
 
 import type { RouteGap } from "../../../model/run/route-facts.ts";
 import { beatTasksIn } from "../../../model/target/beat-tasks.ts";
-
-interface Source {
-  readonly path: string;
-  readonly text: string;
-}
+import type { SourceFile } from "../../../service/source/project-files.ts";
 
 const SCHEDULES: readonly (readonly [file: RegExp, code: RegExp])[] = [
   [/\.go$/, /\btime\.(NewTicker|Tick|Sleep)\([^)]*\btime\.(Minute|Hour)|\.AddFunc\("[@*\d]/],
@@ -19,7 +15,7 @@ const COMMENT = /^\s*(#|\/[/*]|\*)/;
  * Lists the scheduled jobs in `files` that Idemproof cannot start.
  * `woken` names the jobs that it can start: command lines, and timers such as `expireOrders in server.mjs`.
  */
-export function unwokenJobs(files: readonly Source[], woken: readonly string[]): readonly RouteGap[] {
+export function unwokenJobs(files: readonly SourceFile[], woken: readonly string[]): readonly RouteGap[] {
   return files.flatMap((file) => {
     const tasks = file.path.endsWith(".py") ? beatTasksIn(file.text) : [];
     if (tasks.length === 0) return woken.some((name) => name.includes(` in ${file.path}`)) ? [] : ofSchedules(file);
@@ -32,7 +28,7 @@ export function unwokenJobs(files: readonly Source[], woken: readonly string[]):
   });
 }
 
-function ofSchedules({ path, text }: Source): readonly RouteGap[] {
+function ofSchedules({ path, text }: SourceFile): readonly RouteGap[] {
   const [, code] = SCHEDULES.find(([file]) => file.test(path)) ?? [];
   const lines = code?.test(text) ? text.split("\n") : [];
   const found = lines.flatMap((line, at) => (code?.test(line) && !COMMENT.test(line) ? at + 1 : []));

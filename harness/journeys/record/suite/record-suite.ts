@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import { Failure } from "../../../core/fail.ts";
 import { grouped } from "../../../core/grouped.ts";
+import { remembered } from "../../../core/remembered.ts";
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { EMBEDDED } from "../../../service/backend.ts";
@@ -38,11 +39,7 @@ export async function recordSuite(
   const journey = service.target.file.journeys?.[name] as JourneyFile;
   const file = new SavedHarvest(service.target, name);
   const play = (one: Harvest) => replay(one, service, target, start, PAUSES_MS[pauses]);
-  const harvestAgain = (): Promise<Harvest> => {
-    const harvest = newHarvests.get(journey) ?? newHarvest(service, name);
-    newHarvests.set(journey, harvest);
-    return harvest;
-  };
+  const harvestAgain = (): Promise<Harvest> => remembered(newHarvests, journey, () => newHarvest(service, name));
   const url = service.running.databases["postgres"];
   const saved = newHarvests.has(journey) ? undefined : await file.read();
   let harvest = saved && saved.schema === (await schemaDigestOf(url)) ? saved : await harvestAgain();

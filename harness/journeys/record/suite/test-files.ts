@@ -1,5 +1,6 @@
 import { readFileSync, statSync } from "node:fs";
 import { join, resolve } from "node:path";
+import { orElse } from "../../../core/or-else.ts";
 import type { Target } from "../../../model/target/target.ts";
 import { entriesOf } from "../../../service/machine/files.ts";
 import type { SourceFile } from "../../../service/source/project-files.ts";
@@ -37,11 +38,6 @@ export function usesInProcessClient(files: readonly SourceFile[]): boolean {
 }
 
 function textAt(path: string): string {
-  try {
-    const { size } = statSync(path);
-    return size > FILE_BYTES_MAX ? "" : readFileSync(path, "utf8");
-  } catch {
-    // The file belongs to another user, so the suite cannot read it either.
-    return "";
-  }
+  // A file that cannot be read belongs to another user, so the suite cannot read it either.
+  return orElse(() => (statSync(path).size > FILE_BYTES_MAX ? "" : readFileSync(path, "utf8")), "");
 }

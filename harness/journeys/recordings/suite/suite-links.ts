@@ -5,6 +5,7 @@
  */
 
 import { grouped } from "../../../core/grouped.ts";
+import { remembered } from "../../../core/remembered.ts";
 import { offersIn, valueIn } from "../../../http/actions/offers.ts";
 import { isId } from "../../../http/actions/origins.ts";
 import { isWrite, lineOf } from "../../../http/actions/request/routes.ts";
@@ -97,9 +98,7 @@ export class SuiteLinks implements RequestLinks {
       );
       return link ? [[idOf(slot), link] as const] : [];
     };
-    const links = this.#links.get(index) ?? new Map(this.#slotsOf(index).flatMap(find));
-    this.#links.set(index, links);
-    return links;
+    return remembered(this.#links, index, () => new Map(this.#slotsOf(index).flatMap(find)));
   }
 
   /**

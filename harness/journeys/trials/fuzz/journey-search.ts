@@ -11,6 +11,7 @@
  */
 import { counted } from "../../../core/counted.ts";
 import { randomOf } from "../../../core/random.ts";
+import { remembered } from "../../../core/remembered.ts";
 import type { JourneyFuzz } from "../../../model/run/route-choice.ts";
 import { ControlLost } from "../../play/baselines/control.ts";
 import { expiredTokenIn } from "../../play/baselines/expired-token.ts";
@@ -81,9 +82,7 @@ export class JourneySearch {
 
   /** Returns the route's fuzzer. Each has its own random stream, so timing affects how many sequences run, but not which. */
   #searchOf({ run: { name } }: JourneyRoute): RouteSearch {
-    const search = this.#searches.get(name) ?? new RouteSearch(randomOf(this.#fuzz.seed).fork(name));
-    this.#searches.set(name, search);
-    return search;
+    return remembered(this.#searches, name, () => new RouteSearch(randomOf(this.#fuzz.seed).fork(name)));
   }
 
   async #takeTurn(route: JourneyRoute): Promise<void> {

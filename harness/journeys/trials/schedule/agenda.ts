@@ -6,6 +6,7 @@
  */
 
 import { onceFor } from "../../../core/once-for.ts";
+import { remembered } from "../../../core/remembered.ts";
 import type { ScenarioChoice } from "../../../model/run/route-choice.ts";
 import { SITUATION_IDS, type SituationId } from "../../../model/run/scorecard.ts";
 import type { Findings } from "../../play/findings.ts";
@@ -99,9 +100,7 @@ export class Agenda {
   }
 
   listOf(route: string): RouteList {
-    const list = this.#lists.get(route) ?? new RouteList();
-    this.#lists.set(route, list);
-    return list;
+    return remembered(this.#lists, route, () => new RouteList());
   }
 
   nameOf(list: RouteList): string | undefined {

@@ -1,5 +1,6 @@
 /** The lists of one route's cells, and how far each has got. All environments share it. */
 
+import { remembered } from "../../../core/remembered.ts";
 import type { SituationId } from "../../../model/run/scorecard.ts";
 import { Findings } from "../../play/findings.ts";
 import { CELLS, PHASES } from "../columns/list.ts";
@@ -102,16 +103,14 @@ export class RouteList {
   }
 
   workOn(phase: ListedPhase): Begun {
-    const begun = this.#begun.get(phase) ?? {
+    return remembered(this.#begun, phase, () => ({
       by: undefined,
       parts: new SharedParts(),
       postponed: [],
       trials: 0,
       turns: 0,
       ms: 0,
-    };
-    this.#begun.set(phase, begun);
-    return begun;
+    }));
   }
 
   /** Lets any environment begin the phases again that this one has left unfinished. */

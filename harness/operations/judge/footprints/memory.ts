@@ -2,6 +2,7 @@
  * Caches what was learned from the first evaluation of a history. The self-check judges many variants that differ in a
  * few writes, so only the tables of those writes are learned again.
  */
+import { remembered } from "../../../core/remembered.ts";
 import type { StageName } from "../../../model/run/event.ts";
 import type { ScenarioFacts } from "../../../model/run/history.ts";
 import type { Site, Untied, Write } from "../../../model/run/writes.ts";
@@ -58,11 +59,6 @@ export class Memory {
   #noteChanged(writes: readonly Write[]): void {
     for (const { table } of writes) this.#changedTables.add(table);
   }
-}
-
-function remembered<Key, Value>(all: Map<Key, Value>, key: Key, learn: () => Value): Value {
-  if (!all.has(key)) all.set(key, learn());
-  return all.get(key) as Value;
 }
 
 /** The items that are in only one of the two lists. */

@@ -9,6 +9,7 @@ import { parseJson, valueAt } from "../../../core/json.ts";
 import type { Effect, EndpointFacts } from "../../../model/run/event.ts";
 import type { History, OperationRecord, Recorded } from "../../../model/run/history.ts";
 import {
+  excusedSkip,
   type Invariant,
   type Violation,
   verdictOf,
@@ -25,23 +26,15 @@ export const effectMatchesAnswer = {
 
   check(history: History) {
     if (history.footprints?.executions) {
-      return {
-        result: "skip",
-        kind: "no-effects-query",
-        reason: "comparing stored values needs a query (effects.sql)",
-        excused: true,
-      };
+      return excusedSkip("comparing stored values needs a query (effects.sql)", "no-effects-query");
     }
     if (!history.effects.known) return withoutGroundTruth(history.effects);
     if (history.contract.replay.body === "current-state" && !namesAnyColumn(history)) {
-      return {
-        result: "skip",
-        kind: "not-promised",
-        reason:
-          "by the contract a replay may show newer values, and no operation lists its fixed response fields " +
+      return excusedSkip(
+        "by the contract a replay may show newer values, and no operation lists its fixed response fields " +
           "(operations.<name>.answer)",
-        excused: true,
-      };
+        "not-promised",
+      );
     }
     const effects = history.effects.value;
     const violations: Violation[] = [];

@@ -3,9 +3,9 @@
 import { dependencyCallsOf, mainCallsOf } from "../../../model/run/calls-of.ts";
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import {
+  excusedSkip,
   type Invariant,
   undocumented,
-  type Verdict,
   type Violation,
   verdictOf,
   violation,
@@ -89,26 +89,17 @@ function theOnly(storage: Storage): Policy | null {
   return storage !== "undocumented" && storage.length === 1 ? (storage[0] ?? null) : null;
 }
 
-const LEFT_OPEN: Verdict = {
-  result: "skip",
-  kind: "not-promised",
-  reason: "the contract leaves open what happens to a key after the errors that occurred",
-  excused: true,
-};
+const LEFT_OPEN = excusedSkip(
+  "the contract leaves open what happens to a key after the errors that occurred",
+  "not-promised",
+);
 
-const OVERCOME: Verdict = {
-  result: "skip",
-  reason:
-    "every request that Idemproof tried to make fail succeeded: the service retries " +
+const OVERCOME = excusedSkip(
+  "every request that Idemproof tried to make fail succeeded: the service retries " +
     "internally, or `fails` has no effect",
-  excused: true,
-};
+);
 
-const MINOR_DECLINES: Verdict = {
-  result: "skip",
-  reason: "a dependency declined a call, but no client got an error response for it",
-  excused: true,
-};
+const MINOR_DECLINES = excusedSkip("a dependency declined a call, but no client got an error response for it");
 
 function hasMinorDeclines(history: History): boolean {
   return history.operations.some(({ reference }) =>

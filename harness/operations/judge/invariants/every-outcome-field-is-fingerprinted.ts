@@ -5,6 +5,7 @@
 
 import type { History, Recorded } from "../../../model/run/history.ts";
 import {
+  excusedSkip,
   type Invariant,
   undocumented,
   type Verdict,
@@ -35,12 +36,7 @@ export const everyOutcomeFieldIsFingerprinted = {
   check(history: History): Verdict {
     const { fingerprint, mismatch } = history.contract;
     if (fingerprint === "none") {
-      return {
-        result: "skip",
-        kind: "not-promised",
-        reason: "by the contract only the key counts, not the payload",
-        excused: true,
-      };
+      return excusedSkip("by the contract only the key counts, not the payload", "not-promised");
     }
     const isUnknown = fingerprint === "undocumented";
     if (mismatch === "undocumented")

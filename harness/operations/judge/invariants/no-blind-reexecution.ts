@@ -12,6 +12,7 @@
 import { mainCallsOf } from "../../../model/run/calls-of.ts";
 import type { History } from "../../../model/run/history.ts";
 import {
+  excusedSkip,
   type Invariant,
   type Violation,
   verdictOf,
@@ -33,11 +34,7 @@ export const noBlindReexecution = {
   check(history: History) {
     if (!history.calls.known) return withoutGroundTruth(history.calls);
     if (history.contract.levels["no-blind-reexecution"] === undefined) {
-      return {
-        result: "skip",
-        reason: "the processor honours keys, and contract.levels does not ask for this rule",
-        excused: true,
-      };
+      return excusedSkip("the processor honours keys, and contract.levels does not ask for this rule");
     }
     const violations: Violation[] = [];
     let checked = 0;

@@ -6,6 +6,7 @@
 import { weighed } from "../../../model/judging/harm.ts";
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import {
+  excusedSkip,
   type Invariant,
   type Proof,
   undocumented,
@@ -44,12 +45,7 @@ export const noReplayAcrossMismatch = {
   check(history: History): Verdict {
     const { fingerprint, mismatch } = history.contract;
     if (fingerprint === "none") {
-      return {
-        result: "skip",
-        kind: "not-promised",
-        reason: "by the contract only the key counts, not the payload",
-        excused: true,
-      };
+      return excusedSkip("by the contract only the key counts, not the payload", "not-promised");
     }
     const bodies = new DistinguishableBodies(history);
     const violations: Violation[] = [];

@@ -5,6 +5,7 @@
 
 import type { History } from "../../../model/run/history.ts";
 import {
+  excusedSkip,
   type Invariant,
   type Violation,
   verdictOf,
@@ -35,12 +36,7 @@ export const refusalIsTrue = {
 
   check(history: History) {
     const { effects, run } = history;
-    if (run.isReceiver)
-      return {
-        result: "skip",
-        reason: "the sender of a message retries after any refusal, so no refusal is final",
-        excused: true,
-      };
+    if (run.isReceiver) return excusedSkip("the sender of a message retries after any refusal, so no refusal is final");
     if (!effects.known && !effects.absent) return withoutGroundTruth(effects);
     const throttles = finalThrottles(history);
     const others = falseRefusals(history).filter(({ entry }) => !throttles.some(({ use }) => use === entry.use));

@@ -1,7 +1,7 @@
 /** Checks that a fault stays contained: requests with unrelated keys, which it cannot reach, must still succeed. */
 
 import type { History, Recorded } from "../../../model/run/history.ts";
-import { type Invariant, type Verdict, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
+import { excusedSkip, type Invariant, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
 import { isSuccess, name } from "../../../model/run/responses.ts";
 import { describe } from "../../../model/target/operation.ts";
 import { blockedDuring } from "../evidence/excuses/blocked.ts";
@@ -17,11 +17,7 @@ const ACCEPTED: readonly Explanation[] = [
   "credentials",
 ];
 const NOTHING = "no request with an unrelated key was sent during a fault";
-const BLOCKED: Verdict = {
-  result: "skip",
-  reason: "requests waited for a lock of the request that Idemproof paused",
-  excused: true,
-};
+const BLOCKED = excusedSkip("requests waited for a lock of the request that Idemproof paused");
 
 export const unrelatedKeysAreUnaffected = {
   id: "unrelated-keys-are-unaffected",

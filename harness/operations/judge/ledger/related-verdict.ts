@@ -2,7 +2,7 @@
 
 import { isLost, isTwice } from "../../../model/judging/harm.ts";
 import type { History } from "../../../model/run/history.ts";
-import { type Verdict, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
+import { excusedSkip, type Verdict, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
 import { winnersOf } from "../../../model/run/related.ts";
 import type { Tally } from "../../../model/run/tally.ts";
 import type { GroupKind } from "../../../model/target/related.ts";
@@ -17,12 +17,7 @@ export function relatedVerdict(history: History, kind: GroupKind, hasEqualTimes 
     return { result: "skip", excused: true, kind: "no-such-group", reason: `no group with \`${kind}\` was run` };
   const entries = relatedEntriesOf(history).filter(({ trial }) => (trial.kind === "equal-times") === hasEqualTimes);
   if (hasEqualTimes && entries.length === 0)
-    return {
-      result: "skip",
-      excused: true,
-      kind: "no-timestamps",
-      reason: "the events have no timestamps that differ",
-    };
+    return excusedSkip("the events have no timestamps that differ", "no-timestamps");
   const violations = entries.flatMap((entry) => accuse(entry) ?? []);
   const reason = history.footprints?.obstacles?.join("; ");
   if (violations.length === 0 && reason) return { result: "inconclusive", reason };

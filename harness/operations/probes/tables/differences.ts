@@ -1,5 +1,6 @@
 /** Describes how a change affected each value of a row: as an increment (`step`), or as a replacement. */
 import { isContainer } from "../../../core/json.ts";
+import { onceFor } from "../../../core/once-for.ts";
 import { EXTENSION_MS_MIN } from "../../../model/run/tolerances.ts";
 import { documentOf, placeIn, stepBetween, timeOf } from "../../../service/stores/changes/cell-values.ts";
 import type { RowChange } from "../../../service/stores/changes/change-log.ts";
@@ -11,16 +12,10 @@ export type Difference = { readonly column: string } & (
 
 const DEPTH_MAX = 8;
 
-const known = new WeakMap<RowChange, readonly Difference[]>();
-
 /**
  * For an insert, the differences are relative to an empty row. An update whose old row is unknown has no differences.
  */
-export function differencesOf(change: RowChange, atMs: number): readonly Difference[] {
-  const found = known.get(change) ?? compared(change, atMs);
-  known.set(change, found);
-  return found;
-}
+export const differencesOf = onceFor(compared);
 
 /** Whether the value is a timestamp close to `atMs`, the time of its write. */
 export function isNow(text: string | null, atMs: number): boolean {

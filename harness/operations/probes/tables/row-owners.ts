@@ -4,6 +4,7 @@
  * changes belong to that operation. Time is used only to rule out operations that had not begun. The judge assigns the
  * remaining changes to time windows.
  */
+import { onceFor } from "../../../core/once-for.ts";
 import { REDIS_TABLE } from "../../../model/run/writes.ts";
 import {
   type Commit,
@@ -27,8 +28,6 @@ interface Mentions {
 
 /** The candidate operations for a change: one list for each kind of evidence, strongest first. */
 type Votes = readonly (readonly string[])[];
-
-const mentionsOfChanges = new WeakMap<RowChange, Mentions>();
 
 /**
  * Returns the changes by operation marker. `given` has the owners of the rows that setups returned, keyed by `idIn`.
@@ -187,9 +186,7 @@ function ownIdsOf({ table: { primaryKey } }: RowChange, values: Values): readonl
   return primaryKey.length === 1 ? primaryKey.flatMap((column) => idsIn(values[column] ?? "")) : [];
 }
 
-function mentionsOf(change: RowChange, names: OperationNames): Mentions {
-  const known = mentionsOfChanges.get(change);
-  if (known !== undefined) return known;
+const mentionsOf = onceFor((change: RowChange, names: OperationNames): Mentions => {
   const { table, before, after } = change;
   const [markers, ids, rows, kept]: [string[], string[], string[], string[]] = [[], [], [], []];
   for (const [column, text] of Object.entries(after ?? {})) {
@@ -208,7 +205,5 @@ function mentionsOf(change: RowChange, names: OperationNames): Mentions {
     }
   }
   if (change.kind === "update" && after !== null) rows.push(identityOf(table, before ?? after));
-  const mentions = { markers, ids, rows: [...rows, ...ids], kept };
-  mentionsOfChanges.set(change, mentions);
-  return mentions;
-}
+  return { markers, ids, rows: [...rows, ...ids], kept };
+});

@@ -17,14 +17,12 @@ import {
   unmodelledText,
 } from "../../../model/run/outbound.ts";
 import { uncalledText } from "../../../report/remarks/uncalled.ts";
-import type { Report } from "../../../report/report.ts";
+import type { Warning } from "../../../report/reporters/questions.ts";
 import { callFindings } from "../../judge/ledger/call-findings.ts";
 import { callQuestions, HOW_TO_TIE, safeChoices } from "../../judge/ledger/call-questions.ts";
 import { openRepeatsIn } from "../../judge/work-questions.ts";
 import { declineWarnings } from "./decline-warnings.ts";
 import { missingCallWarnings } from "./missing-call-warnings.ts";
-
-type Warning = NonNullable<Report["weakEvidence"]>[number];
 
 export interface WatchedCalls {
   readonly dependencies: readonly string[];

@@ -4,11 +4,10 @@ import { grouped } from "../../../core/grouped.ts";
 import type { History } from "../../../model/run/history.ts";
 import { routeListLine, siteOf } from "../../../model/run/outbound.ts";
 import { isUnderLoad } from "../../../model/run/shed-load.ts";
-import type { Report } from "../../../report/report.ts";
+import type { Warning } from "../../../report/reporters/questions.ts";
 import { missingCalls } from "../../judge/evidence/calls/missing-calls.ts";
 import { type MissingLateCall, missingLateCalls } from "../../judge/evidence/calls/missing-late-calls.ts";
 
-type Warning = NonNullable<Report["weakEvidence"]>[number];
 type Missing = Pick<MissingLateCall, "site" | "absence">;
 
 export function missingCallWarnings(scenarios: readonly History[]): readonly Warning[] {

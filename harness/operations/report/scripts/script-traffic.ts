@@ -1,4 +1,5 @@
 /** Adds extra requests to a reproduction script, for failures that may appear only under load. */
+import { mostAtOnce } from "../../../core/most-at-once.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import type { ScriptDraft } from "../../../report/scripts/draft.ts";
 
@@ -32,14 +33,5 @@ export function withWholeBurst(draft: ScriptDraft, attempts: readonly Recorded[]
 }
 
 function mostInFlight(attempts: readonly Recorded[]): number {
-  const moments = attempts.flatMap((one) => [
-    { at: one.invokedAt, change: 1 },
-    { at: one.completedAt, change: -1 },
-  ]);
-  let [now, most] = [0, 0];
-  for (const { change } of moments.sort((one, other) => one.at - other.at || one.change - other.change)) {
-    now += change;
-    most = Math.max(most, now);
-  }
-  return most;
+  return mostAtOnce(attempts.map(({ invokedAt, completedAt }) => ({ from: invokedAt, until: completedAt })));
 }

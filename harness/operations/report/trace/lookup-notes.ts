@@ -2,7 +2,6 @@
  * Adds notes to the lookups that a request or job uses to detect an earlier execution, and to the steps between the two
  * executions.
  */
-import type { TracedStatement } from "../../../model/run/trace.ts";
 import type { Case } from "../../../report/trace/case.ts";
 import {
   type Deed,
@@ -19,8 +18,7 @@ import {
   rowsOf,
   type Words,
 } from "../../../report/trace/timeline.ts";
-
-type Statement = Deed<TracedStatement>;
+import type { Statement } from "../advice/key-steps.ts";
 
 /**
  * Explains a lookup that found nothing. `second` is the step that duplicates an effect, because its request or job

@@ -2,6 +2,7 @@
  * A Standard Webhooks secret without `whsec_` can be read in two ways. The specification's libraries decode it as
  * base64, and other receivers use its text. If both are possible, only a request to the receiver shows which is right.
  */
+import { onceFor } from "../../../core/once-for.ts";
 import type { Sign } from "../../../model/target/signature.ts";
 
 const BASE64 = /^[A-Za-z0-9+/]{2,}={0,2}$/;
@@ -11,7 +12,6 @@ const BASE64 = /^[A-Za-z0-9+/]{2,}={0,2}$/;
  * object.
  */
 const readings = new WeakMap<Sign, Sign>();
-const searches = new WeakMap<Sign, Promise<void>>();
 
 /** Returns `sign` with the secret encoding that the receiver uses, or unchanged if the encoding is unknown. */
 export function signAsRead(sign: Sign): Sign {
@@ -22,11 +22,7 @@ export function signAsRead(sign: Sign): Sign {
  * Finds out, only once, which encoding of the secret the receiver accepts. `isAccepted` sends a request that is signed
  * with `signAsRead`.
  */
-export function learnSecret(sign: Sign, isAccepted: () => Promise<boolean>): Promise<void> {
-  const search = searches.get(sign) ?? tryReadings(sign, isAccepted);
-  searches.set(sign, search);
-  return search;
-}
+export const learnSecret = onceFor(tryReadings);
 
 async function tryReadings(sign: Sign, isAccepted: () => Promise<boolean>): Promise<void> {
   if (sign.scheme !== "standard-webhooks" || sign.secretEncoding || !BASE64.test(sign.secret.trim())) return;

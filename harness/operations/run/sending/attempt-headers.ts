@@ -4,6 +4,7 @@
  */
 
 import { namesIn } from "../../../core/placeholder.ts";
+import { remembered } from "../../../core/remembered.ts";
 import { internalHeader, lowerCased } from "../../../http/headers.ts";
 import type { AttemptPlan } from "../../../model/run/scenario.ts";
 import { eventHeadersIn } from "../../../model/target/fan-out.ts";
@@ -82,12 +83,7 @@ export class AttemptHeaders {
       this.#version = this.#sessions.version;
     }
     const name = `${eventOf(plan)} ${plan.condition} ${credential} ${large} ${JSON.stringify(forged)} ${key === null} ${hasBody} ${endpoint.length} ${endpoint} ${phases.length} ${phases.join(" ")} ${caller}`;
-    let template = this.#templates.get(name);
-    if (template === undefined) {
-      template = this.#newTemplate(facts);
-      this.#templates.set(name, template);
-    }
-    return template;
+    return remembered(this.#templates, name, () => this.#newTemplate(facts));
   }
 
   #newTemplate({ plan, key, phases, hasBody, values }: HeaderFacts): Template {

@@ -1,6 +1,7 @@
 /** Shows the promised number of effects beside the number that was found. */
 
 import type { VNode } from "preact";
+import { truncated } from "../../../core/truncated.ts";
 import type { Excerpt, ExcerptEffect } from "../../failures/excerpt.ts";
 import type { ReportedViolation } from "../../report.ts";
 import { counted } from "../counted.ts";
@@ -8,7 +9,6 @@ import { promisedFound } from "./failures/promised-found.ts";
 import { Facts } from "./lists.tsx";
 import { MarkShape } from "./marks.tsx";
 import { pluralOf, storedOf } from "./nouns.ts";
-import { truncated } from "./words.ts";
 
 /** The maximum number of diamond symbols, so that a reader can count them at a glance. */
 const MARKS_MAX = 5;

@@ -55,7 +55,3 @@ export function responseDetail({ answer: { failure }, invokedAt, completedAt }: 
   const [reason = ""] = failure.reason.split(": ");
   return `${NO_RESPONSE[reason] ?? reason} ${after}`.trim();
 }
-
-export function truncated(text: string, charactersMax: number): string {
-  return text.length <= charactersMax ? text : `${text.slice(0, charactersMax)}…`;
-}

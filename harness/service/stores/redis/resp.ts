@@ -3,6 +3,7 @@
  * an array of texts, or one line.
  */
 import { ByteQueue } from "../../../core/byte-queue.ts";
+import { truncated } from "../../../core/truncated.ts";
 import { readText } from "../../store-proxy/unreadable.ts";
 
 const NEWLINE = "\r\n";
@@ -100,11 +101,8 @@ export function replyText(reply: Buffer): string {
   const first = reply.toString("utf8", 1, line < 0 ? reply.length : line);
   if (type === "-" || type === "!") return `error ${first}`;
   if (type === "_" || first === "-1") return "null";
-  if (type === "$" || type === "=") return shortened(readText(reply.subarray(line + 2, reply.length - 2)));
+  if (type === "$" || type === "=")
+    return truncated(readText(reply.subarray(line + 2, reply.length - 2)), SHOWN_CHARACTERS);
   if ("*~%>".includes(type)) return first === "0" ? "empty" : `${first} values`;
   return first;
-}
-
-function shortened(text: string): string {
-  return text.length <= SHOWN_CHARACTERS ? text : `${text.slice(0, SHOWN_CHARACTERS)}…`;
 }

@@ -3,6 +3,7 @@
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
 import { messageOf } from "../../../../core/fail.ts";
+import { remembered } from "../../../../core/remembered.ts";
 import { SerialQueue } from "../../../../core/serial-queue.ts";
 import { warn } from "../../../../core/warning.ts";
 import { type Backend, urlOf } from "../../../../service/backend.ts";
@@ -178,9 +179,7 @@ export class SuiteDatabase implements Disposable {
       await this.#queue.run(() => role.prepare(name)).catch(() => undefined);
       return name;
     };
-    const prepared = this.#prepared.get(wanted) ?? prepare();
-    this.#prepared.set(wanted, prepared);
-    return prepared;
+    return remembered(this.#prepared, wanted, prepare);
   }
 
   #tapped(store: StartedStore): StartedStore {

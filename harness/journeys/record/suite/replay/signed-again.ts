@@ -1,6 +1,7 @@
 /** Signs the tokens and sessions of a request with another key, and makes them new. Tests often have a key of their own. */
 import { createHash, createHmac } from "node:crypto";
 import { inflateSync } from "node:zlib";
+import { mapValues } from "../../../../core/map-values.ts";
 import { orElse } from "../../../../core/or-else.ts";
 import type { Row } from "../../../../model/run/store-state.ts";
 import { JWT, signedJwt } from "../../../../model/text/jwt.ts";
@@ -22,9 +23,8 @@ const LIFE_SECONDS = 86_400;
 export function signedAgain<Request extends NamedRequest & Partial<SuiteRequest>>(
   request: Request,
   key: string,
-  nowMs = Date.now(),
 ): Request {
-  const seconds = Math.floor(nowMs / 1000);
+  const seconds = Math.floor(Date.now() / 1000);
   // A text that only looks like a token stays as it is.
   const inText = (text: string): string =>
     text
@@ -34,14 +34,16 @@ export function signedAgain<Request extends NamedRequest & Partial<SuiteRequest>
   const users = Object.values(request.rows?.tables ?? {}).flatMap((rows) => rows.filter((row) => row["password"]));
   const inCell = (column: string, cell: string): string =>
     column === "session_data" ? orElse(() => djangoSession(cell, key, users) ?? cell, cell) : inText(cell);
-  const inRow = (row: Row): Row => mapped(row, (cell, column) => cell && inCell(column, cell));
+  const inRow = (row: Row): Row => mapValues(row, (cell, column) => cell && inCell(column, cell));
   return {
     ...request,
     path: inText(request.path),
     headers: request.headers.map(([name, value]) => [name, inText(value)]),
     body: Buffer.from(inText(Buffer.from(request.body, "base64").toString("latin1")), "latin1").toString("base64"),
-    ...(request.rows && { rows: { ...request.rows, tables: mapped(request.rows.tables, (rows) => rows.map(inRow)) } }),
-    ...(request.addedRows && { addedRows: mapped(request.addedRows, inRow) }),
+    ...(request.rows && {
+      rows: { ...request.rows, tables: mapValues(request.rows.tables, (rows) => rows.map(inRow)) },
+    }),
+    ...(request.addedRows && { addedRows: mapValues(request.addedRows, inRow) }),
   };
 }
 
@@ -79,8 +81,4 @@ function djangoSession(text: string, key: string, users: readonly Row[]): string
   if (password) session._auth_user_hash = sign(DJANGO_SALTS.user, password).digest("hex");
   const signed = `${Buffer.from(JSON.stringify(session), "latin1").toString("base64url")}:${time}`;
   return `${signed}:${sign(DJANGO_SALTS.session, signed).digest("base64url")}`;
-}
-
-function mapped<Value>(all: Readonly<Record<string, Value>>, change: (value: Value, name: string) => Value) {
-  return Object.fromEntries(Object.entries(all).map(([name, value]) => [name, change(value, name)]));
 }

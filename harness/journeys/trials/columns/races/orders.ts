@@ -3,9 +3,9 @@
  * The comparison decides at how many points `--quick` pauses them in a race.
  */
 
+import type { Changes } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
-import type { Changes } from "../../../play/baselines/comparison.ts";
 import { sets } from "../../experiments/rivals/conflicts.ts";
 
 /**

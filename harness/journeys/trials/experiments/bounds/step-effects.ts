@@ -1,5 +1,6 @@
 /** Reads what a request has done: the amounts and calls that it booked, and the states that it changed. */
 
+import { remembered } from "../../../../core/remembered.ts";
 import { rounded } from "../../../../core/rounded.ts";
 import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import type { EffectPattern } from "../../../../model/run/effect-bound.ts";
@@ -41,9 +42,7 @@ const known = new WeakMap<JourneyRequest, StepEffects>();
 
 /** `sent` is a copy of `recorded`. The result is the same for each `route` of the recording. */
 export function effectsOf(route: JourneyRoute, recorded: JourneyRequest, sent = recorded): StepEffects {
-  const effects = known.get(sent) ?? read(route, recorded, sent);
-  known.set(sent, effects);
-  return effects;
+  return remembered(known, sent, () => read(route, recorded, sent));
 }
 
 export function isSameCell(one: CellChange, other: CellChange): boolean {

@@ -9,6 +9,7 @@
 import { byRanks } from "../../../../core/by-ranks.ts";
 import { grouped } from "../../../../core/grouped.ts";
 import { onceFor } from "../../../../core/once-for.ts";
+import { remembered } from "../../../../core/remembered.ts";
 import { meantStatus } from "../../../../model/target/inner-error.ts";
 import { withoutEnvironment } from "../../../../model/target/secrets.ts";
 import { type Cut, cutOf } from "../../../play/candidate-log.ts";
@@ -66,10 +67,7 @@ const ACTIONS_MAX = 16;
 const known = new WeakMap<Recording, readonly ObjectKind[]>();
 
 export function objectKindsOf(route: JourneyRoute): readonly ObjectKind[] {
-  const recording = recordingOf(route);
-  const kinds = known.get(recording) ?? find(route);
-  known.set(recording, kinds);
-  return kinds;
+  return remembered(known, recordingOf(route), () => find(route));
 }
 
 /**

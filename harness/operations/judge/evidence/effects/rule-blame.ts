@@ -3,6 +3,7 @@
  * and otherwise the time at which the row appeared.
  */
 import { grouped } from "../../../../core/grouped.ts";
+import { remembered } from "../../../../core/remembered.ts";
 import type { History, OperationRecord } from "../../../../model/run/history.ts";
 import type { RuleRow, RuleRows } from "../../../../model/run/owner-rules.ts";
 import { type Mentions, mentionsIn, mentionsOf } from "./rule-mentions.ts";
@@ -43,14 +44,8 @@ const known = new WeakMap<readonly History[], readonly Blame[]>();
 
 /** Attributes the violating rows of this scenario's whole environment. */
 export function blamesIn({ environment, ruleReadings = [] }: History): readonly Blame[] {
-  const blames =
-    known.get(environment) ??
-    blamesOf(
-      environment,
-      ruleReadings.flatMap(({ standing = [] }) => standing),
-    );
-  known.set(environment, blames);
-  return blames;
+  const rows = () => ruleReadings.flatMap(({ standing = [] }) => standing);
+  return remembered(known, environment, () => blamesOf(environment, rows()));
 }
 
 function blamesOf(environment: readonly History[], standing: readonly RuleRows[]): readonly Blame[] {

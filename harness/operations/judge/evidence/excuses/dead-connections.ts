@@ -3,6 +3,7 @@
  * which may be in a later scenario. Each such connection excuses one server error on its replica, if that replica
  * recovers afterwards.
  */
+import { onceFor } from "../../../../core/once-for.ts";
 import { connectionsOf, cutsConnections } from "../../../../model/run/fault-nature.ts";
 import type { History, Recorded } from "../../../../model/run/history.ts";
 import { hasResponse, isServerError } from "../../../../model/run/responses.ts";
@@ -13,12 +14,10 @@ import { faultReach } from "./fault-reach.ts";
 import { isReconnecting } from "./reconnecting.ts";
 
 /** Cached per environment, because its scenarios share the same connection pools. */
-const known = new WeakMap<History["environment"], ReadonlySet<string>>();
+const excusedOf = onceFor(excusedIn);
 
 export function mayBeOfDeadConnection({ environment }: History, { attempt }: Recorded): boolean {
-  const excused = known.get(environment) ?? excusedIn(environment);
-  known.set(environment, excused);
-  return excused.has(attempt.id);
+  return excusedOf(environment).has(attempt.id);
 }
 
 function excusedIn(environment: readonly History[]): ReadonlySet<string> {

@@ -4,6 +4,7 @@
  */
 
 import { grouped } from "../../../../core/grouped.ts";
+import { onceFor } from "../../../../core/once-for.ts";
 import { type FaultName, type FaultNature, natureOf } from "../../../../model/run/fault-nature.ts";
 import type { FaultWindow, History, OperationRecord, Recorded } from "../../../../model/run/history.ts";
 import { AFTERMATH_MS } from "../../../../model/run/tolerances.ts";
@@ -52,14 +53,8 @@ function injectsOnce(fault: string): boolean {
   return natureOf(fault)?.firesOnce === true;
 }
 
-const known = new WeakMap<History, FaultReach>();
-
 /** Returns the lookups for which attempts the faults affected. They are cached per history. */
-export function faultReach(history: History): FaultReach {
-  const reach = known.get(history) ?? arranged(history);
-  known.set(history, reach);
-  return reach;
-}
+export const faultReach = onceFor(arranged);
 
 interface FiredFault {
   readonly everybody: FaultWindow[];

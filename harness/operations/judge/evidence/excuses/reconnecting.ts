@@ -1,4 +1,5 @@
 /** Excuses the errors of a replica that is still reconnecting after a fault closed its connections. */
+import { onceFor } from "../../../../core/once-for.ts";
 import { connectionsOf, cutsConnections, natureOf } from "../../../../model/run/fault-nature.ts";
 import type { History, Recorded } from "../../../../model/run/history.ts";
 import { recoversWithinMs } from "../../../../model/run/recovery.ts";
@@ -7,13 +8,11 @@ import { AFTERMATH_MS } from "../../../../model/run/tolerances.ts";
 import { isErrorOrTimeout, refusedByStore } from "./errors.ts";
 
 /** Cached per environment, because an outage also affects clients of earlier scenarios that are still retrying. */
-const known = new WeakMap<History["environment"], ReadonlySet<string>>();
+const errorsOf = onceFor((_: History["environment"], history: History) => errorsOfOutages(history));
 
 export function isReconnecting(history: History, recorded: Recorded): boolean {
   if (!isErrorOrTimeout(history, recorded)) return false;
-  const errors = known.get(history.environment) ?? errorsOfOutages(history);
-  known.set(history.environment, errors);
-  return errors.has(recorded.attempt.id);
+  return errorsOf(history.environment, history).has(recorded.attempt.id);
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import { grouped } from "../../../../core/grouped.ts";
 import type { History, KeyGroup, Recorded } from "../../../../model/run/history.ts";
-import { undocumented, type Verdict } from "../../../../model/run/invariant.ts";
+import { excusedSkip, undocumented, type Verdict } from "../../../../model/run/invariant.ts";
 import {
   isAlwaysNewAgain,
   isConflict,
@@ -34,12 +34,10 @@ export interface KeyUse {
 export function withoutConflicts({ inFlight: { answers } }: Contract): Verdict | null {
   if (answers === "undocumented") return undocumented("the response to a duplicate in flight");
   if (answers.length > 0) return null;
-  return {
-    result: "skip",
-    kind: "not-promised",
-    reason: 'by the contract a duplicate waits for the running request and never gets an "in progress" response',
-    excused: true,
-  };
+  return excusedSkip(
+    'by the contract a duplicate waits for the running request and never gets an "in progress" response',
+    "not-promised",
+  );
 }
 
 export const keyUses = oncePerHistory((history): readonly KeyUse[] => {

@@ -4,6 +4,7 @@
  */
 
 import { grouped } from "../../../../core/grouped.ts";
+import { remembered } from "../../../../core/remembered.ts";
 import type { History, KeyGroup, Recorded } from "../../../../model/run/history.ts";
 import { firstSuccess, hasResponse, type RecordedResponse, withinRetention } from "../../../../model/run/responses.ts";
 import { hasOutlivedLease } from "../../../../model/run/retry-policy.ts";
@@ -18,12 +19,7 @@ import { keyText } from "./key-scope.ts";
  * bound to that request.
  */
 export function ownerOf(history: History, group: KeyGroup): RecordedResponse | null {
-  const owners = ownersIn(history);
-  const known = owners.get(group);
-  if (known !== undefined) return known;
-  const owner = firstSuccess(history, withinRetention(history.contract, group));
-  owners.set(group, owner);
-  return owner;
+  return remembered(ownersIn(history), group, () => firstSuccess(history, withinRetention(history.contract, group)));
 }
 
 const ownersIn = oncePerHistory((): Map<KeyGroup, RecordedResponse | null> => new Map());

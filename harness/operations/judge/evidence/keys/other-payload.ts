@@ -4,7 +4,7 @@
  */
 
 import type { History } from "../../../../model/run/history.ts";
-import type { Verdict } from "../../../../model/run/invariant.ts";
+import { excusedSkip, type Verdict } from "../../../../model/run/invariant.ts";
 import type { Contract } from "../../../../model/target/contract.ts";
 
 /** Whether at most one payload per key can take effect, because the service refuses or ignores the others. */
@@ -29,12 +29,7 @@ function isOnlyRecommended({ levels }: Contract): boolean {
 export function withoutPromisedRejection({ contract, attempts }: History): Verdict | null {
   if (refusesOtherPayloads(contract) && !isOnlyRecommended(contract)) return null;
   if (!attempts.some(({ attempt: { payload } }) => OTHER_PAYLOADS.includes(payload.kind))) return null;
-  return {
-    result: "skip",
-    kind: "not-promised",
-    reason: "the contract does not promise to refuse a used key with a different payload",
-    excused: true,
-  };
+  return excusedSkip("the contract does not promise to refuse a used key with a different payload", "not-promised");
 }
 
 const OTHER_PAYLOADS: readonly string[] = ["other", "changed", "pair"];

@@ -1,5 +1,6 @@
 /** Finds the owner of a key (its first success), and the attempts that were sent after the owner's response. */
 
+import { remembered } from "../../../../core/remembered.ts";
 import type { History, KeyGroup, Recorded } from "../../../../model/run/history.ts";
 import { isSuccess, type RecordedResponse, withinRetention } from "../../../../model/run/responses.ts";
 import { meantStatus } from "../../../../model/target/inner-error.ts";
@@ -24,12 +25,7 @@ export interface OwnedKey {
 }
 
 export function ownedKey(history: History, group: KeyGroup): OwnedKey | null {
-  const keys = keysIn(history);
-  const known = keys.get(group);
-  if (known !== undefined) return known;
-  const owned = workedOut(history, group);
-  keys.set(group, owned);
-  return owned;
+  return remembered(keysIn(history), group, () => workedOut(history, group));
 }
 
 const keysIn = oncePerHistory((): Map<KeyGroup, OwnedKey | null> => new Map());

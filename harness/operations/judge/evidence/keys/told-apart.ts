@@ -7,7 +7,7 @@
 import { fieldIn, isPattern } from "../../../../core/field.ts";
 import { parseJson } from "../../../../core/json.ts";
 import type { History, OperationRecord, Recorded } from "../../../../model/run/history.ts";
-import type { Verdict } from "../../../../model/run/invariant.ts";
+import { excusedSkip, type Verdict } from "../../../../model/run/invariant.ts";
 import { hasResponse, isSuccess } from "../../../../model/run/responses.ts";
 import { isForOtherEndpoint } from "../../../../model/target/delivery.ts";
 import { hasSpoiledItem } from "../../../../model/target/invalid-item.ts";
@@ -101,12 +101,9 @@ export function withoutLongResponses(history: History): Verdict | null {
   const { attempts } = history;
   const isTried = attempts.length > 0 && attempts.every(({ attempt }) => isLong(attempt));
   if (!isTried || attempts.some((one) => isSuccess(history, one))) return null;
-  return {
-    result: "skip",
-    kind: "no-large",
-    reason:
-      "the service refused the long texts that would have made its responses large; name a request with a large " +
+  return excusedSkip(
+    "the service refused the long texts that would have made its responses large; name a request with a large " +
       "response (operations.<name>.large)",
-    excused: true,
-  };
+    "no-large",
+  );
 }

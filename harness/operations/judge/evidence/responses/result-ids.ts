@@ -4,6 +4,7 @@
  * changing states.
  */
 
+import { remembered } from "../../../../core/remembered.ts";
 import { bodyFields, fieldText } from "../../../../model/client/request-fields.ts";
 import { isFreeze } from "../../../../model/run/fault-nature.ts";
 import type { History, KeyGroup, Recorded } from "../../../../model/run/history.ts";
@@ -84,8 +85,7 @@ function resultFields(history: History): ReadonlyMap<string, readonly string[]> 
   const seen = new Map<string, Map<string, Behaviour>>();
   for (const one of [history, ...history.environment.filter(({ scenario }) => scenario !== history.scenario)]) {
     for (const group of groupsWithOwnKey(one).slice(0, RESULT_SAMPLES_MAX)) {
-      const fields = seen.get(group.endpoint) ?? new Map<string, Behaviour>();
-      seen.set(group.endpoint, fields);
+      const fields = remembered(seen, group.endpoint, () => new Map<string, Behaviour>());
       observe(history, fields, comparableSuccesses(one, group), group.attempts);
     }
     if (one !== history) one.putAway();
@@ -135,8 +135,7 @@ function observe(
       );
     replicas.add(success.attempt.replica);
     for (const [field, value] of idsIn(success, history.contract)) {
-      const behaviour = fields.get(field) ?? { firsts: [], repeats: 0, changes: 0 };
-      fields.set(field, behaviour);
+      const behaviour = remembered(fields, field, () => ({ firsts: [], repeats: 0, changes: 0 }));
       const earlier = values.get(field);
       if (earlier === undefined) behaviour.firsts.push(value);
       else if (isInTurn) behaviour[earlier.has(value) ? "repeats" : "changes"] += 1;

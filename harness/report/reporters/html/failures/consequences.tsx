@@ -1,8 +1,8 @@
 /** The other listed violations with the same cause, each with its own anchor. */
 import type { VNode } from "preact";
+import { truncated } from "../../../../core/truncated.ts";
 import type { ToldCause } from "../../failures/told-causes.ts";
 import { Table } from "../table.tsx";
-import { truncated } from "../words.ts";
 
 export function Consequences({ cause: { lead, others } }: { cause: ToldCause }): VNode | null {
   if (others.length === 0) return null;
