@@ -5,7 +5,7 @@ import { findingWith } from "../report/reporters/findings.ts";
 import type { ReportedFinding } from "../report/run-summary-schema.ts";
 import type { Outcome } from "./again-journeys.ts";
 
-interface Saved {
+export interface Saved {
   readonly failure: OpenFailure;
   /** The report of its run. */
   readonly path: string;

@@ -22,7 +22,7 @@ import type { RouteGroup } from "../model/run/route-group.ts";
 import { PART_NAMES } from "../report/parts/whole.ts";
 import { summaryText, summaryWith } from "../report/reporters/run-summary.ts";
 import type { ReportedFinding, RunSummary } from "../report/run-summary-schema.ts";
-import { recheckedFinding } from "./again-findings.ts";
+import { recheckedFinding, type Saved } from "./again-findings.ts";
 import { type Outcome, type Rechecked, recheckJourneys } from "./again-journeys.ts";
 import { debugFailure } from "./again-keep.ts";
 import { againText, verdictOf } from "./again-lines.ts";
@@ -45,9 +45,7 @@ interface Options extends EnvironmentChoices, Pick<GivenAgain, "header" | "other
 }
 
 /** An open failure with the path of its report. `replay` is a `Failure` if its target is gone or has changed. */
-interface Listed {
-  readonly failure: OpenFailure;
-  readonly path: string;
+interface Listed extends Saved {
   readonly replay: RecordedViolation | Failure;
   /** Set if it can share a run with the other failures of its target. */
   readonly saved?: SavedFailure | undefined;

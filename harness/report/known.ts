@@ -28,7 +28,7 @@ import { isFixedIn, trialFailuresIn, triedIn } from "./known-trials.ts";
 import type { Report } from "./report.ts";
 import { causeWith, toldCauses } from "./reporters/failures/told-causes.ts";
 
-type Known = NonNullable<Report["known"]>;
+export type Known = NonNullable<Report["known"]>;
 
 export function comparedWith(report: Report, files: readonly (Report | KnownFile)[]): Known {
   const { files: earlier, renamed } = withRenames(files.map(shortFormOf), routesToday(report));

@@ -5,27 +5,19 @@
  * Take `POST /orders/7/pay` with a token and a key. The 7 comes from the response that created that row, and the token
  * from the sign-in. The client made the key. The card is a constant.
  */
-import type { HttpRequest, Responded } from "../../model/target/operation.ts";
 import { startsWithDate } from "../../model/text/dates.ts";
 import { RANDOM_WORD } from "../../model/text/ids.ts";
 import type { Action, Chosen, Part, Taken, Variable } from "./action.ts";
 import { freshText, freshWord } from "./fresh-values.ts";
 import type { Slot } from "./slots.ts";
 import { templatesOf } from "./templates.ts";
-import { isDistinct, type PlayedLinks, type StoredRow, ValueSources } from "./value-sources.ts";
+import { type Answered, isDistinct, ValueSources } from "./value-sources.ts";
 
 /** A recorded request with its response, and what the stores say about its values. */
-export interface Exchange {
-  readonly request: HttpRequest;
-  readonly response: Responded;
-  /** Such as `POST /orders/:id/pay`. */
-  readonly route: string;
+export interface Exchange extends Answered {
   readonly key: string | undefined;
   /** Whether this request has brought the text into the stores, and whether a unique column holds it. */
   storesAs(text: string): "unique" | "plain" | undefined;
-  /** The rows with this primary key that the request may have used. */
-  rowsWithId(id: string): readonly StoredRow[];
-  readonly links?: PlayedLinks | undefined;
 }
 
 /** A value that comes from no response. */

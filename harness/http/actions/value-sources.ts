@@ -34,10 +34,12 @@ export interface StoredRow {
  */
 export type PlayedLinks = ReadonlyMap<string, string | null | undefined>;
 
-interface Answered {
+export interface Answered {
   readonly request: HttpRequest;
   readonly response: Responded;
+  /** Such as `POST /orders/:id/pay`. */
   readonly route: string;
+  /** The rows with this primary key that the request may have used. */
   rowsWithId(id: string): readonly StoredRow[];
   readonly links?: PlayedLinks | undefined;
 }

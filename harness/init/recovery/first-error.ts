@@ -3,11 +3,10 @@ import { escaped } from "../../core/escaped.ts";
 import { Failure } from "../../core/fail.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { mainErrorIn, shapeOf } from "../../service/process/log-errors.ts";
+import { CANNOT_RUN } from "../../service/work/start-watch.ts";
 import { errorsOf } from "./named-cause.ts";
 
 const LINE_CHARACTERS_MAX = 400;
-/** The shell's exit codes for a program that is not executable or not found. */
-const CANNOT_RUN = [126, 127];
 
 /** Summarises a failure on one line: its headline, and the main error in its log. */
 export function errorLine({ headline, log = "" }: Failure): string {

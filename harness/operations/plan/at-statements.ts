@@ -3,7 +3,7 @@ import type { AttemptPlan, Endpoint, PlanContext, Step } from "../../model/run/s
 import type { StatementFault, StatementPlace } from "../../model/run/statement-fault.ts";
 import { withTwin } from "./stopping-clients.ts";
 
-type During = Extract<Step, { do: "during" }>;
+export type During = Extract<Step, { do: "during" }>;
 
 /**
  * The maximum number of statements that get a fault, because a request may send hundreds. Half are taken from the end,

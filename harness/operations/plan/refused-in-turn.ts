@@ -10,10 +10,8 @@
 import { kindOf } from "../../core/placeholder.ts";
 import { requestsIn } from "../../model/run/recipe.ts";
 import type { AttemptPlan, Endpoint, PlanContext, Step } from "../../model/run/scenario.ts";
-import { atStatements, type NumberedPlace, placesFor } from "./at-statements.ts";
+import { atStatements, type During, type NumberedPlace, placesFor } from "./at-statements.ts";
 import { times } from "./attempts.ts";
-
-type During = Extract<Step, { do: "during" }>;
 
 /**
  * The maximum number of writes to refuse, counting each written row. Few requests write more, and the report says if

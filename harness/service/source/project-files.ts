@@ -23,7 +23,7 @@ const IMPORTED = /(?<=from ["'])\.\.\/[\w./-]+\.[cm]?[jt]s(?=["'])/g;
 const GENERATED_LINE = /^.{500,}$/gm;
 /** Limits the paths to list, so that `init` stays fast in a huge folder such as a home directory. */
 const PATHS_MAX = 10_000;
-const ABOVE = ["..", "../..", "../../.."];
+export const ABOVE = ["..", "../..", "../../.."];
 
 /** Whether the file is supporting code and not part of the service, such as a fake payment provider or a load test. */
 export function isAside(path: string): boolean {

@@ -12,7 +12,7 @@ import type { SupervisedProcess } from "../process/supervised-process.ts";
 import { endOfLog, fixLine, likelyFix } from "../start/likely-fix.ts";
 
 /** The shell's exit codes for a program that is not executable or not found. */
-const CANNOT_RUN = [126, 127];
+export const CANNOT_RUN = [126, 127];
 /**
  * A worker counts as broken after this many failures in a row. It may fail once or twice before its tables or broker
  * exist.

@@ -4,9 +4,7 @@
  */
 import { basename, join, relative, resolve } from "node:path";
 import { isMap, parseJson } from "../../../core/json.ts";
-import type { ProjectFiles } from "../../../service/source/project-files.ts";
-
-const ABOVE = ["..", "../..", "../../.."];
+import { ABOVE, type ProjectFiles } from "../../../service/source/project-files.ts";
 
 /** The root of the workspace, such as `../..`. Undefined if the project is not in a workspace. */
 export function workspaceOf(files: ProjectFiles): string | undefined {

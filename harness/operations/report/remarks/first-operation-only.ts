@@ -1,9 +1,7 @@
 /** Finds the scenarios that used only the first operation of a target file. */
 import type { History, RunHistory } from "../../../model/run/history.ts";
-import type { Report } from "../../../report/report.ts";
 import { keyLayerOf } from "../advice/key-layers.ts";
-
-type Watched = NonNullable<Report["watched"]>;
+import type { Watched } from "./leads.ts";
 
 export function firstOperationOnly({ run, scenarios }: RunHistory): Pick<Watched, "firstOperationOnly"> {
   const endpoints = Object.entries(run?.endpoints ?? {});

@@ -13,7 +13,7 @@ import { hasOrdinaryKey, isAfter, ownerOf } from "../../judge/evidence/keys/key-
 import { isVariation } from "../../judge/evidence/keys/told-apart.ts";
 import { saySame } from "../../judge/evidence/responses/response-difference.ts";
 
-type Watched = NonNullable<Report["watched"]>;
+export type Watched = NonNullable<Report["watched"]>;
 type Lead = NonNullable<Watched["leads"]>[number];
 
 /** The status that the IETF draft specifies for a payload mismatch. */

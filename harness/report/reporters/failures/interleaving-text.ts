@@ -5,7 +5,7 @@ import { isKeylessScenario } from "../../reported-action.ts";
 import { counted } from "../counted.ts";
 
 type Interleaving = NonNullable<ReportedViolation["order"]>;
-type Explored = NonNullable<Report["orders"]>[number];
+export type Explored = NonNullable<Report["orders"]>[number];
 
 const STARTS: Readonly<Record<Interleaving["start"], string>> = {
   fresh: "a fresh key",

@@ -4,7 +4,7 @@ import pc from "picocolors";
 import { exitCodeOf } from "../../../core/exit.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
-import { caseText, scenariosRunText } from "../failures/interleaving-text.ts";
+import { caseText, type Explored, scenariosRunText } from "../failures/interleaving-text.ts";
 import { resultOf } from "../failures/known-text.ts";
 import { gapsOf } from "../gaps/gaps.ts";
 import { printable } from "../printable.ts";
@@ -54,8 +54,6 @@ export function exploredReport(given: Report, options: TerminalOptions): string 
   ];
   return `${lines.join("\n")}\n`;
 }
-
-type Explored = NonNullable<Report["orders"]>[number];
 
 function isLeftOut({ played, reason }: Explored): boolean {
   return played === 0 && reason === undefined;
