@@ -222,7 +222,7 @@ export interface Endpoint {
 }
 
 /** Runs `steps` with a fault injected. The fault is healed afterwards, even if a step throws. */
-interface During {
+export interface During {
   readonly do: "during";
   readonly fault: FaultStep;
   readonly steps: readonly Step[];
