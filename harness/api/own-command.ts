@@ -30,6 +30,7 @@ export function ownCommand(
     | "client"
     | "stutter"
     | "init"
+    | "accept"
     | "known" = "run",
   caller = currentCaller(),
 ): string {

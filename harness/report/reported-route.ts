@@ -160,6 +160,10 @@ export const failedRoute = z.strictObject({
   got: z.string(),
   expected: z.string(),
   details: z.array(z.string()),
+  regression: z
+    .strictObject({ line: z.string().optional().describe("The line of the target file that accepts it") })
+    .optional()
+    .describe("It fails because the snapshot has another behaviour. Without `line`, only a new snapshot accepts it"),
   atFault: stepAtFault.optional().describe("The step that the repair changes"),
   source: reportedSource.optional().describe("The line of code to change, and then its callers"),
 });

@@ -13,7 +13,7 @@ import type { StateDifference } from "../../model/run/state-changes.ts";
 import { placeOfRule, RESPONSE } from "../../model/run/wrong-place.ts";
 import type { Trigger } from "../../report/failures/trigger.ts";
 import type { FailedRoute } from "../../report/reported-route.ts";
-import { wordsOf } from "../judge/counted-trials.ts";
+import { routeLineOf, wordsOf } from "../judge/counted-trials.ts";
 import type { TrialViolation } from "../judge/judge-trials.ts";
 import { factsOfFailure, regressionIn } from "../judge/route-violation.ts";
 import { damageOfTrial } from "./outcome.ts";
@@ -72,6 +72,8 @@ export function failedTrialOf(history: History, violation: TrialViolation): Fail
     ...(wrong[0]?.change.kind === "insert" && wrong[0].side !== "other" && { isOfNewRows: true }),
     ...(wrong[0]?.column !== undefined && { column: wrong[0].column }),
     damage: damageOfTrial(outcome),
+    ...(regression.length > 0 && { regression: { line: routeLineOf(group, "allowed") } }),
+    ...(trial.end.bound?.kind === "savedState" && { regression: {} }),
     problem: `${regression.length > 0 ? "was safe, now runs again: " : ""}${problemOf(outcome)}`,
     trial: words,
     trigger: `${group.facts.dueAfter ? `${group.facts.dueAfter}: ` : ""}${triggerInWords(outcome)}${words.slice(trial.words.length)}`,

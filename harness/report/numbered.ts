@@ -1,0 +1,69 @@
+/** Numbers the new failures and the questions of a report, and lists the answers that `idemproof accept` takes for each. */
+
+import { firstOfEach } from "../core/grouped.ts";
+import type { Report } from "./report.ts";
+import { type ToldCause, toldCauses } from "./reporters/failures/told-causes.ts";
+import { questionsOf, type Warning } from "./reporters/questions.ts";
+
+export interface Answer {
+  /** What the user types after the number. */
+  readonly word: string;
+  /** When the answer fits, such as "if it is a log". */
+  readonly when: string;
+  /** The route, table, or call that it is about. */
+  readonly subject: string;
+  /** The line for the target file. `known` writes the known failures instead, and the others the snapshot. */
+  readonly line?: string | undefined;
+}
+
+export type NumberedFinding = {
+  readonly number: number;
+  /** One for each word. A question about several subjects has the others in `allAnswers`. */
+  readonly answers: readonly Answer[];
+  readonly allAnswers: readonly Answer[];
+} & ({ readonly failure: ToldCause } | { readonly question: Warning });
+
+export function numberedFindings(report: Report): readonly NumberedFinding[] {
+  const failures = toldCauses(report).filter(({ isAdvice, isKnown }) => !isAdvice && !isKnown);
+  return [
+    ...failures.map((failure) => ({ failure, allAnswers: answersToFailure(failure) })),
+    ...questionsOf(report).map((question) => ({ question, allAnswers: answersToQuestion(question) })),
+  ].map((one, index) => ({ ...one, number: index + 1, answers: firstOfEach(one.allAnswers, ({ word }) => word) }));
+}
+
+/** Undefined if the run had no target file, such as a run with `--url`. */
+export function acceptCommandOf({ recipe }: Report, number: number, word?: string): string | undefined {
+  const [, program, path] = /^(.*?) replay (.*?[/\\]report\.json'?)/.exec(recipe?.command ?? "") ?? [];
+  if (recipe?.source.kind !== "file" || path === undefined) return undefined;
+  const report = /^reports[/\\]latest[/\\]/.test(path) ? [] : ["--report", path];
+  return [program, "accept", number, word ?? [], report].flat().join(" ");
+}
+
+function answersToFailure({ lead: { route, operation = "" } }: ToldCause): readonly Answer[] {
+  const subject = route?.name ?? operation;
+  const known = { word: "known", when: "to repair it later", subject };
+  return route?.regression ? [known, { ...INTENDED, subject, ...route.regression }] : [known];
+}
+
+const INTENDED = { word: "intended", when: "if you intend this change" };
+
+/** Answers with different meanings get letters in place of a word that they would share. */
+function answersToQuestion(question: Warning): readonly Answer[] {
+  const all = (question.joins ?? [question]).flatMap(({ name = "", choices, repeat, changedRoute }): Answer[] => [
+    ...choices.map((choice) => ({ ...choice, word: wordOf(choice.line), subject: name })),
+    ...(repeat ? [{ word: "later", when: "to decide later, without a tick", subject: name }] : []),
+    ...(changedRoute ? [{ ...INTENDED, subject: changedRoute }] : []),
+  ]);
+  const isUnclear = ({ word, when }: Answer) => !word || all.some((one) => one.word === word && one.when !== when);
+  const meanings = [...new Set(all.filter(isUnclear).map(({ when }) => when))];
+  return all.map((one) => (isUnclear(one) ? { ...one, word: (10 + meanings.indexOf(one.when)).toString(36) } : one));
+}
+
+/** The value of a setting if that is a word, such as `once`, and else its name, such as `ignore`. Empty for a number. */
+function wordOf(line: string): string {
+  const [, list] = /(\w+): \[.*\][ }]*$/.exec(line) ?? [];
+  if (list && !/^"?journeys\./.test(line)) return list;
+  const [, name = "", value = ""] = /(\w*): ([a-z]+(?: per key)?)[ }]*$/.exec(line) ?? [];
+  if (value === "true" || value === "false") return name && (value === "true" ? name : `no-${name}`);
+  return value.replaceAll(" ", "-");
+}
