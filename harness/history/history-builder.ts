@@ -10,6 +10,7 @@ import type { RecordedRuleReading } from "../model/run/owner-rules.ts";
 import { hasDefaultContract } from "../model/run/replay-settings.ts";
 import type { RouteDeal } from "../model/run/route-deal.ts";
 import type { ScriptTry } from "../model/run/script-plan.ts";
+import type { ServiceCrash } from "../model/run/service-crash.ts";
 import { groupFromStored } from "../model/run/stored-route.ts";
 import type { TableReading } from "../model/run/writes.ts";
 import { headersJudged } from "../model/target/contract.ts";
@@ -47,6 +48,7 @@ export class HistoryBuilder {
   readonly #scripts: ScriptTry[] = [];
   readonly #selections = new Map<string, JourneySelection>();
   readonly #deals = new Map<string, RouteDeal>();
+  readonly #crashes: ServiceCrash[] = [];
   #lastAt: Micros = 0;
   /** The number of outcomes whose attempt is missing. */
   #orphans = 0;
@@ -89,6 +91,9 @@ export class HistoryBuilder {
         break;
       case "dealt":
         this.#deals.set(event.deal.journey, event.deal);
+        return;
+      case "crashed":
+        this.#crashes.push(event.crash);
         return;
       case "routes":
         this.#routeList = event.list;
@@ -210,6 +215,7 @@ export class HistoryBuilder {
       clockSetMs: this.#end?.clockSetMs ?? 0,
       lostAt: this.#end?.lostAt ?? null,
       ...(this.#end?.failedRestarts && { failedRestarts: this.#end.failedRestarts }),
+      ...(this.#crashes.length > 0 && { crashes: [...this.#crashes] }),
       damage: [...damage, ...orphans],
       hasGaps: hasGaps || this.#orphans > 0,
       notes: [

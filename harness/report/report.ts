@@ -7,6 +7,7 @@ import { INTERLEAVING_STARTS } from "../model/run/interleaving.ts";
 import type { KeyClass } from "../model/run/reconciliation.ts";
 import { replaySettingsSchema } from "../model/run/replay-settings.ts";
 import { routeListSchema } from "../model/run/route-list.ts";
+import { reportedCrash } from "../model/run/service-crash.ts";
 import { shardStartSchema } from "../model/run/shard.ts";
 import { SKIP_KINDS } from "../model/run/skip-kind.ts";
 import { spendingSchema } from "../model/run/spending.ts";
@@ -122,6 +123,8 @@ export const reportSchema = z.strictObject({
   proof: proofSchema.optional(),
   /** Warnings and open questions. They do not change the verdict until the target file answers them. */
   weakEvidence: z.array(warningSchema).optional(),
+  /** The exits of the service that the run did not cause. They do not change the verdict. */
+  crashes: z.array(reportedCrash).optional(),
   /** Lines of the history that could not be used, and remarks of scenarios. */
   notes: z.array(z.string()),
   excused: z

@@ -87,6 +87,7 @@ function joinedHistory(histories: readonly RunHistory[], verdicts: readonly Scen
     endingMessage: null,
     clockSetMs: 0,
     lostAt: null,
+    crashes: histories.flatMap(({ crashes = [] }) => crashes),
     damage: [],
     hasGaps: false,
     notes: [...new Set(histories.flatMap(({ notes }) => notes))],

@@ -31,6 +31,7 @@ import { objectsIn } from "../../report/reported-objects.ts";
 import { fewNames } from "../../report/reporters/few-names.ts";
 import { routesIn } from "../../report/route-table.ts";
 import { allFindings, allQuestions, allRows } from "./engine-results.ts";
+import { crashesIn } from "./reported-crashes.ts";
 import { withScripts } from "./with-scripts.ts";
 
 /** `known` is used only to keep known and new failures in separate causes. */
@@ -64,7 +65,7 @@ function makeReport(judgement: Judgement, known?: readonly KnownFile[]): Report 
     ...(!isOfLoad && routesIn(allRows(judgement, summed), judgement.history)),
   });
   const files = known && withRenames(known, routesToday(whole)).files;
-  return files === known ? whole : makeReport(judgement, files);
+  return files === known ? { ...whole, ...crashesIn(judgement.history, whole) } : makeReport(judgement, files);
 }
 
 function withoutSummary(judgement: Judgement, known: readonly KnownFile[] | undefined): Report {

@@ -27,6 +27,7 @@ import type { RouteDeal } from "./route-deal.ts";
 import type { RouteList } from "./route-list.ts";
 import type { ScriptTry } from "./script-plan.ts";
 import type { Batch } from "./sequence.ts";
+import type { ServiceCrash } from "./service-crash.ts";
 import type { ShardStart } from "./shard.ts";
 import type { SkipKind } from "./skip-kind.ts";
 import type { Spending } from "./spending.ts";
@@ -453,6 +454,7 @@ export type Event =
       readonly reading: RuleReading;
     }
   | { readonly type: "written"; readonly at: Micros; readonly stage: StageName; readonly reading: TableReading }
+  | { readonly type: "crashed"; readonly at: Micros; readonly crash: ServiceCrash }
   /** Only in a shard. The latest event of each journey is the valid one. */
   | { readonly type: "dealt"; readonly at: Micros; readonly deal: RouteDeal }
   /** The routes that `--since` has selected. A later event for the same journey replaces an earlier one. */

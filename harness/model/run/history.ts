@@ -22,6 +22,7 @@ import type { RouteDeal } from "./route-deal.ts";
 import type { RouteList } from "./route-list.ts";
 import type { ScriptTry } from "./script-plan.ts";
 import type { Batch } from "./sequence.ts";
+import type { ServiceCrash } from "./service-crash.ts";
 import type { SkipKind } from "./skip-kind.ts";
 import type { Spending } from "./spending.ts";
 import type { Trace } from "./trace.ts";
@@ -266,6 +267,8 @@ export interface RunHistory {
   readonly clockSetMs: number;
   /** When a part of the environment became unavailable. Null if no loss is known. */
   readonly lostAt: Micros | null;
+  /** The exits of the service that the run did not cause. Absent if there were none. */
+  readonly crashes?: readonly ServiceCrash[];
   /** The environments in which a replica failed to restart after a fault. Absent if there are none. */
   readonly failedRestarts?: readonly StageName[];
   /** Describes the unreadable parts of the history, which may have held evidence. */
