@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { comparisonSchema } from "../model/run/base-comparison.ts";
 import { routeListSchema } from "../model/run/route-list.ts";
+import { reportedCrash } from "../model/run/service-crash.ts";
 import { HARM_IDS } from "../model/target/harm.ts";
 import { selectionSchema } from "../model/target/selection.ts";
 import { stepAtFault } from "./reported-route.ts";
@@ -72,6 +73,10 @@ export const runSummarySchema = z.object({
     }),
   ),
   reasons: z.array(z.string()).describe("What else keeps the gate from passing"),
+  crashes: z
+    .array(reportedCrash)
+    .optional()
+    .describe("Exits of the service that the run did not cause. They fail nothing"),
   notCovered: z
     .array(z.string())
     .optional()

@@ -305,7 +305,7 @@ async function startTarget(
       ...(statements && { atStatement: statements.atStatement }),
     },
     ...(scratch !== undefined && { pauses: await servePauses(scratch, running) }),
-    supervision: new Supervision(replicas, options.signal),
+    supervision: new Supervision({ replicas, workers: beside, reaper }, options.signal),
     baselineUrls: baseline.map(({ url }) => url),
     ...(stack === null && { startCounted: () => startCounted(reaper, start, shared, servers.databases) }),
     useReadyOf: (found) => {

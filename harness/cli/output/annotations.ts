@@ -1,12 +1,13 @@
 /**
  * Creates GitHub Actions annotations, which appear in a pull request. Each cause of a failure gets an annotation, and
- * so does each new route that has no test.
+ * so does each crash of the service, and each new route that has no test.
  */
 
 import { failingCauses } from "../../api/failures/failing-causes.ts";
 import { type SourceLine, sourceText } from "../../core/source-line.ts";
 import { newRoutesIn } from "../../model/run/route-list.ts";
 import type { Report } from "../../report/report.ts";
+import { crashLines } from "../../report/reporters/crash-text.ts";
 import { sourceOf } from "../../report/reporters/failures/failure-source.ts";
 import { printable } from "../../report/reporters/printable.ts";
 import { questionLines, singleQuestions } from "../../report/reporters/questions.ts";
@@ -16,7 +17,7 @@ const ANNOTATIONS_MAX = 10;
 
 export function annotationsOf(given: Report): readonly string[] {
   const report = printable(given);
-  return [...ofFailures(report), ...ofNewRoutes(report)];
+  return [...ofFailures(report), ...ofCrashes(report), ...ofNewRoutes(report)];
 }
 
 function ofFailures(report: Report): readonly string[] {
@@ -28,6 +29,11 @@ function ofFailures(report: Report): readonly string[] {
       const text = `${lead.message}${code}\nin ${lead.scenario}: ${lead.requirement}\nagain: ${lead.repeat}`;
       return `::error ${placeOf(source[0])}title=${escaped(`${report.target}: ${title}`, true)}::${escaped(text, false)}`;
     });
+}
+
+function ofCrashes({ crashes = [], target }: Report): readonly string[] {
+  const title = escaped(`${target}: the service crashed`, true);
+  return crashes.map((one) => `::warning title=${title}::${escaped(crashLines(one).join("\n"), false)}`);
 }
 
 /** Creates a warning for each new route without a test, up to GitHub's limit. The CI job's summary lists the rest. */

@@ -12,7 +12,6 @@ import { isAccepted } from "../../model/run/responses.ts";
 import { isWorkFault } from "../../model/run/work.ts";
 import { invariantsOfScenario, untestedOrder } from "./applicable.ts";
 import { hasFailedRead } from "./evidence/calls/failed-read.ts";
-import { endedNotes } from "./evidence/excuses/ended-replicas.ts";
 import { excusedCounts } from "./evidence/excuses/excuses.ts";
 import { refusalNotes } from "./evidence/excuses/refusals.ts";
 import { abandonedNotes } from "./evidence/keys/abandoned-keys.ts";
@@ -99,7 +98,6 @@ export function scenarioVerdict(
       ...(reconciled instanceof Error ? [] : lateWorkNotes(history)),
       ...forestalledNotes(history),
       ...(isSkipped ? [] : absentFaultNotes(history).map((note) => `${scenario.id}: ${note}`)),
-      ...endedNotes(history),
       ...refundNotes(history),
       ...lockAdvice(history),
     ],

@@ -79,7 +79,12 @@ class Runner {
     this.#placedFaults = new PlacedFaults(stage.now);
     this.#sender = new Sender(stage, this.#placedFaults, () => this.#builder.nextId());
     if (earlier !== undefined) this.#sender.takeOver(earlier.#sender);
-    this.#watch = replicaWatch(stage, scenario, () => this.#placedFaults.areFelt);
+    this.#watch = replicaWatch(
+      stage,
+      scenario,
+      () => this.#placedFaults.areFelt,
+      () => this.#sender.lastEndpoint,
+    );
     const parts = {
       stage,
       scenario,

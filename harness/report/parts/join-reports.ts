@@ -84,6 +84,9 @@ export function joinedReport(planned: readonly PlannedPart[], whyUntested: strin
     watched,
     proof: reports.flatMap(({ proof = [] }) => proof),
     weakEvidence: withFewQuestions(parts.flatMap(namedWarnings), watched),
+    crashes: parts.flatMap(({ folder, report: { crashes = [] } }) =>
+      crashes.map((one) => ({ ...one, log: one.log && idIn(folder, one.log) })),
+    ),
     notes: textsFromParts(base, ({ notes }) => notes),
     reconciliation: { ...counts, unresolved: [...unresolved] },
     scenarios: parts.flatMap(({ folder, report }) =>

@@ -13,19 +13,21 @@ import { spendingRemarks } from "../remarks/spending-remarks.ts";
 import { omittedIn } from "../remarks/uncalled.ts";
 import type { Report } from "../report.ts";
 import { searchRemarks } from "../reported-sequence.ts";
+import { crashLines } from "./crash-text.ts";
 import { fewNames } from "./few-names.ts";
 import { isQuestion } from "./questions.ts";
 import { TABLES_NAMED_MAX } from "./watched-text.ts";
 
 export interface Remark {
   /**
+   * - `crash`: a warning that the service has ended by itself. Every format shows it.
    * - `warning`: the user should decide or change something.
    * - `unwatched`: the run would not detect harm in this store or write. Every format shows it.
    * - `partial`: part of a check was skipped.
    * - `coverage`: how much was checked, such as a measured size.
    * - `detail`: the terminal prints it only with `--verbose`.
    */
-  readonly kind: "warning" | "unwatched" | "partial" | "coverage" | "detail";
+  readonly kind: "crash" | "warning" | "unwatched" | "partial" | "coverage" | "detail";
   /** The remark, on a single line. */
   readonly text: string;
   /** Ways to resolve the remark. Each is a line for the target file, or a flag. */
@@ -87,14 +89,17 @@ export function warningRemarks({ weakEvidence = [] }: Pick<Report, "weakEvidence
 }
 
 export function remarksOf(report: Report): readonly Remark[] {
-  return fromParts(
+  const crashes = (report.crashes ?? []).map((one): Remark => ({ kind: "crash", text: crashLines(one).join(". ") }));
+  const others = fromParts(
     report,
     (part) => SOURCES.flatMap((source) => source(part, report)),
     (remark, prefix) => ({ ...remark, text: prefix + remark.text }),
   );
+  return [...crashes, ...others];
 }
 
 const PREFIXES = {
+  crash: "warning: ",
   warning: "warning: ",
   unwatched: "partly checked: ",
   partial: "partly checked: ",

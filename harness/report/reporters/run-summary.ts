@@ -22,6 +22,7 @@ export function runSummaryOf(report: Report): RunSummary {
     findings: findingsOf(report),
     questions,
     reasons: [...new Set(reasons)].filter((reason) => questions.every(({ text }) => text !== reason)),
+    ...(report.crashes?.length && { crashes: report.crashes }),
     ...(report.since && { since: report.since }),
     ...(report.against && { against: report.against }),
     ...(open.length > 0 && { notCovered: [...open] }),

@@ -12,6 +12,8 @@ export class SupervisedProcess {
   process: KeptProcess;
   /** Called when the process has ended by itself. */
   onEnd: (ended: KeptProcess) => void = () => undefined;
+  /** Called when the process has ended by itself with an error. */
+  onCrash: (ended: KeptProcess) => void = () => undefined;
   /** The last process that crashed without being killed by a fault, and the `performance.now()` time of the crash. */
   lastFailure: { readonly process: KeptProcess; readonly at: number } | undefined;
   #isKilled = false;
@@ -42,6 +44,7 @@ export class SupervisedProcess {
       const { code } = await this.process.exited;
       if (!this.#isKilled && code !== 0) this.lastFailure = { process: this.process, at: performance.now() };
       if (!this.#isKilled && !reaper.isEnding) this.onEnd(this.process);
+      if (!this.#isKilled && !reaper.isEnding && code !== 0) this.onCrash(this.process);
       if (this.#isKilled || performance.now() - startedAt > STABLE_MS) pauseMs = RESTART_AFTER_MS;
       if (!this.#isKilled) await sleep(pauseMs, undefined, { ref: false });
       this.#isKilled = false;

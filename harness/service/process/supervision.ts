@@ -4,12 +4,23 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Replica } from "../replicas/replica.ts";
+import type { Worker } from "../replicas/worker.ts";
+import type { KeptProcess, Reaper } from "./reaper.ts";
 
 export interface Watch {
   /** Whether a fault is active, or was a moment ago. */
   isDisturbed(): boolean;
   ended(replica: number): void;
   returned(replica: number): void;
+  /** A replica or a worker has ended by itself, with or without a fault. Only one watch learns of it. */
+  crashed?(process: KeptProcess): void;
+}
+
+interface Supervised {
+  readonly replicas: readonly Replica[];
+  /** They restart by themselves. */
+  readonly workers: readonly Worker[];
+  readonly reaper: Pick<Reaper, "isEnding">;
 }
 
 const PAUSE_MS = 250;
@@ -21,10 +32,12 @@ export class Supervision {
   readonly #returns = new Set<Promise<void>>();
   readonly #signal: AbortSignal;
 
-  constructor(replicas: readonly Replica[], signal: AbortSignal) {
+  constructor({ replicas, workers, reaper }: Supervised, signal: AbortSignal) {
     this.#signal = signal;
+    for (const { supervised } of workers) supervised.onCrash = (process) => this.#tellCrash(process);
     for (const [number, replica] of replicas.entries()) {
       replica.onEnd = () => {
+        if (!reaper.isEnding) this.#tellCrash(replica.process);
         const back = this.#bringBack(replica, number).finally(() => this.#returns.delete(back));
         this.#returns.add(back);
       };
@@ -40,6 +53,12 @@ export class Supervision {
   follow(watch: Watch): () => void {
     this.#watches.add(watch);
     return () => void this.#watches.delete(watch);
+  }
+
+  /** The latest watch with a fault knows best which request ran. */
+  #tellCrash(process: KeptProcess): void {
+    const watches = [...this.#watches].filter((one) => one.crashed);
+    (watches.findLast((one) => one.isDisturbed()) ?? watches.at(-1))?.crashed?.(process);
   }
 
   async #bringBack(replica: Replica, number: number): Promise<void> {

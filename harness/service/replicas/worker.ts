@@ -10,6 +10,7 @@ interface WorkerProcess {
   /** The process that runs now, or that ran last. */
   readonly process: KeptProcess;
   readonly lastFailure?: SupervisedProcess["lastFailure"];
+  onCrash?: SupervisedProcess["onCrash"];
   /** Kills the process. Its supervisor restarts it at once, and does not count a failure. */
   kill(): Promise<void>;
 }

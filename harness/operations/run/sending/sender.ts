@@ -47,6 +47,7 @@ export class Sender {
   readonly begunAt = new Map<string, Micros>();
   /** Maps each endpoint used so far to the caller of its latest request. */
   readonly callers = new Map<string, string>();
+  lastEndpoint: string | undefined;
   readonly #liveness: Liveness;
   readonly #slots: Slots | null;
 
@@ -98,6 +99,7 @@ export class Sender {
         this.open.set(attempt.operation, one);
       if (messages[index] === null) journal.record({ type: "invoked", at: now(), attempt });
       this.callers.set(attempt.endpoint, attempt.caller);
+      this.lastEndpoint = attempt.endpoint;
       if (!this.begunAt.has(attempt.operation)) this.begunAt.set(attempt.operation, from);
     }
     const over = built.map(({ attempt, isMessage }) => {
