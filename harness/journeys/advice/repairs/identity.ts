@@ -27,6 +27,12 @@ const REPAIRS = {
     text: "The time, the attempt number, and the signature change with each delivery, and so does a hash of them. Store the id under a unique index.",
     fact: "A repeat with the same bytes is safe. A new delivery with the same id runs again.",
   },
+  firstRedelivery: {
+    id: "process-marked-retries",
+    title: "recognise a duplicate by its id, and not by the mark of a retry",
+    text: "The first delivery may never have arrived, or may have failed. Process a retry unless its id is stored.",
+    fact: "Without the sender's mark of a retry, the event takes effect. With it, it gets a success and has none.",
+  },
 };
 
 export function identityRepair({ trial, last }: Seen): Repair | undefined {
