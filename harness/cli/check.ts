@@ -1,10 +1,11 @@
 /** `idemproof check <history.ndjson>`: judges a stored history again, with the invariants of this version. */
 
-import { dirname, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { Command } from "commander";
 import { knownFiles, withKnown } from "../api/failures/known-reports.ts";
 import { ownCommand } from "../api/own-command.ts";
 import { acceptRepeats, withAccepted } from "../api/reports/accept-repeats.ts";
+import { readReport } from "../api/reports/report-file.ts";
 import { reportOf } from "../api/reports/run-report.ts";
 import { historyAt, partsBeside, saveStoredWhole, storedWhole } from "../api/stored-parts.ts";
 import { type StoredRun, storedRun } from "../api/stored-run.ts";
@@ -15,6 +16,7 @@ import { collect } from "../api/terminal/repeatable-options.ts";
 import { escaped } from "../core/escaped.ts";
 import { exitCodeOf } from "../core/exit.ts";
 import { shellWord } from "../core/shell-word.ts";
+import { numberedFindings } from "../report/numbered.ts";
 import type { Report } from "../report/report.ts";
 import { resultOf } from "../report/reporters/failures/known-text.ts";
 import { folderPath } from "./options/options.ts";
@@ -69,7 +71,7 @@ async function check(given: string, options: Options): Promise<void> {
   const path = historyAt(given);
   const { report: found, judgement } = await read(path, progress).finally(progress.end);
   const report = await compared({ report: found, judgement });
-  const notice = await otherPartsNotice(path);
+  const notice = (await otherPartsNotice(path)) ?? (directory === null ? await numbersNotice(report, path) : null);
   const saving = directory === null ? seeSignals() : writeReports(report, judgement, directory, path);
   // Prints the result even if saving the reports fails, for example on a full disk.
   const exitCode = await saving.then(() => exitCodeOf(resultOf(report)), reportFailure);
@@ -96,6 +98,15 @@ async function withKnownOfTarget({ report, judgement }: StoredRun, paths: Option
   const known = await knownFiles(paths, await targetOfReport(report));
   const hasRoutes = judgement?.history.run?.groupKinds?.includes("journey");
   return withKnown(judgement && known && hasRoutes ? reportOf(judgement, known) : report, known);
+}
+
+/** `accept` reads the saved report. Its numbers differ from today's if a failure has become known since. */
+async function numbersNotice(report: Report, history: string): Promise<string | null> {
+  const path = join(dirname(history), "report.json");
+  const saved = await readReport(path).catch(() => report);
+  const [now, then] = [numberedFindings(report).length, numberedFindings(saved).length];
+  if (now === 0 || now === then) return null;
+  return escaped(`note: the run had other numbers. To list them: ${ownCommand("accept")} --report ${shellWord(path)}`);
 }
 
 async function otherPartsNotice(history: string): Promise<string | null> {

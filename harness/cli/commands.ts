@@ -75,6 +75,13 @@ export const COMMANDS: readonly ListedCommand[] = [
     load: async () => withVerbose((await import("./again.ts")).againCommand()),
   },
   {
+    name: "accept",
+    group: "Work on a failure",
+    usage: "[options] [words...]",
+    description: "answer a question of the last run, or accept one of its failures",
+    load: async () => (await import("./accept.ts")).acceptCommand(),
+  },
+  {
     name: "known",
     group: "Work on a failure",
     usage: "[options] [reports...]",

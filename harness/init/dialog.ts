@@ -115,6 +115,11 @@ export class Dialog implements Disposable {
     return this.confirm(question);
   }
 
+  /** Returns undefined if the user types nothing. */
+  optional<Value>(question: string, read: (response: string) => Value): Promise<Value | undefined> {
+    return this.#ask(`${question} [skip]`, undefined, read);
+  }
+
   text(question: string, proposed: string): Promise<string> {
     return this.#ask(`${question} [${proposed}]`, proposed, (response) => response);
   }

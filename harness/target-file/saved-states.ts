@@ -79,6 +79,14 @@ export function withStates(
   const isLost = seen.some(({ hasLostGuard }) => hasLostGuard);
   const wanted = new Map<string, readonly SavedState[]>(isComplete && !isLost ? [] : Object.entries(saved));
   for (const { object, states, hasLostGuard } of seen) if (!hasLostGuard) wanted.set(object, states.map(stateToSave));
+  return withSavedStates(text, saved, wanted);
+}
+
+export function withSavedStates(
+  text: string,
+  saved: Readonly<SavedStates>,
+  wanted: ReadonlyMap<string, readonly SavedState[]>,
+): string {
   if (blockOf([...wanted]) === blockOf(Object.entries(saved))) return text;
   const plain = withoutHiddenMarks(text).replace(/\r\n?/g, "\n");
   const { contents } = parseDocument(plain);

@@ -13,19 +13,20 @@ import { otherRoutesOf } from "../../report/reporters/failures/advice-lines.ts";
 import { type ToldCause, toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import { isUnchanged } from "../../report/reporters/selection-lines.ts";
 import { updatedKnown } from "../../report/updated-known.ts";
-import { withKnownKey } from "../../target-file/known-key.ts";
+import { withSetting } from "../../target-file/edit-setting.ts";
 import { ownCommand } from "../own-command.ts";
 import { shownPath } from "../reports/shown-path.ts";
 import { type FoundTarget, targetOfReport } from "../target/target-of-report.ts";
 import { knownFiles, knownPathsOf } from "./known-reports.ts";
 
-const FILE_NAME = "known.json";
+export const KNOWN_FILE = "known.json";
+export const KNOWN_KEY_COMMENT = "accepted failures; only new ones fail a run";
 
 /** Resolves to lines that say what changed. If `known` lists several files, writes the first. */
 export async function saveKnown(reports: readonly Report[]): Promise<readonly string[]> {
   if (reports.every(isUnchanged)) return ["--since selected no route in that run, so nothing was saved"];
   const target = await targetOf(reports);
-  const [path = shownPath(join(target.directory, FILE_NAME)), ...further] = knownPathsOf(target);
+  const [path = shownPath(join(target.directory, KNOWN_FILE)), ...further] = knownPathsOf(target);
   const [old] = (existsSync(path) && (await knownFiles([path]))) || [];
   const others = (await knownFiles(further)) ?? [];
   const { file, fixed, untested } = updatedKnown(old, reports, others);
@@ -56,7 +57,7 @@ async function targetOf(reports: readonly Report[]): Promise<FoundTarget> {
   const found = await Promise.all(reports.map(targetOfReport));
   const [first] = found;
   if (first && found.every((one) => one?.directory === first.directory)) return first;
-  const other = `Or use \`${ownCommand("known")} <report.json> > ${FILE_NAME}\`, and then \`--known ${FILE_NAME}\``;
+  const other = `Or use \`${ownCommand("known")} <report.json> > ${KNOWN_FILE}\`, and then \`--known ${KNOWN_FILE}\``;
   const names = [...new Set(reports.map(({ target }) => target))].join(", ");
   throw new Failure(
     "usage",
@@ -65,14 +66,14 @@ async function targetOf(reports: readonly Report[]): Promise<FoundTarget> {
 }
 
 async function addKey({ path }: FoundTarget): Promise<string> {
-  const bytes = withKnownKey(await readFile(path), FILE_NAME);
+  const bytes = withSetting(await readFile(path), `known: ${KNOWN_FILE}`, KNOWN_KEY_COMMENT);
   if (bytes === undefined)
     throw new Failure(
       "usage",
-      `${path}: wrote ${FILE_NAME}, but cannot edit this file. Add \`known: ${FILE_NAME}\` to it`,
+      `${path}: wrote ${KNOWN_FILE}, but cannot edit this file. Add \`known: ${KNOWN_FILE}\` to it`,
     );
   await write(path, bytes);
-  return `added \`known: ${FILE_NAME}\` to ${path}. Commit both files`;
+  return `added \`known: ${KNOWN_FILE}\` to ${path}. Commit both files`;
 }
 
 async function write(path: string, content: string | Buffer): Promise<void> {

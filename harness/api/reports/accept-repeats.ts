@@ -14,7 +14,7 @@ import { extended } from "../../model/run/extended.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { isRouteGroup, type RouteGroup } from "../../model/run/route-group.ts";
 import { plainRoute, snapshotNameOf, valueFor } from "../../model/target/journeys.ts";
-import { keysIn } from "../../target-file/known-key.ts";
+import { keysIn } from "../../target-file/edit-setting.ts";
 import { parseSnapshot, snapshotTextAt } from "../../target-file/route-snapshot.ts";
 import { textIn } from "../../target-file/text/file-text.ts";
 import { updatedSnapshot } from "../../target-file/updated-snapshot.ts";
@@ -74,7 +74,7 @@ function isAsked(groups: readonly RouteGroup[]): boolean {
  * Finds the path of a journey's snapshot file. The path in the target file takes priority, because the run's history
  * has the path only if the snapshot file already existed during the run.
  */
-async function snapshotPathOf({ path, directory }: FoundTarget, { facts: { journey, snapshot } }: RouteGroup) {
+export async function snapshotPathOf({ path, directory }: FoundTarget, { facts: { journey, snapshot } }: RouteGroup) {
   const keys = keysIn(await textIn(path));
   const settings = isMap(keys["journeys"]) && keys["journeys"][journey];
   const given = keys[`journeys.${journey}.snapshot`] ?? (isMap(settings) && settings["snapshot"]);
@@ -116,7 +116,7 @@ async function acceptIn(path: string, groups: Ways, which: "plain" | "all"): Pro
   };
 }
 
-function readSnapshot(path: string): string | undefined {
+export function readSnapshot(path: string): string | undefined {
   try {
     const text = snapshotTextAt(path);
     const [problem] = parseSnapshot(text ?? "").problems;

@@ -1,12 +1,14 @@
 /** Reads the report.json of an earlier run, and finds a violation in it. */
 
 import { readFile, stat } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
 import { z } from "zod";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { isMap, parseJson } from "../../core/json.ts";
 import { warn } from "../../core/warning.ts";
 import { type KnownFile, knownFileSchema } from "../../report/known-file.ts";
 import { upToDate } from "../../report/older-report.ts";
+import { joinedReport } from "../../report/parts/join-reports.ts";
 import { type Report, type ReportedViolation, reportSchema } from "../../report/report.ts";
 import { editedJson } from "../../target-file/text/json-file.ts";
 import { hiddenCharactersIn } from "./hidden-characters.ts";
@@ -25,9 +27,22 @@ export async function readReport(path: string): Promise<Report> {
   return reportIn(path, jsonIn(path, await textOf(path)));
 }
 
+/** Joins the reports of all parts, as the run has printed them. */
+export async function readWholeReport(path: string): Promise<Report> {
+  const first = await readReport(path);
+  const parts = (first.whole?.parts ?? []).map(async ({ name, folder, result }) => {
+    const report = result === "untested" ? undefined : await readReport(join(dirname(path), folder, basename(path)));
+    return { name, folder, report };
+  });
+  return parts.length === 0 ? first : joinedReport(await Promise.all(parts), "");
+}
+
 /** Reads a file for `--known`, which is a report.json or a known.json. */
 export async function readKnown(path: string): Promise<Report | KnownFile> {
-  const text = await textOf(path);
+  return knownIn(path, await textOf(path));
+}
+
+export function knownIn(path: string, text: string): Report | KnownFile {
   const value = parseJson(text);
   const has = (key: string): boolean => (isMap(value) ? key in value : new RegExp(`"${key}"\\s*:`).test(text));
   if (!has("failures") && !FENCE.test(text)) {

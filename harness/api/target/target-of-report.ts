@@ -4,7 +4,7 @@ import { dirname, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { targetSchema } from "../../model/target/target.ts";
 import type { Report } from "../../report/report.ts";
-import { keysIn } from "../../target-file/known-key.ts";
+import { keysIn } from "../../target-file/edit-setting.ts";
 import { PARTS } from "../../target-file/parts.ts";
 import { fileAt, textIn } from "../../target-file/text/file-text.ts";
 import type { KnowingTarget } from "../failures/known-reports.ts";

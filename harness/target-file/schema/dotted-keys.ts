@@ -4,7 +4,7 @@
  */
 import { isMap } from "../../core/json.ts";
 
-export const DOTTED_ROOTS = ["tables", "contract", "related", "journeys", "dependencies"];
+export const DOTTED_ROOTS = ["tables", "contract", "related", "journeys", "dependencies", "work"];
 const DOTTED = new RegExp(String.raw`^(${DOTTED_ROOTS.join("|")})(\.\w[\w-]*)+$`);
 /** Matches the key of the user's decision for one route, as in `journeys.smoke.routes.POST /v1.2/orders: once`. */
 export const ROUTE_KEY = /^journeys\.(.+?)\.routes\.(.+)$/;
@@ -29,7 +29,7 @@ export function isDottedKey(key: string): boolean {
   return [DOTTED, ROUTE_KEY, ROUTE_SETTING_KEY, RESPONSE_KEY, CODE_KEY].some((form) => form.test(key));
 }
 
-function pathOf(key: string): readonly string[] {
+export function pathOf(key: string): readonly string[] {
   const [, block] = CODE_KEY.exec(key) ?? [];
   if (block) return ["untestedCode", block];
   const [, dependency, call] = RESPONSE_KEY.exec(key) ?? [];

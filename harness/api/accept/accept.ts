@@ -1,0 +1,90 @@
+/** Writes the user's answers to the findings of a run into the target file, its snapshot, or its known failures. */
+
+import { existsSync } from "node:fs";
+import { readFile, writeFile } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { Failure, messageOf } from "../../core/fail.ts";
+import type { Answer, NumberedFinding } from "../../report/numbered.ts";
+import { reportsIn } from "../../report/parts/report-parts.ts";
+import type { Report } from "../../report/report.ts";
+import { withComment, withSetting } from "../../target-file/edit-setting.ts";
+import { knownPathsOf } from "../failures/known-reports.ts";
+import { KNOWN_FILE, KNOWN_KEY_COMMENT } from "../failures/save-known.ts";
+import { readSnapshot, snapshotPathOf } from "../reports/accept-repeats.ts";
+import { decoded } from "../reports/report-file.ts";
+import { routeGroupsOf } from "../reports/save-snapshots.ts";
+import { shownPath } from "../reports/shown-path.ts";
+import { storedRun } from "../stored-run.ts";
+import { type FoundTarget, targetOfReport } from "../target/target-of-report.ts";
+import { withKnownFailure } from "./known-failure.ts";
+import { withTodaysBehaviour } from "./todays-behaviour.ts";
+
+export interface Decision {
+  readonly finding: NumberedFinding;
+  readonly answer: Answer;
+  readonly reason?: string | undefined;
+}
+
+export interface Change {
+  readonly path: string;
+  readonly removed: readonly string[];
+  readonly added: readonly string[];
+}
+
+/** The new content of each file. Nothing is written until every decision has found its place. */
+type Drafts = Map<string, Buffer>;
+
+/** `path` is that of `report`, whose history lies beside it. */
+export async function accept(report: Report, path: string, decisions: readonly Decision[]): Promise<readonly Change[]> {
+  const target = await targetOfReport(reportsIn(report)[0] ?? report);
+  if (target === undefined)
+    throw new Failure(
+      "usage",
+      `found no target file for ${report.target}, so nothing was accepted. Run this command in the folder in which the run was started`,
+    );
+  const drafts: Drafts = new Map();
+  const folder = report.whole?.parts.find(({ name }) => name === "journeys")?.folder ?? "";
+  const needsHistory = decisions.some(({ answer }) => answer.line === undefined && answer.word !== "known");
+  const { judgement } = needsHistory ? await storedRun(join(dirname(path), folder, "history.ndjson")) : {};
+  for (const { finding, answer, reason } of decisions) {
+    if (answer.line !== undefined) await addSetting(drafts, target, answer.line, reason);
+    else if (answer.word === "known" && "failure" in finding) {
+      const [file = join(target.directory, KNOWN_FILE)] = knownPathsOf(target);
+      const text = withKnownFailure(file, await textOf(drafts, file), report, finding.failure, reason);
+      drafts.set(file, Buffer.from(text));
+      if (target.file.known === undefined) await addSetting(drafts, target, `known: ${KNOWN_FILE}`, KNOWN_KEY_COMMENT);
+    } else {
+      const groups = judgement ? routeGroupsOf(judgement) : [];
+      for (const group of groups.filter(({ facts }) => facts.route === answer.subject)) {
+        const file = await snapshotPathOf(target, group);
+        const old = drafts.get(file)?.toString() ?? readSnapshot(file);
+        const own = groups.filter(({ facts }) => facts.journey === group.facts.journey);
+        const text = withTodaysBehaviour(old, own, answer);
+        drafts.set(file, Buffer.from(withComment(old ?? "", text, reason)));
+      }
+    }
+  }
+  return (await Promise.all([...drafts].map(([file, bytes]) => write(file, bytes)))).flat();
+}
+
+async function addSetting(drafts: Drafts, { path }: FoundTarget, line: string, comment?: string): Promise<void> {
+  const bytes = withSetting(drafts.get(path) ?? (await readFile(path)), line, comment);
+  if (bytes === undefined) throw new Failure("usage", `${path}: cannot edit this file safely. Add \`${line}\` to it`);
+  drafts.set(path, bytes);
+}
+
+async function textOf(drafts: Drafts, path: string): Promise<string | undefined> {
+  const bytes = drafts.get(path) ?? (existsSync(path) ? await readFile(path) : undefined);
+  return bytes && decoded(bytes);
+}
+
+async function write(path: string, bytes: Buffer): Promise<Change | []> {
+  const linesOf = (text = ""): readonly string[] => text.split(/[\r\n]+/).map((line) => line.replace(/,$/, ""));
+  const [before, after] = [linesOf(await textOf(new Map(), path)), linesOf(decoded(bytes))];
+  const [removed, added] = [before.filter((one) => !after.includes(one)), after.filter((one) => !before.includes(one))];
+  if (added.length + removed.length === 0) return [];
+  await writeFile(path, bytes).catch((error: unknown) => {
+    throw new Failure("usage", `${path}: the file cannot be written (${messageOf(error)})`, { cause: error });
+  });
+  return { path: shownPath(path), removed, added };
+}

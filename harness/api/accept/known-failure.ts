@@ -1,0 +1,26 @@
+/** Adds one failure to a file of known failures. Unlike `known --save`, it accepts nothing else of the run. */
+
+import { withCommentsOf } from "../../core/json-comments.ts";
+import { knownFileOf } from "../../report/known.ts";
+import { type KnownFile, knownFileText } from "../../report/known-file.ts";
+import { reportsIn } from "../../report/parts/report-parts.ts";
+import type { Report } from "../../report/report.ts";
+import type { ToldCause } from "../../report/reporters/failures/told-causes.ts";
+import { knownIn } from "../reports/report-file.ts";
+
+/** `text` is the content of the file at `path`, if that exists. The note leads the line, for those who review it. */
+export function withKnownFailure(
+  path: string,
+  text: string | undefined,
+  report: Report,
+  { id, title }: ToldCause,
+  note = title,
+): string {
+  const { failures: all, tried, routes, checked } = knownFileOf(reportsIn(report));
+  const failures = all.filter(({ finding }) => finding === id).map((one) => ({ note, ...one }));
+  const ofFailures = <Value>(byRoute: Record<string, Value> = {}) =>
+    Object.fromEntries(Object.entries(byRoute).filter(([route]) => failures.some((one) => one.operation === route)));
+  const added: KnownFile = { format: 1, failures, tried: ofFailures(tried), routes: ofFailures(routes), checked };
+  if (text === undefined) return knownFileText(knownFileOf([added]));
+  return withCommentsOf(text, knownFileText(knownFileOf([knownIn(path, text), added])));
+}

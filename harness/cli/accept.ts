@@ -1,0 +1,129 @@
+/** `idemproof accept [numbers...] [answer]`: answers the numbered failures and questions of the last run. */
+
+import { existsSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { Command } from "commander";
+import { accept, type Change, type Decision } from "../api/accept/accept.ts";
+import { ownCommand } from "../api/own-command.ts";
+import { readWholeReport } from "../api/reports/report-file.ts";
+import { collect } from "../api/terminal/repeatable-options.ts";
+import { escaped } from "../core/escaped.ts";
+import { Failure } from "../core/fail.ts";
+import { truncated } from "../core/truncated.ts";
+import { Dialog } from "../init/dialog.ts";
+import { plainAnswerOf, scopeOf } from "../model/target/route-answer.ts";
+import { type Answer, type NumberedFinding, numberedFindings } from "../report/numbered.ts";
+import { findingOf } from "../report/reporters/findings.ts";
+import { ROUTE_KEY } from "../target-file/schema/dotted-keys.ts";
+import { LATEST_REPORT } from "./known.ts";
+
+interface Options {
+  readonly reason?: string;
+  readonly only?: readonly string[];
+  readonly report?: string;
+}
+
+/** A known failure has a line of several hundred characters. */
+const LINE_MAX = 160;
+
+export function acceptCommand(): Command {
+  return new Command("accept")
+    .argument(
+      "[words...]",
+      "the numbers of findings, and then their answer. Without them, it lists the findings, and asks on a terminal",
+    )
+    .option("--reason <text>", "why you accept it, for those who review the change")
+    .option("--only <name>", "answer for only this route or table of a question (repeatable)", collect)
+    .option("--report <path>", `the report that has the findings (default: ${LATEST_REPORT})`)
+    .action(acceptFindings);
+}
+
+async function acceptFindings(words: readonly string[], options: Options): Promise<void> {
+  const { report: given = LATEST_REPORT } = options;
+  const path = existsSync(given) && statSync(given).isDirectory() ? join(given, "report.json") : given;
+  if (!existsSync(path))
+    throw new Failure("usage", `${path}: found no such file. Run your target first, or add --report`);
+  const report = await readWholeReport(path);
+  const all = numberedFindings(report);
+  if (all.length === 0) throw new Failure("usage", `${path}: found no new failure and no question to accept`);
+  const [, numbers = "", word = ""] = /^((?:#?\d+(?:[\s,]+|$))*)(.*)$/s.exec(words.join(" ").trim()) ?? [];
+  using dialog = new Dialog(false);
+  const named = [...new Set(numbers.match(/\d+/g))].map((number) => all[Number(number) - 1]);
+  if (words.length === 0 && !dialog.isAsking) return print(listOf(all));
+  if (named.includes(undefined) || (named.length === 0 && word))
+    throw usage(`found ${words.join(" ")}, expected numbers from this list, and then an answer`, all);
+  const decisions: Decision[] = [];
+  for (const finding of named.length > 0 ? named.filter((one) => one !== undefined) : all)
+    decisions.push(...(await decisionsOn(finding, word, options, dialog)));
+  const changes = await accept(report, path, decisions);
+  const answered = new Set(decisions.map(({ finding, answer }) => `${answer.word}: ${titleOf(finding)}`));
+  const last = changes.length > 0 ? "Review and commit the change. The next run uses it." : "No file has changed.";
+  print([...answered, ...changes.flatMap(changeLines), "", last]);
+}
+
+function print(lines: readonly string[]): void {
+  for (const line of lines) process.stdout.write(`${escaped(line)}\n`);
+}
+
+async function decisionsOn(finding: NumberedFinding, word: string, { only, reason }: Options, dialog: Dialog) {
+  const subjects = [...new Set(finding.allAnswers.map(({ subject }) => subject))];
+  const unknown = only?.find((name) => !subjects.includes(name));
+  if (unknown !== undefined)
+    throw new Failure("usage", `--only: found ${unknown}, expected one of: ${subjects.join(", ")}`);
+  if (subjects.length === 0)
+    throw usage(`no setting answers ${finding.number}. Its text says what to change`, [finding]);
+  const decisions: Decision[] = [];
+  const asks = word === "" && dialog.isAsking;
+  if (asks) process.stderr.write(`\n${escaped(titleOf(finding))}\n`);
+  for (const subject of only ?? subjects) {
+    const answers = finding.allAnswers.filter((one) => one.subject === subject);
+    const [first] = answers;
+    if (asks) for (const line of answerLines(answers)) process.stderr.write(`${escaped(line)}\n`);
+    const usual = first && (answers.length === 1 || first.word === "known") ? first.word : "";
+    const answer = asks
+      ? await dialog.optional(`Your answer for ${subject}?`, (typed) => answerFor(typed, answers, finding))
+      : answerFor(word || usual, answers, finding);
+    const why = answer && asks && reason === undefined ? await dialog.optional("Why?", String) : reason;
+    if (answer) decisions.push({ finding, answer, reason: why });
+  }
+  return decisions;
+}
+
+/** A question about a route also takes the answers that it does not list, such as `once per :id`. */
+function answerFor(typed: string, answers: readonly Answer[], finding: NumberedFinding): Answer {
+  const listed = answers.find(({ word }) => word.toLowerCase() === typed.toLowerCase().replaceAll(" ", "-"));
+  if (listed) return listed;
+  const ofRoute = answers.find(({ line = "" }) => ROUTE_KEY.test(line.replace(/^"/, "")));
+  if (ofRoute?.line && (scopeOf(typed) ?? plainAnswerOf(typed)))
+    return { ...ofRoute, word: typed, line: ofRoute.line.replace(/: (?!.*: ).*/, () => `: ${JSON.stringify(typed)}`) };
+  const isOfOthers = finding.answers.some(({ word }) => word === typed);
+  const fact = isOfOthers ? `${typed} does not fit ${answers[0]?.subject}. Name the others with --only` : undefined;
+  throw usage(fact ?? `found ${typed || "no answer"}, expected one of these answers`, [finding]);
+}
+
+function usage(problem: string, findings: readonly NumberedFinding[]): Failure {
+  return new Failure("usage", [problem, ...listOf(findings)].map(escaped).join("\n"));
+}
+
+function listOf(findings: readonly NumberedFinding[]): readonly string[] {
+  const lines = findings.flatMap((one) => [titleOf(one), ...answerLines(one.answers)]);
+  const [{ number, answers: [first] = [] } = {}] = findings;
+  const example = first ? [`For example: ${ownCommand("accept")} ${number} ${first.word}`] : [];
+  return [...lines, ...example];
+}
+
+function titleOf(finding: NumberedFinding): string {
+  return `${finding.number}. ${"failure" in finding ? findingOf(finding.failure).headline : finding.question.message}`;
+}
+
+function answerLines(answers: readonly Answer[]): readonly string[] {
+  const width = Math.max(...answers.map(({ word }) => word.length));
+  return answers.map(({ word, when }) => `   ${word.padEnd(width)}  ${when}`);
+}
+
+function changeLines({ path, removed, added }: Change): readonly string[] {
+  const lines = [...removed.map((line) => `- ${line}`), ...added.map((line) => `+ ${line}`)];
+  // The other lines of a file of known failures only say what was tested.
+  const entries = lines.filter((line) => line.includes('"invariant":'));
+  return ["", path, ...(entries.length > 0 ? entries : lines).map((line) => truncated(line, LINE_MAX))];
+}

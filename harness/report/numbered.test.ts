@@ -1,0 +1,40 @@
+import { expect, test } from "vitest";
+import { acceptCommandOf, numberedFindings } from "./numbered.ts";
+import type { Report } from "./report.ts";
+
+const asking = (name: string, ...lines: string[]) => ({
+  name,
+  harms: ["twice"],
+  message: name,
+  choices: lines.map((line, at) => ({ when: `if ${at}`, line })),
+});
+const reportWith = (fields: object) => ({ invariants: [], ...fields }) as unknown as Report;
+
+test.each([
+  ["count ignore", "tables.count: [a]", 'tables.ignore: ["b: [c]"]'],
+  ["once once-per-key", "journeys.a.routes.POST /b: once", '"journeys.a.routes.POST /b:c": once per key'],
+  ["once a", "journeys.a.routes.POST /b: once", "journeys.a.routes.POST /b: once per user, code"],
+  ["atMostOnce no-atMostOnce", "dependencies.a.atMostOnce: true", "dependencies: { a: { atMostOnce: false } }"],
+  ["a b", "work: { comesBackMs: 60000 }", "work: { comesBackMs: 0 }"],
+  ["a b", 'dependencies.a.safe: ["POST /b"]', "dependencies.a.safe: []"],
+])("a question takes the answers %s", (words, ...lines) => {
+  const [finding] = numberedFindings(reportWith({ weakEvidence: [asking("a", ...lines)] }));
+  expect(finding?.answers.map(({ word }) => word).join(" ")).toBe(words);
+});
+
+test("a question about several tables has one number, and a line for each table", () => {
+  const joins = [asking("a", "tables.ignore: [a]"), asking("b", "tables.ignore: [b]")];
+  const warning = { message: "not a question", choices: [] };
+  const all = numberedFindings(reportWith({ weakEvidence: [warning, { ...joins[0], joins }] }));
+  expect(all).toMatchObject([
+    { number: 1, answers: [{ word: "ignore" }], allAnswers: [{ subject: "a" }, { subject: "b" }] },
+  ]);
+});
+
+test.each([
+  ["reports/latest/report.json", "npx idemproof accept 2 once"],
+  ["'my reports/report.json'", "npx idemproof accept 2 once --report 'my reports/report.json'"],
+])("the command finds the report %s", (path, command) => {
+  const recipe = { source: { kind: "file" }, command: `npx idemproof replay ${path}` };
+  expect(acceptCommandOf(reportWith({ recipe }), 2, "once")).toBe(command);
+});
