@@ -47,6 +47,10 @@ const GAME = [
   sent("POST /game/ClaimDailyLoginReward", "update players gold"),
   sent("POST /game/BuyVIPPass", "update players vip"),
 ];
+const SCRIPT = [
+  sent("POST /index.php?route=wallet/deposit", "select sessions, insert deposits, update wallets"),
+  sent("POST /index.php?route=order/refund", "select sessions, insert refunds, update wallets"),
+];
 const PAGES = [
   sent('POST /graphql {"query":"mutation{pages{create(path:1){id}}}"}', "insert pages"),
   sent('POST /graphql {"query":"mutation($id:Int){pages{gone:delete(id:$id){id}}}"}', "delete pages"),
@@ -55,6 +59,28 @@ const PAGES = [
 test.each([
   ["POST /graphql pages create, POST /graphql pages delete", PAGES],
   ["POST /json save, POST /json void, GET /json next", FUNCTIONS],
+  ["POST /index.php wallet/deposit, POST /index.php order/refund", SCRIPT],
+  ["POST /a up, POST /a down", [sent("POST /a?p=up", "update sums plus"), sent("POST /a?p=down", "update sums minus")]],
+  ["POST /a /add, POST /a /pay", [sent("POST /a?/add", "insert items"), sent("POST /a?/pay", "update items")]],
+  [
+    "POST /a add, POST /a pay|now, POST /a view",
+    [
+      sent("POST /a?r=add", "insert items"),
+      sent("POST /a?r=pay%7Cnow", "update items"),
+      sent("POST /a?r=view", "insert visits", { had: ["view"] }),
+    ],
+  ],
+  [
+    "POST /a order, POST /a paid",
+    [sent("POST /a?r=order", "insert orders"), sent('POST /a?r=paid {"event_id":"e1"}', "update orders")],
+  ],
+  [
+    "POST /a deposit, POST /a refund",
+    [
+      sent('POST /a {"page":"deposit"}', "select sessions, insert deposits, update wallets plus"),
+      sent('POST /a {"page":"refund"}', "select sessions, insert refunds, update wallets back"),
+    ],
+  ],
   ["POST /game/ClaimDailyLoginReward, POST /game/BuyVIPPass", GAME],
   [
     "POST /a pay, POST /a ship",
@@ -99,6 +125,15 @@ test.each([
       sent("POST /a?action=down", "update votes", { stores: ["down"] }),
     ],
   ],
+  ["an option", [sent("POST /a?mail=no", "insert cars"), sent("POST /a?mail=yes", "insert cars, insert mails")]],
+  [
+    "a stored value in the query",
+    [
+      sent("POST /a?lang=en", "insert users", { stores: ["en"] }),
+      sent("POST /a?lang=de", "update users", { stores: ["de"] }),
+    ],
+  ],
+  ["the topic of an event", [sent("POST /ipn?topic=pay", "insert pays"), sent("POST /ipn?topic=plan", "insert plans")]],
   ["equal work", [SAVE, sent("POST /json?func=store", "insert invoices")]],
   ["a refusal", [SAVE, sent("POST /json?func=nope", "select users", { status: 404 })]],
   ["an order of rows", [sent("GET /a?sort=name", "select cars name"), sent("GET /a?sort=age", "select cars age")]],
@@ -118,6 +153,18 @@ test("a route keeps the name that a snapshot, an answer, or a known failure has"
   expect(routesOf(GAME, { routes: { "POST /game/{name}": "once" } })).toBe("POST /game/:id");
   expect(routesOf(PAGES, { routes: { "POST /graphql pages": "once" } })).toBe("POST /graphql pages");
   expect(routesOf([SAVE], { saved: { "post /json save": [] } })).toBe("POST /json save");
+});
+
+test("`allowed` covers only the handler that its question showed, and `once` covers all", () => {
+  const merged = "POST /index.php";
+  const [deposit, refund] = [`${merged} wallet/deposit`, `${merged} order/refund`];
+  const withAnswers = (routes: object, failingRoutes: string[] = []) =>
+    routesOf(SCRIPT, { routes: { ...routes }, failingRoutes });
+  expect(withAnswers({ [merged]: "once" })).toBe(merged);
+  expect(withAnswers({ [merged]: "allowed" })).toBe(`${merged}, ${refund}`);
+  expect(withAnswers({ [merged]: "allowed", [refund]: "once" })).toBe(`${merged}, ${refund}`);
+  expect(withAnswers({ [deposit]: "allowed" })).toBe(`${deposit}, ${refund}`);
+  expect(withAnswers({ [merged]: "allowed" }, [merged])).toBe(merged);
 });
 
 test("a suite keeps requests of each handler, although they write the same table", () => {

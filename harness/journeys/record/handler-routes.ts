@@ -32,14 +32,23 @@ interface Use extends Selector {
 
 interface Work {
   readonly statements: readonly string[];
+  /** The statements and calls that write. `written` has their tables and routes. */
+  readonly writes: readonly string[];
   readonly written: readonly string[];
   readonly touched: readonly string[];
 }
 
-/** Returns the route name of each request. Routes in `kept`, which the user's files name, are never split. */
-export function handlerRoutesOf(all: readonly RoutedRequest[], kept: readonly string[]): readonly string[] {
+/** The routes that the user's files name, in the form of `plainRoute`. */
+interface SavedNames {
+  /** These routes are never split. */
+  readonly kept: readonly string[];
+  /** The routes with the answer `allowed`. Its question showed one handler, so only the first that writes keeps the name. */
+  readonly allowed: readonly string[];
+}
+
+/** Returns the route name of each request. */
+export function handlerRoutesOf(all: readonly RoutedRequest[], names: SavedNames): readonly string[] {
   const routes = new Map(all.map((one) => [one, one.route]));
-  const names = kept.map(plainRoute);
   const selectors = all.flatMap((exchange) => possibleSelectorsOf(exchange).map((one) => ({ ...one, exchange })));
   const inOrder = selectors.toSorted((one, other) => rankOf(one) - rankOf(other));
   for (const ofSlot of grouped(inOrder, ({ slot }) => slot).values()) {
@@ -54,24 +63,29 @@ function possibleSelectorsOf(exchange: RoutedRequest): readonly Selector[] {
   const { request, route, pathTokens } = exchange;
   const [, path = "", operation] = route.split(" ");
   if (operation !== undefined) return namespacedMutationIn(request);
-  // Do not split a webhook route by event type.
-  // Events of all types share one set of ids, and the trials that change their order of arrival need them in one route.
-  const isEvent = EVENT_ROUTE.test(route) || onceEvidenceOf(exchange, route).onceBy === "event";
-  const query = new URLSearchParams(request.path.split("?")[1]);
-  return selectorsIn(request).filter(({ slot, word, hint }) => {
-    if (typeof slot === "string") return !isEvent || (hint === "slot" && query.has(slot.slice(1)));
+  const isOfEvent = isEvent(exchange);
+  return selectorsIn(request).filter(({ slot, word, hint, isInQuery }) => {
+    if (typeof slot === "string") return !isOfEvent || isInQuery;
     const isSecret = pathTokens.includes(word) || pathTokens.includes(encodeURI(word));
     return !isSecret && (hint !== undefined || path.split("/")[slot] === ":id");
   });
 }
 
 /**
+ * A webhook route is not split by event type.
+ * Events of all types share one set of ids, and the trials that change their order of arrival need them in one route.
+ */
+function isEvent(exchange: RoutedRequest): boolean {
+  return EVENT_ROUTE.test(exchange.route) || onceEvidenceOf(exchange, exchange.route).onceBy === "event";
+}
+
+/**
  * Ranks the parts of a request by how likely they select the handler: first path segments, then fields whose name or
- * value suggests a handler, then other fields.
+ * value suggests a handler, then the query, then other fields.
  * Without this order, the route could be named after a field that differs between the handlers only by chance.
  */
-function rankOf({ slot, hint }: Selector): number {
-  return typeof slot === "number" ? 0 : hint ? 1 : 2;
+function rankOf({ slot, hint, isInQuery }: Selector): number {
+  return typeof slot === "number" ? 0 : hint ? 1 : isInQuery ? 2 : 3;
 }
 
 function useOf(selector: Selector, exchange: RoutedRequest, merged: string): Use {
@@ -86,13 +100,19 @@ function useOf(selector: Selector, exchange: RoutedRequest, merged: string): Use
   return { ...selector, exchange, merged, split: withWord(word), choice };
 }
 
-function usesToSplit(uses: readonly Use[], kept: readonly string[]): readonly Use[] {
+function usesToSplit(uses: readonly Use[], { kept, allowed }: SavedNames): readonly Use[] {
   const open = uses.filter(({ word, merged, split }) => isName(word) && merged !== split);
-  const saved = open.filter(({ split }) => kept.some((name) => `${name} `.startsWith(`${plainRoute(split)} `)));
+  const names = [...kept, ...allowed];
+  const saved = open.filter(({ split }) => names.some((name) => `${name} `.startsWith(`${plainRoute(split)} `)));
   const isMerged = saved.length === 0 && open.some(({ merged }) => kept.includes(plainRoute(merged)));
   if (open.length === 0 || isMerged) return [];
   const accepted = uses.filter(({ exchange: { outcome } }) => outcome?.kind === "responded" && outcome.status < 400);
-  if (selectsHandlers(accepted)) return open.filter(({ word }) => accepted.some((one) => one.word === word));
+  const isAnswered = (use: Use): boolean =>
+    allowed.includes(plainRoute(use.merged)) &&
+    !saved.includes(use) &&
+    use.word === accepted.find((one) => one.merged === use.merged && workOf([one], []).written.length > 0)?.word;
+  if (selectsHandlers(accepted))
+    return open.filter((use) => accepted.some(({ word }) => word === use.word) && !isAnswered(use));
   // The requests seem to run the same handler, so split the route only where the user's files already use the split
   // name. Even then, a path segment must look like a handler's name (`hint`). Any other segment in an older file may be
   // an object's name, and `formerRoute` already matches such names.
@@ -100,31 +120,43 @@ function usesToSplit(uses: readonly Use[], kept: readonly string[]): readonly Us
 }
 
 /**
- * Whether words such as `save` and `load` in `/json?func=…` select different handlers.
- * The less the words look like function names, the more the statements and calls of their requests must differ.
+ * Whether words such as `save` and `load` in `/json?func=…` select different handlers. Without any help from a name,
+ * two of them must each have a write of their own. In a body or a path, they must also share no statement on the tables
+ * that they write, because two branches of one handler do.
  */
 function selectsHandlers(uses: readonly Use[]): boolean {
   const isUsualSlot = uses.every(({ hint }) => hint === "slot");
-  const byWord = [...grouped(uses, ({ word }) => word).values()];
-  if (byWord.length < 2 || !(isUsualSlot || uses.every(({ word }) => isName(word)))) return false;
+  const isInQuery = uses.every((one) => one.isInQuery);
+  if (!(isUsualSlot || isInQuery || uses.every(({ word }) => isName(word)))) return false;
+  const named = uses.filter(({ word }) => isUsualSlot || isName(word));
+  const byWord = [...grouped(named, ({ word }) => word).values()];
+  if (byWord.length < 2) return false;
   const words = isUsualSlot ? [] : byWord.map(([{ word }]) => word).sort((one, other) => other.length - one.length);
   const works = byWord.map((same) => workOf(same, words));
   const hasPair = (differs: (one: Work, other: Work) => boolean): boolean =>
     works.some((one) => works.some((other) => differs(one, other) && differs(other, one)));
-  const haveOwn = (part: keyof Work) => hasPair((one, other) => one[part].some((name) => !other[part].includes(name)));
-  const isStored = (when: "before" | "settled"): boolean =>
-    byWord.some(([{ word, exchange }]) => [word, word.toLowerCase()].some((one) => holds(exchange[when], `"${one}"`)));
+  const hasOwn = (part: keyof Work) => (one: Work, other: Work) =>
+    one[part].some((name) => !other[part].includes(name));
+  const storedCount = (when: "before" | "settled"): number =>
+    byWord.filter(([{ word, exchange }]) => [word, word.toLowerCase()].some((one) => holds(exchange[when], `"${one}"`)))
+      .length;
   const areAlike = new Set(works.map(({ statements }) => String(statements.toSorted()))).size === 1;
-  if (isUsualSlot) return !areAlike && (haveOwn("written") || !byWord.every(isData));
-  // If the database already held the word before the request, the word names a user or an object, not a handler.
-  if (!haveOwn("statements") || isStored("before")) return false;
+  const isNoData = (): boolean => hasPair(hasOwn("written")) || !byWord.every(isData);
+  if (isUsualSlot) return !areAlike && isNoData();
+  if (typeof uses[0]?.slot === "string" && uses.every(({ exchange }) => isEvent(exchange))) return false;
+  // If the database already held a word before its request, it names a user or an object, not a handler.
+  const isAddress = isInQuery && byWord.length - storedCount("before") > 1;
+  if (isAddress && hasPair(hasOwn("writes")) && isNoData()) return true;
+  if (!hasPair(hasOwn("statements")) || storedCount("before") > 0) return false;
   const areFunctions = byWord.filter(([{ hint }]) => hint).length > 1;
-  if (areFunctions && !isStored("settled")) return true;
+  if (areFunctions && storedCount("settled") === 0) return true;
   const isLog = (place: string): boolean =>
     areFunctions && works.length >= SHARING_MIN && works.every(({ written }) => written.includes(place));
   return hasPair((one, other) => {
-    const own = one.written.filter((place) => !isLog(place));
-    return own.length > 0 && own.every((place) => !other.touched.includes(place));
+    const places = one.written.filter((place) => !isLog(place));
+    const isShared = (text: string) =>
+      other.statements.includes(text) && places.some((at) => text.startsWith(`${at} `));
+    return places.some((place) => !other.touched.includes(place)) && !one.statements.some(isShared);
   });
 }
 
@@ -136,15 +168,20 @@ function isData(uses: readonly Use[]): boolean {
 /**
  * Lists the statements of the requests, and the tables that they use. It removes `words` from the names of both,
  * because a word may name a tenant. `acme.orders` and `globex.orders` must not look like the work of two handlers.
+ * The table `refunds` keeps its name beside the word `refund`.
  */
 function workOf(uses: readonly Use[], words: readonly string[]): Work {
   const steps = uses.flatMap(({ exchange }) => stepsOf(exchange));
-  const plain = (names: readonly string[]): readonly string[] =>
-    [...new Set(names)].map((name) =>
-      words.reduce((rest, word) => rest.replaceAll(word.toLowerCase(), ""), name.toLowerCase()),
+  const without = (name: string, word: string): string =>
+    [`${word}.`, `${word}_`, `${word}:`, `${word}/`, `${word}-`, `_${word}`, `:${word}`].reduce(
+      (rest, part) => rest.replaceAll(part.toLowerCase(), ""),
+      name,
     );
+  const plain = (names: readonly string[]): readonly string[] =>
+    [...new Set(names)].map((name) => words.reduce(without, name.toLowerCase()));
   return {
     statements: plain(steps.map(({ place, text }) => `${place} ${text}`)),
+    writes: plain(steps.flatMap(({ place, text, isWrite }) => (isWrite ? `${place} ${text}` : []))),
     written: plain(steps.flatMap(({ place, isWrite }) => (isWrite ? place : []))),
     touched: plain(steps.flatMap(({ place, tables }) => [place, ...tables])),
   };

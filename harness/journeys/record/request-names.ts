@@ -32,9 +32,14 @@ export function withNames<One extends Exchange & Pick<Exchanged, "outcome" | "st
   file: Settings,
 ): readonly (One & ReturnType<typeof namesOf>)[] {
   const named = all.map((one) => ({ ...one, ...namesOf(one, all, file) }));
-  const kept = routesIn(file);
-  const renamed = named.flatMap(({ route, formerRoute }) => (kept.includes(plainRoute(formerRoute)) ? route : []));
-  const routes = handlerRoutesOf(named, [...kept, ...renamed]);
+  const withRenamed = (names: readonly string[]): readonly string[] => [
+    ...names,
+    ...named.flatMap(({ route, formerRoute }) => (names.includes(plainRoute(formerRoute)) ? plainRoute(route) : [])),
+  ];
+  const answers = Object.entries(file.routes ?? {});
+  const allowed = answers.flatMap(([route, answer]) => (answer === "allowed" ? plainRoute(route) : []));
+  const kept = routesIn({ ...file, routes: Object.fromEntries(answers.filter(([, answer]) => answer !== "allowed")) });
+  const routes = handlerRoutesOf(named, { kept: withRenamed(kept), allowed: withRenamed(allowed) });
   return named.map((one, index) => {
     const route = routes[index] ?? one.route;
     return route === one.route ? one : { ...one, route, formerRoute: route, withItem: `${one.withItem} ${route}` };
