@@ -11,6 +11,8 @@ export interface TimedJob {
   readonly name: string;
   /** Some services start a job's schedule after a delay. This names the one-shot timer that causes that delay. */
   readonly startedBy?: string | undefined;
+  /** The interval of a plain timer or sleep. Undefined or 0 for other schedules. */
+  readonly everyMs?: number | undefined;
   /** True if the job cannot run twice at once, because only one process has its timer. */
   readonly isAlone?: boolean;
   /** True if at least one replica lacks the job's timer, for example because only a worker process has it. */
@@ -26,8 +28,8 @@ export interface JobOfStart {
   readonly statements: readonly string[];
   readonly tables: readonly string[];
   /**
-   * True if none of the `statements` has a range condition, such as `expires_at < now()`. They may then only fill a
-   * cache, and not be a job at all.
+   * True if the `statements` have no range condition, such as `expires_at < now()`, or if requests send them too. They
+   * may then only fill a cache or serve a request, and not be a job at all.
    */
   readonly isGuess: boolean;
   /** True if the job runs at the startup of the service's only replica, so that no request can run at the same time. */

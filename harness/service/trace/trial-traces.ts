@@ -112,7 +112,8 @@ export class TrialTraces implements Disposable {
     const { step } = heard;
     if (this.#isIdle && step.type === "statement" && usesData(step)) this.#polls.add(step.text);
     const play = this.#plays.get(this.#marker);
-    if (play?.number === this.#service.state.trialPlans.size) play.heard.add(heard);
+    const { trialPlans, isUntraced } = this.#service.state;
+    if (play?.number === trialPlans.size && !isUntraced) play.heard.add(heard);
   }
 
   #note(event: Event): void {

@@ -6,6 +6,7 @@ import type { TrialReview } from "../../../model/run/route-facts.ts";
 import { POLL_MS_MAX } from "../background/polls.ts";
 import type { Play } from "../play.ts";
 import { AGES_MS, type Ending, isWrong, patienceMsOf } from "./ending.ts";
+import { jobsOnRowsOf } from "./next-runs.ts";
 import { needsRetry, type Retries } from "./retrying.ts";
 import { settledReview } from "./settling.ts";
 
@@ -33,10 +34,10 @@ function mayAgeHelp({ trial: { plan } }: Play, review: TrialReview): boolean {
   return plan.kind === "fault" || (lacksWork && plan.kind !== "variation");
 }
 
-/** Whether anything would react to backdated timestamps: a poll, a client retry, or a job queue. */
+/** Whether anything would react to backdated timestamps: a poll, a timed job, a client retry, or a job queue. */
 async function isAgeNoticed({ play, scheduled }: Ending, retries: Retries): Promise<boolean> {
   const { polls, jobs } = play.target;
-  const hasPoll = polls.size > 0 || unobservedPollMsOf(play) > 0;
+  const hasPoll = polls.size > 0 || jobsOnRowsOf(play).length > 0 || unobservedPollMsOf(play) > 0;
   const hasRetry = play.open.length > 0 || scheduled !== undefined || retries.isRepeatBlocked;
   return hasPoll || hasRetry || jobs.areOpen();
 }

@@ -7,14 +7,15 @@ import type { TrialReview } from "../../../model/run/route-facts.ts";
 import { endAbandonedJobs } from "./abandoned-jobs.ts";
 import { ageStoredTimes } from "./ageing.ts";
 import type { Ending } from "./ending.ts";
+import { fireDueTimers, runRacedJobsAgain } from "./next-runs.ts";
 import { Retries } from "./retrying.ts";
 import { waitForLateWrite, waitInRealTime } from "./waiting.ts";
 
 export async function playToTheEnd(ending: Ending): Promise<TrialReview> {
   const retries = new Retries(ending);
-  const retried = await retries.atOnce();
+  const retried = await runRacedJobsAgain(ending, await retries.atOnce());
   const waited = await waitInRealTime(ending, retries, retried);
-  const aged = await ageStoredTimes(ending, retries, waited);
+  const aged = await fireDueTimers(ending, retries, await ageStoredTimes(ending, retries, waited));
   const ended = await endAbandonedJobs(ending, aged);
   return waitForLateWrite(ending, ended.level === "failure" ? ended : await retries.finalRepeat(ended));
 }

@@ -34,6 +34,8 @@ const KILLED: Outcome = { kind: "indeterminate", reason: "killed", detail: "its 
 
 export class JobClock {
   readonly starts: ExtraStarts;
+  /** The timers and commands that the recording has woken, by name, with the tables that they have used. */
+  readonly recurring = new Map<string, { readonly job: TimedJob; readonly tables: ReadonlySet<string> }>();
   readonly #running: () => RunningTarget;
   readonly #gate: Gate;
   readonly #polls: Polls;
@@ -79,10 +81,13 @@ export class JobClock {
   /** Runs a job that is not part of the trial's plan. */
   async runAside(job: TimedJob): Promise<void> {
     const exchange = this.exchange(job, 0, ASIDE_MS_MAX);
+    // The gap before this run must not be taken for the interval of a poll.
+    this.#polls.skipsSlowOnes = true;
     await this.#gate.asking(() => {
       exchange.release();
       return exchange.outcome;
     });
+    this.#polls.skipsSlowOnes = this.#held !== undefined;
   }
 
   /**

@@ -1,4 +1,4 @@
-/** Learns what every start of the service writes, such as a log row. Those writes are not effects of a startup job. */
+/** Learns what a job or a start of the service writes even without work, such as a log row. */
 
 import { differencesBetween, type StateChange, siteOfDifference } from "../../../model/run/state-changes.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";
@@ -10,7 +10,7 @@ export class RoutineWrites {
   readonly ignored = new Set<string>();
   #changes: readonly StateChange[] | undefined;
 
-  /** Starts the service twice, and keeps the writes of the second start. The first one may also process seeded rows. */
+  /** Runs the job twice, and keeps the writes of the second run. The first one may also process seeded rows. */
   async learn([first]: readonly JourneyRequest[], start: (from: Checkpoint) => Promise<JourneyRequest>): Promise<void> {
     if (first) this.#changes ??= (await start((await start(first.before)).settled)).changes;
   }

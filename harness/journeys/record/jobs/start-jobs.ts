@@ -3,16 +3,20 @@
  * service without such a job does not have to be restarted for this search.
  */
 
+import { sendOnce } from "../../../http/burst/send-once.ts";
 import type { TimedJob } from "../../../model/run/timed-job.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import type { Statement } from "../../../service/store-proxy/statement.ts";
 import { comparesValues } from "../../play/background/polls.ts";
+import { QUIET_MS } from "../../play/service/waits.ts";
 import { changedRows, tablesIn } from "../../play/state/checkpoint.ts";
 import type { ProbeSetting } from "../identity/probe.ts";
 import { writtenRows } from "../journey-actions.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
 import { AGES, afterTime } from "./passed-time.ts";
 import { OF_QUEUE } from "./service-jobs.ts";
+
+const READY_MS = 2_000;
 
 export interface TableFacts {
   /** The service's own tables, without the database's system tables. */
@@ -28,9 +32,28 @@ export interface TableFacts {
 }
 
 /**
- * Lists the startup jobs. It ignores the statements in `ofOthers`, which belong to timed jobs that also run at startup.
+ * Lists the startup jobs. It ignores the statements of the readiness check, and those in `ofTimers`, which belong to
+ * timed jobs that also run at startup.
  */
-export function startJobsOf(setting: ProbeSetting, all: readonly JourneyRequest[], ofOthers: ReadonlySet<string>) {
+export async function startJobsOf(setting: ProbeSetting, all: readonly JourneyRequest[], ofTimers: readonly string[]) {
+  const jobs = jobsWithout(ofTimers, setting, all);
+  return jobs.length === 0 ? jobs : jobsWithout([...ofTimers, ...(await readinessStatements(setting))], setting, all);
+}
+
+/** Sends the readiness check again. Its first run shows nothing, because a job may have run at the same time. */
+async function readinessStatements({ target: { gate, waits }, service }: ProbeSetting): Promise<readonly string[]> {
+  const [url] = service.running.urls;
+  const [method, path] = service.target.file.start?.ready?.split(" ") ?? [];
+  if (!url || !method || !path) return [];
+  const { length } = gate.observed;
+  const limits = { timeoutMs: READY_MS, signal: service.signal };
+  await gate.asking(() => sendOnce(url, { method, path, headers: {}, body: "" }, limits));
+  // A handler may save its session after the response.
+  await waits.settle(QUIET_MS);
+  return gate.observed.slice(length).flatMap(({ at }) => at.statement?.name ?? []);
+}
+
+function jobsWithout(ofOthers: readonly string[], setting: ProbeSetting, all: readonly JourneyRequest[]) {
   const { target, service } = setting;
   const { storeProxies, workers } = service.running;
   const { start, work } = service.target.file;
@@ -46,8 +69,10 @@ export function startJobsOf(setting: ProbeSetting, all: readonly JourneyRequest[
       worker: given,
     }));
   const facts = tableFactsOf(setting, all);
+  // A seed may have sent requests before the recording. A statement that requests send is a weak sign of a job.
+  const served = new Set(all.flatMap(({ steps }) => steps.flatMap(({ at }) => (at.isLate ? [] : at.statement?.name))));
   return [replica, ...beside].flatMap(({ proxy, command = "", isAlone, worker }): TimedJob | [] => {
-    const sent = proxy?.ofStart.all.filter(({ text }) => !ofOthers.has(text) && !target.polls.isQuick(text)) ?? [];
+    const sent = proxy?.ofStart.all.filter(({ text }) => !ofOthers.includes(text) && !target.polls.isQuick(text)) ?? [];
     const found = sent.filter((one) => mayFindDueRows(one, facts));
     if (found.length === 0) return [];
     const ofStart = {
@@ -55,7 +80,7 @@ export function startJobsOf(setting: ProbeSetting, all: readonly JourneyRequest[
       listens: worker === undefined && start?.ready !== undefined,
       statements: found.map(({ text }) => text),
       tables: found.flatMap(({ reads, writes }) => [...reads, ...writes]),
-      isGuess: !found.some(({ text }) => comparesValues(text)),
+      isGuess: !found.some(({ text }) => comparesValues(text) && !served.has(text)),
       precedesRequests: worker === undefined && isAlone,
     };
     return { kind: "start", name: worker ? `at start of ${worker}` : "at start", isAlone, ofStart };

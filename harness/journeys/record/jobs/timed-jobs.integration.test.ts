@@ -61,6 +61,36 @@ setInterval(() => poll().catch(() => {}), 300);`;
   expect(stdout).not.toContain("JOB at start");
 });
 
+test.each([
+  ["is no job", "", []],
+  ["hides no job that the start runs", "await jobs.release();", ["JOB at start"]],
+])("a readiness check that reads due rows %s", async (_, atStart, routes) => {
+  const schedule = `const [serve] = server.listeners("request");
+server.removeAllListeners("request").on("request", async (...given) => {
+  if (given[0].url === "/") await jobs.sql("select id from holds where created_at > now() - interval '1 day'").catch(() => {});
+  serve(...given);
+});
+${atStart}`;
+  const flags = "--quick --json --no-minimise --only retry-after-answer";
+  const { stdout } = await idemproof(["run", "target.yaml", ...flags.split(" ")], {
+    directory: await temporaryFiles(timedJobsProject({ isFixed: true, paths: "/holds", schedule })),
+  });
+  expect([...new Set(stdout.match(/JOB at start/g))]).toEqual(routes);
+});
+
+test("a table's name hides no work of a job, and a job that only logs its runs gets no trial", async () => {
+  const schedule = `await jobs.sql(\`select pg_advisory_xact_lock(1); create table if not exists fee_history (loan_id int, amount int);
+  create table if not exists run_log (at timestamptz default now())\`);
+const charge = () => jobs.sql("insert into fee_history select id, 300 from loans where due_at < now()");
+const report = () => jobs.sql("insert into run_log default values");
+for (const job of [charge, report]) setInterval(job, 3_600_000);`;
+  const flags = "--quick --json --no-minimise --only scheduled-run --route JOB";
+  const { stdout } = await idemproof(["run", "target.yaml", ...flags.split(" ")], {
+    directory: await temporaryFiles(timedJobsProject({ isFixed: true, paths: "/loans", schedule })),
+  });
+  expect(JSON.parse(stdout).routes).toMatchObject([{ route: "JOB charge in main.mjs", repeat: "runs-again" }]);
+});
+
 test("correct jobs pass beside a timer that stops the server, and a job without work is listed", async () => {
   const { violations, report } = await run(true);
   expect(violations).toEqual([]);

@@ -65,7 +65,8 @@ export async function findTimedJobs(
     await one.among(all);
   };
   for (const job of jobs) await search(job);
-  for (const job of startJobsOf(setting, all, new Set(searches.flatMap(({ statements }) => [...statements])))) {
+  const ofTimers = searches.flatMap(({ statements }) => [...statements]);
+  for (const job of await startJobsOf(setting, all, ofTimers)) {
     const route = routeOfJob(job);
     if (valueFor(route, file.routes) === "untested") gaps.push({ route, reason: LEFT_OUT });
     else if (setting.service.running.folder) await search(job);
@@ -76,6 +77,8 @@ export async function findTimedJobs(
   for (const one of open) await one.inStates(found, all);
   const uncompared = searches.flatMap((one) => [...one.routine.ignored]);
   const woken = searches.filter(({ job, failure }) => job !== POLLS && !failure);
+  for (const { job, tables } of woken)
+    if (job.kind !== "start") setting.target.jobClock.recurring.set(job.name, { job, tables });
   const runs: JourneyRequest[] = [];
   for (const one of searches)
     for (const [at, run] of one.runs.entries())

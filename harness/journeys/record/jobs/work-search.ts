@@ -42,6 +42,7 @@ export class WorkSearch {
   readonly #file: JourneyFile;
   readonly job: TimedJob;
   readonly #waiting: readonly TimedJob[];
+  readonly #withoutWork = new RoutineWrites();
   #cleansUp = false;
 
   constructor(setting: ProbeSetting, file: JourneyFile, job: TimedJob, waiting: readonly TimedJob[]) {
@@ -149,15 +150,21 @@ export class WorkSearch {
       ...(state.inSuite && { inSuite: state.inSuite }),
       dueAfter: { request: state.name, steps, words },
     };
-    if (this.job.kind === "start" && run.changes.length > 0)
-      await this.routine.learn(all, (one) => this.#run({ ...one, waitingJobs: this.#waiting }));
+    const runFrom = (one: Checkpoint) => this.#run({ ...one, waitingJobs: this.#waiting });
+    if (this.job.kind === "start" && run.changes.length > 0) await this.routine.learn(all, runFrom);
     const changes = this.routine.without(run.changes);
     const rows = writtenRows(run).filter(({ place }) => changes.some((one) => one.place === place));
     const keys = all.flatMap(({ key }) => key ?? []);
     const freed = rows.filter((row) => losesKey(row, keys));
     for (const { place } of freed) this.deletesFrom.add(baseNameOf(place));
-    const isCleanup = rows.every(
-      (row) => isNamedAsBookkeeping(row.place) || (freed.includes(row) && isOnlyCleared(row)),
+    // A name does not show that new values are no effect. The job must write them without work too, as its own log.
+    const mayBeLog = rows.some((row) => isNamedAsBookkeeping(row.place) && !isOnlyCleared(row));
+    if (mayBeLog) await this.#withoutWork.learn(all, runFrom);
+    const ofWork = this.#withoutWork.without(changes).map(({ place }) => place);
+    const isCleanup = rows.every((row) =>
+      isNamedAsBookkeeping(row.place)
+        ? isOnlyCleared(row) || !ofWork.includes(row.place)
+        : isOnlyCleared(row) && freed.includes(row),
     );
     this.#cleansUp ||= isCleanup && rows.length > 0;
     const known = this.runs.flatMap((one) => writesIn(one.changes));
