@@ -45,6 +45,15 @@ test("a state that the repeat moves on is no mark", () => {
   expect(question?.accept).toContain("--accept-repeats");
 });
 
+test("a question shows each request that its answer covers", () => {
+  const refund = row("refunds", { amount: "30" });
+  const twice = [refund, { ...refund }];
+  const refunding = { ...paying("POST /claims"), changes: { once: [refund], twice, actual: twice } };
+  const report = reportOfRoutes([paying("POST /claims"), paying("POST /claims"), refunding]);
+  expect(runSummaryOf(report).questions).toHaveLength(1);
+  expect(terminalReport(report, PLAIN).match(/payouts,|refunds,/g)).toEqual(["payouts,", "refunds,"]);
+});
+
 test("an accepted route gets no question, unless this request was safe", () => {
   const accepted = { ...paying("POST /claims"), isAccepted: true } as const;
   expect(questionsOf(accepted)).toEqual([]);

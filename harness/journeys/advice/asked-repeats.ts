@@ -26,8 +26,17 @@ export function withAskedRepeats(history: RunHistory, warnings: readonly Warning
     // All recorded requests of a route share one question. If any of them shows a likely defect, report that one.
     const own = all.filter(({ name }) => name === warning.name);
     const same = own.find(({ message }) => message === warning.message);
-    return same ? { ...(own.find(({ repeat }) => repeat?.likely) ?? same), harms: warning.harms } : warning;
+    const shown = same && (own.find(({ repeat }) => repeat?.likely) ?? same);
+    return shown ? { ...withOtherEffects(shown, own), harms: warning.harms } : warning;
   });
+}
+
+/** The answer covers all requests of the route, so its question must show what each of them does again. */
+function withOtherEffects(shown: Warning, all: readonly Warning[]): Warning {
+  const { message, repeat } = shown;
+  const others = new Set(all.flatMap((one) => (one.repeat?.effect === repeat?.effect ? [] : one.repeat?.effect)));
+  const more = [...others].map((effect) => `; for another request, ${effect}`).join("");
+  return repeat ? { ...shown, message: message + more, repeat: { ...repeat, effect: repeat.effect + more } } : shown;
 }
 
 function askedRepeats(group: RouteGroup, history: History): readonly Warning[] {
