@@ -154,6 +154,17 @@ test("saving removes what is fixed, and keeps the routes and the trials that the
   expect(Object.keys(file.tried ?? {})).toEqual([PAY, SHIP]);
 });
 
+test.each<[string, RouteSketch[], RouteSketch[]]>([
+  ["other harm in its trial", [played(ERROR)], [played(ERROR, ["mails"])]],
+  ["a failure that ends some of its trials", [played(ERROR), played(KILL)], [right(ERROR), played(USER, ["mails"])]],
+  ["a question in its trial", [played(ERROR)], [{ ...writing(["orders", "audit_log"], ["audit_log"], ERROR) }]],
+])("a known failure behind %s is not fixed, and saving keeps it", (_, then, now) => {
+  expect(compared(then, now).fixed).toEqual([]);
+  const { file, fixed } = savedOver(then, now);
+  expect(fixed).toEqual([]);
+  expect(file.failures).toContainEqual(expect.objectContaining({ wrong: ["orders: extra"], note: `ticket of ${PAY}` }));
+});
+
 test("saving does not repeat what another file of the target has", () => {
   const { file } = updatedKnown(undefined, [reportOfRoutes([played(USER), played(ERROR)])], [fileOf([played(USER)])]);
   expect(file.failures).toMatchObject([{ trials: [ERROR.name] }]);

@@ -130,11 +130,10 @@ export function triedIn(report: Report, failures: readonly KnownFailure[]): NonN
 }
 
 /**
- * Lists the trials that this run has played for `route`. Their results replace those of an earlier run. A race with
- * `route` that was played as a trial of the other route counts only if it passed, because the same race can show
- * different harm for each of its two routes.
+ * Lists the trials that this run has played for `route`. A race with `route` that was played as a trial of the other
+ * route counts only if it passed, because the same race can show different harm for each of its two routes.
  */
-export function retestedIn(report: Report, route: string | undefined): readonly string[] {
+function retestedIn(report: Report, route: string | undefined): readonly string[] {
   const played = playedIn(report);
   const failures = trialFailuresIn(report);
   const hasPassed = (race: PlayedTrial): boolean =>
@@ -148,15 +147,40 @@ function playedIn({ routes = [] }: Report): readonly PlayedTrial[] {
   return routes.flatMap(({ route, trials = [] }) => trials.map((one) => ({ ...one, route })));
 }
 
-/** Whether the run executed one of the entry's trials, and none of them showed the entry's harm. */
+/**
+ * Whether the entry's own trials have passed. A repair may remove some of them, but another failure of the route may
+ * also have ended them early. So a route that still fails must have played them all.
+ */
 export function isFixedIn(report: Report, entry: KnownFailure): boolean {
   const { operation, trials = [] } = entry;
-  const isStillWrong = (now: KnownFailure): boolean =>
-    now.operation === operation &&
-    (now.trials ?? []).some((name) => trials.includes(name)) &&
-    (now.wrong ?? []).some((one) => covers(entry, one));
-  const isPlayed = retestedIn(report, operation).some((name) => trials.includes(name));
-  return isPlayed && !trialFailuresIn(report).flatMap(sidesOf).some(isStillWrong);
+  const passed = passedIn(report, operation);
+  const isPassed = (name: string): boolean => passed.includes(name);
+  return failuresOn(report, operation).length > 0 ? trials.every(isPassed) : trials.some(isPassed);
+}
+
+/** The trials whose result replaces the entry: they have passed, or show its harm again. Other harm may hide it. */
+export function decidedIn(report: Report, entry: KnownFailure): readonly string[] {
+  const again = failuresOn(report, entry.operation).filter(({ wrong }) => wrong?.some((one) => covers(entry, one)));
+  const played = retestedIn(report, entry.operation);
+  const foundAgain = again.flatMap(({ trials = [] }) => trials).filter((name) => played.includes(name));
+  return [...passedIn(report, entry.operation), ...foundAgain];
+}
+
+/** An undecided trial has no stable name in the report, so it may be any trial of its route. */
+function passedIn(report: Report, route: string | undefined): readonly string[] {
+  const { cells = [], trials = [] } = report.routes?.find((row) => row.route === route) ?? {};
+  if (cells.some((cell) => cell.trials.some(({ result }) => result === "undecided"))) return [];
+  const wrong = [
+    ...failuresOn(report, route).flatMap((one) => one.trials ?? []),
+    ...trials.flatMap((one) => (one.wrong ? one.name : [])),
+  ];
+  return retestedIn(report, route).filter((name) => !wrong.includes(name));
+}
+
+function failuresOn(report: Report, route: string | undefined): readonly KnownFailure[] {
+  return trialFailuresIn(report)
+    .flatMap(sidesOf)
+    .filter(({ operation }) => operation === route);
 }
 
 function covers({ wrong, mayVary }: KnownFailure, found: string): boolean {

@@ -5,14 +5,14 @@ import { fixedPartsOf, knownFileOf } from "./known.ts";
 import { isTestedIn } from "./known-defects.ts";
 import type { KnownFailure, KnownFile } from "./known-file.ts";
 import { routesToday, withRenames } from "./known-renames.ts";
-import { retestedIn, sidesOf } from "./known-trials.ts";
+import { decidedIn, sidesOf } from "./known-trials.ts";
 import type { Report } from "./report.ts";
 
 export interface UpdatedKnown {
   readonly file: KnownFile;
   /** The old entries that the run tested and did not reproduce, split into one entry per scenario. */
   readonly fixed: readonly KnownFailure[];
-  /** The old entries that the run did not test. */
+  /** The old entries that the run did not test, or that another failure hides. */
   readonly untested: readonly KnownFailure[];
 }
 
@@ -64,9 +64,11 @@ export function updatedKnown(
   };
 }
 
-function isTestedBy(report: Report, { invariant, operation, scenarios: [scenario = ""], trials }: KnownFailure) {
-  const isPlayed = trials === undefined || unplayedOf({ operation, trials }, [report]).length < trials.length;
-  return isPlayed && isTestedIn(report, { invariant, scenario, operation });
+function isTestedBy(report: Report, entry: KnownFailure): boolean {
+  const { invariant, operation, scenarios, trials } = entry;
+  const [scenario = ""] = scenarios;
+  const isDecided = trials === undefined || openTrialsOf(entry, [report]).length < trials.length;
+  return isDecided && isTestedIn(report, { invariant, scenario, operation });
 }
 
 /** The part of an old entry that the new entries do not replace. */
@@ -75,16 +77,13 @@ function restOf(entry: KnownFailure, found: readonly KnownFailure[], reports: re
     const isSharpened = entry.operation !== undefined && found.some((one) => one.trials && succeeds(one, entry));
     return isSharpened ? [] : entry;
   }
-  const trials = unplayedOf(entry, reports);
+  const trials = openTrialsOf(entry, reports);
   return trials.length === 0 ? [] : { ...entry, trials };
 }
 
-function unplayedOf(
-  { operation, trials = [] }: Pick<KnownFailure, "operation" | "trials">,
-  reports: readonly Report[],
-) {
-  const played = reports.flatMap((report) => retestedIn(report, operation));
-  return trials.filter((trial) => !played.includes(trial));
+function openTrialsOf(entry: KnownFailure, reports: readonly Report[]): string[] {
+  const decided = reports.flatMap((report) => decidedIn(report, entry));
+  return (entry.trials ?? []).filter((trial) => !decided.includes(trial));
 }
 
 /** Whether the new entry describes the same failure as the old one, and so inherits its note. */
