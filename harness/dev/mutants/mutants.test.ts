@@ -117,7 +117,7 @@ test("a pass without a reason is a mistake, a question is none, and a known miss
 });
 
 test("the policy does not grow: a wrong verdict gets a better rule or more evidence", () => {
-  expect(POLICY.length + RESPONSE_POLICY.length).toBeLessThanOrEqual(38);
+  expect(POLICY.length + RESPONSE_POLICY.length).toBeLessThanOrEqual(35);
 });
 
 test("a mutant whose own test hangs is invalid", () => {

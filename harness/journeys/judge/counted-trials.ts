@@ -11,7 +11,7 @@ import { choicesFor, lineFor } from "../../model/run/writes.ts";
 import type { RouteAnswer } from "../../model/target/route-answer.ts";
 import { type Assessment, assess, isWrong } from "./assessment.ts";
 import { callRuleLine } from "./fallbacks.ts";
-import { FORMER_NOTES } from "./policy.ts";
+import { wasOnlyNote } from "./policy.ts";
 import { doubtAboutCall, moneyIn } from "./roles/calls.ts";
 
 /** Judges every trial of a route except the baselines, and caches the results. */
@@ -45,8 +45,7 @@ function downgradedToQuestion(group: RouteGroup, trial: RouteTrial, assessment: 
   const wasPlayedAgain = group.trials.some(({ words, end }) => end.isSecondPlay && words === trial.words);
   if (group.facts.evidence !== undefined || wasPlayedAgain) return undefined;
   const serious = assessment.differences.filter(({ level }) => level !== "note");
-  if (assessment.response?.level === "failure" || !serious.every(({ rule }) => FORMER_NOTES.includes(rule)))
-    return undefined;
+  if (assessment.response?.level === "failure" || !serious.every(wasOnlyNote)) return undefined;
   return { ...assessment, differences: serious.map((one) => ({ ...one, level: "question" })) };
 }
 
@@ -75,10 +74,13 @@ export function choicesAt(group: RouteGroup, difference: StateDifference, isAfte
       { when: "if the request may go on without it", line: callRuleLine(group, place, "optional") },
     ];
   if (isTolerated && keylessCalls[place]?.atMostOnce !== undefined) return choices;
-  if (isTolerated || (difference.side === "extra" && faultMay[place] === "repeat" && isAfterFault))
+  const isGuessed = keylessCalls?.[place]?.isGuessed;
+  const mayRepeat = faultMay[place] === "repeat" || isGuessed;
+  if (isTolerated || (difference.side === "extra" && mayRepeat && isAfterFault))
     return [
       { when: "if it must not happen twice", line: `dependencies.${dependency}.atMostOnce: true` },
       { when: "if a fault may repeat it", line: `dependencies.${dependency}.atMostOnce: false` },
+      ...(isGuessed ? choices.slice(1) : []),
     ];
   const other =
     difference.side === "missing"

@@ -44,6 +44,21 @@ test.each<[string, string, Parameters<typeof route>]>([
   expect(trialResults(route(...given))[0]?.[1].state).toBe(state);
 });
 
+test.each([
+  ["a fault", "undecided", true, played("A503 A201", changes(CHARGES, 2), FAULT, { isSecondPlay: true })],
+  ["a duplicate", "fail", true, played("A201 A201", changes(CHARGES, 2), {}, { isSecondPlay: true })],
+  [
+    "a fault, with a second order",
+    "fail",
+    true,
+    played("A503 A201", changes(CHARGES, 2, 2), FAULT, { isSecondPlay: true }),
+  ],
+  ["a fault", "fail", false, played("A503 A201", changes(CHARGES, 2), FAULT, { isSecondPlay: true })],
+])("a second call after %s gives the state %s if `isGuessed` is %s", (_, state, isGuessed, trial) => {
+  const facts = { ...KEYED, keylessCalls: { [CHARGES]: { isGuessed } } };
+  expect(trialResults(group({ A201: changes(CHARGES, 1) }, facts, [trial]))[0]?.[1].state).toBe(state);
+});
+
 const [UNNAMED, SUM] = ["POST /einzug at bank", { "body/wert": "4999" }];
 
 test.each<[string, string, number, StateChange["cells"], { atMostOnce?: boolean; is?: string }]>([

@@ -3,8 +3,10 @@
 import { routeAt } from "../../model/run/outbound.ts";
 import { differencesBetween } from "../../model/run/state-changes.ts";
 import { varyingIn } from "./differences.ts";
+import { hasSuccess, writesOfRepeat } from "./right-ends.ts";
 import { mayBePayment, moneyIn } from "./roles/calls.ts";
-import { type DifferenceContext, mayBeLostOrRepeated } from "./signs.ts";
+import { type DifferenceContext, isDisturbed, mayBeLostOrRepeated } from "./signs.ts";
+import { isUnanswered } from "./unanswered-repeat.ts";
 
 /**
  * Whether an extra call comes from a lease holder that was paused just before it.
@@ -17,20 +19,50 @@ export function isCallOfPausedOwner({ group, trial, difference, differences }: D
   return extra.length <= (trial.end.callsAfterPause ?? []).filter((site) => site === place).length;
 }
 
+/** Whether only the owner can say if a fault may repeat or lose this call. */
+export function isCallInDoubt(context: DifferenceContext): boolean {
+  return repeatsGuessedCall(context) || mayMoveMoney(context) || repeatsConfirmedCall(context) || isLostCall(context);
+}
+
+/**
+ * Whether a fault has repeated a call to a mock that `init` guessed. A POST may only read, or set the same total again.
+ * If a plain repeat makes that call too, the question about the route comes first.
+ */
+function repeatsGuessedCall(context: DifferenceContext): boolean {
+  const { group, trial, difference } = context;
+  const { place } = difference.change;
+  if (!group.facts.keylessCalls?.[place]?.isGuessed || !isDisturbed(trial)) return false;
+  const isOfRepeat = isUnanswered(group) && writesOfRepeat(group).some(({ change }) => change.place === place);
+  return !isOfRepeat && copiesIn(context).includes(difference);
+}
+
 /** Whether a fault has led to more copies of calls than it left in doubt, as when a retried job mails everyone again. */
-export function repeatsConfirmedCall(context: DifferenceContext): boolean {
-  const { group, trial, clean, difference, differences } = context;
+function repeatsConfirmedCall(context: DifferenceContext): boolean {
+  const { group, trial, difference } = context;
   const { callsInDoubt, hasExpired } = trial.end;
   const { place } = difference.change;
   if (callsInDoubt === undefined || hasExpired || mayBeLostOrRepeated(context) !== "repeat") return false;
   if (group.facts.repeatable?.includes(routeAt(place).dependency)) return false;
-  const copies = differences.filter(
+  const copies = copiesIn(context);
+  return copies.includes(difference) && copies.length > callsInDoubt.filter((one) => one === place).length;
+}
+
+/** The extra calls to this route of the dependency that equal a call of the baseline. */
+function copiesIn({ group, trial, clean, difference, differences }: DifferenceContext) {
+  return differences.filter(
     ({ side, change }) =>
       side === "extra" &&
-      change.place === place &&
+      change.place === difference.change.place &&
       clean.end.changes.some((one) => differencesBetween([change], [one], varyingIn(group, trial)).length === 0),
   );
-  return copies.includes(difference) && copies.length > callsInDoubt.filter((one) => one === place).length;
+}
+
+/** A call that may be repeated may also be sent on a best-effort basis, unless its failure fails the request for good. */
+function isLostCall(context: DifferenceContext): boolean {
+  const { trial, difference } = context;
+  const isFailed = trial.fault?.id === "call-failed" && trial.fault.place === difference.change.place;
+  const failsRequest = isFailed && !hasSuccess(trial) && (trial.end.responses[0]?.status ?? 0) >= 500;
+  return difference.side === "missing" && mayBeLostOrRepeated(context) === "repeat" && !failsRequest;
 }
 
 /** Whether a fault has duplicated a payment. Declaring `ignoresKeys` for the provider is not enough to allow that. */
@@ -45,7 +77,7 @@ export function isSecondCharge(context: DifferenceContext): boolean {
  * Whether a lost or repeated call may move money. A capture needs no amount, so only a message without one is clear.
  * `atMostOnce` clears any other call, except a payment and the loss of a call that may be one.
  */
-export function mayMoveMoney(context: DifferenceContext): boolean {
+function mayMoveMoney(context: DifferenceContext): boolean {
   const { group, difference } = context;
   if (!isTolerated(context)) return false;
   const money = moneyIn(group, difference);

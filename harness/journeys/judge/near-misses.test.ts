@@ -121,6 +121,7 @@ const CASES: Record<string, readonly Case[]> = {
     retried([order(), order({ status: "failed" })]),
     retried([order(), order({ receipt: "skipped" })]),
     repeated([order(), order({ status: "failed" })]),
+    repeated([order(), row("tickets", { mail: "skipped" })]),
     repeated([order(), order({ status: "duplicate" })], "A201 A409"),
   ),
   reversed: on(

@@ -10,6 +10,7 @@ import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { assess, levelOf } from "./assessment.ts";
 import { routeQuestions } from "./repeat-question.ts";
+import { ignoredMarkOf } from "./roles/ignored-mark.ts";
 import { isProved } from "./route-defects.ts";
 import { reviewTrial } from "./route-judge.ts";
 import { routeNotes } from "./route-notes.ts";
@@ -108,10 +109,10 @@ test("only the roles read names", () => {
 test("a quantity fails in a table or column that is named like a record", () => {
   const priced = () => row("therapy_sessions", { price: "40" });
   expect(ruling(route([state(), priced()], KEYED), played("A201 A201", [state(), priced(), priced()]))).toBe(
-    "failure quantity",
+    "failure effect",
   );
   const left = (now: string) => [order(), set("generations_left", "100", now)];
-  expect(ruling(route(left("96"), KEYED), played("A201 A201", left("92")))).toBe("failure quantity");
+  expect(ruling(route(left("96"), KEYED), played("A201 A201", left("92")))).toBe("failure effect");
 });
 
 test.each([
@@ -127,9 +128,12 @@ describe("a swallowed insert", () => {
   const lost = (table: string, facts: Partial<RouteFacts>, cells = {}) =>
     ruling(route([state(), row(table, cells)], { ...REFUSES, ...facts }), played("A201", [state()], FAULT));
 
-  test("is a note only in a log that the snapshot lists, or that init would list", () => {
+  const UNREAD = { unread: ["audit_log"] };
+
+  test("is a note only in a log that the snapshot lists, or that init would list and nothing reads", () => {
     expect(lost("audit_log", listing("audit_log"))).toBe("note log");
-    expect(lost("audit_log", {})).toBe("note log");
+    expect(lost("audit_log", UNREAD)).toBe("note log");
+    expect(lost("audit_log", {})).toBe("question may-be-record");
     expect(lost("audit_log", listing())).toBe("question may-be-record");
     expect(lost("shipments", listing("audit_log"))).toBe("question may-be-record");
     expect(lost("shipments", {})).toBe("question may-be-record");
@@ -142,7 +146,11 @@ describe("a swallowed insert", () => {
 
   test("has a quantity unless the schema or the value shows an id", () => {
     const withNumber = (column: string, value: string, evidence = {}) =>
-      lost("audit_log", seen({ numbers: { [`audit_log.${column}`]: evidence } }), { [column]: value }).split(" ")[0];
+      lost(
+        "audit_log",
+        { ...UNREAD, ...seen({ numbers: { [`audit_log.${column}`]: evidence } }) },
+        { [column]: value },
+      ).split(" ")[0];
     expect(withNumber("actor", "41", { type: "id" })).toBe("note");
     expect(withNumber("user_id", "41", { isKnownId: true })).toBe("note");
     expect(withNumber("user_id", "41")).toBe("question");
@@ -224,6 +232,52 @@ describe("a repeat that runs again", () => {
   test("is a question if a form adds a second row, except to a log", () => {
     expect(asks(row("comments"), { hasFormToken: true })).toEqual([expect.stringContaining("a double click")]);
     expect(asks(row("django_session"), { hasFormToken: true })).toEqual([]);
+  });
+});
+
+test("a session is neither the effect of a repeat nor its mark, and a status is a mark", () => {
+  const repeating = (place: string, column: string) => {
+    const marked = (isDefault: string): StateChange => ({
+      ...set(column, "open", "done", place),
+      cells: { [column]: "done", "data/default": isDefault },
+    });
+    return route([row("addresses"), marked("1")], {}, [row("addresses"), row("addresses"), marked("0")]);
+  };
+  const inSession = repeating("sessions", "data/state");
+  expect(routeQuestions(inSession)).toMatchObject([{ message: expect.stringContaining("one more row in addresses") }]);
+  expect([inSession, repeating("orders", "state")].map((one) => ignoredMarkOf(one)?.column)).toEqual([
+    undefined,
+    "state",
+  ]);
+});
+
+describe("a counter that numbers new rows", () => {
+  const numbered = (last: number, ...numbers: string[]) => [
+    set("last", "0", String(last), "events"),
+    ...numbers.map((nr) => row("guests", { nr })),
+  ];
+  const judged = (trials: RouteTrial[] = [], first = "1") =>
+    group({ A201: numbered(1, first), "A201 B201": numbered(2, "1", "2") }, { ...seen(), ...REFUSES }, trials);
+
+  test("may skip a number, which is one question", () => {
+    const trials = [
+      played("A201 A409", numbered(2, "1"), {}, { isSecondPlay: true }),
+      played("A500 A201", numbered(2, "2"), FAULT, { isSecondPlay: true }),
+    ];
+    expect(trials.map((one) => ruling(judged(), one))).toEqual(trials.map(() => "question skipped-number"));
+    const doubts = weighedTrials(judged(trials)).flatMap((one) => one.doubts);
+    expect(new Set(doubts.map(({ site }) => site))).toEqual(new Set(["events.last"]));
+    expect(doubts[0]?.choices[1]?.line).toMatch(/ignore.*events\.last.*guests\.nr/);
+    expect(ruling(judged([], "G-001"), played("A500 A201", numbered(2, "G-002"), FAULT))).toMatch(/^question/);
+  });
+
+  test.each([
+    ["gives a number twice", played("A201 B201", numbered(3, "3", "3")), "1"],
+    ["loses an update", played("A201 B201", numbered(1, "1", "1")), "1"],
+    ["has numbered a second row", played("A201 A409", numbered(2, "1", "2")), "1"],
+    ["numbers nothing", played("A201 A409", numbered(2, "7")), "7"],
+  ])("fails if it %s", (_, trial, first) => {
+    expect(ruling(judged([], first), trial)).toBe("failure effect");
   });
 });
 

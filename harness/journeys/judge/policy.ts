@@ -8,7 +8,7 @@ import { NEW_KEY } from "../../model/run/key-use.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { isListedIn } from "./differences.ts";
 import { fallbackIn } from "./fallbacks.ts";
-import { isCallOfPausedOwner, isSecondCharge, mayMoveMoney, repeatsConfirmedCall } from "./keyless-calls.ts";
+import { isCallInDoubt, isCallOfPausedOwner, isSecondCharge } from "./keyless-calls.ts";
 import { meaningOfOrder } from "./other-order.ts";
 import { isOfEndedJob } from "./queue-rows.ts";
 import { hasSuccess } from "./right-ends.ts";
@@ -18,6 +18,7 @@ import { isFailedTry, looksLikeFailedTry } from "./roles/failed-tries.ts";
 import { likenessOf } from "./roles/likeness.ts";
 import { hasClearQuantity, mayHaveQuantity } from "./roles/quantities.ts";
 import { isCounted, promisesOnce, type Role, roleOf } from "./roles/roles.ts";
+import { skippedNumberIn } from "./roles/skipped-number.ts";
 import { strandedStatusAt } from "./roles/stranded-status.ts";
 import { isLeftLock, isMarkOfRetry, isReversed, isWrongQuantity, mayBeLostOrRepeated } from "./signs.ts";
 import type { Comparison } from "./violation.ts";
@@ -130,14 +131,14 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "log",
     level: "note",
-    when: 'The table is a log without a quantity, and no request of the trial promises "once". This does not excuse a status that only a kill leaves, if the service reads the table',
+    when: 'The table is a log without a quantity, and no request of the trial promises "once". If the service reads the table, its name is not enough, and a status that only a kill leaves is not excused',
     because: "it counts as a log",
     applies: ({ role }) => role?.kind === "log",
   },
   {
     id: "failed-try",
     level: "note",
-    when: "An extra row records a failed attempt, with a value such as `failed`. If the row has an amount, the trial must show that the attempt really failed",
+    when: "An extra row has a value such as `failed`, and the trial shows an attempt that really failed, or that skipped its work",
     because: "the row records a try that failed",
     applies: isFailedTry,
   },
@@ -162,28 +163,18 @@ export const POLICY: readonly Rule<Case>[] = [
     applies: isSecondCharge,
   },
   {
-    id: "call-with-amount",
+    id: "keyless-call",
     level: "question",
-    when: "After a fault, the service repeats or loses a call that may move money, at a provider without idempotency keys",
-    because: "the dependency takes no key, and the call may move money",
-    applies: mayMoveMoney,
+    when: "After a fault, the service repeats or loses a call without a key, and the target file does not say whether it may. The mock is only a guess, the call may move money, the fault did not leave it in doubt, or it may be repeated but not lost",
+    because: "the dependency takes no key",
+    applies: isCallInDoubt,
   },
   {
     id: "call-without-key",
     level: "note",
     when: "After a fault, the service repeats a mail, or a message to a mock with `ignoresKeys`, whose outcome it could not learn or record. With `atMostOnce: true`, it may lose the call instead",
     because: "the dependency takes no key",
-    applies: (context) =>
-      mayBeLostOrRepeated(context) === (context.difference.side === "extra" ? "repeat" : "lose") &&
-      !repeatsConfirmedCall(context),
-  },
-  {
-    id: "lost-call",
-    level: "question",
-    when: "After a fault, a call is missing that the target file allows to be repeated, but not to be lost. This does not excuse a call whose failure fails the request for good",
-    because: "it may be sent on a best-effort basis",
-    applies: (context) =>
-      context.difference.side === "missing" && mayBeLostOrRepeated(context) !== undefined && !failsRequest(context),
+    applies: (context) => mayBeLostOrRepeated(context) === (context.difference.side === "extra" ? "repeat" : "lose"),
   },
   {
     id: "healed",
@@ -200,17 +191,11 @@ export const POLICY: readonly Rule<Case>[] = [
     applies: (context) => fallbackIn(context) === "open",
   },
   {
-    id: "priced-try",
+    id: "skipped-number",
     level: "question",
-    when: "An extra row has an amount and a value such as `failed`, but the trial does not show that the attempt failed",
-    because: "the row may record a try that had no effect",
-    applies: looksLikeFailedTry,
-  },
-  {
-    id: "unclear-call",
-    level: "question",
-    when: "An extra call may only verify something or report an error. Or it repeats a call without a key that the fault did not leave in doubt",
-    applies: (context) => isCall(context) && (context.likeness !== undefined || repeatsConfirmedCall(context)),
+    when: "A counter that numbers new rows has skipped a number, and no two rows have the same one",
+    because: "the counter may skip numbers",
+    applies: (context) => skippedNumberIn(context) !== undefined,
   },
   {
     id: "installer",
@@ -237,25 +222,22 @@ export const POLICY: readonly Rule<Case>[] = [
     id: "older-snapshot",
     level: "note",
     when: 'The snapshot has no `logs` line, the data looks like bookkeeping without a quantity, and no request promises "once"',
-    applies: (context) => isOlder(context) && isLikeHarmlessRecord(context),
-  },
-  {
-    id: "quantity",
-    level: "failure",
-    when: "The data looks like bookkeeping, but has a wrong quantity, or a duplicate row with a quantity",
-    applies: (context) => context.likeness !== undefined && isWrongQuantity(context),
+    applies: (context) => isOlder(context) && !isCall(context) && isLikeHarmlessRecord(context),
   },
   {
     id: "may-be-record",
     level: "question",
-    when: "The data looks like bookkeeping",
-    applies: ({ likeness }) => likeness !== undefined,
+    when: "The data looks like bookkeeping, and has no wrong quantity. Or an extra row seems to record a failed attempt, or an extra call may only verify something or report an error",
+    applies: (context) => looksLikeFailedTry(context) || (context.likeness !== undefined && !isWrongQuantity(context)),
   },
   { id: "effect", level: "failure", when: "The rows or calls differ in any other way", applies: () => true },
 ];
 
-/** The rules whose cases were only notes in earlier releases. Old histories therefore have no rerun that confirms them. */
-export const FORMER_NOTES = ["key-unproved", "quantity", "may-be-record", "lost-event", "priced-try"];
+/** Whether earlier releases made only a note of such a difference. Old histories then have no rerun that confirms it. */
+export function wasOnlyNote({ rule, because }: Weight): boolean {
+  const lookedLikeRecord = rule === "effect" && because !== undefined;
+  return lookedLikeRecord || ["key-unproved", "may-be-record", "lost-event"].includes(rule);
+}
 
 /** The rules that ask the user about a whole route, and not about one table. */
 export const OF_WHOLE_ROUTE = ["installer", "copied-session"];
@@ -277,7 +259,7 @@ function caseOf(difference: StateDifference, comparison: Comparison): Case {
   const isOnce = promisesOnce(group) || trial.sent.some((member) => member in group.facts.onceBy);
   const likeness = doubtAboutCall(group, difference) ?? likenessOf(difference, comparison);
   const role = roleOf(group, difference, isOnce);
-  if (role?.kind === "log" && isStrandedInUse(difference, comparison))
+  if (role?.kind === "log" && isLogInDoubt(role, difference, comparison))
     return {
       ...comparison,
       difference,
@@ -288,9 +270,11 @@ function caseOf(difference: StateDifference, comparison: Comparison): Case {
   return { ...comparison, difference, isOnce, role, likeness };
 }
 
-function isStrandedInUse(difference: StateDifference, { group, trial }: Comparison): boolean {
-  const isRead = !group.facts.unread.includes(difference.change.place);
-  return trial.fault?.id === "kill" && isRead && strandedStatusAt(group, trial, difference) !== undefined;
+/** A row that the service reads may steer its work, so a name alone cannot clear it. */
+function isLogInDoubt({ source }: Role, difference: StateDifference, { group, trial }: Comparison): boolean {
+  if (group.facts.unread.includes(difference.change.place)) return false;
+  if (source === "name" && group.facts.evidence !== undefined) return true;
+  return trial.fault?.id === "kill" && strandedStatusAt(group, trial, difference) !== undefined;
 }
 
 /**
@@ -348,10 +332,4 @@ function runsAgain({ group }: Case): boolean {
 
 function isSometimesMissing({ group, difference }: Case): boolean {
   return difference.side === "missing" && isListedIn(group.rules.sometimes ?? [], difference);
-}
-
-/** Whether the service has answered the failure of this call with a 5xx, and no retry has succeeded. */
-function failsRequest({ trial, difference }: Case): boolean {
-  const isFailed = trial.fault?.id === "call-failed" && trial.fault.place === difference.change.place;
-  return isFailed && !hasSuccess(trial) && (trial.end.responses[0]?.status ?? 0) >= 500;
 }

@@ -7,12 +7,14 @@ import type { Question } from "../../model/run/footprint.ts";
 import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { siteOfDifference } from "../../model/run/state-changes.ts";
+import { lineFor } from "../../model/run/writes.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import type { Assessment, WeighedDifference } from "./assessment.ts";
 import { amountsOf, choicesAt, countedTrials, routeLineOf, wordsOf } from "./counted-trials.ts";
 import { isSurplus } from "./differences.ts";
 import { fallbackChoices } from "./fallbacks.ts";
 import { OF_WHOLE_ROUTE } from "./policy.ts";
+import { skippedNumberIn } from "./roles/skipped-number.ts";
 import { strandedStatusAt } from "./roles/stranded-status.ts";
 
 export interface WeighedTrial {
@@ -91,20 +93,31 @@ function wrongState(
   const isPart = trial.fault !== undefined && clean.sent.length === 0;
   const stranded = level === "question" ? strandedStatusAt(group, trial, difference) : undefined;
   const { what, found, expected } = stranded ?? amountsOf(difference, assessment);
+  const differences = assessment.differences.map((one) => one.difference);
+  const counter = rule === "skipped-number" ? skippedNumberIn({ group, trial, difference, differences }) : undefined;
+  const choices = (): Question["choices"] => {
+    if (isOfRoute) return routeChoices(group, because);
+    if (counter) return counterChoices(group, counter);
+    if (rule === "fallback") return fallbackChoices(group, trial);
+    return [
+      ...choicesAt(group, difference, trial.fault !== undefined),
+      ...(stranded && !group.hasWaited ? [SWEEP] : []),
+    ];
+  };
   return {
-    site: isOfRoute ? group.facts.route : siteOfDifference(difference),
+    site: isOfRoute ? group.facts.route : (counter?.[0] ?? siteOfDifference(difference)),
     work: isSurplus(difference) && !isPart ? "surplus" : "lacking",
     isProof: level === "failure",
     message: `after ${plainPlaces(wordsOf(trial, assessment))}, ${what} is ${found}. After ${clean.words} it is ${expected}`,
-    choices: isOfRoute
-      ? routeChoices(group, because)
-      : rule === "fallback"
-        ? fallbackChoices(group, trial)
-        : [
-            ...choicesAt(group, difference, trial.fault !== undefined),
-            ...(stranded && !group.hasWaited ? [SWEEP] : []),
-          ],
+    choices: choices(),
   };
+}
+
+function counterChoices({ rules }: RouteGroup, sites: readonly string[]): Question["choices"] {
+  return [
+    { when: "if it must count each row once", line: lineFor("count", rules, ...sites) },
+    { when: "if it may skip a number", line: lineFor("ignore", rules, ...sites) },
+  ];
 }
 
 function routeChoices(group: RouteGroup, because: string | undefined): Question["choices"] {

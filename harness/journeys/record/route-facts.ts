@@ -1,11 +1,12 @@
 /** Collects the facts about a recorded request that are needed to judge its trials. */
 
+import { isDeepStrictEqual } from "node:util";
 import { firstCallsIn } from "../../model/run/first-calls.ts";
 import { routeAt } from "../../model/run/outbound.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import { baseNameOf, isPattern } from "../../model/run/writes.ts";
 import { type JourneyFile, snapshotNameOf, valueFor } from "../../model/target/journeys.ts";
-import { declaredKeyOf } from "../../model/target/target-dependencies.ts";
+import { type DependencyFile, declaredKeyOf, GUESSED_BODY } from "../../model/target/target-dependencies.ts";
 import { covers } from "../../service/mocks/declared-routes.ts";
 import { queuesWithVisibleWork } from "../play/background/job-tables.ts";
 import { holds, tablesIn } from "../play/state/checkpoint.ts";
@@ -48,7 +49,8 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     .flatMap((one) => one.changes)
     .flatMap(({ kind, place }) => {
       const mock = kind === "call" ? dependencies[routeAt(place).dependency] : undefined;
-      return mock && !mock.preset && !declaredKeyOf(mock) ? [[place, { atMostOnce: mock.atMostOnce }] as const] : [];
+      if (mock === undefined || mock.preset || declaredKeyOf(mock)) return [];
+      return [[place, { atMostOnce: mock.atMostOnce, isGuessed: isGuessed(mock) }] as const];
     });
   const { points = [], trial } = problem === undefined ? await setting.baselines.of([request.name]) : {};
   const calls = new Set(points.flatMap(({ at }) => (at.kind === "call" || at.kind === "lookup" ? at.place : [])));
@@ -104,6 +106,13 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     queues: queuesWithVisibleWork(points, trial?.end.changes ?? []),
     keylessCalls: Object.fromEntries(keylessCalls),
   };
+}
+
+/** Whether the mock still has the response that `init` guessed, and no setting says what a second call does. */
+function isGuessed({ respond = {}, atMostOnce, ignoresKeys }: DependencyFile): boolean {
+  return (
+    isDeepStrictEqual(respond["POST /*"]?.body, GUESSED_BODY) && atMostOnce === undefined && ignoresKeys === undefined
+  );
 }
 
 /** Whether the journey has a usable snapshot file. The empty file that a failed `init` leaves does not count. */

@@ -190,9 +190,11 @@ export interface RouteFacts {
   readonly queues?: readonly string[];
   /**
    * The dependency routes with neither `key` nor a preset in the target file, each with its `atMostOnce` setting.
-   * Absent in older histories.
+   * `isGuessed`: the file has only the mock that `init` guessed. Absent in older histories.
    */
-  readonly keylessCalls?: Readonly<Record<string, { readonly atMostOnce?: boolean | undefined }>>;
+  readonly keylessCalls?: Readonly<
+    Record<string, { readonly atMostOnce?: boolean | undefined; readonly isGuessed?: boolean }>
+  >;
 }
 
 export function repeatOf({ repeat }: Pick<RouteFacts, "repeat">): RouteFacts["repeat"] {

@@ -1,13 +1,13 @@
 /**
  * Recognizes extra rows that only record a failed attempt.
- * For a row with an amount, a word such as `failed` is not enough evidence.
+ * A word such as `failed` is not enough evidence: the trial must show an attempt that failed or skipped its work.
  */
 
 import type { RouteTrial } from "../../../model/run/route-group.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import { isState } from "../../../model/run/usual-names.ts";
 import { isExtraRow } from "../differences.ts";
-import { writesOnce } from "../right-ends.ts";
+import { isOfEachTry, writesOnce } from "../right-ends.ts";
 import { type DifferenceContext, isDisturbed, usualRows } from "../signs.ts";
 import { movesAmount } from "./quantities.ts";
 
@@ -33,9 +33,10 @@ export function looksLikeFailedTry({ group, trial, clean, difference }: Differen
 export function isFailedTry(context: DifferenceContext): boolean {
   const { group, trial, difference, differences } = context;
   if (!looksLikeFailedTry(context)) return false;
-  if (!movesAmount(group, difference)) return true;
   const { change } = difference;
   const rows = differences.filter((one) => isExtraRow(one) && one.change.place === change.place);
+  const isSkippedRepeat = isOfEachTry(group, change.place);
+  if (!movesAmount(group, difference)) return isDisturbed(trial) || isSkippedRepeat || rows.length <= errorsIn(trial);
   const hasFailedCall = writesOnce(group).some((one) => one.kind === "call" && one.place === trial.fault?.place);
   return hasFailedStatus(change)
     ? rows.length <= failedTriesIn(trial)

@@ -7,7 +7,7 @@
 import { snakeCased } from "../../../core/snake-cased.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { isNumeric, type StateDifference, siteOfDifference, stateColumnsOf } from "../../../model/run/state-changes.ts";
-import { isState } from "../../../model/run/usual-names.ts";
+import { isState, senseOfTable } from "../../../model/run/usual-names.ts";
 import { isListedIn } from "../differences.ts";
 import { writesOfRepeat, writesOfRequest } from "../right-ends.ts";
 import { unansweredRepeat } from "../unanswered-repeat.ts";
@@ -29,7 +29,7 @@ export function ignoredMarkOf(group: RouteGroup): Mark | undefined {
   const marks = writesOfRequest(group)
     .flatMap((one) => (one.side === "other" && isMark(one) ? one : []))
     .filter((one) => !again.includes(siteOfDifference(one)))
-    .filter((one) => roleOf(group, one)?.source !== "experiment" && !isListedIn(group.rules.ignore, one));
+    .filter((one) => (roleOf(group, one)?.source ?? "name") === "name" && !isListedIn(group.rules.ignore, one));
   return marks.find(({ column }) => isState(column)) ?? marks[0];
 }
 
@@ -39,6 +39,8 @@ function isMark({ change, column, actual, expected }: Mark): boolean {
   // usually means that a user has claimed something, such as a reward.
   const isOfTries = isBookkeeping(column) && !/claimed/i.test(column);
   if (change.expires || actual === null || isOfTries || OF_LATEST.test(snakeCased(column))) return false;
+  // A session or a cache only remembers what the request has done.
+  if (senseOfTable(change.place) === "housekeeping") return false;
   if (isState(column) || (FLAG.test(actual) && FLAG.test(expected ?? actual))) return true;
   if (expected === null) return actual.startsWith("<") || (isNumeric(actual) && isNamedAsCode(column));
   // A capitalised word, such as `Alice`, is a name and not a state.

@@ -6,7 +6,7 @@ import type { StateDifference } from "../../../model/run/state-changes.ts";
 import { isNamedAsQuantity, isState } from "../../../model/run/usual-names.ts";
 import { whereClauseOf } from "../../../model/text/sql.ts";
 import { isExtraRow } from "../differences.ts";
-import { isNamedAsCode } from "./names.ts";
+import { isNamedAsCode, isNamedAsRecord } from "./names.ts";
 import { hasClearQuantity, isKnownQuantity, quantitiesIn } from "./quantities.ts";
 import { amountIn } from "./rank.ts";
 
@@ -39,12 +39,15 @@ export function withStatisticsLast(
 
 /**
  * New rows are paired by similarity, so a second row can also appear as a different cell, such as a process id. The
- * extra row is then the difference to report, unless the cell holds an amount or a state.
+ * extra row is then the difference to report, unless the cell holds an amount or a state. The same holds for a cell of
+ * a session or a log, which only follows from that row.
  */
 export function mainDifference(worst: StateDifference, all: readonly StateDifference[]): StateDifference {
-  if (worst.side !== "other" || worst.change.kind !== "insert") return worst;
-  if (isNamedAsQuantity(worst.column) || isState(worst.column)) return worst;
-  return all.find((one) => isExtraRow(one) && one.change.place === worst.change.place) ?? worst;
+  if (worst.side !== "other" || isNamedAsQuantity(worst.column) || isState(worst.column)) return worst;
+  const { kind, place } = worst.change;
+  const rows = all.filter(isExtraRow);
+  const own = kind === "insert" ? rows.find(({ change }) => change.place === place) : undefined;
+  return own ?? (isNamedAsRecord(place) ? rows[0] : undefined) ?? worst;
 }
 
 /** The column of a new row, or the field of a call, that a message may quote as its amount. */
