@@ -5,7 +5,8 @@ import { type TimeShift, withShiftedTimes } from "./stored-times.ts";
 
 /** A timestamp further from now than this is taken for a business date, and not for the end of a lease. */
 const LEASE_MS_MAX = 25 * 3_600_000;
-const SKIPPED_IDS = 1_000n;
+/** How far a counter skips. One that `idTables` does not list may have few values, such as 1 to 127. */
+const SKIPPED_IDS = { wide: 1_000n, other: 10n };
 
 /** Adds `seconds` to the timestamps that were stored after the checkpoint `since`, except those in `namedTimes`. */
 export function shiftedStates(
@@ -24,5 +25,6 @@ export function shiftedStates(
 }
 
 export function withSkippedIds(state: StoreState): StoreState {
-  return { ...state, counters: new Map([...state.counters].map(([name, next]) => [name, next + SKIPPED_IDS])) };
+  const skipOf = (name: string): bigint => SKIPPED_IDS[state.idTables?.has(name) ? "wide" : "other"];
+  return { ...state, counters: new Map([...state.counters].map(([name, next]) => [name, next + skipOf(name)])) };
 }

@@ -1,5 +1,5 @@
 // @module-tag toxiproxy
-import { readFile } from "node:fs/promises";
+import { readFile, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { idemproof } from "../../../dev/testing/command.ts";
@@ -32,3 +32,44 @@ test.for([
     );
   },
 );
+
+const TICKETS = `import { createServer } from "node:http";
+import pg from "pg";
+const db = new pg.Pool({ connectionString: process.env.DATABASE_URL }).on("error", () => {});
+const sql = \`with ticket as (insert into tickets (key) values ($1) on conflict do nothing returning id),
+  seat as (insert into seats (ticket) select id from ticket) insert into refunds (ticket) select id from ticket\`;
+createServer(async ({ method, headers }, response) => {
+  const key = process.env.KEYS === "used" ? headers["idempotency-key"] : null;
+  const isDone = method === "GET" || (await db.query(sql, [key]).catch(() => false));
+  response.writeHead(isDone ? 200 : 503).end("{}");
+}).listen(process.env.PORT, "127.0.0.1");`;
+
+test.for([
+  ["ignores its key fails, although spread ids give two rows one number", "ignored", 4, 1],
+  ["uses its key passes, and its short and falling sequences never collide", "used", 8, 0],
+] as const)("a route that %s", { timeout: 200_000 }, async ([, KEYS, digits, expected]) => {
+  const env = { PORT: "${port}", DATABASE_URL: "${postgres}", KEYS };
+  const migrate = "idemproof_sql '${postgres}' schema.sql";
+  const directory = await temporaryFiles({
+    "target.yaml": JSON.stringify({
+      name: "tickets",
+      start: { migrate, command: "exec node server.mjs", env, ready: "GET /health", replicas: 1 },
+      journeys: { smoke: { command: "node smoke.mjs", environments: 1 } },
+    }),
+    "schema.sql": `create table tickets (id serial primary key, key text unique,
+        number text unique generated always as (lpad(id::text, ${digits}, '0')) stored);
+      create table seats (id int generated always as identity (maxvalue 500 cycle) primary key, ticket int);
+      create table refunds (id int generated always as identity (increment -1) primary key, ticket int);
+      insert into seats default values; insert into refunds (ticket) select null from generate_series(1, 20);`,
+    "server.mjs": TICKETS,
+    "smoke.mjs": `await fetch(process.env.IDEMPROOF_URL + "/tickets",
+      { method: "POST", headers: { "idempotency-key": crypto.randomUUID() } });`,
+  });
+  await symlink(join(import.meta.dirname, "../../../../../node_modules"), join(directory, "node_modules"));
+  const run = "run target.yaml --quick --verbose --no-minimise --only retry-after-answer";
+  const { code, stdout, stderr } = await idemproof(run.split(" "), { directory });
+  expect([code, stderr.includes("collide in the unique column tickets.number")], stdout + stderr).toEqual([
+    expected,
+    digits === 4,
+  ]);
+});

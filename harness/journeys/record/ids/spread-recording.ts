@@ -1,11 +1,12 @@
 /**
  * Records a test with a separate range of ids for each table.
- * If the test seems to rely on ids that start at 1, it is recorded again with the original ids.
+ * If the test or the service seems to rely on small ids, the test is recorded again with the original ids.
  */
 import type { JourneyFile } from "../../../model/target/journeys.ts";
 import type { RestorableTarget } from "../../play/service/restorable-target.ts";
 import { withSpreadIds } from "../../play/state/spread-ids.ts";
 import { type RecordedTest, TestFailure } from "../record-test.ts";
+import { columnWithCutIds } from "./cut-ids.ts";
 import { signOfFixedIds } from "./fixed-ids.ts";
 
 interface Recording {
@@ -37,5 +38,7 @@ export async function recordWithSpreadIds(target: RestorableTarget, recording: R
     return fallBack("it failed with other ids");
   }
   const sign = signOfFixedIds(recorded.exchanges);
-  return sign === undefined ? recorded : fallBack(sign);
+  if (sign !== undefined) return fallBack(sign);
+  const column = await columnWithCutIds(target, recorded);
+  return column === undefined ? recorded : fallBack(`longer ids collide in the unique column ${column}`);
 }

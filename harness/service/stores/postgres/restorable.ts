@@ -72,8 +72,9 @@ class RestorableDatabase implements RestorableStore {
         return rewrite === null ? [] : this.#rewriting(table, rewrite);
       });
       const ofSequences = sequences.flatMap((sequence) => {
-        const next = state.counters.get(sequence.name) ?? BigInt(sequence.start);
-        return next === present.counters.get(sequence.name) ? [] : this.#setting(sequence, next);
+        const sign = BigInt(sequence.step) < 0n ? -1n : 1n;
+        const next = state.counters.get(sequence.name) ?? sign * BigInt(sequence.start);
+        return next === present.counters.get(sequence.name) ? [] : this.#setting(sequence, sign * next);
       });
       const saved = state.hidden as Hidden | undefined;
       const ofObjects = restoringLargeObjects(this.#reader.hidden.largeObjects, saved?.largeObjects ?? []);

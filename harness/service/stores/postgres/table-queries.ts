@@ -19,7 +19,7 @@ export function selectMarkOf({ source }: RestoredTable): string {
 }
 
 export function selectNextOf({ stored, step }: Sequence): string {
-  return `select last_value::numeric + is_called::int * ${step} from ${stored}`;
+  return `select (last_value::numeric + is_called::int * ${step}) * sign(${step}::numeric) from ${stored}`;
 }
 
 /** An SQL expression that runs several single-value queries, and returns the results as a JSON array of strings. */
