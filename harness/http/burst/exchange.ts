@@ -16,6 +16,9 @@ import { openedRequests } from "./opened-requests.ts";
 import { ResponseReader, responseHeaders } from "./response-reader.ts";
 import { Settlement } from "./settlement.ts";
 
+/** In the headers of a recorded request, this stands for the address of the replica that gets the request. */
+export const OWN_HOST = "replica.invalid";
+
 export interface Exchange {
   /** Resolves when all but the last bytes of the request are sent, or when the request has ended. Never rejects. */
   readonly atBarrier: Promise<void>;
@@ -105,6 +108,11 @@ function open(base: URL, connection: Socket, settlement: Settlement): Opening {
 }
 
 /** Returns an error if the request cannot be written, for example because a header has a line break. */
+/** Fills in `OWN_HOST` in a flat list of header names and values. */
+export function withOwnHost(headers: readonly string[], host: string): readonly string[] {
+  return headers.map((text) => text.replaceAll(OWN_HOST, host));
+}
+
 function send(
   base: URL,
   request: HttpRequest,
@@ -125,7 +133,7 @@ function send(
       // Send `keep-alive`, although Idemproof closes the connection itself. With `close`, a target may respond to the
       // headers alone and close at once. The unread rest of the request then causes a reset, and the response is lost.
       headers: exact
-        ? [...exact.headers, "Connection", "keep-alive"]
+        ? [...withOwnHost(exact.headers, request.headers["host"] ?? base.host), "Connection", "keep-alive"]
         : {
             connection: "keep-alive",
             ...added.headers,

@@ -86,7 +86,7 @@ async function provedAlone(given: Given, name: string, session: Session): Promis
     const calls = running.dependencies?.log.calls ?? [];
     const tell = (count: string): void => progress.step(`running the journey ${name}: ${count}`);
     return look(running, signal, () =>
-      runTest(name, journey, running, signal, { tell }).catch((error: unknown) => {
+      runTest(name, journey, running, signal, { tell, ready: target.file.start?.ready }).catch((error: unknown) => {
         throw withGuessedCall(error, target.file, calls, files);
       }),
     );

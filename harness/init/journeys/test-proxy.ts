@@ -16,7 +16,7 @@ export interface TestProxy extends AsyncDisposable {
 }
 
 /** Keeps only the method, path, time, and response of each request. */
-export async function openRecorder(service: URL, port: number): Promise<TestProxy> {
+export async function openRecorder(service: URL, port: number, ready?: string): Promise<TestProxy> {
   const requests: Recorded[] = [];
   let pending: string | undefined;
   const recorder = await Recorder.open(service, port, async (request, send) => {
@@ -30,6 +30,7 @@ export async function openRecorder(service: URL, port: number): Promise<TestProx
     const reply = outcome?.kind === "responded" ? { ...outcome, body: outcome.body.text } : undefined;
     requests.push({ ...recorded({ method, url: path, headers: [], body: "", reply }), atMs });
   });
+  await recorder.checkHost(ready);
   return {
     url: recorder.url.origin,
     get silentMs() {

@@ -33,6 +33,8 @@ const WHERE_TO_SEND =
 
 interface Options {
   readonly openProxy?: typeof openRecorder;
+  /** The health check of the service, such as `GET /health`. */
+  readonly ready?: string | undefined;
   /** Receives the number of requests so far, as progress text. */
   readonly tell?: (count: string) => void;
 }
@@ -86,14 +88,14 @@ export async function runTest(
   { command, urlVariable, port = 0, timeoutMs = SILENCE_MS }: JourneyFile,
   running: RunningTarget,
   signal: AbortSignal,
-  { openProxy = openRecorder, tell }: Options = {},
+  { openProxy = openRecorder, tell, ready }: Options = {},
 ): Promise<readonly Recorded[]> {
   const {
     urls: [url],
     commands,
   } = running;
   if (url === undefined || commands === undefined) throw new Error("a journey needs a service that was started");
-  await using proxy = await openProxy(url, port);
+  await using proxy = await openProxy(url, port, ready);
   const variables = { IDEMPROOF_URL: proxy.url, ...(urlVariable && { [urlVariable]: proxy.url }) };
   const errors = watchErrors(running);
   const isStuck = async () =>

@@ -129,6 +129,7 @@ export async function recordTest(
     journey.port ?? 0,
     withCheckpoints(target, exchanges, PAUSES_MS[pauses], new PathTokens(secrets), running),
   ).catch((error: Error) => Promise.reject(new TestFailure("usage", `journeys.${name}: ${error.message}`)));
+  await target.gate.asking(() => recorder.checkHost(service.target.file.start?.ready));
   const { origin } = recorder.url;
   const variables = { IDEMPROOF_URL: origin, [journey.urlVariable ?? "IDEMPROOF_URL"]: origin };
   const began = performance.now();

@@ -49,6 +49,29 @@ test("a recorded upload is sent again with the same headers and bytes", async ()
   expect(seen[1]).toEqual(seen[0]);
 });
 
+test.each([true, false])("a service gets its own address as Host only if it refuses others: %s", async (isStrict) => {
+  const open = async () => {
+    const server = createServer(({ headers, socket }, response) => {
+      const isOwn = headers.host === `127.0.0.1:${socket.localPort}`;
+      const isForged = headers.origin !== undefined && headers.origin !== `http://${headers.host}`;
+      response.writeHead(isForged || (isStrict && !isOwn) ? 404 : 200).end(String(isOwn));
+    });
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    onTestFinished(() => server.close().closeAllConnections());
+    return new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  };
+  const requests: HttpRequest[] = [];
+  await using recorder = await Recorder.open(await open(), 0, async (request, send) => {
+    requests.push(request);
+    await send();
+  });
+  await recorder.checkHost("GET /health");
+  const response = await fetch(recorder.url, { method: "PUT", headers: { origin: recorder.url.origin } });
+  expect([response.status, await response.text()]).toEqual([200, String(isStrict)]);
+  const options = { timeoutMs: 60_000, signal: new AbortController().signal };
+  expect(await sendOnce(await open(), requests[0] ?? expect.unreachable(), options)).toMatchObject({ status: 200 });
+});
+
 test("parallel requests pass one at a time", async () => {
   const { seen, recorder } = await recording();
   await Promise.all([1, 2, 3].map((number) => fetch(recorder.url, { method: "POST", body: `${number}` })));

@@ -14,7 +14,9 @@ import { type AddressInfo, connect } from "node:net";
 import { type Duplex, pipeline } from "node:stream";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { exactRequest, pairsOf } from "../../http/actions/request/exact-request.ts";
+import { OWN_HOST, withOwnHost } from "../../http/burst/exchange.ts";
 import { RESPONSE_BYTES_MAX, ResponseReader, responseHeaders } from "../../http/burst/response-reader.ts";
+import { sendOnce } from "../../http/burst/send-once.ts";
 import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
 import { RecordingLimits } from "./recording-limits.ts";
 
@@ -22,6 +24,9 @@ import { RecordingLimits } from "./recording-limits.ts";
 const HOP_BY_HOP = /^(connection|keep-alive|transfer-encoding|expect|upgrade|http2-settings|te|proxy-.*)$/i;
 /** The next request may start after this time, so that a long-polling request does not block all others. */
 const TURN_MS = 20_000;
+const HOST_CHECK_MS = 5_000;
+/** The headers that name the recorder. They change together, because CSRF checks compare them. */
+const NAMES_HOST = /^(host|origin|referer)$/i;
 const THIS_MACHINE = /^(localhost|[\w.-]+\.localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/i;
 /** Request headers that allow a cached or compressed response, in which ids and tokens could not be read. */
 const HIDES_VALUES = /^(accept-encoding|if-none-match|if-modified-since)$/i;
@@ -52,6 +57,7 @@ export class Recorder implements AsyncDisposable {
   readonly #isLinking: boolean;
   readonly #tunnels = new Set<Duplex>();
   #line: Promise<void> = Promise.resolve();
+  #needsOwnHost = false;
 
   private constructor(service: URL, around: Around, purpose: Purpose) {
     this.#isLinking = purpose === "linking";
@@ -74,6 +80,22 @@ export class Recorder implements AsyncDisposable {
     return new URL(`http://127.0.0.1:${(this.#server.address() as AddressInfo).port}`);
   }
 
+  /**
+   * The control for the header `Host`. It names the recorder, so that links in responses lead back here. If the service
+   * refuses a health check with that header, and not with its own address, then all requests get its own address.
+   */
+  async checkHost(ready = "GET /"): Promise<void> {
+    const [method = "", path = ""] = ready.split(" ");
+    const statusWith = async ({ host }: URL): Promise<number> => {
+      const options = { timeoutMs: HOST_CHECK_MS, signal: new AbortController().signal };
+      const outcome = await sendOnce(this.#service, { method, path, headers: { host }, body: "" }, options);
+      // A lost response or a rate limit says nothing about the header.
+      return outcome.kind === "responded" && outcome.status !== 429 ? outcome.status : 0;
+    };
+    const status = await statusWith(this.url);
+    this.#needsOwnHost = status >= 300 && ![0, status].includes(await statusWith(this.#service));
+  }
+
   /** Resolves when the requests so far are recorded. */
   drained(): Promise<void> {
     return this.#line;
@@ -87,7 +109,7 @@ export class Recorder implements AsyncDisposable {
   }
 
   async #take(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { method = "GET", url = "/", rawHeaders } = incoming;
+    const { method = "GET", url = "/" } = incoming;
     // Reject requests for other hosts, which arrive if a client uses the recorder as its general HTTP proxy.
     if (this.#isLinking && !(url.startsWith("/") && THIS_MACHINE.test(incoming.headers.host ?? "localhost")))
       return void response.writeHead(421).end(`this proxy serves only the service, at ${this.url.origin}\n`);
@@ -103,7 +125,9 @@ export class Recorder implements AsyncDisposable {
     const request = exactRequest(
       method,
       url,
-      pairsOf(rawHeaders).filter(([name]) => !HOP_BY_HOP.test(name) && !(this.#isLinking && HIDES_VALUES.test(name))),
+      this.#headersOf(incoming).filter(
+        ([name]) => !HOP_BY_HOP.test(name) && !(this.#isLinking && HIDES_VALUES.test(name)),
+      ),
       body,
     );
     let release = (): void => undefined;
@@ -117,6 +141,15 @@ export class Recorder implements AsyncDisposable {
     // On an error, only close the connection. `drained()` rethrows the error.
     await this.#line.then(release, () => response.destroy());
     this.activeAt = performance.now();
+  }
+
+  #headersOf({ rawHeaders }: IncomingMessage): ReturnType<typeof pairsOf> {
+    if (!this.#needsOwnHost) return pairsOf(rawHeaders);
+    const recorder = new RegExp(`(127\\.0\\.0\\.1|localhost):${this.url.port}\\b`);
+    return pairsOf(rawHeaders).map(([name, value]) => [
+      name,
+      NAMES_HOST.test(name) ? value.replace(recorder, OWN_HOST) : value,
+    ]);
   }
 
   async #bodyOf(incoming: IncomingMessage): Promise<Buffer | "refused"> {
@@ -146,7 +179,7 @@ export class Recorder implements AsyncDisposable {
     recorded: Promise<void>,
     onResponse?: OnResponse,
   ): Promise<Outcome | null> {
-    const { hostname, port } = this.#service;
+    const { host, hostname, port } = this.#service;
     const ownPort = this.url.port;
     return new Promise((resolve) => {
       setTimeout(resolve, TURN_MS, null).unref();
@@ -175,7 +208,7 @@ export class Recorder implements AsyncDisposable {
         await recorded;
         begun().end(held);
       };
-      httpRequest({ hostname, port, method, path, headers: [...(exact?.headers ?? [])], agent: false })
+      httpRequest({ hostname, port, method, path, headers: withOwnHost(exact?.headers ?? [], host), agent: false })
         .on("response", (answer) => void receive(answer).catch(lose))
         .on("error", lose)
         .end(exact?.body);
@@ -183,9 +216,10 @@ export class Recorder implements AsyncDisposable {
   }
 
   /** Passes a WebSocket connection through without recording its messages. */
-  #tunnel({ socket, method, url, rawHeaders }: IncomingMessage): void {
+  #tunnel(incoming: IncomingMessage): void {
+    const { socket, method, url } = incoming;
     const service = connect(Number(this.#service.port), this.#service.hostname);
-    const lines = pairsOf(rawHeaders).map((pair) => pair.join(": "));
+    const lines = this.#headersOf(incoming).map((pair) => withOwnHost(pair, this.#service.host).join(": "));
     this.hasUpgrades = true;
     this.#tunnels.add(service);
     // Take over the socket by hand, because an `upgrade` listener would also capture plain requests that offer HTTP/2.

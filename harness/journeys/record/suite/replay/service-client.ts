@@ -40,6 +40,7 @@ export async function openServiceClient(
   const calls = service.running.dependencies?.log.calls ?? [];
   const around = withCheckpoints(target, sent, pauseMs, new PathTokens(service.secrets), service.running);
   const recorder = await Recorder.open(service.running.urls[0] as URL, 0, around);
+  await target.gate.asking(() => recorder.checkHost(service.target.file.start?.ready));
   const send: ServiceClient["send"] = async (request, tested) => {
     const earlierCalls = calls.length;
     await sendTo(recorder, request);
