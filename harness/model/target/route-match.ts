@@ -11,6 +11,8 @@ export type Fit = "exact" | "prefixed" | "any";
 
 /** The score for matching the whole path. It is higher than any score of a partial match. */
 const WHOLE = 10_000;
+/** A custom verb, as in `/orders/:id:cancel`. Express writes its colon as `\:`, and Fastify as `::`. */
+const VERB = /(?<=\w[\\:]?):\w+$/;
 
 /** Returns a function that finds the best matching routes. A literal segment beats a parameter, which beats a `*`. */
 export function routeFinder(routes: readonly ServiceRoute[]): (request: string, fit: Fit) => readonly ServiceRoute[] {
@@ -36,27 +38,31 @@ function matcherOf(route: string, { isAnyMethod }: ServiceRoute): (method: strin
   const [whole, end] = [new RegExp(`^${source}$`, "i"), new RegExp(`${source}$`, "i")];
   const words = segments.filter((one) => !/^(:\w+\??|\*)$/.test(one)).length;
   const fixed = segments.filter((one) => !/[:*]/.test(one)).length;
-  const score = 2 + segments.filter((one) => !one.includes("*")).length + words + fixed - Number(path.includes("*"));
+  const base = 2 + segments.filter((one) => !one.includes("*")).length + words + fixed - Number(path.includes("*"));
+  const [verb] = VERB.exec(path) ?? [];
   return (method, sent, fit) => {
     if (method !== own && !isAnyMethod) return 0;
+    const score = base + (verb !== undefined && sent.endsWith(verb) ? 2 : 0);
     if (whole.test(sent)) return WHOLE + score;
     return (fit === "any" || (fit === "prefixed" && words > 0)) && end.test(sent) ? score : 0;
   };
 }
 
 function patternOf(segment: string): string {
-  const text = segment
-    .replace(/\?$/, "")
-    .replaceAll(/[^\w:*]/g, "\\$&")
-    .replaceAll("*", ".*")
-    .replaceAll(/:\w+/g, "[^/]+");
+  const text = segment.replace(/\?$/, "").replaceAll(/\\?:\w+|\W/g, (part, at: number) => {
+    const before = segment.slice(0, at);
+    if (part.length === 1) return part === "*" ? ".*" : `\\${part}`;
+    if (part.startsWith("\\") || /:\w+$/.test(before)) return part;
+    // After a word, the colon is plain text in Flask's `/tips:add`, and begins a parameter in Express's `/v:number`.
+    return /\w$/.test(before) ? `(?:${part}|[^/:]+)` : "[^/]+";
+  });
   return segment === "*" || segment.endsWith("?") ? `(?:/${text})?` : `/${text}`;
 }
 
 /** Returns a key that is equal for two routes if they differ only in the names of their parameters. */
 export function shapeOf(route: string): string {
   const [method, path = ""] = route.trim().split(/\s+/);
-  const plain = path.replaceAll(/(?<=^|\W):\w+|\{\w+\}|<[\w:]+>/g, ":");
+  const plain = path.replace(/(?<=\w)[\\:]:/, ":").replaceAll(/(?<=^|\W):\w+|\{\w+\}|<[\w:]+>/g, ":");
   return `${method} /${segmentsOf(plain).join("/")}`.toLowerCase();
 }
 

@@ -34,6 +34,20 @@ test("a route that is mounted twice needs only one request, or one line in the s
   expect([added(routes, { sent: sent(200, "/v1/pay") }), added(routes, { saved: ["POST /v1/pay"] })]).toEqual([[], []]);
 });
 
+test.each([
+  ["/tips:add", "/tips:add", "/tips:refund"],
+  ["/tips:add", "/tips\\:add", "/tips\\:refund"],
+  ["/tips/17:add", "/tips/:id:add", "/tips/:id:refund"],
+  ["/tips/17:add", "/tips/:id::add", "/tips/:id::refund"],
+  ["/tips/17", "/tips/:id", "/tips/:id:refund"],
+  ["/v2/tips", "/v:number/tips", "/v:number/refunds"],
+])("a request to %s reaches %s, and not %s", (path, own, other) => {
+  const known = { sent: sent(200, path), saved: [`POST ${own}`] };
+  expect(unreachedIn(list("router", own, other), list("router", own, other), { ...NOTHING, ...known })).toEqual([
+    { route: `POST ${other}`, isNew: true },
+  ]);
+});
+
 test("any request reaches a route of all methods", () => {
   const routes: Listed = { from: "router", routes: [{ route: "POST /cancel", isAnyMethod: true }] };
   expect(added(routes, { sent: [{ line: "GET /cancel", status: 302 }] })).toEqual([]);
