@@ -22,6 +22,10 @@ new Cron(YEARLY, function remind() { console.log("b"); });
 nodeCron.schedule(YEARLY, () => console.log("c"));
 schedule.scheduleJob(YEARLY, function expire() { console.log("d"); });
 olderCron.schedule(YEARLY, function purge() { console.log("e"); });
+nodeCron.schedule(YEARLY, "./file.mjs");
+olderCron.schedule(YEARLY, process.cwd() + "/older/file.cjs");
+const runCoordinator = { keys: new Set(), shouldRun(key) { return !this.keys.has(key) && !!this.keys.add(key); } };
+nodeCron.schedule(YEARLY, () => console.log(runCoordinator.keys.size > 0 ? "h" : "x"), { name: "one", distributed: true, runCoordinator });
 CronJob.from({ cronTime: POLL, start: true, onTick() {} });
 new Cron(POLL, () => {});
 nodeCron.schedule(POLL, () => {});
@@ -38,7 +42,11 @@ def remind(): print("b")
 threads.add_job(int, "interval", seconds=1)
 threads.add_job(int, "date", run_date="2999-01-01")
 threads.add_job(int, "interval", hours=1).remove()
+threads.add_job(int, "interval", hours=1, next_run_time=None)
 threads.start()
+threads.add_job(int, "interval", hours=1).pause()
+def renew(): print("e")
+threads.add_job(renew, "interval", hours=1, next_run_time=None).resume()
 def purge(): print("c")
 schedule.every().day.do(purge)
 schedule.every().second.do(int)
@@ -60,17 +68,21 @@ test("the slow jobs of each cron library run whenever they are woken", async () 
   const files = {
     "package.json": JSON.stringify({ dependencies: LIBRARIES }),
     "app.mjs": NODE,
+    "file.mjs": `export const task = () => console.log("f");`,
+    "older/file.cjs": `exports.task = () => console.log("g");`,
     "older/index.cjs": `module.exports = require("node-cron");`,
   };
   // Install the older version under its real name, because the hook recognises a library by its path.
   const install = `npm install --ignore-scripts --no-audit --no-fund && mkdir older/node_modules && mv node_modules/node-cron-3 older/node_modules/node-cron`;
-  const names = await expectWokenThrice(await installed(files, install), "node app.mjs", "abcde");
-  expect(names).toEqual(["bill", "expire", "node-cron", "purge", "remind"].map((one) => `${one} in app.mjs`));
+  const names = await expectWokenThrice(await installed(files, install), "node app.mjs", "abcdefgh");
+  const inApp = ["bill", "expire", "node-cron", "purge", "remind"].map((one) => `${one} in app.mjs`);
+  const others = ["app.mjs (2)", "file.mjs", "older/file.cjs"].map((one) => `node-cron in ${one}`);
+  expect(names).toEqual([...inApp, ...others].sort());
 });
 
 test("the slow jobs of APScheduler and of schedule run whenever they are woken", { tags: "python" }, async () => {
   const install = "python3 -m venv .venv && .venv/bin/pip install -q apscheduler==3.11.4 schedule==1.2.2";
   const directory = await installed({ "app.py": PYTHON }, install);
-  const names = await expectWokenThrice(directory, ".venv/bin/python -u app.py", "abcd");
-  expect(names).toEqual(["bill", "expire", "purge", "remind"].map((one) => `${one} in app.py`));
+  const names = await expectWokenThrice(directory, ".venv/bin/python -u app.py", "abcde");
+  expect(names).toEqual(["bill", "expire", "purge", "remind", "renew"].map((one) => `${one} in app.py`));
 });

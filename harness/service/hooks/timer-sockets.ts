@@ -38,6 +38,9 @@ const LIST_MS = 2_000;
 
 export class TimerSockets {
   readonly folder: string;
+  /** Counts the turns of the schedule. Jobs that are woken while another one runs belong to the same turn. */
+  #round = 0;
+  #awake = 0;
 
   constructor(folder: string) {
     this.folder = folder;
@@ -56,7 +59,8 @@ export class TimerSockets {
 
   /** Fires a timer early. Resolves to undefined if its process has ended. */
   wake({ socket, name }: LongTimer, signal: AbortSignal): Promise<Woken | undefined> {
-    return this.#ask(socket, { wake: name }, signal);
+    if (this.#awake++ === 0) this.#round += 1;
+    return this.#ask<Woken>(socket, { wake: name, round: this.#round }, signal).finally(() => this.#awake--);
   }
 
   hold(names: readonly string[]): void {

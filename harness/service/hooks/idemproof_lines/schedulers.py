@@ -49,8 +49,14 @@ def patch_apscheduler(module: Any) -> None:
     """Patch APScheduler to register each repeating job, and to skip the runs of a job that a trial holds."""
     scheduler_class, executor_class = module.BaseScheduler, module.BaseExecutor
     add_job, remove_job, submit_job = scheduler_class.add_job, scheduler_class.remove_job, executor_class.submit_job
+    modify_job = scheduler_class.modify_job
     # Keep our own list of jobs, because asking the scheduler for them might query its database.
     timers: dict[tuple[int, str], Timer | None] = {}
+    jobs: dict[tuple[int, str], Any] = {}
+
+    def is_set(scheduler: Any, key: tuple[int, str]) -> bool:
+        # A paused job has no next run.
+        return scheduler.state == RUNNING and key in timers and getattr(jobs[key], "next_run_time", True) is not None
 
     @functools.wraps(add_job)
     def add(self: Any, *given: object, **options: object) -> object:
@@ -58,9 +64,15 @@ def patch_apscheduler(module: Any) -> None:
         with contextlib.suppress(Exception):
             key = (id(self), job.id)
             if is_slow(job.trigger):
-                timers[key] = add_task(
-                    key, job.func, lambda: run_job(self, job), lambda: self.state == RUNNING and key in timers
-                )
+                jobs[key] = job
+                timers[key] = add_task(key, job.func, lambda: run_job(self, jobs[key]), lambda: is_set(self, key))
+        return job
+
+    @functools.wraps(modify_job)
+    def modify(self: Any, job_id: str, *given: object, **options: object) -> object:
+        job = modify_job(self, job_id, *given, **options)
+        if (id(self), job_id) in jobs:
+            jobs[id(self), job_id] = job
         return job
 
     @functools.wraps(remove_job)
@@ -74,6 +86,7 @@ def patch_apscheduler(module: Any) -> None:
         return None if timer and timer.is_held() else submit_job(self, job, *given, **options)
 
     scheduler_class.add_job, scheduler_class.remove_job, executor_class.submit_job = add, remove, submit
+    scheduler_class.modify_job = modify
 
 
 def is_slow(trigger: Any) -> bool:

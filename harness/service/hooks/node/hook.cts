@@ -37,6 +37,7 @@ watchPromises((promise, origin) => {
 for (const client of [require("node:http"), require("node:https")])
   for (const method of ["request", "get"]) after(client, method, (_, request) => noteCall(request));
 safely(() => settings.timers && keepTimers());
+safely(() => settings.timers && schedulers.watchDaemon());
 safely(() => settings.routes && routers.start());
 safely(() => settings.coverage && reportCoverage(settings.coverage));
 modules.syncBuiltinESMExports();

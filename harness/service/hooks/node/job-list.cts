@@ -14,7 +14,7 @@ export interface Job {
   mayOverlap?: boolean;
   isSet(): boolean;
   /** Runs the job now. Resolves to true if that run has certainly ended, and to false if it may still be going on. */
-  wake(): Promise<boolean>;
+  wake(round: number): Promise<boolean>;
 }
 
 /**
@@ -40,7 +40,7 @@ function callSites(): readonly NodeJS.CallSite[] {
   }
 }
 
-function addJob(title: string, sites: readonly NodeJS.CallSite[], starter?: Job): Job | undefined {
+function addJob(title: string, sites: readonly NodeJS.CallSite[], starter?: Partial<Job>): Job | undefined {
   if (jobs.length >= JOBS_MAX) return undefined;
   const [frame] = sites.flatMap(frameOf);
   const base = frame ? `${title} in ${frame.file}` : title;
@@ -86,10 +86,10 @@ function listen(): void {
 }
 
 async function replyTo(message: string): Promise<object> {
-  const { wake } = JSON.parse(message);
+  const { wake, round } = JSON.parse(message);
   const set = jobs.filter((job) => safely(job.isSet));
   if (wake === undefined) return { jobs: set };
-  return { hasEnded: await set.find(({ name }) => name === wake)?.wake() };
+  return { hasEnded: await set.find(({ name }) => name === wake)?.wake(round) };
 }
 
 const exported = { addJob, callSites, isHeld, titleAmong };

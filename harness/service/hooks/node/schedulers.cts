@@ -3,9 +3,11 @@
  * nothing, because the library then checks the clock. Instead, a trial calls the method that the library itself calls
  * when a job is due.
  */
-const { pathToFileURL }: typeof import("node:url") = require("node:url");
+const { EventEmitter }: typeof import("node:events") = require("node:events");
+const { relative }: typeof import("node:path") = require("node:path");
+const { fileURLToPath, pathToFileURL }: typeof import("node:url") = require("node:url");
 const { addJob, callSites, isHeld, titleAmong }: import("./job-list.cts").Exports = require("./job-list.cjs");
-const { after }: import("./patch.cts").Exports = require("./patch.cjs");
+const { after, safely }: import("./patch.cts").Exports = require("./patch.cjs");
 
 type Fields = import("./patch.cts").Fields;
 type Method = import("./patch.cts").Method;
@@ -14,6 +16,8 @@ interface Task {
   readonly title: string;
   readonly pattern: unknown;
   isSet(): unknown;
+  /** When the job was set, if that was before the library told us. */
+  readonly sinceMs?: number;
 }
 
 /** Matches cron patterns that fire at least every three seconds. Such a job counts as polling, not as a timed job. */
@@ -48,11 +52,7 @@ const DRIVERS: readonly import("./patch.cts").Driver[] = [
     /\/node-cron\/src\/node-cron\.js$/,
     (library) =>
       after(library, "schedule", (given, task) =>
-        adopt(task as Fields, "now", {
-          title: titleAmong(given) ?? "node-cron",
-          pattern: given[0],
-          isSet: () => ((task as Fields)["_scheduler"] as Fields)["timeout"],
-        }),
+        adoptOfNodeCron(task as Fields, { title: titleAmong(given) ?? "node-cron", pattern: given[0] }),
       ),
   ],
 ];
@@ -71,7 +71,7 @@ function noteTimer(callback: () => unknown, timer: unknown): void {
   import(file.startsWith("file:") ? file : pathToFileURL(file).href)
     .then((loaded) => ({ ...loaded.default, ...loaded }))
     .then(({ Cron, getTasks }) =>
-      isOfCroner ? adoptOfCroner(Cron.prototype, callback, sites) : adoptOfNodeCron(getTasks(), timer, sites),
+      isOfCroner ? adoptOfCroner(Cron.prototype, callback, sites) : adoptByTimer(getTasks(), timer, sites),
     )
     // Ignore errors, so that the service keeps working with a version of the library that we do not know.
     .catch(() => undefined);
@@ -90,30 +90,62 @@ function adoptOfCroner(prototype: Fields, callback: () => unknown, sites: readon
   }
 }
 
-function adoptOfNodeCron(tasks: Map<string, Fields>, timer: unknown, sites: readonly NodeJS.CallSite[]): void {
-  for (const task of tasks.values()) {
-    const [runner, pattern] = [task["runner"] as Fields | undefined, task["cronExpression"]];
-    if (runner && runner["heartBeatTimeout"] === timer)
-      adopt(runner, "onMatch", { title: "node-cron", pattern, isSet: () => runner["running"] }, sites);
-  }
+function adoptByTimer(tasks: Map<string, Fields>, timer: unknown, sites: readonly NodeJS.CallSite[]): void {
+  for (const task of tasks.values())
+    if ((task["runner"] as Fields | undefined)?.["heartBeatTimeout"] === timer)
+      adoptOfNodeCron(task, { title: "node-cron", pattern: task["cronExpression"] }, sites);
 }
 
-function adopt(owner: Fields, method: string, { title, pattern, isSet }: Task, sites = callSites()): void {
+/** Takes a task of version 3, or of version 4, which has a runner. */
+function adoptOfNodeCron(task: Fields, named: Omit<Task, "isSet">, sites = callSites()): void {
+  const runner = task["runner"] as Fields | undefined;
+  if (runner) adopt(runner, "onMatch", { ...named, isSet: () => runner["running"] }, sites);
+  else adopt(task, "now", { ...named, isSet: () => (task["_scheduler"] as Fields)["timeout"] }, sites);
+}
+
+/**
+ * node-cron runs a job that is given as a file in a child process. There, a message names the file. The task shows
+ * itself when it starts (version 4), or when it gets its listener (version 3).
+ */
+function watchDaemon(): void {
+  if (!/\/node-cron\/.*\/daemon\.c?js$/.test(process.argv[1] ?? "")) return;
+  const order: Fields = {};
+  const adoptOrdered = (task: unknown): void =>
+    safely(() => {
+      const path = String(order["path"]);
+      const title = `node-cron in ${relative(".", path.startsWith("file:") ? fileURLToPath(path) : path)}`;
+      adoptOfNodeCron(task as Fields, { title, pattern: order["cron"], sinceMs: performance.timeOrigin }, []);
+    });
+  // Listen only after the library does, because the first listener takes the messages that are waiting.
+  after(EventEmitter.prototype, "on", ([event], emitter) => {
+    const listen = (then: (given: Fields) => unknown) =>
+      (emitter as NodeJS.EventEmitter).prependOnceListener(String(event), then);
+    if (event === "message" && emitter === process) listen((message) => Object.assign(order, message));
+    if (event === "task:started") listen((context) => adoptOrdered(context["task"]));
+    if (event === "task-done") adoptOrdered(emitter);
+  });
+}
+
+function adopt(owner: Fields, method: string, { title, pattern, isSet, ...starter }: Task, sites = callSites()): void {
   const run = owner[method];
   if (adopted.has(owner) || typeof run !== "function" || QUICK.test(String(pattern))) return;
   adopted.add(owner);
-  const job = addJob(title, sites);
+  const job = addJob(title, sites, starter);
   if (job === undefined) return;
   owner[method] = (...given: unknown[]) => (isHeld(job) ? undefined : run.apply(owner, given));
   job.isSet = () => Boolean(isSet());
-  job.wake = async () => {
+  job.wake = async (round) => {
     // Pass the start of the current hour as the scheduled time. A job may use that time as the key of a lock, so all
     // replicas must get the same value.
-    await run.call(owner, new Date(new Date().setMinutes(0, 0, 0)));
+    const hourMs = new Date().setMinutes(0, 0, 0);
+    const start = () => run.call(owner, new Date(hourMs));
+    // node-cron's coordinator elects one replica for each scheduled time. A later run needs a later time.
+    const { runCoordinated } = owner as Record<string, Method | undefined>;
+    await (runCoordinated ? runCoordinated.call(owner, new Date(hourMs + round), start) : start());
     return false;
   };
 }
 
-const exported = { DRIVERS, noteTimer };
+const exported = { DRIVERS, noteTimer, watchDaemon };
 export type Exports = typeof exported;
 module.exports = exported;
