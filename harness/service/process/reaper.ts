@@ -12,6 +12,7 @@ import { Failure } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
 import { warn } from "../../core/warning.ts";
 import { listenForTokens } from "../../model/target/tokens.ts";
+import { removeAtEnd } from "../sandbox/new-databases.ts";
 import type { Block } from "../sandbox/policy.ts";
 import { type CleanupCommand, cleanUp } from "./cleanup-command.ts";
 import { endLeftovers } from "./leftover-processes.ts";
@@ -157,6 +158,10 @@ export class Reaper implements AsyncDisposable {
     }
     if ("blocked" in message) {
       this.onBlock(message.blocked);
+      return;
+    }
+    if ("database" in message) {
+      removeAtEnd(message.database);
       return;
     }
     if ("left" in message) {

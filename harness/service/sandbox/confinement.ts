@@ -10,6 +10,7 @@ import type { Launched } from "../process/launch.ts";
 import type { Exit, StartCommand } from "../process/reaper-messages.ts";
 import type { FromThread, ToThread } from "./confined-thread.ts";
 import { Guard } from "./guard.ts";
+import type { NewDatabase } from "./new-databases.ts";
 import { adoptOrphans, reapOrphans } from "./orphans.ts";
 import type { Block } from "./policy.ts";
 import { supervise } from "./seccomp.ts";
@@ -43,6 +44,10 @@ export class Confinement {
    */
   async close(): Promise<void> {
     await this.#thread.terminate();
+  }
+
+  newDatabases(): readonly NewDatabase[] {
+    return this.#guard.newDatabases.list();
   }
 
   launch(command: StartCommand): Promise<Launched> {

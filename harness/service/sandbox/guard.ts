@@ -13,6 +13,7 @@ import { orElse } from "../../core/or-else.ts";
 import { pathsOf, peerOf } from "./call-arguments.ts";
 import { isDatabaseFile, mainFileOf } from "./database-file.ts";
 import { isThisMachine, socketsOfRun, tcpListeners, unixListeners } from "./listeners.ts";
+import { NewDatabases } from "./new-databases.ts";
 import { isWithin, withoutLinks } from "./paths.ts";
 import type { Block, Endpoint, Policy, UserFiles } from "./policy.ts";
 import { type Notification, protocolOf } from "./seccomp.ts";
@@ -32,6 +33,7 @@ const FOREIGN_MS = 500;
 const DNS_PORT = 53;
 
 export class Guard {
+  readonly newDatabases = new NewDatabases();
   /** The allowed hosts for each port. Host names are resolved at the first connection. */
   readonly #hosts = new Map<number, Set<string>>([[DNS_PORT, new Set(getServers())]]);
   readonly #paths = new Set<string>();
@@ -110,7 +112,12 @@ export class Guard {
     const database = paths.map(mainFileOf).find((one) => this.#isProtected(one));
     if (database !== undefined) return this.#refuse({ kind: "file", path: database }, EACCES);
     const path = paths.find((one) => this.#changesUserFile(one, stopped));
-    if (path === undefined) return 0;
+    if (path === undefined) {
+      // An installation may keep its downloads in a database, for later runs.
+      for (const one of this.#isOnline ? [] : paths)
+        if (!isWithin(one, this.#paths)) this.newDatabases.note(one, stopped, this.#since);
+      return 0;
+    }
     // Do not report `__pycache__`, because Python works without its compiled files.
     return path.includes("/__pycache__") ? EACCES : this.#refuse({ kind: "original", path }, EACCES);
   }

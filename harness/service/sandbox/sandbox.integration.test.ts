@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { readFile, writeFile } from "node:fs/promises";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -100,6 +100,20 @@ test("a run goes on if the service hides a block, and its report names the block
   expect(JSON.parse(stdout).notes).toContainEqual(
     expect.stringContaining(`the sandbox blocked ${directory}/dev.sqlite`),
   );
+});
+
+test.for([
+  ["removes it", "true", [".kept", "notes.txt"]],
+  ["keeps it if an older file was removed", "rm .kept/old.json", [".kept", "new.db", "new.db-wal", "notes.txt"]],
+] as const)("a run names a new database outside its folders, and %s", { tags: "linux" }, async ([, more, left]) => {
+  const [directory, home] = [await temporaryFiles({}), await temporaryFiles({ ".kept/old.json": "{}" })];
+  const migrate = `cd ${home}; touch new.db new.db-wal notes.txt .kept/allowed.db; ${more}; false`;
+  const sandbox = { allow: [`${home}/.kept/allowed.db`] };
+  await writeTargetFolder(directory, { start: { migrate, sandbox, storeProxy: false, toxiproxy: false } });
+  const { stderr } = await idemproof(["run", "target.yaml", "--only", "retry-after-answer"], { directory });
+  expect(stderr).toContain(`created the database ${home}/new.db outside`);
+  expect((await readdir(home)).sort()).toEqual(left);
+  expect(await readdir(join(home, ".kept"))).toContain("allowed.db");
 });
 
 test("a sandboxed command reaches what the file allows", async () => {

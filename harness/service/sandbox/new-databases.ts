@@ -1,0 +1,68 @@
+/**
+ * Finds the database files that a service has created outside the run's folders, such as `~/.shop/shop.db`. They hold
+ * only the test's rows, and the next run would protect them as the user's data. So the run removes them.
+ */
+import { lstatSync, rmSync } from "node:fs";
+import { atEnd } from "../../core/at-end.ts";
+import { orElse } from "../../core/or-else.ts";
+import { isDatabaseFile } from "./database-file.ts";
+import { sayOnce } from "./say-once.ts";
+import type { Notification } from "./seccomp.ts";
+
+/** A service may create any number of temporary files. Later ones are not tracked. */
+const FILES_MAX = 10_000;
+/** A file counts as created by a call if its birth is this close to the call. A busy machine may delay the call. */
+const BIRTH_MS = 1_000;
+const WITHOUT_DATA = /\.(log|pid|lock|sock)$/;
+
+export class NewDatabases {
+  /** When the service last opened each path that did not exist. */
+  readonly #opened = new Map<string, number>();
+  /** The service has removed or moved an older file. A new database may then hold the only copy of that data. */
+  #mayHoldOldData = false;
+
+  /** Notes an allowed call on a path outside the run's folders. `since` is the start of the run. */
+  note(path: string, { call }: Notification, since: number): void {
+    const bornMs = birthOf(path);
+    if (bornMs === undefined) {
+      if (call.does === "write" && this.#opened.size < FILES_MAX) this.#opened.set(path, Date.now());
+    } else if (call.does === "unlink" || call.does === "move")
+      this.#mayHoldOldData ||= bornMs < since && !WITHOUT_DATA.test(path);
+  }
+
+  /** Call it when all processes have ended. */
+  list(): readonly NewDatabase[] {
+    return [...this.#opened].flatMap(([path, openedMs]) => {
+      const isOwn = Math.abs((birthOf(path) ?? 0) - openedMs) < BIRTH_MS;
+      return isOwn && isDatabaseFile(path) ? { path, isRemovable: !this.#mayHoldOldData } : [];
+    });
+  }
+}
+
+export interface NewDatabase {
+  readonly path: string;
+  readonly isRemovable: boolean;
+}
+
+/** Names a new database, and removes it at the exit. Until then, other environments of the run may use it. */
+export function removeAtEnd({ path, isRemovable }: NewDatabase): void {
+  const fate = isRemovable ? "It is removed now" : "It stays, because the service has also removed an older file";
+  sayOnce(
+    `the service created the database ${path} outside the run's folders. ${fate}. To test it, let the service take its path from a variable, and set that in start.env to a name such as "\${scratch}/test.db"`,
+  );
+  const bornMs = birthOf(path);
+  atEnd(() => {
+    if (!isRemovable || birthOf(path) !== bornMs) return;
+    for (const suffix of ["", "-wal", "-shm", "-journal", ".wal"]) if (isNew(path + suffix)) rmSync(path + suffix);
+  });
+}
+
+function isNew(path: string): boolean {
+  return (birthOf(path) ?? 0) >= performance.timeOrigin;
+}
+
+/** When a regular file was created. Zero if the file system does not say, or for anything but a regular file. */
+function birthOf(path: string): number | undefined {
+  const found = orElse(() => lstatSync(path, { throwIfNoEntry: false }), undefined);
+  return found && (found.isFile() ? found.birthtimeMs : 0);
+}
