@@ -4,8 +4,8 @@
  */
 
 import { createHash } from "node:crypto";
-import { existsSync, readFileSync, statSync } from "node:fs";
-import { basename, dirname, relative, resolve } from "node:path";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { basename, delimiter, dirname, join, relative, resolve } from "node:path";
 import { orElse } from "../../core/or-else.ts";
 import { RUN_MARKS } from "../../core/run-marks.ts";
 import { RUN_FILES } from "../../history/report-directory.ts";
@@ -13,9 +13,9 @@ import { snapshotNameOf } from "../../model/target/journeys.ts";
 import type { Target } from "../../model/target/target.ts";
 import { filesIn, isByproduct } from "../../service/migration/outside-code.ts";
 import { isRunFolder } from "../../service/own-files.ts";
-import { extentOf } from "../../service/sandbox/copy-extent.ts";
+import { extentOf, serviceDirectory } from "../../service/sandbox/copy-extent.ts";
 import { planOf } from "../../service/sandbox/copy-plan.ts";
-import { isWithin, withoutLinks } from "../../service/sandbox/paths.ts";
+import { foldersAround, isWithin, pathFrom, withoutLinks } from "../../service/sandbox/paths.ts";
 
 /**
  * Limits the bytes to read from one file and from all files, because reading more is too slow. Beyond a limit, we hash
@@ -24,6 +24,7 @@ import { isWithin, withoutLinks } from "../../service/sandbox/paths.ts";
 const READ_BYTES_MAX = { file: 4 * 2 ** 20, all: 256 * 2 ** 20 };
 const OF_TOOLS = /\/(\.DS_Store|\.idea|\.vscode|\.\w+_cache|\.coverage)(\/|$)|(\.sw[op]|~)$/;
 const OF_PACKAGES = /\/(node_modules|site-packages)\//;
+const ENV_FILE = /(?<![\w./~-])(~|\.\.)?(\/[\w.@+-]{1,99}){0,20}\/[\w-]{0,99}\.env\b[\w.-]*/g;
 const OF_RUNS: readonly string[] = [...RUN_FILES, ...Object.values(RUN_MARKS), "shard.json"];
 
 export interface ProjectFiles {
@@ -40,28 +41,84 @@ interface Reading {
   readonly salt: string;
   /** The paths that are not hashed, such as the target file and the report folder. */
   readonly ownPaths: readonly string[];
-  onText(text: string): void;
+}
+
+interface Found extends ProjectFiles {
+  /** The absolute paths of the project's text files. */
+  readonly texts: readonly string[];
+  /** The folders of the packages that the start command names, such as `gunicorn`. */
+  readonly programs: readonly string[];
 }
 
 /** Hashes the project's files and its installed packages. Throws if the project has too many files. */
-export function projectFilesOf(target: Target, { salt, ownPaths, onText }: Reading): ProjectFiles {
+export function projectFilesOf(target: Target, { salt, ownPaths }: Reading): Found {
   const base = withoutLinks(resolve(target.directory));
   const found = { files: new Map<string, string>(), packages: new Map<string, string>() };
   let bytesLeft = READ_BYTES_MAX.all;
-  for (const [path, isPackage] of pathsOf(target, ownPaths)) {
+  const texts: string[] = [];
+  const directory = serviceDirectory(target);
+  const settings = [JSON.stringify(target.file.start ?? {}), ...Object.values(process.env)].join("\n");
+  const environments = pythonEnvironmentsOf(target, directory);
+  const paths = new Map([...pathsOf(target, ownPaths), ...environments.flatMap(packagesIn)]);
+  const addEnvFiles = (text: string): void => {
+    for (const path of envFilesIn(text, directory)) if (!paths.has(path)) paths.set(path, false);
+  };
+  // Libraries also search the folders above the service for `.env`.
+  addEnvFiles([settings, ...foldersAround(directory).map((folder) => `${folder}/.env`)].join("\n"));
+  for (const [path, isPackage] of paths) {
     const facts = orElse(() => statSync(path), undefined);
     if (!facts?.isFile() && !(isPackage && facts)) continue;
     const isRead = facts.isFile() && facts.size <= Math.min(READ_BYTES_MAX.file, bytesLeft);
     if (isRead) bytesLeft -= facts.size;
     const bytes = isRead ? orElse(() => readFileSync(path), undefined) : undefined;
-    if (bytes && !isPackage && !bytes.includes(0)) onText(bytes.toString("latin1"));
+    if (bytes && !isPackage && !bytes.includes(0)) {
+      texts.push(path);
+      if (bytes.includes(".env")) addEnvFiles(String(bytes));
+    }
     // For the folder of an installed package, hash an empty string. We still notice an upgrade: a Python package has
     // its version in its folder's name, and npm lists the versions of all packages in one file that we hash.
     const content = bytes ?? (facts.isFile() ? `${facts.size} ${facts.mtimeMs}` : "");
     const digest = createHash("sha256").update(salt).update(content).digest("base64url").slice(0, 12);
     found[isPackage ? "packages" : "files"].set(relative(base, path), digest);
   }
-  return { files: Object.fromEntries(found.files), packages: Object.fromEntries(found.packages) };
+  const homes = [...environments.flatMap(sitePackagesOf), join(directory, "node_modules")];
+  const words = target.file.start?.command?.match(/\w[\w-]*/g) ?? [];
+  const programs = homes
+    .flatMap((home) => words.map((word) => join(home, word)))
+    .filter(existsSync)
+    .map(withoutLinks);
+  return { files: Object.fromEntries(found.files), packages: Object.fromEntries(found.packages), texts, programs };
+}
+
+/** The paths of env files in a text, such as `../shop.env` or `~/.env.test`. */
+function envFilesIn(text: string, directory: string): readonly string[] {
+  const paths = text.replaceAll(/\$\{?HOME\}?/g, "~").match(ENV_FILE) ?? [];
+  return paths.map((path) => pathFrom(directory, path));
+}
+
+/** The virtual environments that the start command may use. They may lie outside the project. */
+function pythonEnvironmentsOf({ file: { start } }: Target, directory: string): readonly string[] {
+  const command = [start?.command, ...Object.values(start?.env ?? {})].join(" ");
+  const folders = [...(command.match(/[\w./~@+-]+\/bin\b/g) ?? []), ...(process.env["PATH"] ?? "").split(delimiter)];
+  const roots = [...folders.map(dirname), ".venv", process.env["VIRTUAL_ENV"] ?? "."].map((one) =>
+    pathFrom(directory, one),
+  );
+  return [...new Set(roots)].filter((root) => existsSync(join(root, "pyvenv.cfg")));
+}
+
+function sitePackagesOf(environment: string): readonly string[] {
+  return namesIn(join(environment, "lib")).map((python) => join(python, "site-packages"));
+}
+
+function packagesIn(environment: string): readonly (readonly [string, boolean])[] {
+  const versions = sitePackagesOf(environment)
+    .flatMap(namesIn)
+    .filter((path) => path.endsWith(".dist-info"));
+  return versions.map((path) => [path, true]);
+}
+
+function namesIn(folder: string): readonly string[] {
+  return orElse(() => readdirSync(folder), []).map((name) => join(folder, name));
 }
 
 /**

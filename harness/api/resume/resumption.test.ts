@@ -10,11 +10,12 @@ import { type ResumeChoices, withKeptOptions } from "./kept-options.ts";
 import { resumptionOf } from "./resumption.ts";
 
 const TARGET = `name: till
-start: { command: node server.mjs, ready: GET /health, env: { PORT: "\${port}", TOKEN: "\${env:TILL_TOKEN}" } }
+start: { command: cluster server.mjs, ready: GET /health, env: { PORT: "\${port}", TOKEN: "\${env:TILL_TOKEN}" } }
 tables: { ignore: [visits] }
 journeys: { smoke: { command: node smoke.mjs } }
 `;
 const RACES = "races with other requests";
+const OF_A_NEW_JOB = ["GITHUB_ENV", "INVOCATION_ID", "BUILD_NUMBER", "BASH_ENV", "LC_TERMINAL", "SSH_TTY", "PATH"];
 const PROGRESS = "out/progress.ndjson";
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -62,7 +63,11 @@ const ALL = ["repeats", "pay", "ship", RACES];
 /** Creates a project whose last run has saved these entries in its progress file. */
 async function project(saved = SAVED) {
   vi.stubEnv("TILL_TOKEN", "a-long-password");
-  const root = await temporaryFiles({ "target.yaml": TARGET, "server.mjs": "process.env.TILL_MODE", "smoke.mjs": "" });
+  const root = await temporaryFiles({
+    "target.yaml": TARGET,
+    "server.mjs": "process.env.TILL_MODE; settings.lock_keys",
+    "smoke.mjs": "",
+  });
   const [path, directory] = [join(root, "target.yaml"), join(root, "out")];
   const add = (name: string, text: string): void => {
     mkdirSync(dirname(join(root, name)), { recursive: true });
@@ -80,6 +85,8 @@ async function project(saved = SAVED) {
   };
   add("out/history.ndjson", "");
   add("node_modules/.package-lock.json", "{}");
+  add("node_modules/cluster/index.js", "process.env.WEB_CONCURRENCY");
+  add("node_modules/ci-names/index.js", "process.env.BUILD_NUMBER");
   (await run({ resume: false, quick: true, seed: 7 })).log?.append(saved);
   return { root, run, add };
 }
@@ -89,7 +96,7 @@ const anew = (why: string) => ({ finished: [], said: expect.stringMatching(`^sta
 test("a resumed run keeps the options, and ignores what no service reads", async () => {
   const { run, add, root } = await project();
   for (const name of ["README.md", "run.log", ".git/index", "out/report.md", "target.yaml"]) add(name, "# new\n");
-  vi.stubEnv("OF_ANOTHER_TOOL", "1");
+  for (const name of ["OF_ANOTHER_TOOL", ...OF_A_NEW_JOB]) vi.stubEnv(name, "another-long-value");
   expect(await run()).toMatchObject({
     finished: ALL,
     said: "resuming the last run (--quick --seed 7): it keeps 3 trials",
@@ -108,10 +115,26 @@ test.each(["server.mjs", "smoke.mjs", ".env", "reports/sales.mjs", "node_modules
   },
 );
 
-test.each(["TILL_TOKEN", "TILL_MODE", "RAILS_ENV"])("another value of %s starts anew", async (name) => {
+test.each(["TILL_TOKEN", "TILL_MODE", "RAILS_ENV", "LOCK_KEYS", "PGOPTIONS", "WEB_CONCURRENCY"])(
+  "another value of %s starts anew",
+  async (name) => {
+    const { run } = await project();
+    vi.stubEnv(name, "another-long-value");
+    expect(await run()).toMatchObject(anew(`the variable ${name}`));
+  },
+);
+
+test.each([
+  ["shop.env", "shop.env"],
+  ["python/lib/python3.12/site-packages/flask-3.0.dist-info", "flask-3.0"],
+])("the loss of %s outside the project starts anew", async (name, why) => {
+  const outside = await temporaryFiles({ "python/pyvenv.cfg": "", [name]: "" });
+  vi.stubEnv("PATH", `${outside}/python/bin:${process.env["PATH"]}`);
+  vi.stubEnv("SETTINGS", `${outside}/shop.env`);
   const { run } = await project();
-  vi.stubEnv(name, "another-long-value");
-  expect(await run()).toMatchObject(anew(`the variable ${name}`));
+  expect((await run()).finished).toEqual(ALL);
+  rmSync(join(outside, name));
+  expect(await run()).toMatchObject(anew(why));
 });
 
 test.each([

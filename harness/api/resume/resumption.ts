@@ -17,7 +17,7 @@ import type { TargetPart } from "../target/target-parts.ts";
 import { applyAnswers, isAnswer } from "./answers.ts";
 import { comparedOptions, keptInWords, keptOf, type ResumeChoices, resumeCommand } from "./kept-options.ts";
 import { type LastRun, lastRunIn, type RunEntry } from "./last-run.ts";
-import { differencesOf, inputsOf, type RunInputs, settingChangesOf } from "./run-inputs.ts";
+import { differencesOf, inputsOf, type Present, settingChangesOf } from "./run-inputs.ts";
 import { SavedRoutes } from "./saved-routes.ts";
 
 interface Setting {
@@ -46,14 +46,15 @@ export function resumptionOf(
   const found = choices.resume ? lastRunIn(directory) : { whyNot: "" };
   const salt = "entry" in found ? found.entry.salt : randomUUID();
   const ownPaths = [choices.reportDir, ...(choices.known ?? []), path?.replace(/#\w+$/, "") ?? []].flat();
-  let inputs: RunInputs;
+  let present: Present;
   try {
     const options = { ...comparedOptions(choices), ...compared };
-    inputs = inputsOf(target, { options, salt, ownPaths: ownPaths.map((one) => resolve(one)) });
+    present = inputsOf(target, { options, salt, ownPaths: ownPaths.map((one) => resolve(one)) });
   } catch (error) {
     return tell(`starting anew, because --resume cannot compare the code: ${messageOf(error)}`);
   }
-  const last = "entry" in found ? unlessChanged(found, inputs) : found;
+  const { inputs } = present;
+  const last = "entry" in found ? unlessChanged(found, present) : found;
   const { routes, bytes } = "entry" in last ? last : { routes: new SavedRoutes(), bytes: 0 };
   const answered = "entry" in last ? applyAnswers(routes.byName, settingChangesOf(last.entry.inputs, inputs)) : [];
   const { earlier } = routes;
@@ -81,10 +82,10 @@ export function resumptionOf(
   };
 }
 
-function unlessChanged(last: LastRun, inputs: RunInputs): LastRun | { readonly whyNot: string } {
-  const settings = settingChangesOf(last.entry.inputs, inputs).filter((one) => !isAnswer(one));
+function unlessChanged(last: LastRun, present: Present): LastRun | { readonly whyNot: string } {
+  const settings = settingChangesOf(last.entry.inputs, present.inputs).filter((one) => !isAnswer(one));
   const names = [
-    ...differencesOf(last.entry.inputs, inputs),
+    ...differencesOf(last.entry.inputs, present),
     ...settings.map(({ path }) => `\`${path.join(".")}\` of the target file`),
   ];
   return names.length === 0 ? last : { whyNot: `${fewNames(names)} changed since the last run` };

@@ -7,6 +7,7 @@ import { hash, scryptSync } from "node:crypto";
 import { isMap } from "../../core/json.ts";
 import { redacted, secretsOf } from "../../model/target/secrets.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
+import { changedVariable, type MigrationCode } from "../../service/migration/shell-variables.ts";
 import { version } from "../package.ts";
 import { type ProjectFiles, projectFilesOf } from "./project-files.ts";
 
@@ -18,6 +19,7 @@ export interface RunInputs extends ProjectFiles {
   readonly options: Hashes;
   /** A hash of each setting in the target file and its snapshots. Each key is the setting's path, as JSON. */
   readonly settings: Hashes;
+  /** A short hash of each environment variable. It shows a change, and is too short to identify a secret. */
   readonly variables: Hashes;
 }
 
@@ -31,32 +33,31 @@ export interface SettingChange {
   readonly now: string | undefined;
 }
 
+export interface Present {
+  readonly inputs: RunInputs;
+  /** Where the service may read a variable. */
+  readonly code: MigrationCode;
+}
+
 interface Sources {
   readonly options: Readonly<Record<string, unknown>>;
   readonly ownPaths: readonly string[];
   readonly salt: string;
 }
 
-/** Environment variables that runtimes and frameworks read, even if no file of the project mentions them. */
-const OF_RUNTIMES = /^(TZ|NODE_(ENV|OPTIONS|PATH)|PYTHONPATH|(DJANGO|FLASK|RAILS|RACK|SPRING|ASPNETCORE|APP)_\w+)$/;
 /** Environment variables to ignore, because they differ between two terminals or two CI jobs. */
 const OF_SESSIONS =
-  /^(_|(OLD)?PWD|PATH|SHLVL|HOSTNAME|TMPDIR|COLUMNS|LINES|NODE|INIT_CWD|EDITOR|\w*COLOR\w*|(TERM|TMUX|SSH_|XDG_|GITHUB_|RUNNER_|ACTIONS_|CI_|npm_|VITEST)\w*)$/;
+  /^(_|(OLD)?PWD|PATH|SHLVL|HOSTNAME|DISPLAY|BASH_ENV|TMPDIR|COLUMNS|LINES|NODE(_NAME)?|INIT_CWD|EDITOR|\w*COLOR\w*|((LC_)?TERM|TMUX|SSH_|XDG_|GITHUB_|RUNNER_|ACTIONS_|CI_|npm_|VITEST)\w*)$/;
 const LISTS_OF_TABLES = /^\["(tables","\w+|journeys",".*","logs)"\]$/;
 
-export function inputsOf(target: DescribedTarget, { options, ownPaths, salt }: Sources): RunInputs {
+export function inputsOf(target: DescribedTarget, { options, ownPaths, salt }: Sources): Present {
   const written = JSON.stringify(target.written);
-  const names = Object.keys(process.env).filter((name) => /^\w+$/.test(name));
-  const read = new Set(names.filter((name) => OF_RUNTIMES.test(name) || written.includes(`\${env:${name}}`)));
-  // The service inherits our environment variables. So a variable may affect the results if a project file mentions it.
-  const anyName = new RegExp(`\\b(?:${names.filter((name) => !OF_SESSIONS.test(name)).join("|") || "$^"})\\b`, "g");
-  const onText = (text: string): void => {
-    for (const name of text.match(anyName) ?? []) read.add(name);
-  };
-  onText(written);
-  const files = projectFilesOf(target, { salt, ownPaths, onText });
+  const variables = Object.entries(process.env).filter(
+    ([name]) => /^\w+$/.test(name) && (!OF_SESSIONS.test(name) || written.includes(`\${env:${name}}`)),
+  );
+  const { texts, programs, ...files } = projectFilesOf(target, { salt, ownPaths });
   // Use a slow hash, because the value may be a password.
-  const slowHash = (text = ""): string => scryptSync(text, salt, 6, { N: 2 ** 11 }).toString("base64url");
+  const slowHash = (text: string): string => scryptSync(text, salt, 6, { N: 2 ** 11 }).toString("base64url");
   const given = Object.entries(options).filter(([, value]) => value !== undefined && value !== false);
   const secrets = secretsOf(target.file);
   const hidden = (text: string): string => redacted(text, secrets);
@@ -67,24 +68,29 @@ export function inputsOf(target: DescribedTarget, { options, ownPaths, salt }: S
       return [JSON.stringify(path.map(hidden)), value === "untested" ? value : digest];
     },
   );
-  return {
+  const inputs = {
     version,
     options: Object.fromEntries(given.map(([flag, value]) => [flag, String(value)])),
     settings: Object.fromEntries(settings),
-    variables: Object.fromEntries([...read].map((name) => [name, slowHash(process.env[name])])),
+    variables: Object.fromEntries(
+      variables.map(([name, value]) => [name, hash("sha256", `${salt}${name}=${value}`).slice(0, 4)]),
+    ),
     ...files,
   };
+  return { inputs, code: { settings: written, files: texts, project: [], trees: programs } };
 }
 
 /** Lists the inputs that differ between two runs, except for the settings of the target file. */
-export function differencesOf(was: RunInputs, now: RunInputs): readonly string[] {
+export function differencesOf(was: RunInputs, { inputs: now, code }: Present): readonly string[] {
   const [packageName] = changedKeys(was.packages, now.packages).filter((path) => path in was.packages);
+  // The service inherits our variables. Count only those that it may read, because each CI job has some of its own.
+  const variable = changedVariable(was.variables, now.variables, code);
   return [
     ...(was.version === now.version ? [] : ["the version of Idemproof"]),
     ...changedKeys(was.options, now.options),
     ...changedKeys(was.files, now.files),
     ...(packageName ? [packageName] : []),
-    ...changedKeys(was.variables, now.variables).map((name) => `the variable ${name}`),
+    ...(variable ? [`the variable ${variable}`] : []),
   ];
 }
 

@@ -30,7 +30,7 @@ const PASSING =
  * Variables that always count, because runtimes, drivers, and frameworks read them in code that may not be searched.
  */
 const OF_RUNTIMES =
-  /^(PATH|HOME|TZ|LANG|CLASSPATH)$|^(PG|PYTHON|RUBY)|_(ENV|OPTS|OPTIONS)$|^(LC|LD|DYLD|NODE|JAVA|DOTNET|ASPNETCORE|BUNDLE|DB|DATABASE|MYSQL|SPRING|QUARKUS|MICRONAUT|FLYWAY|LIQUIBASE|DJANGO|FLASK|RAILS|PRISMA)_/;
+  /^(PATH|HOME|TZ|LANG|CLASSPATH)$|^(PG|PYTHON|RUBY)|_(ENV|OPTS|OPTIONS)$|^(LC|LD|DYLD|NODE|JAVA|DOTNET|ASPNETCORE|BUNDLE|DB|DATABASE|MYSQL|SPRING|QUARKUS|MICRONAUT|FLYWAY|LIQUIBASE|DJANGO|FLASK|RAILS|RACK|APP|PRISMA)_/;
 const COMPRESSED = /\.(jar|war|zip|pex|pyz|phar)$/;
 const SOURCE = /\.(java|kts?|scala|go|rs|cs|py|php|properties|ya?ml|toml|conf|xml|sql)$/;
 /** Lock files are not searched. They list thousands of words and read no variable. */

@@ -23,12 +23,14 @@ const UNSAVED_FACTS = [
 ];
 
 /**
- * Returns a hash of how the route behaves without faults: the shape of the request, the tables and other places that it
+ * Returns a hash of how the route behaves without faults: the shape of the request, its statements, the places that it
  * writes, and the effect of a repeat. A resumed run compares the hashes to see whether saved results are still valid.
  */
 export function behaviourOf({ request, run: { facts }, comparison, baselines }: JourneyRoute): string {
   const places = comparison.differences(baselines.trials[0]?.end.changes ?? [], []).map(({ change }) => change.place);
-  return shortHash(JSON.stringify([request.shape, facts.repeat?.effect, [...new Set(places)].sort()]));
+  const statements = request.steps.flatMap(({ at }) => (at.isLate ? [] : (at.statement?.name ?? [])));
+  const [written, sent] = [places, statements].map((all) => [...new Set(all)].sort());
+  return shortHash(JSON.stringify([request.shape, facts.repeat?.effect, written, sent]));
 }
 
 export class RouteSaver {
