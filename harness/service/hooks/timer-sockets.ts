@@ -20,6 +20,8 @@ export interface LongTimer {
   readonly startedBy?: string;
   /** Whether the timer's interval is so short that a slow run of its job may overlap the next run. */
   readonly mayOverlap?: boolean;
+  /** The interval of a plain timer or sleep. Missing or 0 for the schedule of a library. */
+  readonly everyMs?: number;
   /** When the timer was first set, as a `Date.now()` value. */
   readonly sinceMs: number;
   /** The process that has the timer: the index of a replica, or the name of a worker. */

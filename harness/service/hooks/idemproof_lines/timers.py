@@ -30,6 +30,7 @@ class Timer:
     def __init__(self, name: str) -> None:
         self.name = name
         self.since_ms = time.time() * 1000
+        self.every_ms: float | None = None
 
     def is_held(self) -> bool:
         """Return whether this timer is held, so that only a trial may wake it."""
@@ -58,6 +59,7 @@ class Loop(Timer):
     def naps(self, seconds: float) -> Iterator[float]:
         """Yield the durations of the short naps that make up one sleep."""
         end = time.monotonic() + seconds
+        self.every_ms = seconds * 1000
         self.sleepers += 1
         self.sleeps += 1
         try:
@@ -170,7 +172,8 @@ def reply(connection: Any) -> None:
     with contextlib.suppress(Exception), connection, connection.makefile("rb") as file:
         name = json.load(file).get("wake")
         ready = [one for one in list(timers.values()) if one.is_set()]
-        message: dict[str, object] = {"jobs": [{"name": one.name, "sinceMs": one.since_ms} for one in ready]}
+        jobs = [{"name": one.name, "sinceMs": one.since_ms, "everyMs": one.every_ms or 0} for one in ready]
+        message: dict[str, object] = {"jobs": jobs}
         try:
             message["hasEnded"] = any(one.wake() for one in ready if one.name == name)
         except Exception as error:

@@ -43,7 +43,7 @@ function keepTimers(): void {
         const [ms, values, isOnce] = [Number(rest[0]), rest.slice(1), method === "setTimeout"];
         const loop = ms >= LONG_MS && safely(() => loopFor(callback as Callback, values));
         const timer = loop ? arm(loop, set, isOnce, (self) => callback.apply(self, values)) : set(callback);
-        if (loop) loop.job.mayOverlap = !isOnce && ms <= OVERLAPS_MS_MAX;
+        if (loop) Object.assign(loop.job, { everyMs: ms, mayOverlap: !isOnce && ms <= OVERLAPS_MS_MAX });
         else safely(() => noteTimer(callback as Callback, timer));
         return timer;
       });
