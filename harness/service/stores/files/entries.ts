@@ -4,7 +4,7 @@
  */
 
 import { hash } from "node:crypto";
-import { isContainer } from "../../../core/json.ts";
+import { isContainer, pointerTo } from "../../../core/json.ts";
 import { documentOf, placeIn } from "../changes/cell-values.ts";
 import { TEXT_COLUMN, type Values } from "../changes/change-log.ts";
 import { ANY_MARKER } from "../changes/operation-names.ts";
@@ -14,6 +14,8 @@ export interface Entry {
   readonly key: string;
   /** For a JSON file: the pointer to the list that contains the entry, such as `/orders`. */
   readonly list?: string;
+  /** For a JSON file: the pointer to the value that the entry shows, such as `/orders/3`. */
+  readonly pointer?: string;
   /** If set, new values under the same key are an update. Otherwise the first values are kept. */
   readonly isMutable?: true;
   readonly values: Values;
@@ -53,11 +55,11 @@ export function binaryEntries(bytes: Buffer): Entry[] {
 
 /** Returns null if the text is not a number. */
 export function numberEntry(text: string): Entry | null {
-  return NUMBER.test(text) ? { key: "number", isMutable: true, values: { value: text.trim() } } : null;
+  return NUMBER.test(text) ? { key: "number", pointer: "", isMutable: true, values: { value: text.trim() } } : null;
 }
 
-export function documentEntry(document: unknown, key = "document"): Entry {
-  return { key, isMutable: true, values: fieldsOf(document) };
+export function documentEntry(document: unknown, key = "document", pointer = ""): Entry {
+  return { key, pointer, isMutable: true, values: fieldsOf(document) };
 }
 
 /**
@@ -66,20 +68,22 @@ export function documentEntry(document: unknown, key = "document"): Entry {
  */
 export function listEntries(document: object, list = "", depth = 0): Entry[] {
   if (Array.isArray(document)) {
-    return document.map((item) => {
+    return document.map((item, at) => {
       const id: unknown = item?.id;
-      return { ...documentEntry(item, `${list} ${digestOf(JSON.stringify(id ?? item))}`), list };
+      return { ...documentEntry(item, `${list} ${digestOf(JSON.stringify(id ?? item))}`, `${list}/${at}`), list };
     });
   }
   const rest: [string, unknown][] = [];
   const items = Object.entries(document).flatMap(([name, value]): Entry[] => {
-    if (!isField(name))
-      return [{ key: `${list} ${name}`, list, isMutable: true, values: { ...fieldsOf(value), "(name)": name } }];
+    if (!isField(name)) {
+      const entry = documentEntry(value, `${list} ${name}`, list + pointerTo(name));
+      return [{ ...entry, list, values: { ...entry.values, "(name)": name } }];
+    }
     if (isContainer(value) && depth < LIST_DEPTH_MAX) return listEntries(value, `${list}/${name}`, depth + 1);
     rest.push([name, value]);
     return [];
   });
-  return rest.length === 0 ? items : [...items, { ...documentEntry(Object.fromEntries(rest), list), list }];
+  return rest.length === 0 ? items : [...items, { ...documentEntry(Object.fromEntries(rest), list, list), list }];
 }
 
 function digestOf(text: string): string {

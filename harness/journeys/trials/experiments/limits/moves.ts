@@ -8,7 +8,7 @@ import { rounded } from "../../../../core/rounded.ts";
 import { isId } from "../../../../http/actions/origins.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Row, TableState } from "../../../../model/run/store-state.ts";
-import { isInRedis } from "../../../../model/run/writes.ts";
+import { FILE_TABLE, isInRedis } from "../../../../model/run/writes.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";
 import { grownLists, isLength, listsOf } from "./stored-lists.ts";
@@ -67,7 +67,7 @@ function cellMovesOf(row: ChangedRow, { theirs, both, atMs }: Changes): readonly
 function rowMovesOf(row: ChangedRow, changes: Changes): readonly Move[] {
   const { place, table, after } = row;
   const isShared = isSharedRow(row, changes);
-  // The search can add rows only to a database table. Other places, such as Redis keys, have no `types`.
+  // The search can add rows only to a database table. Redis keys and files have no `types`.
   if (!after || (isShared && row.before) || !table.types) return [];
   const theirs = changes.theirs.filter((one) => one.place === place && one.after);
   const sums = [...numbersOf(table, after, changes.atMs)].flatMap(([column, step]): Move | [] => {
@@ -96,10 +96,19 @@ export function isSharedRow({ place, id, before }: ChangedRow, { ours, theirs, b
 }
 
 /**
- * Whether the request creates a counter in Redis. If so, one real request must run before the counter can be edited.
+ * Whether the request creates a counter in Redis or in a file. If so, one real request must run before the counter can
+ * be edited.
  */
-export function createsRedisCounter(changes: Changes): boolean {
-  return changes.ours.some((row) => !row.before && isInRedis({ table: row.place }) && isSharedRow(row, changes));
+export function createsCounter(changes: Changes): boolean {
+  const isOutsideSql = (place: string) => isInRedis({ table: place }) || place.startsWith(FILE_TABLE);
+  return changes.ours.some((row) => !row.before && isOutsideSql(row.place) && isSharedRow(row, changes));
+}
+
+/** Whether both requests add Redis items or files. The search cannot copy those, so it lowers their stored maximum. */
+export function addsUncopiedRows({ ours, theirs }: Changes): boolean {
+  const placesIn = (rows: readonly ChangedRow[]) =>
+    rows.flatMap((one) => (one.before || one.table.types ? [] : one.place));
+  return placesIn(ours).some((place) => placesIn(theirs).includes(place));
 }
 
 /**

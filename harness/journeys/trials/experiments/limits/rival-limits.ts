@@ -18,7 +18,7 @@ import { isCarried } from "./moves.ts";
 import { AMOUNT_MAX, FEW_TIMES, mayInsertEachUnit } from "./raised-amounts.ts";
 import { limitsOf } from "./route-limits.ts";
 import { editOf } from "./stored-edits.ts";
-import { type Stored, storedOf } from "./stored-probe.ts";
+import { hasOtherLimits, type Stored, storedOf } from "./stored-probe.ts";
 
 /**
  * Finds the limits that two requests share, and returns one race for each limit.
@@ -30,7 +30,7 @@ export async function atLimits(
 ): Promise<readonly Rivals[]> {
   const members = [rivals.anchor, rivals.rival] as const;
   const stored = await storedOf(route, { members, from: rivals.start });
-  if (stored.checked.length === 0 && !stored.numbers.remainders?.length) return [];
+  if (stored.checked.length === 0 && !hasOtherLimits(stored)) return [];
   const amounts = amountsOf(route, built, stored);
   const raised = async ({ id, offset }: NonNullable<Setting["amount"]>) => {
     const { field = "", from = 0, step = 0 } = amounts.find((one) => one.id === id) ?? {};

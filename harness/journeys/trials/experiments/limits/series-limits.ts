@@ -7,7 +7,7 @@ import { type JourneyRoute, join } from "../../journey-route.ts";
 import type { Headroom } from "./edge.ts";
 import { storedHeadroom } from "./headroom.ts";
 import type { Setting } from "./limit-probe.ts";
-import { createsRedisCounter } from "./moves.ts";
+import { createsCounter } from "./moves.ts";
 import { amountParametersOf, FEW_TIMES, hasUsualSize } from "./raised-amounts.ts";
 import { limitsOf } from "./route-limits.ts";
 import { acceptedOf, type SeriesKind, seriesOf, startAfter, storedOfSeries } from "./series.ts";
@@ -38,7 +38,7 @@ export async function seriesLimits(
   // `pair-trials.ts` tests the races of such routes.
   if (series === null) return [];
   const recorded = await storedOfSeries(route, series, { ...kindOf({}, 2), repeats: 0 });
-  const start = { ...kindOf({}, 2), repeats: !maker && createsRedisCounter(recorded.numbers.changes) ? 1 : 0 };
+  const start = { ...kindOf({}, 2), repeats: !maker && createsCounter(recorded.numbers.changes) ? 1 : 0 };
   const stored = start.repeats > 0 ? await storedOfSeries(route, series, start) : recorded;
   const members = [join(route, series.nth(start.repeats + 1)), join(route, series.nth(start.repeats + 2))] as const;
   const amounts = amountParametersOf(maker ?? route.request);

@@ -6,7 +6,7 @@ import type { Row } from "../../../../model/run/store-state.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 
 /** The suffix that turns the path of a list into the name of its length, such as `tags/(length)`. */
-const LENGTH = "/(length)";
+export const LENGTH = "/(length)";
 const ARRAY_ITEM = /"(?:[^"\\]|\\.)*"|[^{},]+/g;
 
 export function isLength(column: string): boolean {

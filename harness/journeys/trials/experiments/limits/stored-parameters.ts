@@ -5,7 +5,7 @@ import { rounded } from "../../../../core/rounded.ts";
 import type { TableState } from "../../../../model/run/store-state.ts";
 import { rowsOf } from "../../../../model/run/table-state.ts";
 import type { Counter, Quota } from "./limit-probe.ts";
-import { type Changes, type Move, numberIn, numbersOf } from "./moves.ts";
+import { addsUncopiedRows, type Changes, type Move, numberIn, numbersOf } from "./moves.ts";
 import type { ReadColumn, StoredNumbers } from "./stored-edits.ts";
 import { isLength } from "./stored-lists.ts";
 
@@ -31,7 +31,7 @@ const SMALL_TABLE_ROWS = 50;
 const NEAR = 1.05;
 /**
  * The search lowers a stored maximum, such as `max_seats`, only if it is at least this large.
- * A smaller number may be a status code. If it is a real maximum, adding rows reaches it quickly anyway.
+ * A smaller number may be a status code. If it is a real maximum, adding rows to a table reaches it quickly anyway.
  */
 const QUOTA_MIN = 10;
 
@@ -87,7 +87,8 @@ export function levelOf({ kind, row, column }: Move, tables: Tables): number {
     .reduce((sum, other) => sum + (kind === "count" ? 1 : numberIn(other, column) || 0), 0);
 }
 
-export function quotasOf({ read, moves, grain }: StoredNumbers, tables: Tables): readonly Quota[] {
+export function quotasOf({ read, moves, grain, changes }: StoredNumbers, tables: Tables): readonly Quota[] {
+  const least = addsUncopiedRows(changes) ? 2 : QUOTA_MIN;
   const spans = moves.map(({ kind, row, column, step, theirStep }) => {
     const rows = kind === "cell" ? [row.before] : rowsOf(tables.get(row.place));
     const used = rows.reduce((sum, one) => sum + (kind === "count" ? 1 : Math.abs(numberIn(one, column)) || 0), 0);
@@ -96,7 +97,7 @@ export function quotasOf({ read, moves, grain }: StoredNumbers, tables: Tables):
   });
   return read.flatMap(({ id, place, column, values }) => {
     const most = Math.max(...values.values());
-    if (most < QUOTA_MIN || moves.some((move) => move.row.place === place && move.column === column)) return [];
+    if (most < least || moves.some((move) => move.row.place === place && move.column === column)) return [];
     const isReachedAt = (offset: number): boolean =>
       spans.some(({ step, width }) =>
         [...values.values()].some((value) => value >= step * offset && value <= NEAR * step * offset + width),

@@ -6,7 +6,7 @@
 import { Failure } from "../../../../core/fail.ts";
 import { grouped } from "../../../../core/grouped.ts";
 import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
-import { baseNameOf, FILE_TABLE } from "../../../../model/run/writes.ts";
+import { baseNameOf } from "../../../../model/run/writes.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { Baseline, Start } from "../../../play/baselines/baselines.ts";
 import type { RestorableTarget } from "../../../play/service/restorable-target.ts";
@@ -15,7 +15,7 @@ import { conflictFactsOf } from "../../columns/races/pairs.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { isCounted, isTotalled, mayCheck, mayMiss, mayReadNumbers } from "./checks.ts";
 import { type Offsets, OWN_ROWS } from "./limit-probe.ts";
-import { type Changes, type Move, movesOf } from "./moves.ts";
+import { addsUncopiedRows, type Changes, type Move, movesOf } from "./moves.ts";
 import { remaindersOf } from "./remainders.ts";
 import { ownersOf } from "./row-copies.ts";
 import { editOf, type StoredNumbers } from "./stored-edits.ts";
@@ -59,8 +59,7 @@ export function storedIn(
   { members, from }: Two,
   { ours, theirs, both, hasHeadroom }: Record<"ours" | "theirs" | "both", Played> & { readonly hasHeadroom: boolean },
 ) {
-  const facts = conflictFactsOf(route);
-  const isEffect = (place: string, column?: string) => !place.startsWith(FILE_TABLE) && facts.isEffect(place, column);
+  const { isEffect } = conflictFactsOf(route);
   const rowsIn = ({ rows }: Played) =>
     rows.filter(({ place, table }) => isEffect(place) && !table.dependency && !table.isOwnQueue);
   const { base } = ours;
@@ -103,6 +102,11 @@ export function storedIn(
   return { numbers, tables, steps, hasHeadroom, members, from, checked: checkedByUs.length > 0 ? checked : [] };
 }
 
+/** Whether the search can reach a limit without a number that both requests move: a minimum, or a stored maximum. */
+export function hasOtherLimits({ numbers }: Stored): boolean {
+  return Boolean(numbers.remainders?.length) || (addsUncopiedRows(numbers.changes) && numbers.read.length > 0);
+}
+
 /** Lists the counts and sums of the tables that the request inserts into but never reads. Job queues are left out. */
 export function unreadMoves({ target }: JourneyRoute, { numbers, checked }: Stored): readonly Move[] {
   const unread = numbers.moves.filter(
@@ -135,7 +139,11 @@ export function parametersOf(
     hasMore: others.length > REACH.countedRows,
     isTotalled: isCounted(steps, row),
   }));
-  return { counters, remainders, quotas: hasCount ? quotasOf(numbers, tables) : [] };
+  return {
+    counters,
+    remainders,
+    quotas: hasCount || addsUncopiedRows(numbers.changes) ? quotasOf(numbers, tables) : [],
+  };
 }
 
 /**
