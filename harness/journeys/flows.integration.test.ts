@@ -1,7 +1,7 @@
 // @module-tag toxiproxy
 import { expect, test } from "vitest";
 import { idemproof } from "../dev/testing/command.ts";
-import { flowsProject } from "../dev/testing/flows-project.ts";
+import { fileShopProject, flowsProject } from "../dev/testing/flows-project.ts";
 import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 import type { Report } from "../report/report.ts";
 
@@ -21,17 +21,40 @@ async function run(files: Record<string, string>, ...routes: string[]) {
 test("flows that trust their early step fail, also in a replay, and shorter-flow-failed spares the longer ones", async () => {
   const { violations, directory, stdout } = await run(flowsProject(false));
   expect(Object.fromEntries(violations.map(({ route }) => [route?.name, route?.problem]))).toEqual({
-    "POST /courses/:id/enrol": "two customers both book after GET /courses/:id, although there is room for only one",
     "POST /checkout": "two customers both book after PUT /cart, although there is room for only one",
     "POST /visits": "two customers get the same visits.slot after GET /slots",
     "POST /bills": "two customers get the same bills.number after GET /bills/next",
     "POST /bills/:id/issue": "two customers get the same bills.number after GET /bills/next",
   });
   expect(stdout).toContain("shorter-flow-failed");
+  // The service itself never refuses an enrolment, so it may allow more than its places.
+  expect(stdout).toContain("in turn, `free` of GET /courses/:id shows no room");
+  expect(stdout).toContain("journeys.smoke.staleRead.POST /courses/:id/enrol: refused");
   const { id = "", advice } = violations.find(({ message }) => message.includes("coupons.uses set to 499")) ?? {};
   expect(advice?.id).toBe("decide-in-writing-request");
   const replay = await idemproof(["replay", "reports/latest/report.json", id, "--times", "1"], { directory });
   expect(replay.code, replay.stdout + replay.stderr).toBe(1);
+});
+
+test("a flow that only raises a question fails after the answer", async () => {
+  const { violations } = await run(
+    flowsProject(false, { staleRead: { "POST /courses/:id/enrol": "refused" } }),
+    "/enrol",
+  );
+  expect(violations.map(({ route }) => route?.problem)).toEqual([
+    "two customers both book after GET /courses/:id, although there is room for only one",
+  ]);
+});
+
+test("limits in files are found: a stock beside a list of orders, and a maximum for a count of files", async () => {
+  const [broken, fixed] = [await run(fileShopProject(false)), await run(fileShopProject(true))];
+  expect(broken.violations.map(({ message }) => /\w+ set to \d+/.exec(message)?.[0]).sort()).toEqual([
+    "most set to 1",
+    "stock set to 2",
+  ]);
+  expect(fixed.violations).toEqual([]);
+  expect(fixed.stdout).toMatch(/a whole second flow with \S+stock set to 2/);
+  expect(fixed.stdout).not.toContain("staleRead");
 });
 
 test("a waiting list, a lost discount, a refusal, a later refusal, and an optimistic lock all pass", async () => {

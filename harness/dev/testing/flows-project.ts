@@ -98,3 +98,50 @@ export function flowsProject(isFixed: boolean, journey: object = {}): Record<str
   const journeys = { smoke: { command: "node smoke.mjs", ...journey } };
   return { "server.mjs": SERVER, "smoke.mjs": SMOKE, "target.yaml": JSON.stringify({ name, start, journeys }) };
 }
+
+/** Keeps its data in JSON files. Unless FIXED is set, an order trusts the cart's check, and a ticket that of its hold. */
+const FILE_SHOP = `import { randomUUID } from "node:crypto";
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { text } from "node:stream/consumers";
+const { FIXED, DATA_DIR, PORT } = process.env;
+for (const name of ["carts", "orders", "holds", "tickets"]) mkdirSync(DATA_DIR + "/" + name, { recursive: true });
+const read = (name) => JSON.parse(readFileSync(DATA_DIR + "/" + name + ".json", "utf8"));
+const write = (name, value) => (writeFileSync(DATA_DIR + "/" + name + ".json", JSON.stringify(value, null, 2)), value);
+const has = (folder, id) => readdirSync(DATA_DIR + "/" + folder).includes(id + ".json");
+const hasRoom = () => readdirSync(DATA_DIR + "/tickets").length < read("hall").most;
+const ROUTES = {
+  "/open": () => write("hall", { most: 5 }) && write("shop", { products: [{ id: "mug", stock: 500, orders: [] }] }),
+  "/carts": ({ quantity }, id = randomUUID()) => read("shop").products[0].stock >= quantity && write("carts/" + id, { id, quantity }),
+  "/orders": ({ cart }) => {
+    const [shop, { quantity }] = [read("shop"), read("carts/" + cart)];
+    if (has("orders", cart) || (FIXED && shop.products[0].stock < quantity)) return false;
+    shop.products[0].stock -= quantity;
+    shop.products[0].orders.push(cart);
+    return write("shop", shop) && write("orders/" + cart, { cart, quantity, status: "confirmed" });
+  },
+  "/holds": (_, id = randomUUID()) => hasRoom() && write("holds/" + id, { id }),
+  "/tickets": ({ hold }) => has("holds", hold) && !has("tickets", hold) && (!FIXED || hasRoom()) && write("tickets/" + hold, { hold }),
+};
+createServer(async (request, response) => {
+  const body = await text(request);
+  let result = request.method === "GET";
+  try {
+    result ||= ROUTES[request.url](JSON.parse(body));
+  } catch {}
+  response.writeHead(result ? 200 : 409, { "content-type": "application/json" }).end(JSON.stringify(result || {}));
+}).listen(PORT, "127.0.0.1");`;
+
+const FILE_SMOKE = `${SMOKE.slice(0, SMOKE.indexOf("const { token }"))}await send("POST", "/open", {});
+await send("POST", "/orders", { cart: (await send("POST", "/carts", { quantity: 2 })).id });
+await send("POST", "/tickets", { hold: (await send("POST", "/holds", {})).id });`;
+
+export function fileShopProject(isFixed: boolean): Record<string, string> {
+  const env = { PORT: "${port}", DATA_DIR: "data", ...(isFixed && { FIXED: "1" }) };
+  const start = { command: "exec node server.mjs", env, ready: "GET /", sandbox: true, replicas: 1 };
+  const journeys = {
+    smoke: { command: "node smoke.mjs", routes: { "POST /carts": "allowed", "POST /holds": "allowed" } },
+  };
+  const target = JSON.stringify({ name: "file-shop", start, journeys });
+  return { "server.mjs": FILE_SHOP, "smoke.mjs": FILE_SMOKE, "target.yaml": target };
+}

@@ -42,8 +42,8 @@ export interface FlowEnd {
    */
   readonly doubled: readonly string[];
   /**
-   * Describes a possible defect that rests on weak evidence, such as an equal value in a column whose name does not
-   * suggest unique values. The scorecard cell then neither passes nor fails.
+   * Describes a possible defect that only the owner can confirm, such as an equal value that may be a price. The run
+   * asks about it.
    */
   readonly doubt?: string;
   /**

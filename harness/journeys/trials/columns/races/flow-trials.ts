@@ -14,8 +14,8 @@
 import { Failure } from "../../../../core/fail.ts";
 import { onceFor } from "../../../../core/once-for.ts";
 import { answerLine } from "../../../../model/run/answer-line.ts";
-import { implied, impossible } from "../../../../model/run/candidates.ts";
-import { BOUND_SETTINGS } from "../../../../model/run/effect-bound.ts";
+import { implied } from "../../../../model/run/candidates.ts";
+import { BOUND_NAMES, BOUND_SETTINGS } from "../../../../model/run/effect-bound.ts";
 import type { FlowPlan, SecondCustomer } from "../../../../model/run/flows.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
@@ -29,18 +29,20 @@ import { memberOf } from "../../experiments/flows/running-flow.ts";
 import { isFartherThan, secondCustomersOf } from "../../experiments/flows/second-customers.ts";
 import { initialStateOf, interleave, readyFlows } from "../../experiments/flows/two-flows.ts";
 import { recordingOf } from "../../experiments/rivals/recording.ts";
+import { ask } from "../../experiments/unpromised.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
 import { conflictFactsOf } from "./pairs.ts";
 
 const FLOWS_MAX = { quick: 8, whole: 40 };
 
-const IS_ALLOWED = impossible("stale-read-allowed", "the target file lets this route trust its earlier steps");
+const IS_ALLOWED = implied("stale-read-allowed", "the target file lets this route trust its earlier steps");
 const HAS_FAILED = implied("shorter-flow-failed", "a shorter flow to this request has failed");
 
 interface FlowResult {
   readonly hasFailed?: true;
   /** Why the race between the two customers could not be tested. */
   readonly problem?: string | undefined;
+  /** How a customer may have differed from a real client. */
   readonly doubt?: string | undefined;
 }
 
@@ -57,14 +59,16 @@ export const tryFlows: Phase = async (route, { isQuick }) => {
   const idOf = ({ early }: Flow): string => `a second flow after ${early.name}`;
   const most = FLOWS_MAX[isQuick ? "quick" : "whole"];
   let rule = answerOf(route, "staleRead") === BOUND_SETTINGS.staleRead.lenient ? IS_ALLOWED : undefined;
+  const breaches: string[] = [];
   for (const flow of candidates.cut(flowsOf(route), { situation: "races", most, what: "flows to a route", idOf })) {
     const name = { situation: "races", id: idOf(flow) } as const;
     if (rule) candidates.settle(name, rule);
-    const { hasFailed, problem, doubt } = rule ? {} : await tryFlow(route, flow);
+    const { hasFailed, problem, doubt } = rule ? {} : await tryFlow(route, flow, breaches);
     if (hasFailed) rule = HAS_FAILED;
     else if (problem) candidates.leaveOpen(name, `no second flow ran after ${flow.early.route}: ${problem}`);
     else if (doubt) candidates.leaveOpen(name, `${doubt}. ${adviceFor(route)}`);
   }
+  if (breaches[0] && !rule) askAbout(route, breaches[0]);
 };
 
 /** Prepares the replay of a saved trial: recreates its two customers, and the checkpoint from which they start. */
@@ -80,7 +84,21 @@ export async function prepareFlows(route: JourneyRoute, { steps, second, edit }:
     throw new Failure("usage", `the flow from ${flow.early.name} no longer works, because ${two}: run all of it again`);
 }
 
-async function tryFlow(route: JourneyRoute, flow: Flow): Promise<FlowResult> {
+function askAbout(route: JourneyRoute, breach: string): void {
+  const [{ facts }, { strict, lenient }] = [route.run, BOUND_SETTINGS.staleRead];
+  ask(route, "races", {
+    name: `${facts.route} with ${BOUND_NAMES.staleRead}`,
+    harms: ["twice"],
+    message: `${facts.route}: ${breach}`,
+    choices: [
+      { when: "if that is wrong", line: answerLine(facts, "staleRead", strict) },
+      { when: "if you intend that", line: answerLine(facts, "staleRead", lenient) },
+    ],
+  });
+}
+
+/** Adds to `breaches` each result that only the owner can call a defect. */
+async function tryFlow(route: JourneyRoute, flow: Flow, breaches: string[]): Promise<FlowResult> {
   const recording = recordingOf(route);
   const [problems, whole, played]: [string[], SecondCustomer[], ReadyFlows[]] = [[], [], []];
   for (const second of secondCustomersOf(flow, recording)) {
@@ -90,7 +108,7 @@ async function tryFlow(route: JourneyRoute, flow: Flow): Promise<FlowResult> {
       problems.push(two);
       continue;
     }
-    const result = await trySplits(two);
+    const result = await trySplits(two, breaches);
     if (result === "failed") return { hasFailed: true };
     played.push(two);
     // If both customers succeeded when interleaved, we need no second customer who shares less with the first. If both
@@ -100,7 +118,7 @@ async function tryFlow(route: JourneyRoute, flow: Flow): Promise<FlowResult> {
     for (const edit of await limitsOfFlows(two)) {
       const last = await readyAtLimit(two, edit);
       if (typeof last === "string") return { problem: `${edit.words}, ${last}` };
-      if ((await trySplits(last)) === "failed") return { hasFailed: true };
+      if ((await trySplits(last, breaches)) === "failed") return { hasFailed: true };
     }
   }
   return played.length > 0 ? { doubt: played.flatMap(({ doubts }) => [...doubts])[0] } : { problem: problems.at(-1) };
@@ -110,13 +128,13 @@ async function tryFlow(route: JourneyRoute, flow: Flow): Promise<FlowResult> {
  * Pauses the first customer while the second customer sends all requests. One trial pauses before the first customer's
  * last request. If there are more than two requests, another trial pauses after the first request.
  */
-async function trySplits(two: ReadyFlows): Promise<"failed" | "both" | "one"> {
+async function trySplits(two: ReadyFlows, breaches: string[]): Promise<"failed" | "both" | "one"> {
   let hasBoth = true;
   for (const split of new Set([two.flow.steps.length - 1, 1])) {
     const played = await two.route.run.try(planOf(two, split));
     if (played?.review.level === "failure") return "failed";
     const { booked, doubt, refusedLaterBy } = played?.play.end.flows ?? {};
-    if (doubt && !refusedLaterBy) two.doubts.add(doubt);
+    if (doubt && !refusedLaterBy) breaches.push(two.edit ? `${two.edit.words}, ${doubt}` : doubt);
     hasBoth &&= booked?.interleaved === 2;
   }
   return hasBoth ? "both" : "one";

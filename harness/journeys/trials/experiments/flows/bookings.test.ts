@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { Row } from "../../../../model/run/store-state.ts";
 import { tableOf } from "../../../../model/run/table-state.ts";
-import { type Booking, booksAsAlone, type Choice, doubledColumns } from "./bookings.ts";
+import { type Booking, booksAsAlone, type Choice, differingColumns, doubledColumns } from "./bookings.ts";
 
 type Write = readonly [place: string, id: string, after: Row, before?: Row];
 
@@ -14,11 +14,33 @@ const order = (id: string, cells: Row = {}): Write => ["orders", id, { id, statu
 const card = (from: number, to: number): Write => ["cards", "7", { cents: String(to) }, { cents: String(from) }];
 const seat = (from: string | null, to: string): Write => ["seats", "7", { user_id: to }, { user_id: from }];
 const page = (version: number): Write => ["pages", "7", { version: String(version + 1) }, { version: String(version) }];
+const held = (from: string | null, to: string): Write => ["seats", "7", { inhaber: to }, { inhaber: from }];
+const mug = (stock: number, from: string[], to: string[]): Write => [
+  "products",
+  "mug",
+  { stock: String(stock - 2), orders: JSON.stringify(to) },
+  { stock: String(stock), orders: JSON.stringify(from) },
+];
 const choice = (chosen: string, ...offered: string[]): Choice => ({ chosen, offered });
 const STRICT = { varies: () => false };
 
 test.each<[string, readonly Write[], readonly Write[], boolean]>([
   ["a second equal order", [order("1")], [order("2")], true],
+  [
+    "a stock of -1 beside a longer list",
+    [order("1"), mug(3, [], ["a1"])],
+    [order("2"), mug(1, ["a1"], ["a1", "b2"])],
+    true,
+  ],
+  ["a list that grows at its start", [mug(3, [], ["a1"])], [mug(1, ["a1"], ["b2", "a1"])], true],
+  ["a list that gets another kind of item", [mug(3, [], ["sold"])], [mug(1, ["sold"], ["sold", "waiting"])], false],
+  ["a seat that changes its holder's name", [held(null, "ann@a.de")], [held("ann@a.de", "bob@a.de")], true],
+  [
+    "a later time of the same step",
+    [held(null, "2031-01-05 09:00:07")],
+    [held("2031-01-05 09:00:07", "2031-01-05 09:00:08")],
+    false,
+  ],
   ["an order with the next number", [order("1", { number: "1" })], [order("2", { number: "2" })], true],
   ["an overdraft", [card(50, 10)], [card(10, -30)], true],
   ["a debit that stops at 0", [order("1"), card(50, 10)], [order("2"), card(10, 0)], true],
@@ -34,13 +56,31 @@ test.each<[string, readonly Write[], readonly Write[], boolean]>([
 
 test.each<[string, readonly Write[], readonly Write[], boolean]>([
   ["an order with the next platz", [order("1", { platz: "1" })], [order("2", { platz: "2" })], true],
+  [
+    "a debit with another clerk",
+    [order("1", { clerk: "Ann" }), card(50, 10)],
+    [order("2", { clerk: "Bob" }), card(10, -30)],
+    true,
+  ],
   ["a counter that is named like a version", [page(1)], [page(2)], true],
   ["a place on the waiting list", [order("1")], [order("2", { status: "waiting" })], false],
   ["an order that leaves the coupon alone", [order("1"), card(1, 0)], [order("2", { total: "1000" })], false],
-])("whether %s may be a second booking under other names", (_, first, second, expected) => {
+])("whether %s may be a second booking, which only asks", (_, first, second, expected) => {
   const books = (leeway = {}) =>
     booksAsAlone(bookingOf(second), bookingOf(first), bookingOf(first), { ...STRICT, ...leeway });
-  expect([books(), books({ ignoresNames: true, hasOtherPrice: true })]).toEqual([false, expected]);
+  expect([books(), books({ accepts: "all" })]).toEqual([false, expected]);
+});
+
+test("a column that differs in turn while both are served does not hide a second booking", () => {
+  const [alone, next] = ["Ann", "Bob"].map((clerk, at) => bookingOf([order(String(at), { clerk })])) as [
+    Booking,
+    Booking,
+  ];
+  const own = differingColumns(next, alone);
+  expect(own).toEqual(["orders.id", "orders.clerk"]);
+  expect(booksAsAlone(next, alone, alone, { varies: (place, column) => own.includes(`${place}.${column}`) })).toBe(
+    true,
+  );
 });
 
 test("a flag that the other flow has set does not hide a second booking", () => {
@@ -50,7 +90,7 @@ test("a flag that the other flow has set does not hide a second booking", () => 
 
 test("in turn, a higher price is still a booking", () => {
   const [alone, dearer] = [bookingOf([order("1")]), bookingOf([order("2", { total: "1000" })])];
-  expect(booksAsAlone(dearer, alone, alone, { ...STRICT, hasOtherPrice: true })).toBe(true);
+  expect(booksAsAlone(dearer, alone, alone, { ...STRICT, accepts: "numbers" })).toBe(true);
 });
 
 test("the order of the rows does not matter", () => {
@@ -62,20 +102,30 @@ test("the order of the rows does not matter", () => {
 });
 
 test.each([
-  ["invoice_no", "100", "101", true],
-  ["nummer", "100", "101", true],
-  ["starts", "2031-01-05 09:00:00", "2031-01-05 10:00:00", true],
-  ["company_id", "100", "100", false],
-  ["price", "100", "110", false],
-  ["base_version", "3", "4", false],
-  ["starts", "2031-01-05 09:00:07", "2031-01-05 09:00:08", false],
-])("whether two rows with the %s %s are wrong if the second has %s in turn", (column, value, next, isWrong) => {
+  ["invoice_no", "100", "101", "fails"],
+  ["nummer", "100", "101", "fails"],
+  ["starts", "2031-01-05 09:00:00", "2031-01-05 10:00:00", "fails"],
+  ["company_id", "100", "100", "passes"],
+  ["price", "100", "110", "asks"],
+  ["preis", "100", "110", "asks"],
+  ["base_version", "3", "4", "asks"],
+  ["starts", "2031-01-05 09:00:07", "2031-01-05 09:00:08", "passes"],
+])("two rows with the given %s %s, where the second has %s in turn: the route %s", (column, value, next, result) => {
   const [one, same, other] = [value, value, next].map((cell, at) =>
     bookingOf([order(String(at), { [column]: cell })], {}, value),
   ) as [Booking, Booking, Booking];
-  expect(doubledColumns([one, same], [one, other])).toEqual(isWrong ? [`orders.${column}`] : []);
+  const doubled = result === "passes" ? [] : [{ site: `orders.${column}`, isHandedOut: result === "fails" }];
+  expect(doubledColumns([one, same], [one, other])).toEqual(doubled);
   expect(doubledColumns([one, other], [one, other])).toEqual([]);
-  expect(doubledColumns([one, same], [one, other], { ignoresNames: true })).toHaveLength(Number(value !== next));
+});
+
+test("an equal id that no client was given only asks, because a service may assign its agents in rotation", () => {
+  const [one, same, other] = ["1", "1", "2"].map((agent_id, at) => bookingOf([order(String(at), { agent_id })])) as [
+    Booking,
+    Booking,
+    Booking,
+  ];
+  expect(doubledColumns([one, same], [one, other])).toEqual([{ site: "orders.agent_id", isHandedOut: false }]);
 });
 
 test.each<[string, Choice, Choice, boolean]>([
@@ -87,7 +137,6 @@ test.each<[string, Choice, Choice, boolean]>([
 ])("whether two flows are wrong to store one value if %s", (_, interleaved, inTurn, isWrong) => {
   const ticket = (id: string, seat: string, ...choices: Choice[]) => ({ ...bookingOf([order(id, { seat })]), choices });
   const one = ticket("7", "1");
-  expect(doubledColumns([one, ticket("8", "1", interleaved)], [one, ticket("8", "2", inTurn)])).toEqual(
-    isWrong ? ["orders.seat"] : [],
-  );
+  const doubled = doubledColumns([one, ticket("8", "1", interleaved)], [one, ticket("8", "2", inTurn)]);
+  expect(doubled.map(({ site }) => site)).toEqual(isWrong ? ["orders.seat"] : []);
 });

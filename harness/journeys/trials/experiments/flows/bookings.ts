@@ -1,7 +1,7 @@
 /**
- * Compares the rows that two customers have written with their last requests, such as two checkouts. Column names help
- * to recognise a defect: two equal values are wrong in `seat`, but normal in `price`. A second comparison ignores the
- * names. If only that comparison finds a problem, the scorecard shows the race as untested instead of passed.
+ * Compares the rows that two customers have written with their last requests, such as two checkouts. A strict
+ * comparison accepts only the differences that the same requests also show in turn, and may fail a route. A lenient
+ * comparison accepts more, and may only ask.
  */
 
 import { snakeCased } from "../../../../core/snake-cased.ts";
@@ -10,11 +10,12 @@ import type { Slot } from "../../../../http/actions/slots.ts";
 import { likenessOf } from "../../../../http/actions/value-sources.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { Row } from "../../../../model/run/store-state.ts";
-import { isState, words } from "../../../../model/run/usual-names.ts";
-import { WHOLE_TIME } from "../../../../model/text/dates.ts";
+import { words } from "../../../../model/run/usual-names.ts";
+import { epochMsOf, WHOLE_TIME } from "../../../../model/text/dates.ts";
 import type { ChangedRow } from "../../../play/state/checkpoint.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";
-import { stepIn } from "../limits/moves.ts";
+import { numberIn, stepIn } from "../limits/moves.ts";
+import { grownLists, LENGTH, listsOf } from "../limits/stored-lists.ts";
 
 /** What one customer has sent, received, and written during one task, such as choosing a seat and booking it. */
 export interface Booking {
@@ -22,7 +23,7 @@ export interface Booking {
   readonly rows: readonly ChangedRow[];
   /** The values in all of the customer's requests. */
   readonly sent: readonly Slot[];
-  /** Whether the customer's last request copied this value from an earlier response. */
+  /** Whether one of the customer's requests copied this value from an earlier response. */
   wasGiven(value: string): boolean;
   /** One entry for each value in the customer's last request. An index means the same field for both customers. */
   readonly choices: readonly Choice[];
@@ -37,28 +38,25 @@ export interface Choice {
 }
 
 export interface Leeway {
-  /** Whether the column's value differs even between two identical runs of the same requests. */
+  /** Whether two customers who are both served may get different values in the column. */
   varies(place: string, column: string): boolean;
-  /** Accept different amounts, such as a higher price, if none of the expected rows is missing. */
-  readonly hasOtherPrice?: boolean;
   /**
-   * Do not rely on column names. Any number may then be a serial number or a counter, and any column may say who has
-   * claimed the row, as `booked_by` does.
+   * Which further differences still count as served, if no expected row is missing. `numbers`: another price or serial
+   * number. `all`: any value, if both customers have moved one stored number alike, such as a stock.
    */
-  readonly ignoresNames?: boolean;
+  readonly accepts?: "numbers" | "all";
+  /** The columns to which `accepts` does not apply. */
+  isFixed?(column: string): boolean;
 }
 
-const SERIAL = words("seq|sequence|serial|nr|num|seat|slot|position|rank|ticket");
-const RUNNING = words("balance|remaining|left|before|after|stock|count|available|free");
-const OWNER = words("by|to|owner|holder");
-const VERSION = words("version|revision|rev|etag");
 /**
- * Matches the names of columns that store what a client was shown, such as a price or the last message that it has
- * seen. In such a column, equal values for two clients are not a defect.
+ * Matches the columns that may only note what a client has seen, such as a version or the last message. Such a name
+ * turns a failure into a question.
  */
 const SEEN = words(
-  "seen|shown|known|cursor|base|parent|prev|previous|last|latest|since|expected|reply|hash|price|amount|total|cent|fee|rate|discount|quantity|qty",
+  "version|revision|rev|etag|hash|seen|shown|known|cursor|base|parent|prev|previous|last|latest|since|expected|reply",
 );
+const MINUTE_MS = 60_000;
 const WORD = /^\p{L}[\p{L} _-]*$/u;
 
 /**
@@ -68,16 +66,19 @@ const WORD = /^\p{L}[\p{L} _-]*$/u;
  */
 export function booksAsAlone(booking: Booking, alone: Booking, other: Booking | undefined, leeway: Leeway): boolean {
   const ofOther = (row: ChangedRow) => other?.rows.find(({ place, id }) => place === row.place && id === row.id);
+  const { accepts, varies, isFixed } = leeway;
+  const acceptsAll = accepts === "all" && booking.rows.some((row) => movedAlike(row, ofOther(row)).length > 0);
   const isLike = (row: ChangedRow, usual: ChangedRow): boolean =>
     Boolean(row.after) === Boolean(usual.after) &&
     otherCells(row, usual).every(({ column, value, expected }) => {
-      if (leeway.varies(row.place, column)) return true;
+      if (varies(row.place, column)) return true;
+      // An amount that has vanished, such as a discount, is not another price.
+      const isOtherNumber = Number(value) * Number(expected) > 0 || (expected === "0" && isNumeric(value));
+      if (accepts && !isFixed?.(column) && (acceptsAll || isOtherNumber)) return true;
       if (value === null || expected === null) return false;
-      if (leeway.ignoresNames && isNumeric(value) && isNumeric(expected)) return true;
       // A service may stop a balance at 0 instead of making it negative. That only hides the overdraft, so the smaller
       // debit still counts as a full one.
-      if (!leeway.hasOtherPrice && Number(value) === 0 && stepIn(usual, column) < 0 && ofOther(row)) return true;
-      if (leeway.hasOtherPrice && Number(value) * Number(expected) > 0 && !isState(column)) return true;
+      if (Number(value) === 0 && stepIn(usual, column) < 0 && ofOther(row)) return true;
       return isSent(alone, column, expected) ? isSent(booking, column, value) : mayDiffer(row, column, expected);
     });
   const unmatched = new Set(booking.rows);
@@ -89,66 +90,106 @@ export function booksAsAlone(booking: Booking, alone: Booking, other: Booking | 
     // the same flag, so that no write was needed.
     const now = booking.rowAt(usual);
     if (row) unmatched.delete(row);
-    else if (leeway.hasOtherPrice || !usual.before || !isLike({ ...usual, before: now, after: now }, usual))
-      return false;
+    else if (accepts || !usual.before || !isLike({ ...usual, before: now, after: now }, usual)) return false;
   }
   const isAdded = (row: ChangedRow): boolean => !unmatched.has(row) && addsTo(row, ofOther(row), leeway);
   return ![...unmatched].some(ofOther) && booking.rows.some(isAdded);
 }
 
+/** Lists the columns in which a customer who came second (`booking`) differs from the same customer `alone`. */
+export function differingColumns(booking: Booking, alone: Booking): readonly string[] {
+  return alone.rows.flatMap((usual) => {
+    const [closest = []] = booking.rows
+      .filter(({ place }) => place === usual.place)
+      .map((row) => otherCells(row, usual))
+      .sort((one, next) => one.length - next.length);
+    return closest.map(({ column }) => `${usual.place}.${column}`);
+  });
+}
+
 /**
- * Lists the columns in which `row` differs from `usual`, which is what the request writes without a competitor. A
- * number that has changed by the same amount in both rows does not count as a difference.
+ * Lists the columns in which the write `row` differs from `usual`, which is what the request writes without a
+ * competitor. A number that both change by the same amount does not count, nor does a cell that neither has changed.
  */
 function otherCells(row: ChangedRow, usual: ChangedRow) {
-  const [cells, usualCells] = [cellsOf(row.after ?? {}), cellsOf(usual.after ?? {})];
-  return Object.keys({ ...cells, ...usualCells }).flatMap((column) => {
-    const [value = null, expected = null] = [cells[column], usualCells[column]];
+  const lists = [...grownLists(usual).keys()];
+  const [now, then] = [cellsAround(row, lists), cellsAround(usual, lists)];
+  return Object.keys({ ...now.after, ...then.after }).flatMap((column) => {
+    const [value = null, expected = null] = [now.after[column], then.after[column]];
     const step = usual.before ? stepIn(usual, column) : Number(expected);
-    return value === expected || (step !== 0 && stepIn(row, column) === step) ? [] : { column, value, expected };
+    const isKept = [now, then].every(({ before, after }) => before && before[column] === after[column]);
+    return value === expected || isKept || (step !== 0 && stepIn(row, column) === step)
+      ? []
+      : { column, value, expected };
+  });
+}
+
+/** The cells of a row before and after a write. Of the `lists`, it has only the added items, whatever their position. */
+function cellsAround({ before, after = {} }: ChangedRow, lists: readonly string[]) {
+  const isInList = (column: string) => lists.some((list) => `${column}/`.startsWith(`${list.replace(LENGTH, "")}/`));
+  const outside = (row: Row): Row =>
+    Object.fromEntries(Object.entries(cellsOf(row)).filter(([column]) => !isInList(column)));
+  const added = lists.map((list) => {
+    const [old = [], items = []] = [listsOf(before).get(list), listsOf(after).get(list)];
+    const isAppended = old.every((item, at) => item === items[at]);
+    const fresh = isAppended ? items.slice(old.length) : items.filter((item) => !old.includes(item));
+    return [list.replace(LENGTH, ""), `[${fresh}]`];
+  });
+  return { before: before && outside(before), after: { ...outside(after), ...cellsOf(Object.fromEntries(added)) } };
+}
+
+/** Lists the numbers, and the lengths of lists, that two writes to one row have changed by the same amount. */
+function movedAlike(row: ChangedRow, theirs: ChangedRow | undefined): readonly string[] {
+  return [...Object.keys(cellsOf(row.after ?? {})), ...grownLists(row).keys()].filter((column) => {
+    const step = stepIn(row, column);
+    return theirs && step !== 0 && step === (theirs.before ? stepIn(theirs, column) : numberIn(theirs.after, column));
   });
 }
 
 /**
  * Whether the write `row` is an additional effect, and does not merely overwrite the other customer's write (`theirs`).
  * It is additional if only this customer wrote the row, or if both changed a number by the same amount. It is also
- * additional if it sets a column such as `booked_by` that was empty before the other customer's write.
+ * additional if it takes over a column that the other customer has filled, as `booked_by`.
  */
-function addsTo(row: ChangedRow, theirs: ChangedRow | undefined, { ignoresNames }: Leeway): boolean {
+function addsTo(row: ChangedRow, theirs: ChangedRow | undefined, { accepts, varies }: Leeway): boolean {
   if (theirs === undefined) return true;
-  return Object.entries(row.after ?? {}).some(([column, value]) => {
-    const [name, step] = [nameOf(column), stepIn(row, column)];
-    const isTakenOver = theirs.before?.[column] === null && row.before?.[column] !== value;
-    const theirStep = theirs.before ? stepIn(theirs, column) : Number(theirs.after?.[column]);
-    const isMoved = step !== 0 && step === theirStep;
-    if (ignoresNames) return isTakenOver || isMoved;
-    return (isTakenOver && (isId(column) || OWNER.test(name))) || (isMoved && !VERSION.test(name));
-  });
+  const isTakenOver = ([column, value]: readonly [string, string | null]): boolean =>
+    theirs.before?.[column] === null &&
+    row.before?.[column] !== value &&
+    (isId(column) || !(varies(row.place, column) || WHOLE_TIME.test(value ?? "")));
+  return (
+    Object.entries(row.after ?? {}).some(isTakenOver) ||
+    movedAlike(row, theirs).some((column) => accepts || !SEEN.test(nameOf(column)))
+  );
 }
 
 /**
  * Lists the columns in which two customers stored the same value, such as an invoice number, when their requests were
  * interleaved (`now`). A column counts only if they store different values when one customer starts after the other has
  * finished (`inTurn`). In both arguments, the customer who finished first is at index 0.
+ * `isHandedOut` is true if the service gives each customer such a value, which it then offers to no other customer.
  */
-export function doubledColumns(
-  now: readonly [Booking, Booking],
-  inTurn: readonly [Booking, Booking],
-  { ignoresNames }: Pick<Leeway, "ignoresNames"> = {},
-): readonly string[] {
+export function doubledColumns(now: readonly [Booking, Booking], inTurn: readonly [Booking, Booking]) {
   const [[first, second], [firstInTurn, secondInTurn]] = [now, inTurn];
-  const sites = second.rows.flatMap((row) =>
+  return second.rows.flatMap((row) =>
     Object.entries(cellsOf(row.after ?? {})).flatMap(([column, value]) => {
-      if (value === null || !(ignoresNames || mayName(column, value, second.wasGiven(value)))) return [];
-      const holders = ({ rows }: Booking) =>
-        rows.filter(({ place, after = {} }) => place === row.place && cellsOf(after)[column] === value);
+      // Two readings of the clock may be equal by chance. An appointment begins at a full minute.
+      if (value === null || (WHOLE_TIME.test(value) && epochMsOf(value) % MINUTE_MS !== 0)) return [];
+      const cellIn = ({ place, after = {} }: ChangedRow) => (place === row.place ? cellsOf(after)[column] : undefined);
+      const holders = ({ rows }: Booking) => rows.filter((one) => cellIn(one) === value);
       const isTwice = holders(first).some((one) => one.id !== row.id && second.rowAt(one) !== undefined);
-      const hasOther = secondInTurn.rows.some(({ place, after = {} }) => place === row.place && cellsOf(after)[column]);
-      const differsInTurn = holders(firstInTurn).length > 0 && holders(secondInTurn).length === 0 && hasOther;
-      return isTwice && differsInTurn && !isStillOffered(value, second, secondInTurn) ? `${row.place}.${column}` : [];
+      const next = secondInTurn.rows.flatMap((one) => cellIn(one) || []);
+      const differsInTurn = holders(firstInTurn).length > 0 && next.length > 0 && !next.includes(value);
+      if (!isTwice || !differsInTurn || isStillOffered(value, second, secondInTurn)) return [];
+      // A number that neither leaves a list nor counts up may be a price.
+      const isUsedUp =
+        !isNumeric(value) ||
+        second.choices.some(({ chosen, offered }) => chosen === value && offered.includes(value)) ||
+        next.some((one) => Number(one) === Number(value) + 1);
+      const isHandedOut = second.wasGiven(value) && isUsedUp && !SEEN.test(nameOf(column));
+      return { site: `${row.place}.${column}`, isHandedOut };
     }),
   );
-  return [...new Set(sites)];
 }
 
 /**
@@ -163,16 +204,6 @@ function isStillOffered(value: string, interleaved: Booking, inTurn: Booking): b
   );
 }
 
-/** Whether the value may identify an object, as an invoice number or a seat does. */
-function mayName(column: string, value: string, wasGiven: boolean): boolean {
-  const name = nameOf(column);
-  if ([SEEN, VERSION, RUNNING].some((one) => one.test(name)) || /^-?\d*\.\d+$/.test(value)) return false;
-  // Only a time at a full minute, such as 10:30:00, may identify an appointment. Other times are probably timestamps,
-  // and two timestamps may be equal by chance.
-  if (WHOLE_TIME.test(value)) return /:00(\.0+)?(Z|[+-].*)?$/.test(value) && !/creat|updat|expir|issu|until/.test(name);
-  return wasGiven || isId(column) || SERIAL.test(name) || (/\d/.test(value) && !isNumeric(value));
-}
-
 /** Converts a column's name, or a path into a JSON column, to snake case: `data/seatId` becomes `data_seat_id`. */
 function nameOf(column: string): string {
   return snakeCased(column).replaceAll("/", "_");
@@ -182,13 +213,9 @@ function isSent({ sent }: Booking, column: string, cell: string): boolean {
   return sent.some(({ name, value }) => value === cell && (!/^\d{1,3}$/.test(cell) || likenessOf(name, column) > 0));
 }
 
-/**
- * Whether two customers who got the same effect may have different values in this column. Ids, times, and running
- * totals may differ, but states and amounts must be equal.
- */
+/** Whether the value is an id, a time, or a code, of which each customer gets another one. States and amounts are not. */
 function mayDiffer({ table }: ChangedRow, column: string, value: string): boolean {
-  const name = nameOf(column);
   if (isId(column) || table.key.includes(column) || table.types?.[column] === "id" || WHOLE_TIME.test(value))
     return true;
-  return isNumeric(value) ? [SERIAL, RUNNING, VERSION].some((one) => one.test(name)) : !WORD.test(value);
+  return !isNumeric(value) && !WORD.test(value);
 }

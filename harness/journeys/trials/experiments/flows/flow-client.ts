@@ -78,9 +78,11 @@ export class FlowClient {
     this.#heard.unshift([step, response]);
   }
 
-  /** Whether the request `step` copies this value from an earlier response, such as the next invoice number. */
-  wasGiven(step: JourneyRequest, value: string): boolean {
-    return this.#recording.actionOf(step).uses.some((use) => this.#given(step, use) === value);
+  /** Whether a request so far has copied this value from an earlier response, such as the next invoice number. */
+  wasGiven(value: string): boolean {
+    return this.#heard.some(([step]) =>
+      this.#recording.actionOf(step).uses.some((use) => this.#given(step, use) === value),
+    );
   }
 
   choicesOf(step: JourneyRequest): readonly Choice[] {

@@ -11,8 +11,8 @@ import type { Offsets } from "../limits/limit-probe.ts";
 import { stepIn } from "../limits/moves.ts";
 import { limitsOf } from "../limits/route-limits.ts";
 import { editOf } from "../limits/stored-edits.ts";
-import { editedState, type Stored, storedIn, writeEdit } from "../limits/stored-probe.ts";
-import { bookedIn, bookedInTurn, noteUnread, type ReadyFlows } from "./flow-orders.ts";
+import { editedState, hasOtherLimits, type Stored, storedIn, writeEdit } from "../limits/stored-probe.ts";
+import { bookedIn, bookedInTurn, noteUnread, ownColumnsOf, type ReadyFlows } from "./flow-orders.ts";
 import { memberOf, type RunningFlow } from "./running-flow.ts";
 import { inTurn, withOrders } from "./two-flows.ts";
 
@@ -26,14 +26,15 @@ export async function limitsOfFlows(two: ReadyFlows): Promise<readonly StoredEdi
     const own = written.filter((row) => row.place === place && flow.places.includes(place));
     return own.some((row) => kind !== "cell" || stepIn(row, column) !== 0);
   });
-  if (moves.length === 0 && !stored.numbers.remainders?.length) return [];
+  if (moves.length === 0 && !hasOtherLimits(stored)) return [];
+  const ownColumns = ownColumnsOf(two);
   const limits = await limitsOf(route, {
     name: { id: `the flow ${two.initialState}` },
     stored,
     moves,
     amounts: [],
     mayHideCounter: false,
-    headroom: ({ stored: offsets = {} }) => headroomAt(two, stored, offsets),
+    headroom: ({ stored: offsets = {} }) => headroomAt({ ...two, ownColumns }, stored, offsets),
   });
   return limits.map(({ stored: offsets = {} }) => ({
     positions: offsets,
@@ -44,7 +45,7 @@ export async function limitsOfFlows(two: ReadyFlows): Promise<readonly StoredEdi
 export async function atLimit(two: ReadyFlows, edit: StoredEdit): Promise<ReadyFlows | string> {
   const initialState = `${two.initialState}, ${edit.words}`;
   two.route.checkpoints.set(initialState, await editedState(two.route, storedOfFlows(two), edit.positions));
-  return withOrders({ ...two, initialState, edit });
+  return withOrders({ ...two, initialState, edit, ownColumns: ownColumnsOf(two) });
 }
 
 async function headroomAt(two: ReadyFlows, { numbers }: Stored, offsets: Offsets): Promise<Headroom> {

@@ -3,11 +3,13 @@
  * compares the result of interleaving the two flows with the results of running one flow after the other.
  */
 
-import type { FlowEnd, SecondCustomer } from "../../../../model/run/flows.ts";
+import { breachOfFlows, type FlowEnd, type SecondCustomer } from "../../../../model/run/flows.ts";
 import type { StoredEdit } from "../../../../model/run/rivals.ts";
+import { isState } from "../../../../model/run/usual-names.ts";
 import { cellsOf } from "../../../play/state/row-cells.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
-import { booksAsAlone, doubledColumns, type Leeway } from "./bookings.ts";
+import { isStrict } from "../bounds/answers.ts";
+import { booksAsAlone, differingColumns, doubledColumns, type Leeway } from "./bookings.ts";
 import type { FlowClient } from "./flow-client.ts";
 import type { Flow } from "./flows.ts";
 import type { RunningFlow, Side } from "./running-flow.ts";
@@ -20,9 +22,11 @@ export interface TwoFlows {
   /** The name of the checkpoint from which both customers start. */
   readonly initialState: string;
   readonly edit?: StoredEdit;
+  /** The columns in which two customers differed in turn before the `edit`, when there was room for both. */
+  readonly ownColumns?: readonly string[];
   /**
-   * Warnings about possible defects whose evidence is too weak to fail the route. With any such warning, the scorecard
-   * shows the race as untested instead of passed. Trials with changed data, such as a stock of 1, add to the same set.
+   * Warnings that a customer may not have acted as a real client does. With any such warning, the scorecard shows the
+   * race as untested instead of passed. Trials with changed data, such as a stock of 1, add to the same set.
    */
   readonly doubts: Set<string>;
 }
@@ -43,25 +47,49 @@ export interface ReadyFlows extends TwoFlows {
  * In `interleaved`, the customer who finished first is at index 0.
  */
 export function comparedWithTurns(two: ReadyFlows, interleaved: Order): FlowEnd {
-  const doubt = doubtAbout(two, interleaved);
-  return {
-    early: two.flow.early.route,
-    booked: { interleaved: bookersIn(two, interleaved).length, inTurn: bookedInTurn(two) },
-    doubled: doubledIn(two, interleaved, false),
-    ...(doubt && { doubt }),
+  const early = two.flow.early.route;
+  const doubled = doubledIn(two, interleaved);
+  const sitesOf = (some: typeof doubled) => [...new Set(some.map(({ site }) => site))];
+  const inTurn = (accepts: "numbers" | "all"): number =>
+    Math.max(...Object.values(two.orders).map((order) => bookersIn(two, order, { accepts }).length));
+  // Only the name of a field has told that customer to give up. The service might have served the customer.
+  const [sign] = Object.values(two.orders).flatMap(([, next]) => (next.stop?.isGuess ? next.stop.problem : []));
+  const sure = {
+    early,
+    booked: { interleaved: bookersIn(two, interleaved).length, inTurn: inTurn("numbers") },
+    doubled: sitesOf(doubled.filter(({ isHandedOut }) => isHandedOut)),
   };
+  const possible = {
+    early,
+    booked: { interleaved: bookersIn(two, interleaved, { accepts: "all" }).length, inTurn: inTurn("all") },
+    doubled: sitesOf(doubled),
+  };
+  const worst = breachOfFlows(sure) || !breachOfFlows(possible) ? sure : possible;
+  if (isStrict(two.route, "staleRead")) return worst;
+  const end = sign ? { ...sure, booked: { ...sure.booked, inTurn: 2 } } : sure;
+  const doubt = breachOfFlows(worst);
+  return doubt && !breachOfFlows(end) ? { ...end, doubt: sign ? `${doubt}: in turn, ${sign}` : doubt } : end;
 }
 
 /**
- * Counts how many of two customers got their full effect, such as a seat, when one was served after the other. A
- * purchase at a different price still counts, because the price may change between the two purchases.
+ * Counts how many of two customers seem to get their effect, such as a seat, when one is served after the other. The
+ * count tells the search for limits where to try a race, and decides no verdict. So it may use a column's name.
  */
 export function bookedIn(two: ReadyFlows, order: Order): number {
-  return Math.max(bookersIn(two, order).length, bookersIn(two, order, { hasOtherPrice: true }).length);
+  return bookersIn(two, order, { accepts: "all", isFixed: isState }).length;
 }
 
 export function bookedInTurn(two: ReadyFlows): number {
   return Math.max(...Object.values(two.orders).map((order) => bookedIn(two, order)));
+}
+
+/** Lists the columns in which each customer gets a value of its own although both are served, such as a serial number. */
+export function ownColumnsOf(two: ReadyFlows): readonly string[] {
+  return Object.values(two.orders).flatMap((order) => {
+    const [{ booking, side }, areBothServed] = [order[1], bookedIn(two, order) === 2];
+    const { booking: alone } = two.orders[side][0];
+    return areBothServed && booking && alone ? differingColumns(booking, alone) : [];
+  });
 }
 
 /**
@@ -69,7 +97,7 @@ export function bookedInTurn(two: ReadyFlows): number {
  * response that may mean "sold out". The scorecard then shows the race as untested instead of passed.
  */
 export function noteUnread(two: ReadyFlows, order: Order): void {
-  const bookers = possibleBookersIn(two, order);
+  const bookers = bookersIn(two, order, { accepts: "all" });
   for (const doubt of [...bookers.map(({ unread }) => unread), cachedChoice(bookers)]) if (doubt) two.doubts.add(doubt);
 }
 
@@ -89,29 +117,21 @@ function cachedChoice([first, second]: readonly RunningFlow[]): string | undefin
   return read && `two flows book the same entry of ${read.route}, which may come from a cache`;
 }
 
-function bookersIn({ route, orders }: ReadyFlows, order: Order, leeway: Omit<Leeway, "varies"> = {}) {
-  const varies = (place: string, column: string): boolean => `${place}.${column}` in route.comparison.varying;
+/** Lists the customers who got their effect. A lenient comparison includes those of the strict one. */
+function bookersIn({ route, orders, ownColumns }: ReadyFlows, order: Order, leeway: Omit<Leeway, "varies"> = {}) {
+  const varies = (place: string, column: string): boolean =>
+    `${place}.${column}` in route.comparison.varying || Boolean(ownColumns?.includes(`${place}.${column}`));
   return order.filter(({ booking, side }, at) => {
-    const { booking: alone } = orders[side][0];
-    return booking && alone && booksAsAlone(booking, alone, order[at - 1]?.booking, { varies, ...leeway });
+    const [{ booking: alone }, other] = [orders[side][0], order[at - 1]?.booking];
+    return booking && alone && [{}, leeway].some((one) => booksAsAlone(booking, alone, other, { varies, ...one }));
   });
 }
 
-function possibleBookersIn(two: ReadyFlows, order: Order): readonly RunningFlow[] {
-  const leeways = [{}, { ignoresNames: true, hasOtherPrice: true }];
-  return [...new Set(leeways.flatMap((leeway) => bookersIn(two, order, leeway)))];
-}
-
-function doubtAbout(two: ReadyFlows, interleaved: Order): string | undefined {
-  const { length } = possibleBookersIn(two, interleaved);
-  if (Object.values(two.orders).every((order) => possibleBookersIn(two, order).length < length))
-    return "two interleaved flows may both have booked, although there is room for only one";
-  const doubled = doubledIn(two, interleaved, true).join(" and ");
-  return doubled ? `two interleaved flows store the same ${doubled}, which differs in turn` : undefined;
-}
-
-function doubledIn({ orders }: ReadyFlows, interleaved: Order, ignoresNames: boolean): readonly string[] {
+function doubledIn({ route, orders }: ReadyFlows, interleaved: Order) {
   const [one, other, oneInTurn, otherInTurn] = [...interleaved, ...orders.second].map(({ booking }) => booking);
   if (!one || !other || !oneInTurn || !otherInTurn) return [];
-  return doubledColumns([one, other], [oneInTurn, otherInTurn], { ignoresNames });
+  // A random value may be equal by chance.
+  return doubledColumns([one, other], [oneInTurn, otherInTurn]).filter(
+    ({ site, isHandedOut }) => isHandedOut || !(site in route.comparison.varying),
+  );
 }

@@ -25,9 +25,11 @@ export class RunningFlow {
   readonly exchanges: JourneyRequest[] = [];
   /**
    * Set if the customer stopped early, and says why. `isRefusal` is false if the service gave no definite response, for
-   * example because of a rate limit.
+   * example because of a rate limit. `isGuess` is true if the customer only took a field of a response for "sold out".
    */
-  stop: { readonly step: JourneyRequest; readonly problem: string; readonly isRefusal: boolean } | undefined;
+  stop:
+    | { readonly step: JourneyRequest; readonly problem: string; readonly isRefusal: boolean; readonly isGuess?: true }
+    | undefined;
   /** The customer's result. It is set when the request under test, such as the checkout, has succeeded. */
   booking: Booking | undefined;
   /**
@@ -75,7 +77,8 @@ export class RunningFlow {
     // Look for "sold out" only in responses to reads. After a write, it may mean that this customer got the last seat.
     const isLook = this.#effectsOf(exchange).length === 0 && step !== route.request;
     const sign = isLook ? this.#signOfNoRoom(step, response) : undefined;
-    if (sign?.isClear) return { step, problem: `${step.route} showed no room`, isRefusal: true };
+    if (sign?.isClear)
+      return { step, problem: `\`${sign.field}\` of ${step.route} shows no room`, isRefusal: true, isGuess: true };
     if (sign) this.unread ??= `a flow books although \`${sign.field}\` of ${step.route} may show that there is no room`;
     this.unread ??= copied;
     if (isLook) this.#noteRead(step, exchange);
@@ -98,7 +101,7 @@ export class RunningFlow {
     return {
       rows: this.#effectsOf(last),
       sent: this.exchanges.flatMap(({ request }) => slotsIn(request)),
-      wasGiven: (value) => this.#client.wasGiven(this.#route.request, value),
+      wasGiven: (value) => this.#client.wasGiven(value),
       choices: this.#client.choicesOf(this.#route.request),
       rowAt: ({ place, id }) => tablesIn(last.settled).get(place)?.rows.get(id),
     };
