@@ -83,10 +83,10 @@ test("the search goes on after a step that books nothing", async () => {
 
 test("a search says when it has found too many states", async () => {
   const actions = Array.from({ length: 40 }, (_, at) => `s${at}`);
-  const { states, bound } = await searchOf(
+  const { states, bound, depth } = await searchOf(
     explorerOn({ new: Object.fromEntries(actions.map((one) => [one, one])) }, { actions }),
   );
-  expect([states.length, bound]).toEqual([40, "40 states"]);
+  expect([states.length, bound, depth]).toEqual([40, "40 states", 0]);
 });
 
 test("a step that reopens an object fails even if the booking needs an earlier step again", async () => {

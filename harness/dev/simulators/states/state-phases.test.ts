@@ -39,6 +39,11 @@ const SWALLOWS: OrderSetting = {
   steps: ({ name }, { path }) =>
     name === "pay" && path.length === 2 && { outcome: "ignored", moves: [], cellChanges: [] },
 };
+const CYCLE: OrderSetting = {
+  machine: SWALLOWS.machine,
+  steps: ({ name }, { path }) =>
+    name === "cancel" && path.at(-1)?.step.name === "pay" && { outcome: "runs", moves: [] },
+};
 const UNBOOKED: OrderSetting = {
   ...ORDER,
   saved: [{ after: [], steps: { pay: "books" } }],
@@ -117,11 +122,23 @@ test.for<OrderCase>([
     { ...ORDER, request: { scope: { parts: ["coupon"] } } },
     [expect.stringMatching(/^retry undecided: found `coupon`/)],
   ],
+  ["a search that is complete to its depth leaves no retry open", { machine: chain(11), ...RUNS_AGAIN }, []],
+  ["a booking after a cycle raises a question", CYCLE, ["ask secondUse: pay after [pay, cancel]", ASKED]],
   [
-    "a bound of the search leaves the retries open",
-    { machine: chain(11), ...RUNS_AGAIN },
-    ["retry open: the search of orders stopped at 10 steps"],
+    "a booking after a cycle fails if it may happen only once",
+    { ...CYCLE, ...answered("secondUse", "once") },
+    ["try secondUse: pay after [pay, cancel]"],
   ],
+  [
+    "another amount in between does not excuse the second booking",
+    {
+      ...CYCLE,
+      steps: ({ name }, { path }) =>
+        name === "cancel" && path.length === 1 && { moves: [{ site: "fees", amount: 2, pattern: { place: "fees" } }] },
+    },
+    ["ask secondUse: pay after [pay, cancel]", ASKED],
+  ],
+  ["a booking that was taken back may happen again", { machine: CYCLE.machine, ...answered("secondUse", "once") }, []],
 ])("%s", async ([, setting, lines]) => expect(await candidatesInStates(tryStates, setting)).toEqual(lines));
 
 test.for([answered("secondUse", "once"), answered("afterUndo", "runs"), { request: { scope: { parts: [":id"] } } }])(
@@ -183,8 +200,6 @@ test.for<OrderCase>([
   ],
 ])("%s", async ([, setting, lines]) => expect(await candidatesInStates(tryRacesInStates, setting)).toEqual(lines));
 
-test("a bound of the search leaves the races open", async () => {
-  expect(await candidatesInStates(tryRacesInStates, { machine: chain(11) })).toContain(
-    "races open: the search of orders stopped at 10 steps",
-  );
+test("a search that is complete to its depth leaves no race open", async () => {
+  expect(String(await candidatesInStates(tryRacesInStates, { machine: chain(11) }))).not.toContain("stopped at");
 });

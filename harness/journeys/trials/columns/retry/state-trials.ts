@@ -23,9 +23,10 @@ import { tryBound } from "../../experiments/bounds/bound-trials.ts";
 import { effectsOf } from "../../experiments/bounds/step-effects.ts";
 import type { Explored } from "../../experiments/states/explore.ts";
 import { explore, noteStates } from "../../experiments/states/explore.ts";
-import { isNatural } from "../../experiments/states/explorer.ts";
+import { isNatural, type Transition } from "../../experiments/states/explorer.ts";
 import { falseRefusalsOf } from "../../experiments/states/false-refusals.ts";
 import { joinWalk, sequenceInWords } from "../../experiments/states/join-walk.ts";
+import { servesManyUses } from "../../experiments/states/many-uses.ts";
 import { noteUnplayedLines, noteUnreached } from "../../experiments/states/open-states.ts";
 import { partsNaming, secondBookingOf } from "../../experiments/states/second-bookings.ts";
 import type { Marks } from "../../experiments/states/state-graph.ts";
@@ -48,7 +49,8 @@ export const tryStates: Phase = async (route, _, routes) => {
       const { members, start } = joinWalk(route, explorer, transition.from, [transition]);
       await route.baselines.of(members, start);
     }
-  const surplus = [...all.flatMap((one) => lostGuards(route, one)), ...all.flatMap((one) => secondUses(route, one))];
+  const surplus = all.flatMap((one) => lostGuards(route, one));
+  for (const one of all) for (const transition of one.own) surplus.push(...(await secondUse(route, one, transition)));
   const fails = ({ byDefault }: Suspect): number => Number(byDefault === "failure");
   // Stop at the first confirmed problem in each list, because one defect shows in many states.
   for (const suspects of [surplus, all.flatMap((one) => swallowed(route, one))])
@@ -104,40 +106,36 @@ function noteMemory(route: JourneyRoute): void {
     route.run.candidates.leaveOpen({ situation: "retry", id: "the states of its object" }, reason);
 }
 
-function secondUses(route: JourneyRoute, { explorer, search, check, own }: Explored): readonly Suspect[] {
-  const { request, run } = route;
+async function secondUse(route: JourneyRoute, explored: Explored, transition: Transition): Promise<readonly Suspect[]> {
+  const [{ request, run }, { explorer, check }] = [route, explored];
   // Skip a route that executes even an identical repeat a second time.
   // Other checks already report that as a failure or a question, unless the target file allows it.
   if (run.facts.repeat?.effect === "runs-again" || answerOf(route, "secondUse") === "allowed") return [];
-  return own.flatMap((transition): Suspect | [] => {
-    // Skip a state that was reached through a request which the service should have refused.
-    // The stored amounts in such a state may already be wrong.
-    if (check.lost.some((one) => !one.isAsked && transition.from.path.includes(one.transition))) return [];
-    if (!isNatural(transition.to)) return [];
-    const forbidden = forbiddenBooking(route, explorer, transition);
-    if (forbidden) return { explorer, transition, byDefault: "failure", bound: forbidden };
-    const found = secondBookingOf(explorer, search, transition);
-    if (found === undefined) return [];
-    const { earlier, moves, words, answer } = found;
-    // If this route has no `secondUse` setting, use that of the earlier request's route.
-    // Releases up to 0.9.0 applied one setting to both routes, and existing target files may rely on that.
-    const setting = answerOf(route, "secondUse") ?? answerOf(route, "secondUse", earlier?.sent.route);
-    const isForbidden =
-      setting === "once" ? !answer.startsWith("once up to") : isSameScope(request.scope, scopeOf(answer));
-    if (!isForbidden && (setting || request.scope || request.answer === "allowed")) return [];
-    const ofUser =
-      transition.step.way === "other" &&
-      earlier &&
-      `once per ${customerPartOf(earlier.sent, transition.sent)}, ${partsNaming(transition)}`;
-    const answers = { strict: answer, lenient: ofUser || (request.key === undefined ? "allowed" : "once per key") };
-    return {
-      explorer,
-      transition,
-      answers,
-      byDefault: isForbidden ? "failure" : "question",
-      bound: withoutBooking(moves, words),
-    };
-  });
+  // Skip a state that was reached through a request which the service should have refused.
+  // The stored amounts in such a state may already be wrong.
+  if (check.lost.some((one) => !one.isAsked && transition.from.path.includes(one.transition))) return [];
+  if (!isNatural(transition.to)) return [];
+  const forbidden = forbiddenBooking(route, explorer, transition);
+  if (forbidden) return [{ explorer, transition, byDefault: "failure", bound: forbidden }];
+  const found = secondBookingOf(explorer, transition);
+  if (found === undefined) return [];
+  const { earlier, moves, words, answer } = found;
+  // If this route has no `secondUse` setting, use that of the earlier request's route.
+  // Releases up to 0.9.0 applied one setting to both routes, and existing target files may rely on that.
+  const setting = answerOf(route, "secondUse") ?? answerOf(route, "secondUse", earlier?.sent.route);
+  const isForbidden =
+    setting === "once"
+      ? !answer?.startsWith("once up to")
+      : answer !== undefined && isSameScope(request.scope, scopeOf(answer));
+  if (!isForbidden && (setting || request.scope || request.answer === "allowed")) return [];
+  if (await servesManyUses(explored, found)) return [];
+  const ofUser =
+    transition.step.way === "other" &&
+    earlier &&
+    `once per ${customerPartOf(earlier.sent, transition.sent)}, ${partsNaming(transition)}`;
+  const lenient = ofUser || (request.key === undefined ? "allowed" : "once per key");
+  const [bound, byDefault] = [withoutBooking(moves, words), isForbidden ? "failure" : "question"] as const;
+  return [{ explorer, transition, bound, byDefault, ...(answer && { answers: { strict: answer, lenient } }) }];
 }
 
 function swallowed(route: JourneyRoute, { explorer, own }: Explored): readonly Suspect[] {
@@ -149,6 +147,6 @@ function swallowed(route: JourneyRoute, { explorer, own }: Explored): readonly S
       transition.sent.key === undefined
         ? { strict: "allowed", lenient: "once" }
         : { strict: "once", lenient: `once per ${partsNaming(transition)}` };
-    return { explorer, transition, answers, bound: found.bound, byDefault: must ? "failure" : found.byDefault };
+    return { explorer, transition, answers, bound: found.bound, byDefault: must ? "failure" : "question" };
   });
 }

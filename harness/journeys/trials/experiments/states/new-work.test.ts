@@ -4,16 +4,20 @@ import { tableOf } from "../../../../model/run/table-state.ts";
 import type { Explorer, Transition } from "./explorer.ts";
 import { newWorkOf } from "./new-work.ts";
 
-const run = { facts: {}, record: () => ({ rules: { count: [], ignore: [] } }) };
+const run = {
+  facts: { evidence: { repeatLogs: { deliveries: true } } },
+  record: () => ({ rules: { count: [], ignore: [] } }),
+};
 const explorer = { sender: { route: { run } } } as unknown as Explorer;
-const step = { action: { request: { changes: [row("seats"), row("events")] } } };
+const step = { action: { request: { changes: [row("seats"), row("events"), row("deliveries")] } } };
 
 test.each([
   ["refused", "runs", "seats", 1],
   ["ignored", "runs", "seats", 1],
   ["ignored", "runs", "outbox", 1],
   ["ignored", "runs", "denials", 0],
-  ["ignored", "runs", "events", 0],
+  ["ignored", "runs", "events", 1],
+  ["ignored", "runs", "deliveries", 0],
   ["ignored", "refused", "seats", 0],
   ["refused", "ignored", "/mails to ann@example.com", 1],
   ["refused", "ignored", "/metrics", 0],

@@ -19,8 +19,8 @@ export function newWorkOf({ sender }: Explorer, transition: Transition, was: Ste
     const isUsual = step.action.request.changes.some((one) => one.place === place);
     if (kind !== "insert" || (expires && !isUsual)) return false;
     if (was === "refused" || senseOfTable(place) === "effect" || isListed(rules.count, { table: place })) return true;
-    // Skip rows that look like logs. The service may still ignore the request, and only log that it did.
-    return isUsual && senseOfTable(place) !== "maybe-log" && !facts.evidence?.repeatLogs?.[place];
+    // Skip a table in which even a safe repeat adds a row. The service may only log that it has ignored the request.
+    return isUsual && !facts.evidence?.repeatLogs?.[place];
   };
   const messages = changedRows(sent.before, sent.settled).flatMap((row) => (isMessage(row) ? row.place : []));
   const sends = ({ place }: StateChange): boolean =>

@@ -9,7 +9,6 @@ const [PAY, SHIP] = ["pay", "ship"].map((shape) => ({ request: { shape }, peers:
 const lineAt = (line: number) => ({ after: [], steps: {}, line });
 const ORDERS = {
   explorer: { kind: { name: "orders", actions: [PAY, SHIP] } },
-  search: { bound: "40 states" },
   check: { unchecked: [[PAY], [SHIP], []].map((actions, at) => ({ line: lineAt(at + 1), cause: "of this", actions })) },
 } as unknown as Explored;
 
@@ -34,8 +33,15 @@ test.each([
   );
 });
 
-test("a bound of the search takes the tick", () => {
+test.each([
+  [1, PAY, 1],
+  [2, PAY, 0],
+  [9, SHIP, 1],
+])("a search that is complete to %i steps, with a state after %j, leaves %i candidates open", (depth, action, open) => {
   const { route, gaps } = payRoute();
-  noteUnreached(route, [ORDERS], "races");
-  expect(gaps).toMatchObject([{ situation: "races", kind: "limit", candidate: "the further states of orders" }]);
+  const search = { bound: "40 states", depth, states: [{ state: { path: [{ step: { action } }] } }] };
+  noteUnreached(route, [{ ...ORDERS, search } as unknown as Explored], "races");
+  expect(gaps).toMatchObject(
+    Array(open).fill({ situation: "races", kind: "limit", candidate: "the further states of orders" }),
+  );
 });

@@ -12,9 +12,19 @@ import { settingsOf } from "../life/key-life.ts";
 import { ALIKE_REQUESTS } from "../rivals/alike.ts";
 import { type Recording, recordingOf } from "../rivals/recording.ts";
 import { type Explored, isRestorable } from "./explore.ts";
-import { actionsOf, type ObjectKind, objectKindsOf, ownKindOf, sampledRequests } from "./object-kinds.ts";
+import {
+  actionsOf,
+  type ObjectAction,
+  type ObjectKind,
+  objectKindsOf,
+  ownKindOf,
+  sampledRequests,
+} from "./object-kinds.ts";
 import type { Cause } from "./saved-guards.ts";
 import { howToReplace, savedStatesOf } from "./saved-lines.ts";
+
+/** A tick means that each request was tried in each state that this many steps reach. Most searches go deeper. */
+const DEPTH_OF_TICK = 2;
 
 const IN_MEMORY = "the service keeps its state in memory, or refuses a recorded request";
 const LINES = { misfit: "outdated states", stricter: "former states", unknown: "saved states" };
@@ -44,11 +54,18 @@ function kindsOf(route: JourneyRoute): readonly ObjectKind[] {
 export function noteUnreached(route: JourneyRoute, all: readonly Explored[], situation: SituationId): void {
   for (const { cut } of kindsOf(route)) route.run.candidates.leaveRest(cut, situation);
   if (situation === "retry" && all.length > 0) settleAlikeRequests(route);
-  for (const { explorer, search } of all.filter((one) => one.search.bound))
+  for (const { explorer, search } of all.filter((one) => !isDeepEnough(route, one)))
     route.run.candidates.leaveOpen(
       { situation, id: `the further states of ${explorer.kind.name}` },
       `the search of ${explorer.kind.name} stopped at ${search.bound}. Split its requests among several journeys`,
     );
+}
+
+/** A search that a bound has ended must also have reached a state after each of the route's own requests. */
+function isDeepEnough(route: JourneyRoute, { explorer, search: { bound, depth = 0, states } }: Explored): boolean {
+  const isPassed = (action: ObjectAction): boolean =>
+    states.some(({ state }) => state.path.some(({ step }) => step.action === action));
+  return bound === undefined || (depth >= DEPTH_OF_TICK && actionsOf(explorer.kind, route).every(isPassed));
 }
 
 function settleAlikeRequests(route: JourneyRoute): void {

@@ -31,6 +31,8 @@ export interface StateNode {
 export interface Search {
   readonly states: readonly StateNode[];
   readonly bound: string | undefined;
+  /** If a bound has ended the search: it has still tried each request in each state that this many steps reach. */
+  readonly depth?: number | undefined;
 }
 
 /** The bounds of the search. `--quick`, a full run, and `init` share them, so that they save the same snapshot. */
@@ -66,6 +68,7 @@ class StateSearch {
   readonly #probed = new Set<ObjectAction>();
   readonly #servesOthers = new Map<ObjectAction, boolean>();
   #bound: string | undefined;
+  #depth: number | undefined;
 
   constructor(explorer: Explorer, countsText: boolean) {
     this.#countsText = countsText;
@@ -86,7 +89,7 @@ class StateSearch {
         if (isNeutral && !node.after.includes(step.name)) this.#loops.add(step.name);
         if (target && outcome === "books") await this.#repeat(node, transition);
       }
-    return { states: this.#states, bound: this.#bound };
+    return { states: this.#states, bound: this.#bound, depth: this.#depth };
   }
 
   /**
@@ -107,6 +110,7 @@ class StateSearch {
     if (known) return known;
     if (after.length > BOUNDS.depth || this.#isFull) {
       this.#bound = after.length > BOUNDS.depth ? `${BOUNDS.depth} steps` : `${BOUNDS.states} states`;
+      this.#depth = Math.min(this.#depth ?? Infinity, after.length - 1);
       return undefined;
     }
     const node: StateNode = { after, state, parent, transitions: await this.#tryAll(state), targets: new Map() };

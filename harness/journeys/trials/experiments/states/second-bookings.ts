@@ -1,4 +1,7 @@
-/** Finds requests that seem to do harm: they pay for a finished object again, or pay more than its total. */
+/**
+ * Finds requests that seem to do harm: they pay for a finished or reopened object again, or pay more than its total.
+ * These signs only raise a question. many-uses.ts has the experiments that make such a question needless.
+ */
 
 import { rounded } from "../../../../core/rounded.ts";
 import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
@@ -6,7 +9,7 @@ import { EFFECT } from "../../../../model/run/effect-bound.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import { isState } from "../../../../model/run/usual-names.ts";
 import { objectIdsOf } from "../../../record/identity/client-ids.ts";
-import { partsOf, quantitiesOf } from "../../../record/identity/request-parts.ts";
+import { partsOf } from "../../../record/identity/request-parts.ts";
 import { writtenRows } from "../../../record/journey-actions.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { isLikeEvent } from "../../columns/races/possible-events.ts";
@@ -15,12 +18,9 @@ import { effectsOf, isSameCell, stateInWords } from "../bounds/step-effects.ts";
 import type { AmountLimit } from "../limits/amount-limit.ts";
 import { haveOneDirection, totalOf } from "../limits/step-limits.ts";
 import type { Explorer, Transition } from "./explorer.ts";
-import { isNatural } from "./explorer.ts";
 import { objectKindsOf } from "./object-kinds.ts";
 import { ownNumbersAt } from "./position.ts";
-import { movesAmount } from "./saved-guards.ts";
-import type { Search } from "./search.ts";
-import { TO_LIMIT } from "./steps.ts";
+import { movesAmount, reverses } from "./saved-guards.ts";
 import { isSameSubject } from "./subjects.ts";
 
 export interface SecondBooking {
@@ -30,39 +30,23 @@ export interface SecondBooking {
   readonly moves: readonly Move[];
   /** Describes the harm. The placeholder `EFFECT` stands for the table or the call that was affected. */
   readonly words: string;
-  /** The setting that a user can save for this route to forbid the behaviour, such as `once per :id`. */
-  readonly answer: string;
+  /**
+   * The answer in `routes` that forbids the behaviour, such as `once per :id`. Undefined if the object was reopened:
+   * the request may then rightly set the status again, so only `secondUse`, which is about the booking, fits.
+   */
+  readonly answer: string | undefined;
+  /** Set if the booking equals a number of the object, which may be a price and not a debt. */
+  readonly mayBePrice?: boolean;
 }
-
-const INSTALMENTS = { least: 13, most: 60 };
 
 /** Column names that suggest an amount owed. A match can make Idemproof ask the user, but never makes a route pass. */
 const OWED = /total|amount/i;
 
-export function secondBookingOf(explorer: Explorer, search: Search, transition: Transition): SecondBooking | undefined {
+export function secondBookingOf(explorer: Explorer, transition: Transition): SecondBooking | undefined {
   if (transition.outcome !== "books" || transition.sent.isScheduled) return undefined;
-  const { action } = transition.step;
-  const hasEnd = search.states.some(
-    ({ after, state }) =>
-      after.at(-1)?.endsWith(TO_LIMIT) && state.path.at(-1)?.step.action === action && isNatural(state),
-  );
-  // Count only the object's own stock or balance as a limit.
-  // The customer's funds do not limit how often one order may be paid.
-  const hasLimit =
-    hasEnd || (explorer.resources.get(action)?.sure ?? []).some(({ place }) => place === action.object?.place);
   const repeat = repeatIn(transition);
-  const headroom = repeat ? headroomFor(transition, repeat) : 0;
-  // A repeated payment may be an instalment. Assume so if a number in the object, such as its total, is 13 to 60 times
-  // the payment. Below 13, the search can repeat the payment often enough to find the limit itself. Above 60, the
-  // number is probably unrelated, as an order's total is unrelated to a small bonus.
-  const isInstalment =
-    hasLimit || headroom === Infinity || (headroom >= INSTALMENTS.least && headroom <= INSTALMENTS.most);
-  const isPart = isInstalment || (headroom >= 2 && explorer.limits.get(action) !== undefined);
-  const again =
-    repeat && !isPart
-      ? (afterFinish(explorer, transition, repeat) ?? ofOneFact(explorer, transition, repeat))
-      : undefined;
-  return again ?? beyondAmount(explorer, transition, isPart || headroom >= 2);
+  const again = repeat && (afterFinish(explorer, transition, repeat) ?? ofOneFact(explorer, transition, repeat));
+  return again ?? beyondAmount(explorer, transition);
 }
 
 interface Repeat {
@@ -71,54 +55,40 @@ interface Repeat {
 }
 
 /**
- * Finds the earlier request that had the same effect as this one, if no other request has moved an amount since.
+ * Finds the earlier request that had the same effect as this one, if no other request has taken that effect back.
  * For an effect without an amount, such as an email, both must be the same kind of request, because "pay" and "ship"
  * may send different emails.
  */
-function repeatIn({ from, step, moves: all }: Transition): Repeat | undefined {
-  const earlier = from.path.findLast((one) => movesAmount(one) || one.step.action === step.action);
-  const moves = all.filter(({ site, amount }) =>
-    earlier?.moves.some(
-      (one) =>
-        one.site === site && one.amount === amount && (amount !== undefined || earlier.step.action === step.action),
-    ),
-  );
-  return earlier && moves.length > 0 ? { earlier, moves } : undefined;
+function repeatIn({ from: { path }, step, moves: all }: Transition): Repeat | undefined {
+  const sharedWith = (earlier: Transition) =>
+    all.filter(({ site, amount }) =>
+      earlier.moves.some(
+        (one) =>
+          one.site === site && one.amount === amount && (amount !== undefined || earlier.step.action === step.action),
+      ),
+    );
+  const earlier = path.findLast((one) => sharedWith(one).length > 0);
+  if (earlier === undefined) return undefined;
+  // A refund may take another way than its payment, such as store credit for a card payment.
+  const sizes = earlier.moves.flatMap(({ amount }) => (amount ? Math.abs(amount) : []));
+  const takesBack = (later: Transition): boolean =>
+    reverses(later, earlier) || later.moves.some(({ amount = 0 }) => sizes.includes(Math.abs(amount)));
+  return path.slice(earlier.to.path.length).some(takesBack) ? undefined : { earlier, moves: sharedWith(earlier) };
 }
 
 /**
  * Lists the consecutive payments of the same kind that end with this request. Going backwards, the list stops at
- * another kind of request that moves an amount. It also stops at a payment that began in the same status as this
- * request, because the status must have been reset since then, so a new payment may be due.
+ * another kind of request that moves an amount.
  */
 export function runOf(transition: Transition, move: Move): readonly Transition[] {
-  const isCycle = (one: Transition): boolean =>
-    one !== transition &&
-    one.cellChanges.some((old) => transition.cellChanges.some((now) => isSameCell(old, now) && old.from === now.from));
   const isAlike = (one: Transition): boolean =>
     one.step.action === transition.step.action && one.moves.some((other) => haveOneDirection(other, move));
   const booking = transition.to.path.filter(movesAmount);
-  return booking.slice(booking.findLastIndex((one) => !isAlike(one) || isCycle(one)) + 1);
+  return booking.slice(booking.findLastIndex((one) => !isAlike(one)) + 1);
 }
 
 export function excessInWords(total: number, site: string, whole: number): string {
   return `its bookings at ${EFFECT} add up to ${total}, although ${site} is ${whole}`;
-}
-
-/**
- * Computes how many payments of this size fit into the object's largest unchanged number, such as its total.
- * Returns Infinity if each payment is for a different date, as for the months of a subscription.
- */
-function headroomFor(transition: Transition, { earlier, moves }: Repeat): number {
-  const datesOf = ({ changes }: Transition) =>
-    changes.flatMap(({ cells }) => Object.values(cells).filter((one) => /^<in |^20\d\d-/.test(one ?? "")));
-  const extendsPeriod = transition.changes.some(({ times = {}, was = {} }) =>
-    Object.keys(times).some((column) => was[column]),
-  );
-  const hasNewDate = datesOf(transition).some((date) => !datesOf(earlier).includes(date));
-  if (extendsPeriod || hasNewDate) return Infinity;
-  const size = Math.max(...moves.map((move) => totalOf([transition], move)));
-  return size && Math.max(0, ...fixedNumbersOf(transition, earlier).map(([, value]) => value / size));
 }
 
 function afterFinish(
@@ -126,20 +96,29 @@ function afterFinish(
   transition: Transition,
   { earlier, moves }: Repeat,
 ): SecondBooking | undefined {
-  const { step, to } = transition;
-  const since = to.path.slice(earlier.to.path.length).flatMap(({ cellChanges }) => cellChanges);
+  const { step, from } = transition;
+  const between = from.path.slice(earlier.to.path.length);
+  const reopenerOf = (cell: CellChange) =>
+    between.find(({ cellChanges }) => cellChanges.some((other) => isSameCell(cell, other)));
   // If the two payments are different kinds of requests, each must set the same final status when it is sent alone.
   const alone = step.action === earlier.step.action ? earlier : earlier.from.next.get(step.name);
-  const finished = earlier.cellChanges.find(
+  const finishing = earlier.cellChanges.filter(
     (one) =>
       finishes(earlier, one) &&
-      !since.some((other) => isSameCell(one, other)) &&
       !isTimeOfUse(explorer, transition, one) &&
       alone?.cellChanges.some((other) => isSameCell(one, other) && one.to === other.to),
   );
-  if (finished === undefined) return undefined;
-  const words = `${senderOf(transition, earlier)} has the same effect on ${EFFECT} again, although ${stateInWords(finished, finished.to)}`;
-  return { transition, earlier, moves, words, answer: `once per ${partsNaming(transition)}` };
+  const again = `${senderOf(transition, earlier)} has the same effect on ${EFFECT} again`;
+  const finished = finishing.find((one) => !reopenerOf(one));
+  if (finished) {
+    const words = `${again}, although ${stateInWords(finished, finished.to)}`;
+    return { transition, earlier, moves, words, answer: `once per ${partsNaming(transition)}` };
+  }
+  // A call without an amount, such as a mail, rightly reports each change of the status.
+  const [[reopener], amounts] = [finishing.map(reopenerOf), moves.filter(({ amount }) => amount !== undefined)];
+  if (!reopener || amounts.length === 0) return undefined;
+  const words = `${again} after \`${reopener.step.name}\`, which has not taken the first one back`;
+  return { transition, earlier, moves: amounts, words, answer: undefined };
 }
 
 /**
@@ -199,7 +178,7 @@ function ofOneFact(
   return name === undefined ? undefined : { transition, earlier, moves, words, answer: `once per ${name}` };
 }
 
-function beyondAmount(explorer: Explorer, transition: Transition, isPart: boolean): SecondBooking | undefined {
+function beyondAmount(explorer: Explorer, transition: Transition): SecondBooking | undefined {
   const limit = explorer.limits.get(transition.step.action);
   for (const move of transition.moves) {
     const run = runOf(transition, move);
@@ -214,15 +193,15 @@ function beyondAmount(explorer: Explorer, transition: Transition, isPart: boolea
           isDebt(explorer, transition, move, site, whole)
         );
       return (
-        before === whole &&
-        (run.length > 2 ? !limit || limit.site !== undefined : !isPart && !isPrice(explorer, transition))
+        before === whole && (run.length > 2 ? !limit || limit.site !== undefined : mayBeBill(explorer, transition))
       );
     };
     const [site, whole = 0] = fixedNumbersOf(transition, run[0] ?? transition).find(isOwed) ?? [];
     if (site === undefined) continue;
     const isOnce = run.length === 2 && !limit?.isDivisible;
     const answer = isOnce ? `once per ${partsNaming(transition)}` : `once up to ${site}`;
-    return { transition, earlier: run.at(-2), moves: [move], words: excessInWords(total, site, whole), answer };
+    const words = excessInWords(total, site, whole);
+    return { transition, earlier: run.at(-2), moves: [move], words, answer, mayBePrice: isOnce };
   }
   return undefined;
 }
@@ -252,39 +231,29 @@ function isDebt(
   return ofWhole.length > 0 || OWED.test(site.replace(/^.*\./, ""));
 }
 
-/**
- * Whether the object's number is a price, which may rightly be paid many times. Signs of a price are: another customer
- * pays it, the request is a sale, the object counts its uses, or the object comes from seed data.
- */
-function isPrice(explorer: Explorer, transition: Transition): boolean {
-  const { step, changes } = transition;
-  const { object, part } = step.action;
-  const naming = [object, part].flatMap((one) => one?.naming.map(({ use }) => use) ?? []);
-  const columns = Object.keys(object?.cells ?? {});
-  const isOwn = object?.creator !== undefined || naming.some(({ slot }) => slot.kind === "path");
+/** Whether one customer pays twice for an object that the request names, and gets nothing more for it. */
+function mayBeBill(explorer: Explorer, transition: Transition): boolean {
+  const { action, way } = transition.step;
+  const columns = Object.keys(action.object?.cells ?? {});
   const isNamedAsBill = columns.some(isState) && columns.some((one) => OWED.test(one));
-  const counts = changes.some(
-    ({ place, cells, was = {} }) =>
-      place === object?.place && Object.keys(was).some((one) => Math.abs(Number(cells[one]) - Number(was[one])) === 1),
-  );
-  if (step.way === "other" || naming.length === 0) return true;
-  return !isNamedAsBill && (!isOwn || counts || isSale(explorer, transition));
+  if (way === "other" || ![action.object, action.part].some((one) => one?.naming.length)) return false;
+  return isNamedAsBill || !isSale(explorer, transition);
 }
 
 /**
- * Whether the request looks like a sale, which may be repeated. A sale takes one item from a stock, creates a new
- * order, has a quantity of 1, or is sent twice for this object by the test itself.
+ * Whether the test books this object twice itself, or each request gets something of its own: an item from a stock, or
+ * a new object, such as an order.
  */
 function isSale({ sender }: Explorer, { step, moves }: Transition): boolean {
   const { object, peers, request } = step.action;
   const hasStock = moves.some(({ amount, now }) => amount === -1 && now !== undefined);
   const isRepeatedByTest = peers.some((one) => isSameSubject(one.object, object));
   const createsObject = objectKindsOf(sender.route).some(({ first }) => first.object?.creator?.route === request.route);
-  return hasStock || isRepeatedByTest || createsObject || quantitiesOf(request).includes(1);
+  return hasStock || isRepeatedByTest || createsObject;
 }
 
 /** Lists the object's numbers that have not changed since before the request `first`, such as an order's total. */
-function fixedNumbersOf({ to, step }: Transition, first: Transition): readonly (readonly [string, number])[] {
+export function fixedNumbersOf({ to, step }: Transition, first: Transition): readonly (readonly [string, number])[] {
   const before = ownNumbersAt(first.from, step.action);
   return [...ownNumbersAt(to, step.action)].filter(([site, value]) => before.get(site) === value);
 }

@@ -13,7 +13,6 @@ import type { Transition } from "./explorer.ts";
 export interface SwallowedStep {
   readonly earlier: Transition;
   readonly bound: EffectBound;
-  readonly byDefault: "question" | "failure";
 }
 
 export function swallowedIn(transition: Transition): SwallowedStep | undefined {
@@ -34,7 +33,7 @@ export function swallowedIn(transition: Transition): SwallowedStep | undefined {
   };
   if (!cellChanges.some((one) => isSameCell(one, state))) {
     const bound = boundOf([{ place: state.place, column: state.column }], stateInWords(state, state.from));
-    return { earlier, bound, byDefault: "question" };
+    return { earlier, bound };
   }
   // In "pause, resume, pause": if the service told a provider about "resume", it must also report the second "pause".
   const told = undo.moves.flatMap(({ isCall, site }) => (isCall ? routeAt(site).dependency : []));
@@ -50,7 +49,5 @@ export function swallowedIn(transition: Transition): SwallowedStep | undefined {
     dropped.map(({ site }) => ({ place: site })),
     `its call to ${EFFECT} has the key of the first one, and no effect`,
   );
-  // If the call that the provider ignored has an amount, ask the user instead of failing the route.
-  // A service may rightly charge only once for each billing period.
-  return { earlier, bound, byDefault: dropped.some(({ amount }) => amount !== undefined) ? "question" : "failure" };
+  return { earlier, bound };
 }

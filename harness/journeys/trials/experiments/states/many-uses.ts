@@ -1,0 +1,74 @@
+/** The experiments that show that an object is made for many bookings, so that a second one needs no question. */
+
+import { effectsOf } from "../bounds/step-effects.ts";
+import { atLimitOf, totalOf } from "../limits/step-limits.ts";
+import { recordingOf } from "../rivals/recording.ts";
+import type { Explored } from "./explore.ts";
+import type { Explorer, Transition } from "./explorer.ts";
+import { isNatural } from "./explorer.ts";
+import { fixedNumbersOf, type SecondBooking } from "./second-bookings.ts";
+import { stepOf, TO_LIMIT } from "./steps.ts";
+
+export async function servesManyUses(explored: Explored, found: SecondBooking): Promise<boolean> {
+  const { transition, earlier, answer, mayBePrice } = found;
+  // A sum beyond the object's total is too much, however many parts it may have.
+  if (earlier === undefined || answer?.startsWith("once up to")) return false;
+  if (isForNewPeriod(transition, earlier) || hasKnownLimit(explored, transition)) return true;
+  if (mayBePrice && (await isPrice(explored.explorer, transition, earlier))) return true;
+  return answer !== undefined && (await endsAtNumberOfObject(explored, transition));
+}
+
+/** Whether the request has moved a deadline on, or stored another date than the first, as for a further month. */
+function isForNewPeriod(transition: Transition, earlier: Transition): boolean {
+  const datesOf = ({ changes }: Transition) =>
+    changes.flatMap(({ cells }) => Object.values(cells).filter((one) => /^<in |^20\d\d-/.test(one ?? "")));
+  const extendsPeriod = transition.changes.some(({ times = {}, was = {} }) =>
+    Object.keys(times).some((column) => was[column]),
+  );
+  return extendsPeriod || datesOf(transition).some((date) => !datesOf(earlier).includes(date));
+}
+
+/**
+ * Whether the search has seen the service stop the repeats, or has measured a stock or a balance of the object itself.
+ * The customer's funds do not limit how often one order may be paid.
+ */
+function hasKnownLimit({ explorer, search }: Explored, { step: { action } }: Transition): boolean {
+  const hasEnd = search.states.some(
+    ({ after, state }) =>
+      after.at(-1)?.endsWith(TO_LIMIT) && state.path.at(-1)?.step.action === action && isNatural(state),
+  );
+  return hasEnd || (explorer.resources.get(action)?.sure ?? []).some(({ place }) => place === action.object?.place);
+}
+
+/** Whether twice the quantity books twice the amount, or another customer can book an item of the seed data too. */
+async function isPrice(explorer: Explorer, { step: { action }, moves }: Transition, earlier: Transition) {
+  const { sender } = explorer;
+  const ids = [action.object, action.part].flatMap((one) => one?.naming.map(({ use }) => use) ?? []);
+  for (const use of recordingOf(sender.route).actionOf(action.request).uses) {
+    if (use.slot.kind !== "field" || Number(use.recorded) !== 1 || ids.includes(use)) continue;
+    const sent = await sender.send(earlier.from, action, { renews: [], amount: { use, text: "2" } }, "action");
+    const twice = sent ? effectsOf(sender.route, action.request, sent.trace.sent).moves : [];
+    if (twice.some((one) => moves.some(({ site, amount }) => amount && one.site === site && one.amount === 2 * amount)))
+      return true;
+  }
+  if (action.object?.creator !== undefined) return false;
+  return (await explorer.take(earlier.to, stepOf(action, "other")))?.outcome === "books";
+}
+
+/**
+ * Repeats the request further than the search does. Returns whether the service stops when the count or the sum of the
+ * bookings reaches a number of the object, as it does for the instalments of a loan.
+ */
+async function endsAtNumberOfObject({ explorer, own }: Explored, { step }: Transition): Promise<boolean> {
+  // Always start at the first direct repeat, so that all states share the requests of one experiment.
+  const first = own.find(
+    (one) => one.step.name === step.name && one.outcome === "books" && one.to.next.get(step.name)?.outcome === "books",
+  );
+  const end = first && (await atLimitOf(explorer, first.from, step, true));
+  const next = end && (await explorer.take(end, step));
+  if (!first || !next || next.outcome === "books" || next.mayLackHeadroom) return false;
+  const run = next.from.path.slice(first.from.path.length);
+  const isReached = ([, whole]: readonly [string, number]): boolean =>
+    whole === run.length || first.moves.some((move) => Math.abs(whole - totalOf(run, move)) < totalOf([first], move));
+  return fixedNumbersOf(next, first).some(isReached);
+}
