@@ -24,6 +24,7 @@ export interface JourneyRoute extends RouteSetting {
    */
   readonly isRefused: boolean;
   readonly jobs?: FoundJobs["known"];
+  readonly jobRuns?: FoundJobs["runs"];
   readonly unwokenJobs?: FoundJobs["unwoken"];
   /** Whether the user has selected the routes of this run with `--route`. */
   readonly isNamed?: boolean;

@@ -60,6 +60,8 @@ export interface EffectBound {
   readonly unless?: EffectPattern;
   /** Set if the bound holds because an earlier request has the same effect. False after a repair has removed that one. */
   repeatsStep?: boolean;
+  /** Set if the request comes after time has passed, and after the timed jobs. */
+  readonly isAfterWait?: true;
   /** Describes a breach. `EFFECT` in it stands for the effect that occurred too often, or not at all. */
   readonly words: string;
   /** How the owner accepts a breach. */

@@ -140,7 +140,7 @@ export const journey = z.strictObject({
     .record(z.string(), z.enum(["once", "allowed"]))
     .optional()
     .describe(
-      "For each route: whether a finished action may happen again, such as a second payment of a paid order. The second request has a new key, event id, user, or route. `once` forbids the second effect, and `allowed` accepts it",
+      "For each route: whether a finished action may happen again, such as a second payment of a paid order. The second request has a new key, event id, user, or route, or it comes after the object was reopened or has expired. `once` forbids the second effect, and `allowed` accepts it",
     ),
   equalEffects: z
     .record(z.string(), z.enum(["once", "allowed"]))
@@ -152,7 +152,7 @@ export const journey = z.strictObject({
     .record(z.string(), z.enum(["runs", "ignored"]))
     .optional()
     .describe(
-      "For each route: whether the service may ignore a request that repeats an undone action, as when a user pauses a subscription, resumes it, and pauses it again. `runs`: no, it must execute or refuse the request. `ignored`: yes, it may return a success and do nothing",
+      "For each route: whether the service may ignore a request that repeats an undone action, as when a user pauses a subscription, resumes it, and pauses it again, or one that comes after its object has expired. `runs`: no, it must execute or refuse the request. `ignored`: yes, it may return a success and do nothing",
     ),
   whileQueued: z
     .record(z.string(), z.enum(["runs", "ignored"]))

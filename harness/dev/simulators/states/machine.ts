@@ -31,7 +31,8 @@ export function explorerOn(machine: Machine, { actions = ACTIONS, saved = [], fa
   const start: State = { checkpoint, object: undefined, trail: [], path: [], next: new Map() };
   const transitions: Transition[] = [];
   const take = async (from: State, step: Step): Promise<Transition | undefined> => {
-    if (from.next.has(step.name) || step.way === "other" || step.way === "refilled") return from.next.get(step.name);
+    if (from.next.has(step.name) || step.action.age || step.way === "other" || step.way === "refilled")
+      return from.next.get(step.name);
     const [site, state, path] = [step.action.name, stateOf(from), [...from.path]];
     const next = step.way === "plain" ? machine[state]?.[site] : undefined;
     const transition: Transition = {
@@ -56,7 +57,7 @@ export function explorerOn(machine: Machine, { actions = ACTIONS, saved = [], fa
     from.next.set(step.name, transition);
     return transition;
   };
-  const kind = { name: "orders", actions: all } as unknown as ObjectKind;
+  const kind = { name: "orders", first: {}, actions: all } as unknown as ObjectKind;
   return {
     kind,
     saved,

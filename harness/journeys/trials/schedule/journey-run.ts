@@ -349,6 +349,7 @@ export class JourneyRun {
       recorded,
       isRefused,
       jobs: this.#jobs.known,
+      jobRuns: withJobs.filter(({ job }) => job),
       unwokenJobs: this.#jobs.unwoken,
       isNamed: this.hasNamedRoutes,
       contract: this.#contract,

@@ -5,6 +5,7 @@ import { hasEffect } from "../../../../model/run/object-states.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { holds } from "../../../play/state/checkpoint.ts";
 import { explore } from "../../experiments/states/explore.ts";
+import { isAfterWait } from "../../experiments/states/explorer.ts";
 import { joinWalk, sequenceInWords } from "../../experiments/states/join-walk.ts";
 import { isProbe } from "../../experiments/states/steps.ts";
 import type { Phase } from "../../journey-route.ts";
@@ -22,7 +23,8 @@ export const tryRetriesInStates: Phase = async (route, _, routes) => {
       const isNew = hasEffect(last.outcome) && !own.includes(last) && !tested.has(last.sent.route);
       // The idempotency key may be an object's id. Once that object is deleted, a retry may rightly create it again.
       const isFree = request.mayNameObject && !holds(last.to.checkpoint, first?.sent.key ?? "");
-      return first && isNew && !isFree && !isProbe(last.step) ? { explorer, first, last } : [];
+      // After a wait, the key may rightly have expired.
+      return first && isNew && !isFree && !isAfterWait(last.to) && !isProbe(last.step) ? { explorer, first, last } : [];
     }),
   );
   const distinct = [...grouped(retries, ({ last }) => last.step.action).values()];

@@ -8,13 +8,13 @@
  * 3. saved-guards.ts finds steps that the snapshot lists as refused, but that now move money or call a provider. They
  *    fail, and so does a step that newly books a second time. Any other step that does more, or has lost its booking,
  *    raises a question.
- * 4. second-bookings.ts and swallowed-steps.ts find steps that look harmful even without a snapshot. The run asks about
- *    them, unless the owner has answered.
+ * 4. second-bookings.ts, swallowed-steps.ts, and late-steps.ts find steps that look harmful even without a snapshot.
+ *    The run asks about them, unless the owner has answered.
  *
  * The search only finds suspects. A trial then plays each suspect step twice, and decides.
  */
 
-import { breachOf } from "../../../../model/run/effect-bound.ts";
+import { BOUND_SETTINGS, breachOf } from "../../../../model/run/effect-bound.ts";
 import { stateName } from "../../../../model/run/object-states.ts";
 import { inTurn, trialOf } from "../../../../model/run/trial-steps.ts";
 import { isSameScope, scopeOf } from "../../../../model/target/route-answer.ts";
@@ -23,9 +23,10 @@ import { tryBound } from "../../experiments/bounds/bound-trials.ts";
 import { effectsOf } from "../../experiments/bounds/step-effects.ts";
 import type { Explored } from "../../experiments/states/explore.ts";
 import { explore, noteStates } from "../../experiments/states/explore.ts";
-import { isNatural, type Transition } from "../../experiments/states/explorer.ts";
+import { isAfterWait, isNatural, type Transition } from "../../experiments/states/explorer.ts";
 import { falseRefusalsOf } from "../../experiments/states/false-refusals.ts";
 import { joinWalk, sequenceInWords } from "../../experiments/states/join-walk.ts";
+import { lateStepOf } from "../../experiments/states/late-steps.ts";
 import { servesManyUses } from "../../experiments/states/many-uses.ts";
 import { noteUnplayedLines, noteUnreached } from "../../experiments/states/open-states.ts";
 import { partsNaming, secondBookingOf } from "../../experiments/states/second-bookings.ts";
@@ -53,7 +54,7 @@ export const tryStates: Phase = async (route, _, routes) => {
   for (const one of all) for (const transition of one.own) surplus.push(...(await secondUse(route, one, transition)));
   const fails = ({ byDefault }: Suspect): number => Number(byDefault === "failure");
   // Stop at the first confirmed problem in each list, because one defect shows in many states.
-  for (const suspects of [surplus, all.flatMap((one) => swallowed(route, one))])
+  for (const suspects of [surplus, all.flatMap((one) => [...swallowed(route, one), ...lateSteps(route, one)])])
     for (const suspect of suspects.toSorted((one, other) => fails(other) - fails(one))) {
       if (!(await isConfirmed(route, suspect))) continue;
       const { transition, byDefault } = suspect;
@@ -114,7 +115,8 @@ async function secondUse(route: JourneyRoute, explored: Explored, transition: Tr
   // Skip a state that was reached through a request which the service should have refused.
   // The stored amounts in such a state may already be wrong.
   if (check.lost.some((one) => !one.isAsked && transition.from.path.includes(one.transition))) return [];
-  if (!isNatural(transition.to)) return [];
+  // After a wait, a new booking may be due, such as a daily bonus.
+  if (!isNatural(transition.to) || isAfterWait(transition.to)) return [];
   const forbidden = forbiddenBooking(route, explorer, transition);
   if (forbidden) return [{ explorer, transition, byDefault: "failure", bound: forbidden }];
   const found = secondBookingOf(explorer, transition);
@@ -136,6 +138,14 @@ async function secondUse(route: JourneyRoute, explored: Explored, transition: Tr
   const lenient = ofUser || (request.key === undefined ? "allowed" : "once per key");
   const [bound, byDefault] = [withoutBooking(moves, words), isForbidden ? "failure" : "question"] as const;
   return [{ explorer, transition, bound, byDefault, ...(answer && { answers: { strict: answer, lenient } }) }];
+}
+
+function lateSteps(route: JourneyRoute, { explorer, own }: Explored): readonly Suspect[] {
+  return own.flatMap((transition): Suspect | [] => {
+    const bound = isNatural(transition.to) ? lateStepOf(route, transition) : undefined;
+    if (!bound || answerOf(route, bound.kind) === BOUND_SETTINGS[bound.kind].lenient) return [];
+    return { explorer, transition, bound, byDefault: isStrict(route, bound.kind) ? "failure" : "question" };
+  });
 }
 
 function swallowed(route: JourneyRoute, { explorer, own }: Explored): readonly Suspect[] {

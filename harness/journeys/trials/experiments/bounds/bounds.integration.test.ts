@@ -35,7 +35,6 @@ test("defects without a race or a fault ask, fail after the answers, and pass on
     idemproof(["run", "target.yaml", "--quick", "--only", "same-fact,out-of-order", "--except", "race"], { directory });
 
   const first = await run();
-  expect(first.stdout).toMatch(/✗ POST \/members\/:id\/pause: .* has the key of the first one/);
   expect(first.stdout).toMatch(/✗ POST \/members\/:id\/pass: .* even after 4 h/);
   const { weakEvidence = [] }: Report = JSON.parse(
     await readFile(join(directory, "reports/latest/report.json"), "utf8"),
@@ -53,6 +52,7 @@ test("defects without a race or a fault ask, fail after the answers, and pass on
     "routes.POST /games: once",
     "routes.POST /invoices/:id/pay: once per :id",
     "routes.POST /members/:id/letters: once",
+    "routes.POST /members/:id/pause: allowed",
     "routes.POST /webhooks/cards: once",
     "routes.POST /webhooks/deposits: once per data/payment",
   ]);
@@ -62,6 +62,7 @@ test("defects without a race or a fault ask, fail after the answers, and pass on
   expect(answered.stdout).not.toContain("question:");
   for (const words of [
     "3 equal calls",
+    "has the key of the first one",
     "/fines/:id/pay",
     "towels.stock by -4",
     "two kinds of event",

@@ -4,7 +4,7 @@ import { hasEffect } from "../../../../model/run/object-states.ts";
 import type { SavedState, StepOutcome } from "../../../../model/target/saved-state.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
-import type { StepEffects } from "../bounds/step-effects.ts";
+import { effectsOf, type StepEffects } from "../bounds/step-effects.ts";
 import type { AmountLimit } from "../limits/amount-limit.ts";
 import { amountIn, unitOf } from "../limits/amount-limit.ts";
 import type { Resources } from "../limits/measure-resources.ts";
@@ -26,6 +26,7 @@ import { outcomeOf } from "./step-outcome.ts";
 import type { Step } from "./steps.ts";
 import { stepOf } from "./steps.ts";
 import { isSameSubject } from "./subjects.ts";
+import { sendWait } from "./waits.ts";
 
 /** The state of the object after a sequence of requests. */
 export interface State extends Position {
@@ -54,6 +55,10 @@ export interface Transition extends StepEffects {
 /** Whether this sequence works with the test data alone, without an edit of a stock or a balance. */
 export function isNatural({ path }: State): boolean {
   return path.every(({ isEdited }) => !isEdited);
+}
+
+export function isAfterWait({ path }: State): boolean {
+  return path.some(({ step }) => step.action.age);
 }
 
 const explorers = new WeakMap<ObjectKind, Explorer>();
@@ -103,6 +108,7 @@ export class Explorer {
     const { sender } = this;
     sender.route.run.turn.yieldIfOver();
     const { action, way } = step;
+    if (action.age) return this.#wait(from, step);
     const earlier = from.path.filter((one) => one.step.action === action);
     const use =
       way === "other"
@@ -121,9 +127,25 @@ export class Explorer {
           ? { ...one, chosen: new Map(), role: one === trace && use.sample !== action ? "action" : "aside" }
           : one,
     );
-    const path = [...from.path];
-    const to = { ...next, trail, path, next: new Map() };
-    const transition = { ...facts, step, sent: trace.sent, from, to };
+    return this.#add({ ...facts, step, sent: trace.sent, from }, { ...next, trail });
+  }
+
+  async #wait(from: State, step: Step): Promise<Transition | undefined> {
+    const { route } = this.sender;
+    const sent = await sendWait(route, this.kind, from, step.action);
+    if (sent === undefined) return undefined;
+    const facts = { breaksRule: false, isEdited: false, raised: [], mayLackHeadroom: false, hasVersion: false };
+    const effects = effectsOf(route, sent);
+    // A wait always has an effect, because the stored times have moved.
+    return this.#add(
+      { ...facts, ...effects, outcome: "runs", step, sent, from },
+      { ...from, checkpoint: sent.settled },
+    );
+  }
+
+  #add(facts: Omit<Transition, "to">, next: Position): Transition {
+    const path = [...facts.from.path];
+    const transition = { ...facts, to: { ...next, path, next: new Map() } };
     path.push(transition);
     this.transitions.push(transition);
     return transition;

@@ -15,6 +15,7 @@ import { withoutEnvironment } from "../../../../model/target/secrets.ts";
 import { type Cut, cutOf } from "../../../play/candidate-log.ts";
 import { setsFarTime } from "../../../play/state/unix-times.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
+import type { AGES } from "../../../record/jobs/passed-time.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { isPage } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
@@ -39,6 +40,8 @@ export interface ObjectAction extends Sample {
   readonly name: string;
   /** The test's other requests that do the same thing, for example for other customers. */
   readonly peers: readonly Sample[];
+  /** Set if the action sends no request, but lets this time pass. */
+  readonly age?: (typeof AGES)[number];
 }
 
 export interface ObjectKind {
@@ -97,6 +100,13 @@ export function actionsOf(
   return actions.filter((action) => [action, ...action.peers].some((one) => one.request.shape === request.shape));
 }
 
+/** Lists the recorded runs of timed jobs that change or delete rows of this table. */
+export function jobRunsOn({ jobRuns = [], request }: JourneyRoute, place: string): readonly JourneyRequest[] {
+  const isOnPlace = ({ changes }: JourneyRequest) =>
+    changes.some((one) => one.place === place && one.row !== undefined);
+  return request.job ? [] : jobRuns.filter(isOnPlace);
+}
+
 function isAction(route: JourneyRoute, one: JourneyRequest): boolean {
   const isWrite = one.changes.length > 0 && meantStatus(one.response) < 400 && !isPage(one);
   return isWrite && one.answer !== "untested" && effectsOf(route, one).changes.length > 0;
@@ -142,7 +152,9 @@ function find(route: JourneyRoute): readonly ObjectKind[] {
   });
   return kinds
     .filter(
-      ({ actions }) => actions.length > 1 || actions.some((one) => effectsOf(route, one.request).moves.length > 0),
+      ({ name, actions }) =>
+        actions.length + jobRunsOn(route, name).length > 1 ||
+        actions.some((one) => effectsOf(route, one.request).moves.length > 0),
     )
     .sort((one, other) => byRanks(ranksOf(route, other), ranksOf(route, one)) || one.name.localeCompare(other.name))
     .filter(

@@ -4,7 +4,7 @@ import { firstOfEach } from "../../../../core/grouped.ts";
 import { hasEffect } from "../../../../model/run/object-states.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { StepEffects } from "../bounds/step-effects.ts";
-import type { Transition } from "./explorer.ts";
+import { isAfterWait, type Transition } from "./explorer.ts";
 import type { Search } from "./search.ts";
 
 /**
@@ -12,7 +12,7 @@ import type { Search } from "./search.ts";
  * If a pair makes the same changes in several states, it is listed only for the first of those states.
  */
 export function orderedPairsIn({ states }: Search): readonly (readonly [Transition, Transition])[] {
-  const pairs = states.flatMap(({ transitions, targets, like }) => {
+  const pairs = states.flatMap(({ transitions, targets, like, state }) => {
     const ready = transitions.filter(
       ({ step, outcome, isEdited }) => hasEffect(outcome) && step.way === "plain" && !isEdited,
     );
@@ -22,7 +22,7 @@ export function orderedPairsIn({ states }: Search): readonly (readonly [Transiti
       if (later === undefined) return first !== second;
       return later.isEdited || later.outcome !== second.outcome || workOf(later) !== workOf(second);
     };
-    return (like ? [] : ready).flatMap((one, at) =>
+    return (like || isAfterWait(state) ? [] : ready).flatMap((one, at) =>
       ready
         .slice(at)
         .filter((other) => alters(one, other) || alters(other, one))

@@ -7,15 +7,18 @@
  * different code may do the check there.
  *
  * Free text from the client, such as a memo, makes a new state only if it changes the outcome of another request.
+ *
+ * At the end, time passes in each state. Every kind of request is then tried once more, and that sequence ends.
  */
 
+import { firstOfEach } from "../../../../core/grouped.ts";
 import { hasEffect } from "../../../../model/run/object-states.ts";
 import { atEndOfHeadroom, atLimitOf } from "../limits/step-limits.ts";
-import type { Explorer, State, Transition } from "./explorer.ts";
+import { type Explorer, isNatural, type State, type Transition } from "./explorer.ts";
 import type { ObjectAction } from "./object-kinds.ts";
 import { fingerprintOf, isMemo } from "./state-values.ts";
 import type { Step } from "./steps.ts";
-import { isProbe, MORE_ROOM, stepOf, TO_LIMIT } from "./steps.ts";
+import { isProbe, MORE_ROOM, stepOf, TO_LIMIT, waitsOf } from "./steps.ts";
 
 export interface StateNode {
   readonly after: readonly string[];
@@ -89,6 +92,9 @@ class StateSearch {
         if (isNeutral && !node.after.includes(step.name)) this.#loops.add(step.name);
         if (target && outcome === "books") await this.#repeat(node, transition);
       }
+    const natural = this.#states.filter(({ state, like }) => !like && isNatural(state));
+    for (const node of firstOfEach(natural, ({ state }) => this.#fingerprintOf(state)))
+      for (const wait of waitsOf(this.#explorer.kind)) await this.#addWait(node, stepOf(wait));
     return { states: this.#states, bound: this.#bound, depth: this.#depth };
   }
 
@@ -209,6 +215,23 @@ class StateSearch {
     const end: StateNode = { after: [...node.after, name], state, parent: node, transitions, targets: new Map() };
     this.#states.push(end);
     node.targets.set(name, end);
+  }
+
+  /** Adds the state after a wait, if a request has another outcome there, or a job has changed the object. */
+  async #addWait(node: StateNode, step: Step): Promise<void> {
+    const explorer = this.#explorer;
+    const { to: state } = (await explorer.take(node.state, step)) ?? {};
+    if (state === undefined) return;
+    const transitions: Transition[] = [];
+    for (const action of explorer.kind.actions) {
+      const late = await explorer.take(state, stepOf(action));
+      if (late) transitions.push(late);
+    }
+    const isSame = transitions.every((one) => one.outcome === node.state.next.get(one.step.name)?.outcome);
+    if (isSame && this.#fingerprintOf(state) === this.#fingerprintOf(node.state)) return;
+    const end: StateNode = { after: [...node.after, step.name], state, parent: node, transitions, targets: new Map() };
+    this.#states.push(end);
+    node.targets.set(step.name, end);
   }
 
   #fingerprintOf(state: State): string {

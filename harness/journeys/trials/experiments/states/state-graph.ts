@@ -2,7 +2,7 @@
 
 import type { ObjectState, ObjectStates, StateStep } from "../../../../model/run/object-states.ts";
 import { hasEffect, stateName } from "../../../../model/run/object-states.ts";
-import type { Explorer, Transition } from "./explorer.ts";
+import { type Explorer, isAfterWait, type Transition } from "./explorer.ts";
 import { falseRefusalsOf } from "./false-refusals.ts";
 import type { SavedCheck } from "./saved-guards.ts";
 import type { Search, StateNode } from "./search.ts";
@@ -30,7 +30,12 @@ export function graphOf(explorer: Explorer, { states, bound }: Search, check: Sa
     const stepOf = (transition: Transition, name = transition.step.name): StateStep => {
       const { outcome, moves, sent } = transition;
       const [next, was] = [targets.get(name), line?.steps[name] ?? line?.steps[name + FRESH]];
-      const isNew = saved.length > 0 && name === transition.step.name && was !== outcome && hasEffect(outcome);
+      const isNew =
+        saved.length > 0 &&
+        !transition.step.action.age &&
+        name === transition.step.name &&
+        was !== outcome &&
+        hasEffect(outcome);
       return {
         name: transition.hasVersion && !hasEffect(outcome) ? name + FRESH : name,
         route: sent.route,
@@ -43,12 +48,12 @@ export function graphOf(explorer: Explorer, { states, bound }: Search, check: Sa
       };
     };
     const own = node.transitions.filter(({ step }) => working.has(step.action)).map((one) => stepOf(one));
-    const toLimits = (node.like ? [] : [...targets]).flatMap(([name, end]) =>
-      name.endsWith(TO_LIMIT)
+    const drawn = (node.like ? [] : [...targets]).flatMap(([name, end]) =>
+      name.endsWith(TO_LIMIT) || isAfterWait(end.state)
         ? end.state.path.slice(-1).map((one) => ({ ...stepOf(one, name), isExtra: true as const }))
         : [],
     );
-    return { after, values: valuesOf(state), steps: [...own, ...toLimits] };
+    return { after, values: valuesOf(state), steps: [...own, ...drawn] };
   };
   const all = states.map(shown);
   return {

@@ -2,6 +2,8 @@
  * The variants of a request that the search of states sends, such as "pay with a huge amount".
  * Snapshot files store these words, so they must never change.
  */
+import { onceFor } from "../../../../core/once-for.ts";
+import { AGES } from "../../../record/jobs/passed-time.ts";
 import type { ObjectAction, ObjectKind } from "./object-kinds.ts";
 
 const WAYS = {
@@ -51,6 +53,14 @@ export interface Step {
   readonly factor?: number;
 }
 
+/** The actions that only let time pass, such as "a wait of an hour". */
+export const waitsOf = onceFor(({ first }: ObjectKind): readonly ObjectAction[] =>
+  AGES.map((age) => {
+    const name = `a wait of ${age.words}`;
+    return { ...first, name, age, peers: [], request: { ...first.request, route: name } };
+  }),
+);
+
 export function stepOf(action: ObjectAction, way: Step["way"] = "plain", site = ""): Step {
   return { name: action.name + WAYS[way] + site, action, way, site };
 }
@@ -65,7 +75,7 @@ export function stepNamed(kind: ObjectKind, saved: string): Step | undefined {
   const suffix = (Object.keys(VARIANTS) as (keyof typeof VARIANTS)[]).find((one) => name.endsWith(one));
   const base = suffix && stepNamed(kind, name.slice(0, -suffix.length));
   if (suffix) return base && variantOf(base, suffix);
-  return kind.actions
+  return [...kind.actions, ...waitsOf(kind)]
     .flatMap((action) =>
       (Object.keys(WAYS) as Step["way"][]).map((way) =>
         stepOf(action, way, WAYS[way].endsWith(" ") ? name.slice((action.name + WAYS[way]).length) : ""),
