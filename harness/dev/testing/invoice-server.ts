@@ -17,10 +17,12 @@ await pool.query(`select pg_advisory_xact_lock(1);
   create table if not exists invoices (id serial primary key, phase int, worth int, memo text);
   create table if not exists moves (id serial primary key, invoice int references invoices, amount int);
   create table if not exists loans (id int primary key, worth int, rate int, repaid int default 0);
+  create table if not exists items (id int primary key, price int);
   create table if not exists vouchers (code text primary key, worth int);
   create table if not exists baskets (id serial primary key, customer text);
   create table if not exists discounts (id serial primary key, code text, customer text, amount int);
-  insert into loans values (1, ${PRICE}, 800) on conflict do nothing;
+  insert into loans values (1, ${PRICE}, ${has("long") ? 100 : 800}) on conflict do nothing;
+  insert into items values (1, 700) on conflict do nothing;
   insert into vouchers values ('SPRING', 500) on conflict do nothing`);
 
 const ROUTES: Readonly<Record<string, Route>> = {
@@ -56,9 +58,11 @@ const ROUTES: Readonly<Record<string, Route>> = {
   },
   "/loans/:id/repay": (sql, { id }) =>
     sql(
-      `update loans set repaid = repaid + rate where id = $1 and repaid ${has("last") ? "<=" : "<"} worth returning id`,
+      `update loans set repaid = repaid + rate where id = $1 and repaid ${has("last") ? "<=" : "<"} worth${has("endless") ? " * 99" : ""} returning id`,
       id,
     ),
+  "/items/:id/buy": (sql, { id, amount }) =>
+    sql("insert into moves (amount) select price * $2 from items where id = $1 returning id", id, amount),
   "/baskets": (sql, { user }) => sql("insert into baskets (customer) values ($1) returning id", user),
   async "/checkout"(sql, { user, code }) {
     const voucher = await sql("select worth from vouchers where code = $1 for update", code);

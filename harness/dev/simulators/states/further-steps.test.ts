@@ -18,7 +18,7 @@ async function statesOf(machine: Machine, { limit, resources = [], ...options }:
   const action = Object.assign(explorer.kind.actions[0] as ObjectAction, { request: route.request });
   const { take } = explorer;
   explorer.take = async (from, step) =>
-    Object.assign((await take(from, { ...step, way: "plain" })) as Transition, { step });
+    step.action.age ? undefined : Object.assign((await take(from, { ...step, way: "plain" })) as Transition, { step });
   Object.assign(route.run.judge, { bookingsIn: () => [] });
   Object.assign(explorer, { sender: { route }, limits: new Map([[action, limit]]) });
   explorer.resources.set(action, {

@@ -86,6 +86,15 @@ test("without a snapshot, the owner's answer decides", { timeout: 400_000 }, asy
   expect(correct.code, correct.output).toBe(0);
 });
 
+test("experiments, and no ratio, tell instalments and prices from a second booking", { timeout: 400_000 }, async () => {
+  const { run } = await project(`${LOAN} await post("/items/1/buy", { amount: 1 });`);
+  const correct = await run("long");
+  expect(correct.code, correct.output).toBe(0);
+  const endless = await run("long,endless");
+  expect(endless.code, endless.output).toBe(3);
+  expect(endless.output).toContain("routes.POST /loans/:id/repay: once");
+});
+
 test.each([
   ["adds no state", "", ["after pay", "after void", "after pay, void"]],
   ["that a payment needs is a state", "memo", expect.arrayContaining(["after memo", "after memo, pay"])],
