@@ -165,6 +165,10 @@ test("`allowed` covers only the handler that its question showed, and `once` cov
   expect(withAnswers({ [merged]: "allowed", [refund]: "once" })).toBe(`${merged}, ${refund}`);
   expect(withAnswers({ [deposit]: "allowed" })).toBe(`${deposit}, ${refund}`);
   expect(withAnswers({ [merged]: "allowed" }, [merged])).toBe(merged);
+  const [line, again] = [merged.toLowerCase(), "runs-again"] as const;
+  const accepted = { [line]: true } as const;
+  expect(routesOf(SCRIPT, { accepted, saved: { [line]: [again] } })).toBe(`${merged}, ${refund}`);
+  expect(routesOf(SCRIPT, { accepted, saved: { [line]: [again, "refused"] } })).toBe(merged);
 });
 
 test("a suite keeps requests of each handler, although they write the same table", () => {

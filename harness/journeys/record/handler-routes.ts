@@ -42,7 +42,7 @@ interface Work {
 interface SavedNames {
   /** These routes are never split. */
   readonly kept: readonly string[];
-  /** The routes with the answer `allowed`. Its question showed one handler, so only the first that writes keeps the name. */
+  /** The routes whose repeat may run again. That answer was for one handler, so only the first writer keeps the name. */
   readonly allowed: readonly string[];
 }
 

@@ -18,7 +18,10 @@ export interface RouteNames {
 }
 
 type Exchange = Pick<Exchanged, "request" | "before" | "settled" | "way" | "pathTokens" | "inSuite">;
-type Settings = Pick<JourneyFile, "saved" | "routes" | "sentBy" | "differentRequest" | "deliveryFields"> & {
+type Settings = Pick<
+  JourneyFile,
+  "saved" | "accepted" | "routes" | "sentBy" | "differentRequest" | "deliveryFields"
+> & {
   readonly failingRoutes?: readonly string[];
 };
 
@@ -36,9 +39,15 @@ export function withNames<One extends Exchange & Pick<Exchanged, "outcome" | "st
     ...names,
     ...named.flatMap(({ route, formerRoute }) => (names.includes(plainRoute(formerRoute)) ? plainRoute(route) : [])),
   ];
-  const answers = Object.entries(file.routes ?? {});
-  const allowed = answers.flatMap(([route, answer]) => (answer === "allowed" ? plainRoute(route) : []));
-  const kept = routesIn({ ...file, routes: Object.fromEntries(answers.filter(([, answer]) => answer !== "allowed")) });
+  // A line of the snapshot with several values has seen each of its handlers, and guards them.
+  const allowed = [
+    ...Object.keys(file.routes ?? {}).filter((route) => file.routes?.[route] === "allowed"),
+    ...Object.keys(file.accepted ?? {}).filter((route) => file.saved?.[route]?.length === 1),
+  ].map(plainRoute);
+  const kept = [
+    ...routesIn(file).filter((route) => !allowed.includes(route)),
+    ...routesIn({ ...file, saved: {}, routes: {} }),
+  ];
   const routes = handlerRoutesOf(named, { kept: withRenamed(kept), allowed: withRenamed(allowed) });
   return named.map((one, index) => {
     const route = routes[index] ?? one.route;
