@@ -45,7 +45,7 @@ export async function jobsOf(
         ({ name, startedBy }) => startedBy === job.name && timers.every((one) => one.name !== name),
       );
       for (const list of [timers, queue])
-        list.push(...started.map((one) => ({ ...job, name: one.name, startedBy: job.name })));
+        list.push(...started.map((one) => ({ ...job, name: one.name, everyMs: one.everyMs, startedBy: job.name })));
       // No proxy sees the reads of SQLite. So if the service has a SQLite database, assume that the timer uses it.
       const mayUseStore = steps.length > 0 || (await target.stores.sqliteFiles()).length > 0;
       if (await target.jobClock.isSetAgain()) jobs.push(...(mayUseStore ? [job] : []));
@@ -92,6 +92,7 @@ export async function timersOf({ service }: ProbeSetting, untilMs: number): Prom
       kind: "timer",
       name,
       startedBy: same[0].startedBy,
+      everyMs: same[0].everyMs,
       isAlone: same.length === 1 && !same[0].mayOverlap,
       isOfFewProcesses: urls.some((_, replica) => same.every(({ process }) => process !== replica)),
     }));
