@@ -1,8 +1,9 @@
 /** Extracts and compares the values in a response body of any length and format. */
 
 import { isDeeperThan } from "../../core/depth.ts";
-import { isContainer, parseJsonWithIds, stepsOf, valueAt } from "../../core/json.ts";
+import { isContainer, isMap, parseJsonWithIds, stepsOf, valueAt } from "../../core/json.ts";
 import { leavesOf } from "../../core/leaves.ts";
+import { orElse } from "../../core/or-else.ts";
 import { type Body, sameBody } from "../target/operation.ts";
 import { isVolatileField, type ResponseFields } from "./trace-ids.ts";
 
@@ -42,6 +43,26 @@ export function steadyBody(body: Body, volatile: readonly string[] = []): Body {
 
 export function sameSteadyBody(one: Body, other: Body, volatile?: readonly string[]): boolean {
   return sameBody(one, other) || sameBody(steadyBody(one, volatile), steadyBody(other, volatile));
+}
+
+/** True if the bodies are certainly the same JSON value, or the same text if they are not JSON. */
+export function saySame(one: Body, other: Body): boolean {
+  const isWhole = one.digest === undefined && other.digest === undefined;
+  return sameBody(one, other) || (isWhole && plainText(one.text) === plainText(other.text));
+}
+
+/** Returns JSON in canonical form, so that different serializations become equal. Returns other text unchanged. */
+export function plainText(text: string): string {
+  return canonicalJson(parseJsonWithIds(text)) ?? text;
+}
+
+/** Canonical JSON. Undefined if the value is not JSON or is nested too deeply. */
+export function canonicalJson(value: unknown): string | undefined {
+  return orElse(() => JSON.stringify(value, (_, inner: unknown) => (isMap(inner) ? sorted(inner) : inner)), undefined);
+}
+
+function sorted(value: object): object {
+  return Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)));
 }
 
 function documentIn(body: Body): object | undefined {

@@ -22,6 +22,24 @@ test.for<[string, Setting, string]>([
   expect(`${run.facts.repeat?.effect} ${run.facts.repeat?.status}`).toBe(expected);
 });
 
+test.for([
+  ["the same JSON in another order", '{"a": 1, "id": 9007199254740993}', "same-response"],
+  ["another value", '{"id":9007199254740993,"a":2}', "changes-nothing"],
+  ["another 64-bit id", '{"id":9007199254740992,"a":1}', "changes-nothing"],
+] as const)("a replay with %s is told by its content", async ([, later, effect]) => {
+  const { route } = shopRoute({});
+  const { of } = route.baselines;
+  route.baselines.of = async (sent) => {
+    const baseline = await of(sent);
+    const texts = ['{"id":9007199254740993,"a":1}', later];
+    for (const [at, outcome] of baseline.play.outcomes.entries())
+      Object.assign(outcome ?? {}, { body: { text: texts[at], bytes: texts[at]?.length } });
+    return baseline;
+  };
+  await learnRepeat(route);
+  expect(route.run.facts.repeat?.effect).toBe(effect);
+});
+
 test.for<[string, Setting, string | undefined]>([
   ["an amount must take effect once", { pay: () => ({ amount: 5, note: "a" }) }, "provider"],
   ["a row without an amount may repeat", { pay: () => ({ note: "a" }) }, undefined],

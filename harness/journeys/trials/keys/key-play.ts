@@ -4,6 +4,7 @@
  */
 import { randomBytes } from "node:crypto";
 import type { KeySituation } from "../../../model/run/key-checks.ts";
+import { saySame } from "../../../model/run/response-values.ts";
 import type { ReadResponse } from "../../../model/run/route-facts.ts";
 import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
 import {
@@ -12,7 +13,6 @@ import {
   fingerprintOf,
   type HttpRequest,
   type Outcome,
-  sameBody,
 } from "../../../model/target/operation.ts";
 import { until } from "../../../service/until.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
@@ -192,5 +192,5 @@ export class KeyPlay {
 
 export function isReplay({ outcome: one }: Got, { outcome: first }: Got): boolean {
   const haveResponses = one.kind === "responded" && first.kind === "responded";
-  return haveResponses && one.status === first.status && sameBody(one.body, first.body);
+  return haveResponses && one.status === first.status && saySame(one.body, first.body);
 }

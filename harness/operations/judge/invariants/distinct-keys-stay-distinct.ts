@@ -3,6 +3,7 @@
 import { weighed } from "../../../model/judging/harm.ts";
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
+import { saySame } from "../../../model/run/response-values.ts";
 import {
   hasResponse,
   isConflict,
@@ -18,7 +19,6 @@ import { describe, excerpt, excerptAround } from "../../../model/target/operatio
 import { wasDeclined } from "../evidence/calls/declines.ts";
 import { showsResponseOf } from "../evidence/effects/own-effect.ts";
 import { carries, groupsWithOwnKey, isAfter, loneFirst } from "../evidence/keys/key-group.ts";
-import { saySame } from "../evidence/responses/response-difference.ts";
 
 export const distinctKeysStayDistinct = {
   id: "distinct-keys-stay-distinct",

@@ -15,6 +15,7 @@ import {
   verdictOf,
   violation,
 } from "../../../model/run/invariant.ts";
+import { saySame } from "../../../model/run/response-values.ts";
 import {
   hasResponse,
   isAccepted,
@@ -34,7 +35,6 @@ import { carries, hasOrdinaryKey, isAfter, ownerOf } from "../evidence/keys/key-
 import { contractFlagFor } from "../evidence/keys/mismatch-advice.ts";
 import { isToldApart } from "../evidence/keys/told-apart.ts";
 import { DistinguishableBodies } from "../evidence/responses/distinguishable-bodies.ts";
-import { saySame } from "../evidence/responses/response-difference.ts";
 import { showsSameResult } from "../evidence/responses/same-result.ts";
 
 export const noReplayAcrossMismatch = {

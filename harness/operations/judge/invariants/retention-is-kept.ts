@@ -5,6 +5,7 @@
 
 import type { History, KeyGroup, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, undocumented, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
+import { saySame } from "../../../model/run/response-values.ts";
 import {
   firstSuccess,
   isMarkedReplay,
@@ -18,7 +19,6 @@ import { AFTER_RETENTION_MS } from "../../../model/run/tolerances.ts";
 import { excerptAround, type Micros } from "../../../model/target/operation.ts";
 import { ownGroups, requestOf } from "../evidence/keys/key-scope.ts";
 import { deviation, isAboutItsKey } from "../evidence/keys/owner.ts";
-import { saySame } from "../evidence/responses/response-difference.ts";
 import { lastTouching, type Spans, spansOf } from "../evidence/spans.ts";
 
 export const retentionIsKept = {

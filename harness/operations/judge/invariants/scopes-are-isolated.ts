@@ -13,6 +13,7 @@ import {
   verdictOf,
   violation,
 } from "../../../model/run/invariant.ts";
+import { saySame } from "../../../model/run/response-values.ts";
 import {
   hasResponse,
   isAccepted,
@@ -33,7 +34,6 @@ import { promisesEffect } from "../evidence/effects/jobs.ts";
 import { hasOwnEffect, showsResponseOf } from "../evidence/effects/own-effect.ts";
 import { groupsByKey, hasOrdinaryKey, isAfter, loneFirst, ownerOf } from "../evidence/keys/key-group.ts";
 import { DistinguishableBodies } from "../evidence/responses/distinguishable-bodies.ts";
-import { saySame } from "../evidence/responses/response-difference.ts";
 
 const DIMENSIONS = ["caller", "endpoint", "query"] as const;
 type Dimension = (typeof DIMENSIONS)[number];

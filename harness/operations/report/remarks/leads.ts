@@ -5,13 +5,13 @@
 import { counted } from "../../../core/counted.ts";
 import type { Judgement } from "../../../model/judging/judgement.ts";
 import type { History } from "../../../model/run/history.ts";
+import { saySame } from "../../../model/run/response-values.ts";
 import { hasResponse, isSuccess, withinRetention } from "../../../model/run/responses.ts";
 import { describe } from "../../../model/target/operation.ts";
 import type { Report } from "../../../report/report.ts";
 import { abandonedIn } from "../../judge/evidence/keys/abandoned-keys.ts";
 import { hasOrdinaryKey, isAfter, ownerOf } from "../../judge/evidence/keys/key-group.ts";
 import { isVariation } from "../../judge/evidence/keys/told-apart.ts";
-import { saySame } from "../../judge/evidence/responses/response-difference.ts";
 
 export type Watched = NonNullable<Report["watched"]>;
 type Lead = NonNullable<Watched["leads"]>[number];

@@ -5,10 +5,10 @@ import { foundIn } from "../../../model/judging/found.ts";
 import type { Judgement } from "../../../model/judging/judgement.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { hasDefaultContract } from "../../../model/run/replay-settings.ts";
+import { saySame } from "../../../model/run/response-values.ts";
 import { isSuccess } from "../../../model/run/responses.ts";
 import { isCommand } from "../../../model/target/command.ts";
 import { HARMS } from "../../../model/target/harm.ts";
-import { sameBody } from "../../../model/target/operation.ts";
 import type { Report } from "../../../report/report.ts";
 import type { ReportedRoute } from "../../../report/reported-route.ts";
 import { undecidedReasons } from "../../judge/ledger/questions.ts";
@@ -131,7 +131,7 @@ function repeatIn(history: History, attempts: readonly Recorded[]): Repeat | und
   if (!isPlain || mayBeNew || status >= 500 || status === 429) return undefined;
   return {
     status,
-    repeat: status >= 400 ? "refused" : sameBody(first.outcome.body, body) ? "same-response" : "other-response",
+    repeat: status >= 400 ? "refused" : saySame(first.outcome.body, body) ? "same-response" : "other-response",
   };
 }
 

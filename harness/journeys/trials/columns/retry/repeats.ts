@@ -1,9 +1,9 @@
 /** Sends a request again right after its response. */
 
+import { saySame } from "../../../../model/run/response-values.ts";
 import type { StateDifference } from "../../../../model/run/state-changes.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
 import type { RepeatEffect } from "../../../../model/target/journeys.ts";
-import { sameBody } from "../../../../model/target/operation.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import type { Baseline } from "../../../play/baselines/baselines.ts";
@@ -61,7 +61,7 @@ export async function tryRepeat({ run, requests }: JourneyRoute): Promise<void> 
 function effectOf({ run, baselines, requests }: JourneyRoute, { play, trial }: Baseline): RepeatEffect {
   if (trial.end.responses[1]?.reading !== "success") return "refused";
   const [first, second] = play.outcomes;
-  const isSame = first?.kind === "responded" && second?.kind === "responded" && sameBody(first.body, second.body);
+  const isSame = first?.kind === "responded" && second?.kind === "responded" && saySame(first.body, second.body);
   // The judge ignores sessions and logs, so it would miss a second execution of a login, which writes nothing else.
   // So also count the repeat as executed if it doubles the number of writes.
   const limiters = run.facts.evidence?.rateLimiters ?? [];

@@ -3,9 +3,9 @@
  * duplicate.
  */
 import type { History, Recorded } from "../../../../model/run/history.ts";
+import { saySame } from "../../../../model/run/response-values.ts";
 import { isSuccess, type RecordedResponse } from "../../../../model/run/responses.ts";
 import { carries } from "../keys/key-group.ts";
-import { saySame } from "../responses/response-difference.ts";
 import { effectCounter } from "./effect-counts.ts";
 
 /**

@@ -1,9 +1,9 @@
 /** Decides whether equal bodies prove a replay, or whether this target always sends the same body. */
 import type { History } from "../../../../model/run/history.ts";
+import { plainText } from "../../../../model/run/response-values.ts";
 import { isSuccess, type RecordedResponse } from "../../../../model/run/responses.ts";
 import { hasSharedText } from "../../../../model/target/operation.ts";
 import { hasOrdinaryKey, ownerOf } from "../keys/key-group.ts";
-import { plainText } from "./response-difference.ts";
 
 /**
  * Tests whether each execution gets a unique response body. That is so if requests that differed only in key and marker

@@ -1,8 +1,9 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { strict } from "../../../../model/contracts/strict.ts";
+import { saySame } from "../../../../model/run/response-values.ts";
 import type { Body, Responded } from "../../../../model/target/operation.ts";
-import { difference, otherResponse, sayOther, saySame } from "./response-difference.ts";
+import { difference, otherResponse, sayOther } from "./response-difference.ts";
 
 const body = (text: string): Body => ({ text, bytes: Buffer.byteLength(text) });
 const answered = (text: string): Responded => ({ kind: "responded", status: 201, headers: {}, body: body(text) });

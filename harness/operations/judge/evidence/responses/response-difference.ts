@@ -4,8 +4,7 @@
  */
 
 import { isMap, parseJson, pointerTo, valueAt } from "../../../../core/json.ts";
-import { orElse } from "../../../../core/or-else.ts";
-import { sameSteadyBody, steadyBody } from "../../../../model/run/response-values.ts";
+import { canonicalJson, plainText, sameSteadyBody, steadyBody } from "../../../../model/run/response-values.ts";
 import { type Contract, matchesAny, matchesByCode } from "../../../../model/target/contract.ts";
 import { type Body, EXCERPT_CHARACTERS, type Responded, sameBody } from "../../../../model/target/operation.ts";
 
@@ -85,26 +84,6 @@ export function sayOther(first: Body, later: Body, contract?: Contract): boolean
   return !sameBody(one, other) && isWhole && plainText(one.text) !== plainText(other.text);
 }
 
-/** True if the bodies are certainly the same JSON value, or the same text if they are not JSON. */
-export function saySame(one: Body, other: Body): boolean {
-  const isWhole = one.digest === undefined && other.digest === undefined;
-  return sameBody(one, other) || (isWhole && plainText(one.text) === plainText(other.text));
-}
-
-/** Returns JSON in canonical form, so that different serializations become equal. Returns other text unchanged. */
-export function plainText(text: string): string {
-  return plainest(parseJson(text)) ?? text;
-}
-
-/** Canonical JSON. Undefined if the value is not JSON or is nested too deeply. */
-function plainest(value: unknown): string | undefined {
-  return orElse(() => JSON.stringify(value, (_, inner: unknown) => (isMap(inner) ? sorted(inner) : inner)), undefined);
-}
-
-function sorted(value: object): object {
-  return Object.fromEntries(Object.entries(value).sort(([one], [other]) => (one < other ? -1 : 1)));
-}
-
 /** The first place at which two bodies differ, and what each has there. */
 export function bodyDifference({ text: one }: Body, { text: other }: Body): Difference {
   const shown = { kind: "other-body", ...aroundDifference(one, other) } as const;
@@ -122,7 +101,7 @@ export function bodyDifference({ text: one }: Body, { text: other }: Body): Diff
 
 /** Returns the JSON pointer of the first difference between two values, or null if they are equal. */
 function firstPointer(one: unknown, other: unknown): string | null {
-  if (plainest(one) === plainest(other)) return null;
+  if (canonicalJson(one) === canonicalJson(other)) return null;
   if (!(isMap(one) && isMap(other)) && !(Array.isArray(one) && Array.isArray(other))) return "";
   const names = new Set([...Object.keys(one), ...Object.keys(other)]);
   for (const name of names) {
