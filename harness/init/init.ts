@@ -24,16 +24,17 @@ import { withSecondSource } from "./guessing/second-source.ts";
 import type { HandOver } from "./hand-over.ts";
 import { isPlainInit, offerJourney } from "./journey-offer.ts";
 import { withJourneys } from "./journeys/journey-start.ts";
-import { wantsJourneys } from "./journeys/wanted-journeys.ts";
+import { runsTest, wantsJourneys } from "./journeys/wanted-journeys.ts";
 import type { InitSource } from "./operations/choices.ts";
 import { initCommands } from "./operations/commands.ts";
 import { initOperations } from "./operations/operations.ts";
 import { foundSource, initSource, webhookRoute } from "./operations/source.ts";
 import { withStart } from "./operations/trial.ts";
-import { checkInitOptions, type InitOptions } from "./options.ts";
+import { checkInitOptions, type InitOptions, unsavedWords } from "./options.ts";
 import { Output } from "./output.ts";
 import { commandNamesIn } from "./partial.ts";
 import type { Given } from "./proposal/proposal.ts";
+import { isDraft } from "./proposal/target-text.ts";
 import { givenWrites } from "./recorded.ts";
 import { repositoryNotes } from "./repository.ts";
 import type { Invocation, Session } from "./session.ts";
@@ -104,7 +105,16 @@ async function initWith(
   handOver?: HandOver,
 ): Promise<Outcome> {
   const given = await argumentsOf(words, options);
-  const output = await Output.at(options.output, given.partial, given.traffic?.words);
+  if (options.recordCommand === undefined) {
+    const hasTest = Object.values(mapIn(given.partial?.value, ["journeys"])).some(runsTest);
+    if (options.recordVariable !== undefined && !hasTest)
+      throw new Failure("usage", "found --record-variable without --record-command, expected --record-command too");
+    // Beside the draft of a test that failed, --record-port names the port of that test, and starts no new recording.
+    if (options.record && options.recordPort !== undefined && hasTest && isDraft(given.partial?.text ?? ""))
+      return initWith(words, { ...options, record: false }, dialog, handOver);
+  }
+  const again = [...(given.traffic?.words ?? []), ...unsavedWords(options)];
+  const output = await Output.at(options.output, given.partial, again);
   // Given only a request, and neither a terminal nor --yes, `init` starts nothing and writes an untested file.
   const mayStart = !given.namesRequest || given.traffic !== null || dialog.mayAllow;
   const maySearch = mayStart && (!given.namesService || (await isVacant(given, options)));

@@ -124,8 +124,6 @@ export function checkInitOptions(options: InitOptions): void {
   const { recordCommand, recordVariable } = options;
   if (recordCommand?.trim() === "")
     throw new Failure("usage", "--record-command: found nothing, expected a command such as 'npm run test:api'");
-  if (recordVariable !== undefined && recordCommand === undefined)
-    throw new Failure("usage", "found --record-variable without --record-command, expected --record-command too");
   if (recordVariable !== undefined && !/^[A-Za-z_]\w*$/.test(recordVariable))
     throw new Failure(
       "usage",
@@ -133,6 +131,16 @@ export function checkInitOptions(options: InitOptions): void {
     );
   if (options.keyHeader !== undefined && options.keyField !== undefined)
     throw new Failure("usage", "found both --key-header and --key-field, expected one of them");
+}
+
+/** The options that a draft does not store, and that the next `init` needs again. */
+export function unsavedWords({ yes, run, ci, allowHost = [], ...options }: InitOptions): readonly string[] {
+  const { skipDatabaseCheck, skipAddressCheck } = options;
+  const flags = { yes, run, ci, "skip-database-check": skipDatabaseCheck, "skip-address-check": skipAddressCheck };
+  return [
+    ...Object.entries(flags).flatMap(([name, isSet]) => (isSet ? `--${name}` : [])),
+    ...allowHost.flatMap((host) => ["--allow-host", host]),
+  ];
 }
 
 /** Converts `--ready-timeout` to the value of `start.readyMs`. */

@@ -22,25 +22,22 @@ export class Output {
   readonly #next: string;
   #exists: boolean;
 
-  private constructor(path: string, partial: PartialFile | null, exists: boolean, recording: readonly string[]) {
+  private constructor(path: string, partial: PartialFile | null, exists: boolean, words: readonly string[]) {
     this.path = path;
-    this.#next = [ownCommand("init"), ...[path, ...recording].map(shellWord)].join(" ");
+    this.#next = [ownCommand("init"), ...[path, ...words].map(shellWord)].join(" ");
     this.#partial = partial;
     this.#exists = exists;
   }
 
-  /**
-   * `recording` holds the arguments that name recorded traffic. The next `init` needs them again, because a draft does
-   * not store the traffic.
-   */
+  /** `words` holds the arguments that the next `init` needs again, because a draft does not store them. */
   static async at(
     chosen: string | undefined,
     partial: PartialFile | null,
-    recording: readonly string[] = [],
+    words: readonly string[] = [],
   ): Promise<Output> {
     const path = chosen ?? partial?.path ?? "target.yaml";
     const facts = await stat(path).catch(() => null);
-    const output = new Output(path, partial, facts !== null, recording);
+    const output = new Output(path, partial, facts !== null, words);
     if (facts === null || output.#isPartial || (facts.isFile() && isUneditedDraft(await readFile(path, "utf8"))))
       return output;
     throw new Failure(

@@ -69,7 +69,9 @@ export function summaryText(summary: Summary, options: InitOptions, isStarted: b
   return [
     ...notes,
     ...questions.map(questionText),
-    ...(questions.length === 0 ? [] : ["a run exits with 3 until the file has one line of each question"]),
+    ...(questions.length === 0
+      ? []
+      : [`a run cannot pass while a question is open. After the run, \`${ownCommand("accept")}\` saves your answers`]),
     `wrote ${file} with ${journeys ? counted(journeys.length, "journey") : counted(operations.length, "operation")} after ${counted(requests, "request")}`,
     `${options.run ? "a quick run follows. To repeat it" : "next"}: ${(summary.variables ?? []).map((name) => `${name}=… `).join("")}${ownCommand()} ${words.map(shellWord).join(" ")}`,
     ...(additions.length === 0 ? [] : ["these additions to the file let a run check more:"]),

@@ -14,8 +14,8 @@ import type { YamlSource } from "./text/yaml-source.ts";
 export const STATES_KEY = /^\s*states\s*$/i;
 
 const EXAMPLE = "such as `after pay: { books: [refund], refused: [pay] }`";
-const ABOUT = `# What each step does in each state of an object. A step books if it moves an amount or calls a provider.
-# A run fails if a step that is refused or ignored here books. It asks if a step does more, or loses its booking.
+const ABOUT = `# What each request did after other requests. You need not review this: a run reports a change that may do harm.
+# books: it moves an amount or calls a provider. runs: it changes other data. ignored: it succeeds and changes nothing.
 `;
 
 type SavedStates = Record<string, readonly SavedState[]>;

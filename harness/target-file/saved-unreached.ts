@@ -7,8 +7,10 @@ import { ROUTE_ORIGINS, type SavedUnreached } from "../model/target/service-rout
 import { withoutHiddenMarks } from "./text/file-text.ts";
 
 export const UNREACHED_KEY = /^\s*unreached\s*$/i;
-const ABOUT =
-  "# No test sends these writing routes. Any other such route raises a question, until you add its line here.";
+const ABOUT = [
+  "# The routes that write, and that no test sends. A run asks about each such route that is not listed here.",
+  "# `from` is not a route. It says where Idemproof reads the list of your routes.",
+];
 const ROUTE = /^[a-z]+\s+\//i;
 
 /** Parses the part `unreached` of a snapshot. Returns an error message if it is invalid. */
@@ -50,7 +52,7 @@ export function withUnreached(old: string, { from, unreached }: RouteList): stri
   const indentAt = (offset = 0): string => /^ */.exec(lines[lineAt(offset)] ?? "")?.[0] ?? "";
   const outer = indentAt(pairs[0]?.key.range[0]);
   const block = [`from: ${from}`, ...[...kept, ...added].map(lineOf)].map((one) => `${outer}  ${one}`);
-  if (!key || !isYamlMap(value)) lines.push("", outer + ABOUT, `${outer}unreached:`, ...block);
+  if (!key || !isYamlMap(value)) lines.push("", ...ABOUT.map((line) => outer + line), `${outer}unreached:`, ...block);
   else if (value.flow) {
     const [first, last] = [lineAt(key.range[0]), lineAt(value.range[1])];
     lines.splice(first, last - first + 1, `${outer}unreached:`, ...block);

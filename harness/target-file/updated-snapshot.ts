@@ -6,11 +6,11 @@ import { ACCEPTED, parseSnapshot } from "./route-snapshot.ts";
 import { withoutHiddenMarks } from "./text/file-text.ts";
 
 const HEAD = `# What each route does when its request comes again. Commit this file.
-# A run fails if a route that is safe here runs again. \`idemproof run --update-routes\` updates the file.
-# To decide, replace a value: once (it must not run again), once per :id, allowed (it may run again), or untested.
+# A run fails if a route that is safe here runs again. \`idemproof accept\` saves your answers and intended changes.
+# You can also replace a value: once (it must not run again), once per :id, allowed (it may run again), or untested.
 `;
-const ABOUT_LOGS = `# A difference in these logs fails nothing, unless it is a quantity or its route must count once.
-# Remove each name that holds an effect. Keep the line, even if it is empty.
+const ABOUT_LOGS = `# Tables that look like logs. A run is less strict about an extra or a missing row in them.
+# Remove each name whose rows matter to you, such as a ledger. Keep the line, even if it is empty.
 `;
 
 export const NEEDS_ANSWER = "needs your answer: once or allowed";

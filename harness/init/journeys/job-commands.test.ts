@@ -2,6 +2,8 @@ import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { ProjectFiles } from "../../service/source/project-files.ts";
+import { parseTarget } from "../../target-file/target-file.ts";
+import { notATarget } from "../operations/run.ts";
 import { jobProposals } from "./job-commands.ts";
 
 async function proposed(files: Record<string, string>): Promise<string> {
@@ -10,6 +12,16 @@ async function proposed(files: Record<string, string>): Promise<string> {
     journeys: { smoke: { command: "true" } },
     place,
   });
+}
+
+/** The jobs of a target file in which the user has uncommented the proposals. */
+function uncommented(proposals: string) {
+  const text = `name: shop
+start: { command: "serve \${port}", ready: GET / }
+journeys:
+  smoke: { command: "true" }
+${proposals.replace(/^# (?=journeys| +-)/gm, "")}`;
+  return parseTarget(parse(text), ".", notATarget, "journeys").file.journeys?.["smoke"]?.jobs;
 }
 
 test("the commands of Django, npm, cron, and Kubernetes are proposed only as comments", async () => {
@@ -23,7 +35,7 @@ test("the commands of Django, npm, cron, and Kubernetes are proposed only as com
     "k8s/template.yaml": "kind: CronJob\n{{- if .Values.on }}\nspec: *missing",
   });
   expect(parse(text)).toBeNull();
-  expect(parse(text.slice(text.indexOf("# jobs:")).replace(/^# /gm, "")).jobs).toEqual([
+  expect(uncommented(text)).toEqual([
     ".venv/bin/python3 manage.py expire_orders",
     "npm run cron:bills",
     "node remind.js",
@@ -42,8 +54,7 @@ test.each([
     "cmd/send-reminders/main.go": "",
     "cmd/server/main.go": "",
   });
-  const { jobs } = parse(text.slice(text.indexOf("# jobs:")).replace(/^# /gm, ""));
-  expect(jobs).toEqual([command, "go run ./cmd/send-reminders"]);
+  expect(uncommented(text)).toEqual([command, "go run ./cmd/send-reminders"]);
 });
 
 test("a project without such a command gets no line", async () => {

@@ -30,8 +30,9 @@ export function jobProposals(files: ProjectFiles, { journeys = {}, place }: Pick
   const lines = [...new Map(found.map(({ command, path }) => [command, path]))].map(
     ([command, path]) => `#   - ${JSON.stringify(command)} # ${path.replace(/\s/g, " ")}\n`,
   );
-  const head = `# These may be timed jobs. init ran none. To test one that ends by itself, add it to journeys.${Object.keys(journeys)[0]}:`;
-  return lines.length === 0 ? "" : `\n${head}\n# jobs:\n${lines.join("")}`;
+  const head =
+    "# These commands may be timed jobs. To test one that ends by itself, uncomment its line and the key above it.";
+  return lines.length === 0 ? "" : `\n${head}\n# journeys.${Object.keys(journeys)[0]}.jobs:\n${lines.join("")}`;
 }
 
 function isJob(name: string): boolean {

@@ -2,8 +2,9 @@ import { readdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { idemproof } from "../../dev/testing/command.ts";
+import { idemproof, runProcess } from "../../dev/testing/command.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { freePort } from "../../service/network/port.ts";
 
 const PROJECT = {
   "package.json": '{ "scripts": { "start": "node server.js" } }',
@@ -43,6 +44,21 @@ test("a test becomes a journey without guessed switches, and a second init chang
   expect(text.split("\n").length).toBeLessThanOrEqual(25);
   await writeFile(path, `${text}#   my note\n`);
   expect(await init()).toBe(`${text}#   my note\n`);
+});
+
+test.each([
+  ["--record-variable", "process.env.BASE_URL"],
+  ["--record-port", '"http://127.0.0.1:3000"'],
+])("after a test sends no request, the printed command works with the advised %s", async (flag, address) => {
+  const port = String(await freePort());
+  const client = PROJECT["client.mjs"].replace("process.env.IDEMPROOF_URL", address.replace("3000", port));
+  const directory = await temporaryFiles({ ...PROJECT, "client.mjs": client });
+  const words = ["--output", "Ann's shop.yaml", "--record-command", "node client.mjs"];
+  const { stderr } = await idemproof([...INIT, ...words], { directory });
+  expect(stderr).not.toContain("sandbox: { allow");
+  const advice = new RegExp(`${flag} \\w+`).exec(stderr)?.[0].replace("3000", port);
+  const next = await runProcess("sh", ["-c", `${/then: (.*)/.exec(stderr)?.[1]} ${advice}`], { directory });
+  expect(next.stdout, next.stderr).toContain("with 1 journey after 1 request");
 });
 
 test("a slow service starts once, and the advised run fills its snapshot", { timeout: 120_000 }, async () => {

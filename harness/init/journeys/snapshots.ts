@@ -1,5 +1,6 @@
 /** Repeats each writing request of the journeys once, and saves the effect of the repeat in a route snapshot. */
 
+import { ownCommand } from "../../api/own-command.ts";
 import { routeGroupsOf, saveSnapshots } from "../../api/reports/save-snapshots.ts";
 import { ONLY_PROGRESS } from "../../api/run/only-progress.ts";
 import { routeSearchOf } from "../../api/run/routes-in-code.ts";
@@ -100,6 +101,6 @@ function notesOf(group: RouteGroup): readonly string[] {
   if (repeat.effect === "runs-again" && group.name in onceBy)
     return [`a repeat of ${route} runs again, although it must count once. A run reports that`];
   return routeQuestions(group).map(
-    ({ message }) => `${message}. A run exits with 3 until its line says \`once\` or \`allowed\``,
+    ({ message }) => `${message}. The first run asks about it, and \`${ownCommand("accept")}\` saves your answer`,
   );
 }

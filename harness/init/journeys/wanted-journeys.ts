@@ -8,10 +8,9 @@ import type { Arguments } from "../arguments.ts";
 import { type InitOptions, SQLITE } from "../options.ts";
 import { MONGO } from "../project/databases/mongo-server.ts";
 import type { Given } from "../proposal/proposal.ts";
-import { allowedIn } from "../start/sandbox.ts";
+import { allowedIn, STORE_ADDRESS } from "../start/sandbox.ts";
 
 const FIXED_STORE = /^(jdbc:)?(postgres|mysql|mariadb|redis|mongodb)[\w+]*:\/\/(?!.*(\$\{(?!env:)|\.invalid))/;
-const ALLOWED_STORE = /:(543\d|330[6-9]|63(79|80)|27017)$|\.(db|sqlite3?)$/;
 
 /** Any option that describes a request means that the user wants operations. */
 export function wantsJourneys({ traffic, partial, words, payloads }: Arguments, options: InitOptions): boolean {
@@ -32,15 +31,27 @@ export function hasForeignStore({ place }: Pick<Given, "place">, { database = ""
   return (
     valueIn(start, ["beside", MONGO.name]) !== undefined ||
     database.startsWith(`${SQLITE}/`) ||
-    allowedIn(start["sandbox"]).some((address) => ALLOWED_STORE.test(address)) ||
+    allowedIn(start["sandbox"]).some((address) => STORE_ADDRESS.test(address)) ||
     (!("compose" in start) && Object.values(mapIn(start, ["env"])).some((value) => FIXED_STORE.test(String(value))))
   );
 }
 
-/** The journeys of the user's file, plus the journey for `--record-command`. */
-export function journeysOf(given: Given, { recordCommand, recordVariable, recordPort }: InitOptions): Written {
+export function runsTest(journey: unknown): boolean {
+  return (valueIn(journey, ["command"]) ?? valueIn(journey, ["suite"])) !== undefined;
+}
+
+/**
+ * The journeys of the user's file, plus the journey for `--record-command`. Without that option, `--record-variable`
+ * and `--record-port` apply to the tests that the file names.
+ */
+export function journeysOf(given: Given, options: InitOptions): Written {
+  const { recordCommand, recordVariable } = options;
   const own = mapIn(given.own, ["journeys"]);
-  if (recordCommand === undefined) return own;
+  const port = isByHand(options) ? 0 : Number(options.recordPort ?? 0);
+  const address = { ...(recordVariable && { urlVariable: recordVariable }), ...(port > 0 && { port }) };
+  const withAddress = (one: unknown) => (runsTest(one) ? { ...mapIn(one, []), ...address } : one);
+  if (recordCommand === undefined)
+    return Object.fromEntries(Object.entries(own).map(([name, one]) => [name, withAddress(one)]));
   // The user typed the command for the current folder, but a journey runs in the service's folder.
   const back = relative(serviceFolder(given), ".");
   const command = back === "" ? recordCommand : `cd ${shellWord(back)} && ${recordCommand}`;
@@ -51,9 +62,7 @@ export function journeysOf(given: Given, { recordCommand, recordVariable, record
   const name =
     Object.keys(own).find((one) => valueIn(own, [one, "command"]) === command) ??
     freeName(script ?? "test", (one) => Object.hasOwn(own, one));
-  const port = Number(recordPort ?? 0);
-  const more = { command, ...(recordVariable && { urlVariable: recordVariable }), ...(port > 0 && { port }) };
-  return { ...own, [name]: { ...mapIn(own, [name]), ...more } };
+  return { ...own, [name]: { ...mapIn(own, [name]), command, ...address } };
 }
 
 function serviceFolder({ directory = ".", place }: Given): string {

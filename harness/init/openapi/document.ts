@@ -1,6 +1,7 @@
 /** Chooses the operations of an OpenAPI document for `init`, and says why the others are not chosen. */
 
 import { Failure } from "../../core/fail.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import { placeInWords, USUAL_PLACE } from "../../http/samples/key-place.ts";
 import { looksScheduled } from "../../http/samples/route-words.ts";
 import { type Candidate, distinct, openParameter, type Sample, type Written } from "../../http/samples/sample.ts";
@@ -123,7 +124,7 @@ function completed(candidate: Candidate, writes: readonly Write[], choices: Init
 function whyNotTried(write: Write): string {
   if (write.type?.startsWith("multipart/")) return "it is an upload, and init cannot make its body";
   const why = isDestructive(write) ? "it is destructive" : "it was not chosen";
-  return `${why}. To try it, add --request '${lineOf(write)}'`;
+  return `${why}. To try it, add --request ${shellWord(lineOf(write))}`;
 }
 
 function receivesWebhooks(write: Write): boolean {

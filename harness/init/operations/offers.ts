@@ -1,7 +1,9 @@
 /** Selects the OpenAPI operations that `init` offers to test, and looks up the operations that the user names. */
+
 import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
 import { suggestion } from "../../core/nearest-name.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import { type KeyPlace, PATH_PLACE, placeInWords, USUAL_PLACE } from "../../http/samples/key-place.ts";
 import { endsWithRoute, looksScheduled, segmentsOf } from "../../http/samples/route-words.ts";
 import { ranked } from "../../http/samples/sample.ts";
@@ -107,11 +109,11 @@ export function whyNone(writes: readonly Write[], offers: readonly Offer[], hint
     return "found no POST, PUT, PATCH, or DELETE below `paths`. Operations that only read need no key";
   const destructive = offers.find(({ write }) => isDestructive(write));
   if (destructive !== undefined)
-    return `only destructive operations take a key, and init sends none unless you name it: add --request '${lineOf(destructive.write)}'`;
+    return `only destructive operations take a key, and init sends none unless you name it: add --request ${shellWord(lineOf(destructive.write))}`;
   if (offers.length > 0)
     return "only uploads take a key, and init cannot make their bodies: write the target file by hand";
   const found = `found ${counted(writes.length, "operation that writes", "operations that write")}, and no idempotency key in a header, a field of a body, or a description`;
   const but =
     hint === null ? "Some APIs name their key only in their guides" : `The API may take a key all the same: ${hint}`;
-  return `${found}. ${but}. Name it with --key-header Idempotency-Key or --key-field /name, and an operation with --request '${lineOf(first)}'`;
+  return `${found}. ${but}. Name it with --key-header Idempotency-Key or --key-field /name, and an operation with --request ${shellWord(lineOf(first))}`;
 }

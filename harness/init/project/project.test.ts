@@ -24,6 +24,19 @@ const manifest = (dependencies: readonly string[], scripts: Files = {}): string 
   JSON.stringify({ scripts, dependencies: Object.fromEntries(dependencies.map((name) => [name, "1"])) });
 const PARTS = "${postgres.user}:${postgres.password}@${postgres.host}:${postgres.port}/${postgres.database}";
 
+test.each([
+  ["PAYMENTS_KEY", "process.env.PAYMENTS_URL", false],
+  ["PAYMENTS_KEY", '"https://api.stripe.com/v1/charges"', true],
+  ["STRIPE_KEY", "process.env.PAYMENTS_URL", true],
+])("a key sk_test_ in %s that goes to %s needs a mock of Stripe: %s", async (name, url, usesStripe) => {
+  const files = {
+    "package.json": manifest(["express"], { start: "node server.js" }),
+    ".env.example": `${name}=sk_test_123`,
+    "server.js": `fetch(${url}, { headers: { authorization: process.env.${name} } }); app.listen(process.env.PORT);`,
+  };
+  expect(await proposed(files)).toMatchObject({ usesStripe, env: { [name]: "sk_test_idemproof" } });
+});
+
 test("NestJS is built, Prisma migrates, and the installation cannot reach the developer's database", async () => {
   expect(
     await proposed({

@@ -176,7 +176,7 @@ export function startOf(
     },
     variables,
     optional,
-    usesStripe: /stripe/i.test(stack.libraries) || hasStripeKey(variables),
+    usesStripe: /stripe/i.test(stack.libraries) || hasStripeKey(variables, files),
     hidden: hiddenIn(assignments),
     problem: ofKafka && !kafka ? missingKafka(ofKafka) : mongo && missingMongo(mongo),
   };
@@ -199,7 +199,7 @@ export function guardOf({ files, stack }: Project, commands: string, envFiles: r
     files,
     drivers.libraries,
   ).filter(({ name, replaces }) => replaces !== undefined || isNamed(name));
-  return { steps: {}, variables, usesStripe: hasStripeKey(variables), hidden: hiddenIn(assignments) };
+  return { steps: {}, variables, usesStripe: hasStripeKey(variables, files), hidden: hiddenIn(assignments) };
 }
 
 export function requiredBeside(known: readonly Variable[], stack: Stack | null): readonly Variable[] {

@@ -1,6 +1,8 @@
 /** Proposes a target file, either by trying requests against the service or from an OpenAPI document alone. */
+
 import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import { placeInWords, USUAL_PLACE } from "../../http/samples/key-place.ts";
 import { type Candidate, ranked } from "../../http/samples/sample.ts";
 import { oneLine } from "../../http/shown-response.ts";
@@ -122,7 +124,7 @@ export async function triedProposal(explored: Explored, candidates: Candidates, 
       ? { ...withoutGroundTruth(NO_DATABASE), kept: tried }
       : await groundTruthOf(tried, explored.database, on);
   for (const { line } of tried.filter((one) => !kept.includes(one))) {
-    const why = `its effects cannot be read with those of the others. Give it a file of its own with --request '${line}'`;
+    const why = `its effects cannot be read with those of the others. Give it a file of its own with --request ${shellWord(line)}`;
     problems.push({ line, why });
   }
   const seesEffects = explored.given.own?.["effects"] !== undefined || groundTruth.effects?.isOff !== true;

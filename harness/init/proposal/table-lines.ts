@@ -7,7 +7,7 @@ import { below, commented, entries } from "./yaml-lines.ts";
 
 const UNDECIDED = {
   value: "inconclusive",
-  seen: "a run exits with 3 if a write is undecided, or if it watched no effect",
+  seen: "a run cannot pass while a question is open, or if it saw no write",
 };
 
 /** Adds the user's answers to the `count` and `ignore` lists of the partial target file. */

@@ -232,7 +232,7 @@ function leadOf(failure: Failure, given: Given, service: Service, recorded: read
     const names = variables.map(({ name }) => name).join(", ");
     const more = Object.fromEntries(variables.map(({ name, value }) => [name, value]));
     const change = withVariables(given, names, more, ASKED_FOR);
-    return { subject: names, changes: [hasStripeKey(variables) ? withStripe(change) : change] };
+    return { subject: names, changes: [hasStripeKey(variables, project.files) ? withStripe(change) : change] };
   }
   return guessLead(failure, given, service);
 }

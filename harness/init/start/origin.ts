@@ -1,8 +1,10 @@
 /**
  * Decides whether the address in a curl command or a URL refers to a running service, or to the project in this folder.
  */
+
 import { checkHosts } from "../../api/target/hosts.ts";
 import { Failure } from "../../core/fail.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import { curlUrl } from "../../http/curl/curl-request.ts";
 import { isCurl } from "../../http/curl/words.ts";
 import { accepts } from "../../service/network/port.ts";
@@ -35,7 +37,7 @@ export function checkOrigin(name: string, origin: string, line: string, { allowH
     checkHosts({ name, urls: [origin] }, allowHost);
   } catch (error) {
     if (!(error instanceof Failure) || projectsIn(".").length === 0) throw error;
-    const offer = `To start the project in this folder instead, give no address: --request '${line}' --body '<its body>'`;
+    const offer = `To start the project in this folder instead, give no address: --request ${shellWord(line)} --body '<its body>'`;
     throw new Failure(error.code, `${error.message}\n  ${offer}`);
   }
 }

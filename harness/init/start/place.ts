@@ -25,12 +25,10 @@ import type { Service } from "./service.ts";
  * noticed at once.
  */
 export const READY_MS = 120_000;
-const NPM_NOTIFIER = "npm_config_update_notifier";
 const REASONS = {
-  [`start/env/${NPM_NOTIFIER}`]: "or the sandbox would block npm's search for updates",
   "start/built": "install runs only if a source is newer than this file",
   "start/readyMs": "for a slow start",
-  "start/sandbox": "keeps each command except install from your own servers and files",
+  "start/sandbox": "only install can reach your own servers and change your files",
   "start/env/DATABASE_URL": "the address of a new database in each run",
   "start/files/idemproof_settings.py": "your settings, with a database of the run",
   "start/env/LISTEN_ADDRESS": "instead of the fixed port",
@@ -107,7 +105,6 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
   const env = {
     ...(needsPort && { PORT: "${port}" }),
     ...(isPostgresAssumed && { DATABASE_URL: service.databaseUrl ?? "${postgres}" }),
-    ...(isProcess && /\bnp[mx] /.test(JSON.stringify({ ...steps, install: "" })) && { [NPM_NOTIFIER]: "false" }),
     ...known,
   };
   const plain = {

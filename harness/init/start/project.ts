@@ -4,6 +4,7 @@ import { statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { namesIn } from "../../core/placeholder.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import type { Sample, Written } from "../../http/samples/sample.ts";
 import { engine } from "../../service/containers/testcontainers.ts";
 import { ProjectFiles } from "../../service/source/project-files.ts";
@@ -95,7 +96,7 @@ function withChosenFeatures(service: Service, { dependency = [], env = [] }: Ini
   const [first] = withheld;
   const variables = [...service.variables, ...chosen];
   if (first === undefined) return { ...service, variables };
-  const note = `init sets ${withheld.map(({ name }) => name).join(", ")} only if the service fails without a value. To test such a feature, add --env '${first.name}=${first.value}'`;
+  const note = `init sets ${withheld.map(({ name }) => name).join(", ")} only if the service fails without a value. To test such a feature, add --env ${shellWord(`${first.name}=${first.value}`)}`;
   return { ...service, variables, withheld, notes: [...service.notes, note] };
 }
 
@@ -175,6 +176,6 @@ async function composed(files: readonly string[], options: InitOptions, output: 
   const project = projectsIn(".")[0] ?? projectAt(".");
   const named = guardOf(project, "", options.envFile ?? []).variables.filter(() => options.envFile !== undefined);
   const steps: Written = start;
-  const usesStripe = hasStripeKey(variables);
+  const usesStripe = hasStripeKey(variables, project.files);
   return { ...NOTHING, steps, variables: [...variables, ...named], usesStripe, project, workers, notes };
 }

@@ -5,13 +5,16 @@ import { allowedBy } from "../../model/target/target-sandbox.ts";
 import { sandboxNotes, withBlocks } from "../../service/sandbox/blocks.ts";
 import { isLoopback } from "../../service/sandbox/policy.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { FailedTest } from "../journeys/test-run.ts";
 import type { InitOptions } from "../options.ts";
 import { upperName } from "../project/settings/env-values.ts";
 import { isShownAddress } from "../project/settings/variables.ts";
 import { bareTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
+import { causesOf } from "../recovery/lead.ts";
 
 const MOCK_URL = /\b(?:https?|wss?|smtps?|grpc):\/\/(?:[^\s/@]*@)?([\w.-]+:\d+|\[::1\]:\d+)/g;
+export const STORE_ADDRESS = /:(543\d|330[6-9]|63(79|80)|27017)$|\.(db|sqlite3?)$/;
 const WITH_INIT =
   "  init writes that line for --allow <address>. If you allow the service's only database, also add --skip-database-check";
 
@@ -35,9 +38,11 @@ export function namedMocks({ env = [], start = "" }: InitOptions): readonly stri
   const called = [...env, ...start.split(/\s+/)].filter(
     (word) => !isShownAddress(upperName(/^([\w-]+)=/.exec(word)?.[1] ?? "")),
   );
-  return [...called.join(" ").matchAll(MOCK_URL)]
-    .map(([, address = ""]) => address)
-    .filter((address) => isLoopback(address.replaceAll(/:\d+$|[[\]]/g, "")));
+  return [...called.join(" ").matchAll(MOCK_URL)].map(([, address = ""]) => address).filter(isLocal);
+}
+
+function isLocal(address: string): boolean {
+  return isLoopback(address.replaceAll(/:\d+$|[[\]]/g, ""));
 }
 
 /** Returns a note about the addresses that the sandbox allows only because `--env` or `--start` names them. */
@@ -64,6 +69,9 @@ export async function withInitBlocks(cause: Failure, given: Given): Promise<Fail
   if (target === null) return cause;
   const ofService = new Failure(cause.code, cause.wording, { cause, service: { at: "request" } });
   const whole = (await withBlocks(ofService, target)) as Failure;
+  // A test that sent no request has called its own fixed address. Opening the sandbox to it would be the wrong repair.
+  const isSilent = causesOf(cause).some((one) => one instanceof FailedTest && one.requests.length === 0);
+  if (isSilent && whole.blocks.every(({ subject }) => isLocal(subject) && !STORE_ADDRESS.test(subject))) return cause;
   if (sandboxNotes(target).length === 0) return whole;
   const shown = gotServerError(whole) ? withGuess(whole) : whole;
   const hints = overrideHint(whole);

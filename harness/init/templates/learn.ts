@@ -6,6 +6,7 @@
 import type { Refusal } from "../../core/fail.ts";
 import { parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import { isAboutAccount, isLogin, isWrite, lineOf } from "../../http/actions/request/routes.ts";
 import { slotsOf } from "../../http/actions/slots.ts";
 import type { Moved } from "../../http/curl/credentials.ts";
@@ -139,7 +140,7 @@ export async function learnTraffic(
   const reasonOf = (one: Step | Refused): string => {
     if ("reason" in one) return one.lacks === "credentials" ? `${one.reason}: ${whyLockedOut(replay)}` : one.reason;
     if (setsPin(one)) return "it has no key, and only sets a PIN that other requests may need";
-    const choice = `give it a file of its own with --request '${lineOf(one.recorded.request)}'`;
+    const choice = `give it a file of its own with --request ${shellWord(lineOf(one.recorded.request))}`;
     const isElsewhere = hasKey(one) && placeInWords(plainOf(one).key) !== place;
     return `${isElsewhere ? "its key is at another place" : `init tries ${TRIED_MAX} operations`}: ${choice}`;
   };

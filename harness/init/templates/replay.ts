@@ -4,6 +4,7 @@
  */
 
 import type { Refusal } from "../../core/fail.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import type { Reply } from "../../http/actions/offers.ts";
 import { offersIn } from "../../http/actions/offers.ts";
 import { isAboutAccount, isLogin, isWrite, lineOf } from "../../http/actions/request/routes.ts";
@@ -79,7 +80,7 @@ export class Replay implements Known {
     const switches = await switchesIn(this.steps, blocked, isChosen, this.#player);
     for (const { off, victim } of switches) {
       const { recorded, request, links } = off;
-      const reason = `after it the service refuses ${lineOf(victim.recorded.request)}. Give it a file of its own with --request '${lineOf(recorded.request)}'`;
+      const reason = `after it the service refuses ${lineOf(victim.recorded.request)}. Give it a file of its own with --request ${shellWord(lineOf(recorded.request))}`;
       this.steps.splice(this.steps.indexOf(off), 1);
       this.refused.set(recorded, { recorded, request, links, reason, lacks: "isolation" });
     }

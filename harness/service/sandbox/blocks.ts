@@ -112,7 +112,7 @@ function blockText(block: Exclude<Block, { kind: "unreadable" }>, { places, host
     block.kind === "file"
       ? `the sandbox blocked a change of ${entry}, a database file from before this run`
       : isAbsent(block)
-        ? `the service tried to connect to ${entry}, which is no server of this run`
+        ? `the service or its test tried to connect to ${entry}, which is no server of this run`
         : `the sandbox blocked a connection to ${entry}, which is no server of this run`;
   const thing = block.kind === "file" ? "path" : "address";
   const usual = block.kind === "address" ? NAME_BY_PORT[block.port] : undefined;

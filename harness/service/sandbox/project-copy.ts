@@ -54,6 +54,8 @@ export function variablesInCopy(env: Variables, { base, copied, directory, root,
   const moved = (path: string) =>
     isAbsolute(path) && isWithin(withoutLinks(path), copied) ? base + withoutLinks(path) : path;
   const all: Variables = {
+    // The sandbox would block npm's search for updates, and warn about it.
+    npm_config_update_notifier: "false",
     // Stop pnpm and uv from reinstalling because the project's path has changed.
     pnpm_config_verify_deps_before_run: "false",
     ...([directory, root].some((folder) => existsSync(join(folder, ".venv"))) && { UV_NO_SYNC: "1" }),

@@ -4,6 +4,7 @@
  */
 
 import { TEST_SECRET } from "../../../http/samples/test-values.ts";
+import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { MODE_VARIABLE, SAMPLE } from "../../../target-file/text/env-text.ts";
 import { withDatabasesApart } from "../databases/database-names.ts";
 import { KAFKA_ADDRESS } from "../databases/kafka-broker.ts";
@@ -136,9 +137,10 @@ export function variablesFor(
         why: `from ${sample.file}`,
         ...(replaces && sample.value !== value && { replaces }),
       };
+    const isGuessed = !safe.includes("${dependency.") && store === undefined;
     const why = safe.includes(NO_HOST)
       ? "no server has this name: write one for tests, if the service calls it"
-      : assigned?.value && `not copied from ${assigned.file}`;
+      : isGuessed && assigned?.value && "made up for tests";
     if (safe === ANY_TEXT && !texts.includes(value)) texts.push(value);
     // Number the replacements, so that different values stay different, such as the names of two tables.
     const suffix = safe === ANY_TEXT && texts.indexOf(value) > 0 ? texts.indexOf(value) + 1 : "";
@@ -147,7 +149,7 @@ export function variablesFor(
       value: `${safe}${suffix}`,
       ...(why && { why }),
       ...(replaces && { replaces }),
-      ...(!safe.includes("${dependency.") && store === undefined && { isGuessed: true }),
+      ...(isGuessed && { isGuessed }),
     };
   });
   const used = all.filter(({ read }) => read !== undefined);
@@ -171,8 +173,11 @@ export function isProviderKey(name: string): boolean {
   return isCallingKey(name) || /._(CLIENT|APP|CONSUMER)_SECRET$|^ACCESS_KEY_ID$/.test(name);
 }
 
-export function hasStripeKey(variables: readonly Variable[]): boolean {
-  return variables.some(({ value }) => value.startsWith("sk_test_"));
+/** The keys of other providers begin like Stripe's, so the variable's name or the project must name Stripe too. */
+export function hasStripeKey(variables: readonly Variable[], files: ProjectFiles): boolean {
+  const keys = variables.filter(({ value }) => value.startsWith("sk_test_"));
+  const namesStripe = (text: string): boolean => /stripe/i.test(text);
+  return keys.some(({ name }) => namesStripe(name) || files.texts.some(({ text }) => namesStripe(text)));
 }
 
 /**
