@@ -205,7 +205,7 @@ function notesOf(
       "add `baseline` to the operation, to see the throughput without keys too",
     measured.target.keylessContracts !== undefined &&
       findings.violations.some(({ key, harm }) => key === null && harm !== undefined) &&
-      "for an operation with `once`, `idemproof run --only double-click` shows the steps of a harm, and a repair",
+      "to find the steps and a repair for an operation with `once`, give the same target to `idemproof run`, and add --only double-click",
     meter.setupFailure !== null && `some operations were not sent, because their setup failed: ${meter.setupFailure}`,
     rows !== undefined && `the requests took their values from ${counted(rows.count, "row")} of ${dataFile}`,
     ...(load.stage.running.sandboxNotes?.() ?? []),

@@ -3,6 +3,7 @@
 import { writeReportFiles } from "../../api/reports/save-reports.ts";
 import { shownPath } from "../../api/reports/shown-path.ts";
 import { hasColor } from "../../api/terminal/color.ts";
+import { isVerbose } from "../../api/terminal/verbose.ts";
 import { benchMarkdown } from "../../load/bench/report/bench-markdown.ts";
 import { differencesPlot, percentilesPlot } from "../../load/bench/report/bench-plots.ts";
 import { type BenchReport, benchSchema } from "../../load/bench/report/bench-report.ts";
@@ -14,7 +15,7 @@ import { withNotice } from "../output/notice.ts";
 
 export function printBench(report: BenchReport, asJson: boolean, directory: string): void {
   if (asJson) return void process.stdout.write(jsonOf(report));
-  const text = benchTerminal(report, hasColor(), { waitedMs: performance.now() });
+  const text = benchTerminal(report, hasColor(), { waitedMs: performance.now(), isBrief: !isVerbose() });
   process.stdout.write(withNotice(text, `reports in ${shownPath(directory)}`));
 }
 

@@ -38,7 +38,10 @@ import { remoteLoadOf } from "./remote-load.ts";
 const NEED_STORES = ["route", "expired", "volume", "retention"] as const;
 
 export function benchCommand(): Command {
-  const command = new Command("bench").argument("[targets...]", "the targets to compare (default: reference)");
+  const command = new Command("bench").argument(
+    "[targets...]",
+    "the target files to compare (default: Idemproof's own example service)",
+  );
   return addBenchOptions(command).action(async (paths: readonly string[], options: BenchArguments) => {
     process.exitCode = await benchOnce(paths, options);
   });
@@ -50,8 +53,8 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
   const files: TargetParts[] = [];
   for (const path of paths.length > 0 ? paths : [undefined])
     files.push(await partsAt(path, withUsualContract(options)));
-  const targets = targetsIn(files, options);
-  const words = files.flatMap(([{ source }]) => (source ? sourceArguments(source) : []));
+  const targets: readonly Target[] = targetsIn(files, options);
+  const words = files.map(([{ source }]) => (source ? sourceArguments(source) : []));
   const remote = remoteLoadOf(targets, options);
   if (options.dryRun) {
     process.stdout.write(dryRunText("bench", targets[0]?.remote, remote, options.json));
@@ -80,8 +83,9 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
     timeoutMs: options.timeout,
     directory,
     version,
-    command: [ownCommand("bench"), ...argumentsAgain(words, options, seed).map(shellWord)].join(" "),
+    command: [ownCommand("bench"), ...argumentsAgain(words.flat(), options, seed).map(shellWord)].join(" "),
     checkCommand: (history) => `${ownCommand("check")} ${shellWord(relative(process.cwd(), join(directory, history)))}`,
+    runCommand: (target) => [ownCommand(), ...(words[targets.indexOf(target)] ?? []).map(shellWord)].join(" "),
     signal,
     progress,
   };

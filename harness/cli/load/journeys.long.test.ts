@@ -26,7 +26,7 @@ test("a load finds no harm in the wallet, fails it without a lock, and a bench m
   // On a slow machine no journey ends within the traffic, and the figures are inconclusive.
   expect(right.report, right.output).toMatchObject({ violations: [], judged: { gaps: [], hasGroundTruth: true } });
   expect(right.report.total.byOperation["POST /payments/:id/refund"]).toMatchObject({ operations: 30, errors: 0 });
-  expect(right.report.notes).toContainEqual(expect.stringContaining("does not test races between flows"));
+  expect(right.report.watched.omitted.join()).not.toContain("records of keys");
   expect(broken.code, broken.output).toBe(1);
   expect(broken.report.violations[0].message).toContain("wallets.balance");
   expect(bench.report.targets?.[0], bench.output).toMatchObject({

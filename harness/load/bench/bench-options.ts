@@ -1,4 +1,5 @@
 import type { Progress } from "../../model/run/progress.ts";
+import type { Target } from "../../model/target/target.ts";
 import type { Backends } from "../../service/backend.ts";
 import type { Choices } from "./measured-operation.ts";
 import type { Volume } from "./report/storage-report.ts";
@@ -23,6 +24,8 @@ export interface BenchOptions {
   readonly command: string;
   /** The `idemproof check` command for a history, whose path is relative to the directory. */
   readonly checkCommand: (history: string) => string;
+  /** The `idemproof run` command for a target. */
+  readonly runCommand: (target: Target) => string;
   readonly signal: AbortSignal;
   readonly progress: Progress;
 }

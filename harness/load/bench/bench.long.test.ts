@@ -47,6 +47,7 @@ async function benchOf(
     version: "0",
     command: "test",
     checkCommand: (history) => `check ${history}`,
+    runCommand: () => "run",
     signal: new AbortController().signal,
     progress: { step: () => undefined, scenario: () => undefined },
   });
@@ -99,8 +100,8 @@ test("a bench fails if one operation in twenty is lost, however fast the service
   const report = await benchWith({ losesEvery: 20 });
   expect(report.result).toBe("fail");
   expect(report.reasons.join()).toContain("tested violates acknowledged-effect-exists");
-  expect(benchTerminal(report, false)).toContain("all of them, with their attempts: check history.ndjson");
-  expect(benchMarkdown(report)).toContain("all of them, with their attempts: `check history.ndjson`");
+  expect(benchTerminal(report, false)).toContain("to see the requests: check history.ndjson");
+  expect(benchMarkdown(report)).toContain("to see the requests: `check history.ndjson`");
 });
 
 test("a bench fails if an effect is written a second time after the last answers", async () => {
@@ -351,7 +352,7 @@ describe("the command", () => {
     while (!existsSync(join(directory, "history.ndjson"))) await sleep(20);
     await mkdir(join(directory, "bench.json"));
     const { code, stdout, stderr } = await running;
-    expect(stdout).toContain("attempts recorded and judged");
+    expect(stdout).toContain("requests checked");
     expect(stderr).toContain("the reports cannot be written to");
     expect(code).toBe(2);
   });

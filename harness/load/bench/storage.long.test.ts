@@ -70,6 +70,7 @@ function benchOf(targets: readonly Parts[], directory: string, expired: number |
     version: "0",
     command: "test",
     checkCommand: (history) => `check ${history}`,
+    runCommand: () => "run",
     signal: new AbortController().signal,
     progress: { step: () => undefined, scenario: () => undefined },
   });

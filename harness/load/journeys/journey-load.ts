@@ -133,6 +133,7 @@ async function measure(
       violations: combinedViolations(findings.violations),
     }),
     notes: shown([...ready.notes, ...verdict.notes, ...(rules?.notes ?? []), ...notesOf(load)]),
+    details: shown(verdict.details ?? []),
     load: { ...base.load, mix: { ...plan.mix, mismatches: 0 }, shares, isOfJourneys: true },
     stillDown: end.ending === "done" && !clients.ranOut ? stillDown : null,
     judged: { operations, duplicated, ...(isEstimate && { isEstimate }), hasGroundTruth, gaps: shown(gaps) },
@@ -205,8 +206,6 @@ function notesOf(load: JourneyLoad): readonly string[] {
   const { clients, plan, faults, stage } = load;
   const notes = [
     ...stoppedNotes(clients, Boolean(stage.running.restarts?.length)),
-    plan.mix.mismatches > 0 && "a journey sends no other payload under a used key: `idemproof run` does",
-    "a load does not test races between flows: `idemproof run` does",
     Object.values(stage.target.file.journeys ?? {}).some((one) => contractOfJourney(stage.target, one)) &&
       "a load of a journey does not check `contract`: `idemproof run` does",
     plan.shard.count > 1 &&

@@ -58,7 +58,6 @@ export async function recordTwice(
   const start = await target.state.checkpoint();
   if (file.jobs?.length || Object.keys(file.saved ?? {}).some(isJobName))
     notes.add(`the timed jobs of ${name} were not woken: \`idemproof run\` does that`);
-  if (file.unreached) notes.add("new routes without a test were not looked for: `idemproof run` does that");
   const others = grouped(await record(), ({ route }) => route);
   await target.state.restore(file.fixedIds ? start : withSkippedIds(start));
   // If the test fails, retries with the original ids and a restart. It may rely on its ids, or the service may keep

@@ -61,6 +61,10 @@ export class SumRoles {
     return reasons.includes(undefined) ? undefined : reasons[0];
   }
 
+  holdsKeys(site: Site): boolean {
+    return this.#writesAt(site).every(({ group, write }) => roleOf(group, write)?.kind === "keys");
+  }
+
   expires(site: Site): boolean {
     return this.#writesAt(site).some(({ write }) => write.change.expires);
   }

@@ -5,6 +5,7 @@
 
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import { isListed, isPattern } from "../../model/run/writes.ts";
 import { acknowledgedEffectExists } from "../../operations/judge/invariants/acknowledged-effect-exists.ts";
 import { atMostOneEffect } from "../../operations/judge/invariants/at-most-one-effect.ts";
@@ -42,6 +43,7 @@ export interface Ended extends Counts {
 export interface Verdict {
   readonly findings: Findings;
   readonly notes: readonly string[];
+  readonly details?: readonly string[];
 }
 
 /**
@@ -159,7 +161,7 @@ export async function verdictOf(ready: ReadyJourneys, ended: Ended): Promise<Ver
     ],
     watched: limits.watched,
   };
-  return { findings, notes: excused("note") };
+  return { findings, notes: excused("note"), details: limits.details };
 }
 
 /**
@@ -189,9 +191,15 @@ function limitsOf({ changes, reader, roles, plays, journeys, stage }: ReadyJourn
   const places = new Set(sites.map(({ place }) => place));
   const written = journeys.flatMap(({ unit }) => [...unit.keys()].flatMap((name) => reader.sites.get(name) ?? []));
   const uncounted = [...grouped(written, ({ place }) => place)].flatMap(([place, own]) => {
-    const why = roles.whyNotCounted(own.find(({ kind }) => kind === "rows") ?? own[0]);
-    return places.has(place) || why === undefined ? [] : `${place} (${why})`;
+    const site = own.find(({ kind }) => kind === "rows") ?? own[0];
+    const why = roles.whyNotCounted(site);
+    return places.has(place) || why === undefined ? [] : { text: `${place} (${why})`, isKeys: roles.holdsKeys(site) };
   });
+  const notCounted = (ofKeys: boolean) =>
+    list(
+      "not counted as effects",
+      uncounted.flatMap(({ text, isKeys }) => (isKeys === ofKeys ? text : [])),
+    );
   const isCounted = ({ unit }: JourneyStep): boolean => sites.some(({ name }) => unit.has(name));
   const without = (has: (step: JourneyStep) => boolean, among: readonly JourneyStep[]) =>
     routesOf(among).filter((route) => !steps.some((one) => one.route === route && has(one)));
@@ -216,12 +224,14 @@ function limitsOf({ changes, reader, roles, plays, journeys, stage }: ReadyJourn
         ? []
         : ["no route promises to take effect once, so none got a duplicate: write `once` in `routes`"]),
     ],
+    // The records of keys are how the service prevents duplicates, so leaving them out is no gap.
+    details: notCounted(true),
     watched: {
       tables: [...new Set(sites.flatMap(({ kind, place }) => (kind === "calls" ? [] : place)))].sort(),
       dependencies: [...new Set(sites.flatMap(({ dependency }) => dependency ?? []))],
       queries: [],
       omitted: [
-        ...list("not counted as effects", uncounted),
+        ...notCounted(false),
         ...list(notTwice, uneven.get(true)),
         ...list(
           "no duplicates, because a repeat may run again",
@@ -315,5 +325,6 @@ function causeOf(found: readonly SumFinding[], { reader }: ReadyJourneys): strin
     ({ site, harm }) => site.kind === "calls" && harm === "twice" && !reader.keyless.has(site.name),
   );
   const keys = hasNewKeys ? ". Each executed call had another key, so the service repeats a call with a new key" : "";
-  return `${cause}${keys}. \`idemproof run${routes.length === 1 ? ` --route '${routes[0]}'` : ""}\` looks for the steps and a repair`;
+  const flag = routes.length === 1 ? `, and add --route ${shellWord(routes.join())}` : "";
+  return `${cause}${keys}. To find the steps and a repair, give the same target to \`idemproof run\`${flag}`;
 }

@@ -43,6 +43,6 @@ export function checkListWithShards({ target }: Stage, shards: number): void {
   if (shards > 1 && allowanceOf(target)?.keepsResponses)
     throw new Failure(
       "usage",
-      "--effects: no field of the request took a marker, so shards cannot tell their rows apart: write ${operation} into a field of --body that the list shows, or leave out --shard",
+      "--effects: the list shows no text that is unique to each request, so shards cannot tell their rows apart: write ${operation} into a field of --body that the list shows, or leave out --shard",
     );
 }

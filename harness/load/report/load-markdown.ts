@@ -10,6 +10,7 @@ import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
 import { answerOf } from "./load-answer.ts";
 import { disruptionText, operationTable, passingShard, stepTable, summaryText } from "./load-lines.ts";
 import type { LoadReport } from "./load-report.ts";
+import { detailsOf } from "./load-texts.ts";
 import { doubtLines, watchedLines } from "./load-watched.ts";
 import { countText } from "./load-words.ts";
 
@@ -40,6 +41,7 @@ export function loadMarkdown(given: LoadReport): string {
       ...report.thresholds.map(({ text, result, reason }) => `${text} is ${result}: ${reason}`),
       ...doubtLines(report).map((line) => line.trim()),
       ...report.notes,
+      ...detailsOf(report),
     ]),
     [`${summaryText(report)}.`, ""],
   ];

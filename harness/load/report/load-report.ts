@@ -178,6 +178,8 @@ export const loadSchema = z.strictObject({
   limitedBy: z.enum(["generator", "missing-shard"]).nullable().optional(),
   /** What was not checked, and other facts that do not change the result. */
   notes: z.array(z.string()),
+  /** Notes that do not limit the result. The terminal prints them only with `--verbose`. */
+  details: z.array(z.string()).optional(),
   target: z.string(),
   /** The operation's name. For a mix, all names separated by commas. */
   operation: z.string(),

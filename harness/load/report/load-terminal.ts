@@ -12,6 +12,7 @@ import { answerOf } from "./load-answer.ts";
 import { disruptionText, operationTable, passingShard, stepTable, summaryText } from "./load-lines.ts";
 import type { LoadReport, LoadViolation } from "./load-report.ts";
 import { isOfSums } from "./load-steps.ts";
+import { detailsOf } from "./load-texts.ts";
 import { doubtLines, watchedLines } from "./load-watched.ts";
 import { countText, thresholdText } from "./load-words.ts";
 
@@ -25,7 +26,6 @@ const STATES = {
   inconclusive: "inconclusive",
   unknown: "inconclusive",
 } as const;
-const NO_SCORECARD = "a load has no scorecard: `idemproof run` tests each route in each situation";
 /** The most disruptions to print. The HTML page lists all. */
 const DISRUPTIONS_MAX = 12;
 
@@ -35,12 +35,13 @@ export function loadTerminal(
   color: boolean,
   pathOf: (file: string) => string,
   waitedMs?: number,
+  isVerbose = false,
 ): string {
   const report = printable(given);
   const colors = pc.createColors(color);
   const { result, violations, thresholds, disruptions, notes } = report;
   const blocks = [
-    [colors.bold(report.headline.join(" ")), ...answerOf(report), ...watchedLines(report), colors.dim(NO_SCORECARD)],
+    [colors.bold(report.headline.join(" ")), ...answerOf(report), ...watchedLines(report)],
     proofLines(proofBlocks(report.proof ?? []), colors),
     ...[stepTable(report), operationTable(report)].map((table) =>
       table.length < 2 ? [] : aligned(table, { hasRemarks: true }),
@@ -59,7 +60,7 @@ export function loadTerminal(
       .filter((reason) => !thresholds.some((one) => reason === thresholdText(one)))
       .map((reason) => `${mark(result === "missed" ? "fail" : "inconclusive", colors)} ${reason}`),
     doubtLines(report),
-    notes.map((note) => colors.dim(`note: ${note}`)),
+    [...notes, ...(isVerbose ? detailsOf(report) : [])].map((note) => colors.dim(`note: ${note}`)),
     [
       ...(result === "pass" ? [] : [`again: ${report.command}`]),
       ...(report.shard && result !== "pass"

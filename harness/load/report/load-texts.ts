@@ -46,6 +46,14 @@ export function recoveryText({ recovery, recoveryMs }: Disruption): string {
   return recoveryMs < 50 ? "at once" : clockText(recoveryMs);
 }
 
+/** The notes that do not limit the result. The last one says what no load of this kind tests. */
+export function detailsOf({ load, details = [] }: LoadReport): readonly string[] {
+  const untested = load.isOfJourneys
+    ? "a load sends no races between routes and no other payload under a used key, and looks for no untested routes"
+    : "a load does not test each route in each situation";
+  return [...details, `${untested}: \`idemproof run\` does`];
+}
+
 export function modeText({ load: { mode, connections } }: LoadReport): string {
   switch (mode) {
     case "rate":

@@ -1,6 +1,7 @@
 /** Merges and formats the lists of tables, dependencies, and queries in which a load looked for effects. */
 
 import { firstOfEach } from "../../core/grouped.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import { counted } from "../../report/reporters/counted.ts";
 import { isQuestion, questionLines } from "../../report/reporters/questions.ts";
 import { remarkText, unjudgedRemarks, warningRemarks } from "../../report/reporters/remarks.ts";
@@ -99,5 +100,5 @@ function defaultLimitLines({ steps, thresholds, result }: LoadReport): readonly 
     limit !== undefined && thresholds.every(({ text }) => text !== limit);
   const limit = steps.find(({ kind, keepsUp, missed }) => kind === "rate" && keepsUp && isDefault(missed))?.missed;
   if (limit === undefined || result !== "pass") return [];
-  return [`${limit} is a default limit, which does not fail a load. To enforce it: --threshold '${limit}'`];
+  return [`${limit} is a default limit, which does not fail a load. To enforce it: --threshold ${shellWord(limit)}`];
 }

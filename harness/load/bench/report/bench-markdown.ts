@@ -14,7 +14,7 @@ import {
   heldRulesOf,
   loadText,
   measuredIn,
-  noteLines,
+  notesOf,
   ratioText,
   targetsText,
   withOwnNames,
@@ -40,7 +40,7 @@ export function benchMarkdown(report: BenchReport): string {
   const remarks = [
     ...report.reasons.map((reason) => `because ${reason}`),
     ...report.targets.flatMap(heldRulesOf),
-    ...noteLines(report),
+    ...notesOf(report).map((note) => `note: ${note}`),
   ];
   const lines = [
     `# What idempotency keys cost: ${targetsText(report.targets)}`,
@@ -90,7 +90,7 @@ function targetSection(target: BenchTarget, { volume }: BenchReport): string[] {
       ({ invariant, statement, count, message, expected, actual }) =>
         `- ✗ \`${invariant}\`, ${counted(count, "violation")} of "${cell(statement)}": ${cell(message)}; expected ${cell(expected)}, found ${cell(actual)}`,
     ),
-    ...(target.violations.length === 0 ? [] : [`- all of them, with their attempts: \`${target.check}\``]),
+    ...(target.violations.length === 0 ? [] : [`- to see the requests: \`${target.check}\``]),
     ...listed([...unmeasuredNotes(target), ...asideNotes(target), ...againNotes(target)]),
     "",
     ...table(tableOf(LATENCY_HEAD, classes.map(latencyRow))),

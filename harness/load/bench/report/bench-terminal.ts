@@ -22,7 +22,8 @@ import {
   loadText,
   measuredIn,
   nameOf,
-  noteLines,
+  notesOf,
+  rateText,
   ratioText,
 } from "./bench-words.ts";
 import {
@@ -47,29 +48,36 @@ import {
   volumeAndOptionsText,
 } from "./storage-words.ts";
 
-export function benchTerminal(given: BenchReport, color: boolean, waited: Waited = {}): string {
+interface View extends Waited {
+  /** Leaves out how the bench measured, and what it did not measure. `--verbose` and the page have that. */
+  readonly isBrief?: boolean;
+}
+
+export function benchTerminal(given: BenchReport, color: boolean, view: View = {}): string {
   const report = printable(given);
   const colors = pc.createColors(color);
   const { targets } = report;
+  const { isBrief = false } = view;
   const [headline, ...sentences] = answerOf(report);
   const lines = [
     [colors.bold(headline), ...sentences].join(" "),
     "",
-    `${colors.bold("idemproof bench")}  ${loadText(report)}`,
-    colors.dim(generatorText(report)),
+    `${colors.bold("idemproof bench")}  ${isBrief ? rateText(report) : loadText(report)}`,
+    ...(isBrief ? [] : [colors.dim(generatorText(report))]),
     "",
-    ...(hasRoutes(targets) ? routeLines(report, colors) : targets.flatMap((one) => targetLines(one, report, colors))),
+    ...(hasRoutes(targets)
+      ? routeLines(report, colors)
+      : targets.flatMap((one) => targetLines(one, report, colors, isBrief))),
     ...cleanupLines(targets, colors),
     ...(targets.length > 1 && !hasRoutes(targets) ? sideBySide(targets, colors) : []),
     ...thresholdLines(report, colors),
-    ...summary(report, waited, colors),
+    ...summary(report, view, colors),
   ];
   return `${lines.join("\n")}\n`;
 }
 
 function routeLines(report: BenchReport, colors: Colors): string[] {
   const { targets } = report;
-  const [volume, ...sizes] = diskTexts(report);
   const remarks = targets.flatMap((target) =>
     [...asideNotes(target), ...priceRemarks(target)].map((text) =>
       colors.yellow(`  ${nameOf(target, targets)}: ${text}`),
@@ -80,22 +88,36 @@ function routeLines(report: BenchReport, colors: Colors): string[] {
     colors.dim(ROUTE_UNITS),
     ...remarks,
     "",
-    ...(volume === undefined ? [] : [colors.dim(volume), ...sizes.map((text) => `  ${text}`), ""]),
+    ...diskLines(report, colors),
     ...firstOfEach(targets).flatMap((target) => violationLines(target, colors)),
   ];
 }
 
-function targetLines(target: BenchTarget, { volume }: BenchReport, colors: Colors): string[] {
+function diskLines(report: BenchReport, colors: Colors): string[] {
+  const [volume, ...sizes] = diskTexts(report);
+  return volume === undefined ? [] : [colors.dim(volume), ...sizes.map((text) => `  ${text}`), ""];
+}
+
+function targetLines(target: BenchTarget, report: BenchReport, colors: Colors, isBrief: boolean): string[] {
+  // A difference to a replay would look like a second figure for the cost of a key.
+  const compares = !isBrief || target.comparedWith === "baseline";
+  const units = compares ? `; differences to ${target.comparedWith}, with 95 % intervals` : "";
+  const rows = measuredIn(target.classes).flatMap((one) => classRows(one).slice(0, isBrief ? 1 + Number(compares) : 3));
+  // A user who names a volume expects its figure, or the reason why there is none.
+  const isDiskBrief = isBrief && (target.storage !== null || report.volume.isAssumed);
+  const hasGaps = !isBrief || report.result === "inconclusive";
   return [
-    `${colors.bold(target.target)}  ${target.operation}; milliseconds from the planned start; differences and ratios to ${target.comparedWith} with 95 % intervals`,
-    ...aligned([LATENCY_HEAD, ...measuredIn(target.classes).flatMap(classRows)]),
+    `${colors.bold(target.target)}  ${target.operation}; latency in milliseconds${units}`,
+    ...aligned([LATENCY_HEAD, ...rows]),
     ...asideNotes(target).map((note) => colors.yellow(`  ${note}`)),
-    ...unmeasuredNotes(target).map((note) => colors.dim(`  ${note}`)),
+    ...(hasGaps ? unmeasuredNotes(target) : []).map((note) => colors.dim(`  ${note}`)),
     ...againNotes(target).map((note) => `  ${note}`),
     "",
     ...costLines(target, colors),
-    ...priceLines(target, colors),
-    ...storageLines(target, volume, colors),
+    ...priceLines(target, colors, isBrief),
+    ...(isDiskBrief
+      ? diskLines({ ...report, targets: [target] }, colors)
+      : storageLines(target, report.volume, colors)),
     ...violationLines(target, colors),
   ];
 }
@@ -118,10 +140,10 @@ function costLines(target: BenchTarget, colors: Colors): string[] {
   ];
 }
 
-function priceLines(target: BenchTarget, colors: Colors): string[] {
+function priceLines(target: BenchTarget, colors: Colors, isBrief: boolean): string[] {
   const { price } = target;
   const lines = [
-    ...(price ? [colors.dim(priceText(price)), ...aligned(priceTable(price))] : []),
+    ...(price && !isBrief ? [colors.dim(priceText(price)), ...aligned(priceTable(price))] : []),
     ...priceRemarks(target).map(colors.yellow),
   ];
   return lines.length === 0 ? [] : [...lines, ""];
@@ -157,7 +179,7 @@ function violationLines({ violations, check }: BenchTarget, colors: Colors): str
       `    expected ${expected}`,
       `    found    ${actual}`,
     ]),
-    `  all of them, with their attempts: ${check}`,
+    `  to see the requests: ${check}`,
     "",
   ];
 }
@@ -194,14 +216,14 @@ function thresholdLines({ thresholds }: BenchReport, colors: Colors): string[] {
   return lines.length === 0 ? [] : [colors.bold("Thresholds"), ...lines, ""];
 }
 
-function summary(report: BenchReport, waited: Waited, colors: Colors): string[] {
+function summary(report: BenchReport, view: View, colors: Colors): string[] {
   const { result, reasons, targets } = report;
   const paint = { pass: colors.green, fail: colors.red, inconclusive: colors.yellow, missed: colors.red }[result];
   const attempts = targets.reduce((sum, target) => sum + target.attempts, 0);
   return [
     ...targets.flatMap(heldRulesOf),
     ...reasons.map((reason) => colors.yellow(`because ${reason}`)),
-    ...noteLines(report).map(colors.yellow),
-    `${paint(colors.bold(result.toUpperCase()))}  ${countOf(attempts)} attempts recorded and judged in ${timeText(report, waited)}`,
+    ...notesOf(report, view.isBrief).map((note) => colors.yellow(`note: ${note}`)),
+    `${paint(colors.bold(result.toUpperCase()))}  ${countOf(attempts)} requests checked in ${timeText(report, view)}`,
   ];
 }

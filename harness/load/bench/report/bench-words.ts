@@ -65,12 +65,15 @@ export function asideText(report: ClassReport): string {
   ].join(", ");
 }
 
-export function loadText({ load, seed, targets }: BenchReport): string {
+export function rateText({ load, targets }: BenchReport): string {
   const seconds = `${Number((load.durationMs / 1000).toFixed(1))} s`;
-  const rate = hasRoutes(targets)
+  return hasRoutes(targets)
     ? `one route after another, at up to ${load.rate} requests per second, for ${seconds} in all`
     : `${load.rate} requests per second for ${seconds}`;
-  return `${rate}, ${load.pace} gaps, ${load.blocks} blocks, seed ${seed}`;
+}
+
+export function loadText(report: BenchReport): string {
+  return `${rateText(report)}, ${report.load.pace} gaps, ${report.load.blocks} blocks, seed ${report.seed}`;
 }
 
 /**
@@ -102,30 +105,24 @@ export function withOwnNames(report: BenchReport): BenchReport {
 }
 
 export function generatorText({ generator: { started, lateMicros, mostInFlight } }: BenchReport): string {
-  return `${countOf(started)} requests, started late by ${millis(lateMicros.p50)} ms (p50), ${millis(lateMicros.p99)} ms (p99), ${millis(lateMicros.max)} ms (max); at most ${countOf(mostInFlight)} in flight`;
+  return `${countOf(started)} timed requests, started late by ${millis(lateMicros.p50)} ms (p50), ${millis(lateMicros.p99)} ms (p99), ${millis(lateMicros.max)} ms (max); at most ${countOf(mostInFlight)} in flight`;
 }
 
 export function measuredIn(classes: readonly ClassReport[]): readonly ClassReport[] {
   return classes.filter(({ left }) => left === null);
 }
 
-const NO_PROOF = "a bench plants no defects: `idemproof run` shows which ones Idemproof would notice";
-
 export function heldRulesOf({ target, rules, verdict }: BenchTarget): string[] {
   return rules !== undefined && verdict === "pass" ? [`${counted(rules.length, "rule")} of ${target} held`] : [];
 }
 
-/** The notes beside the result, in the terminal and in Markdown. */
-export function noteLines(report: BenchReport): string[] {
-  return [...unseenIn(report), ...(report.result === "pass" ? [NO_PROOF] : [])].map((unseen) => `note: ${unseen}`);
-}
-
-/** What this bench did not check or could not measure. It is shown with every verdict. */
-export function unseenIn(report: BenchReport): string[] {
+/** The notes beside the result. A brief list has only those that limit the figures or the verdict. */
+export function notesOf(report: BenchReport, isBrief = false): string[] {
   const { targets, generator } = report;
   const { lateMicros, lateMicrosMax, isLate } = generator;
   return [
     ...new Set(targets.flatMap((target) => unseenAt(target, nameOf(target, targets)))),
+    ...new Set(isBrief ? [] : targets.flatMap(unsentAt)),
     ...targets.flatMap(({ notes = [], spent }) => [...notes, ...(spent ? spentTexts(spent, "bench.json") : [])]),
     ...tailAdvice(report),
     ...(isLate === false && lateMicros.p99 > lateMicrosMax
@@ -137,17 +134,19 @@ export function unseenIn(report: BenchReport): string[] {
 }
 
 function unseenAt(measured: BenchTarget, name: string): string[] {
-  const { target, booksNote, capacityNote, classes } = measured;
+  const { booksNote, capacityNote, classes } = measured;
   const shed = percentText(shedShareOf(shedIn([measured])));
-  const hasConflicts = classes.some(({ class: name, left }) => name === "conflict" && left === null);
   return [
     ...(classes.some(isDistortedByShed)
       ? [`${name} shed ${shed} of the requests, so its latencies include refusals or timeouts: lower --rate`]
       : []),
     ...(capacityNote ? [`the capacity of ${name} is unknown: ${capacityNote}`] : []),
     ...(booksNote === null ? [] : [booksNote]),
-    ...(hasConflicts
-      ? []
-      : [`${target} was sent no duplicate while its key was in flight: use \`idemproof run\` to test that`]),
   ];
+}
+
+function unsentAt({ target, classes }: BenchTarget): string[] {
+  return measuredIn(classes).some((one) => one.class === "conflict")
+    ? []
+    : [`${target} was sent no duplicate while its key was in flight: use \`idemproof run\` to test that`];
 }

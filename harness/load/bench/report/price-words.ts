@@ -21,7 +21,7 @@ export function priceTable({ key, rest }: KeyPrice): Table {
     `${millis(micros.value)} [${millis(micros.low)}, ${millis(micros.high)}]`,
   ];
   return [
-    ["part", "statements", "round trips", "commits", "ms in the stores"],
+    ["part", "statements", "round trips", "commits", "ms in the databases"],
     ["the key", ...cells(key)],
     ["the rest", ...cells(rest)],
   ];

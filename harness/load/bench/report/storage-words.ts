@@ -15,8 +15,10 @@ export function bytesText(bytes: number): string {
 }
 
 export function recordText({ tables, sizes }: StorageReport): string {
-  const measured = sizes.map(({ answer, records }) => `${countOf(records)} with ${answer} responses`).join(", ");
-  return `size of one key record, measured by the growth of ${tables.join(", ")} (${measured})`;
+  const measured = sizes
+    .map(({ answer, records }) => `${countOf(records)} records with ${answer} responses`)
+    .join(", ");
+  return `size of one key record, measured by how much ${tables.join(", ")} grew for ${measured}`;
 }
 
 /** One sentence for each table of key records, which several routes may share. */
@@ -56,7 +58,7 @@ export function projectionTable({ projections, cycle }: StorageReport): Table {
     ...[one.plateauBytes, one.naiveBytes].map(bytesText),
     timesText(one.plateauBytes, one.naiveBytes),
   ]);
-  return tableOf(["response", "per day", "table", "indexes", "bloat", "total", "naive", "total / naive"], rows);
+  return tableOf(["response", "per day", "table", "indexes", "bloat", "total", "bodies only", "total / bodies"], rows);
 }
 
 /** With fewer records, the index size is only a rough estimate, because its partly filled last page distorts it. */
@@ -66,7 +68,7 @@ const EXACT_RECORDS_MIN = 400;
 export function storageRemarks({ tables, parts, sizes, largeLeft, cycle, cycleLeft }: StorageReport): string[] {
   const records = sizes.reduce((sum, size) => sum + size.records, 0);
   return [
-    "naive: the number of records times the size of a response body",
+    "bodies only: the number of records times the size of a response body",
     ...(records >= EXACT_RECORDS_MIN || sizes.every(({ index }) => index === 0)
       ? []
       : [`only ${records} records were made in time, so the size of the indexes is a rough estimate`]),

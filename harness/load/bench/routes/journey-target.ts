@@ -33,6 +33,7 @@ type Judged = Pick<MeasuredTarget["judged"], "verdict" | "reasons" | "violations
 export class JourneyTarget implements AsyncDisposable {
   readonly routes: RouteTraffic[] = [];
   readonly #ready: ReadyJourneys;
+  readonly #runCommand: string;
   readonly #books = new Books();
   readonly #users: WaitingUsers[] = [];
   #caveats: readonly string[] = [];
@@ -47,7 +48,7 @@ export class JourneyTarget implements AsyncDisposable {
       usesLinks: false,
       onRecorded: (journeys) => void chosen.push(...chooseSteps(journeys, route)),
     });
-    const opened = new JourneyTarget(ready);
+    const opened = new JourneyTarget(ready, options.runCommand(target));
     try {
       await opened.#prepare(playableOf(chosen, ready), sender, options);
       return opened;
@@ -57,8 +58,9 @@ export class JourneyTarget implements AsyncDisposable {
     }
   }
 
-  private constructor(ready: ReadyJourneys) {
+  private constructor(ready: ReadyJourneys, runCommand: string) {
     this.#ready = ready;
+    this.#runCommand = runCommand;
   }
 
   /** Describes the target's process that has exited. Null if all are still running. */
@@ -100,7 +102,7 @@ export class JourneyTarget implements AsyncDisposable {
       this.loss === null
         ? await keyStorageOf(this.#ready.stage, priced, step.response.body.bytes)
         : { reason: `storage was not measured: ${this.loss}` };
-    const check = this.routes.length > 1 ? "idemproof run" : `idemproof run --route ${shellWord(operation.name)}`;
+    const check = this.#runCommand + (this.routes.length > 1 ? "" : ` --route ${shellWord(operation.name)}`);
     const judged = { ...this.#judged, attempts, history: "", check };
     return { operation, measurements, exactCosts, priced, storage, cleanup: null, caveats: this.#caveats, judged };
   }

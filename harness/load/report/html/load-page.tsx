@@ -14,7 +14,7 @@ import { clockText } from "../charts/chart-axis.ts";
 import { CHART_STYLE } from "../charts/chart-style.ts";
 import { passingShard } from "../load-lines.ts";
 import type { LoadReport } from "../load-report.ts";
-import { modeText } from "../load-texts.ts";
+import { detailsOf, modeText } from "../load-texts.ts";
 import { doubtLines, watchedLines } from "../load-watched.ts";
 import { LOAD_INTERRUPTED, machineText } from "../load-words.ts";
 import { LoadBaseline } from "./load-baseline.tsx";
@@ -48,7 +48,7 @@ export function loadPage(given: LoadReport): string {
     Target: `${target} (${report.operation}, contract ${report.contract})`,
     Run: `${dateText(report.startedAt)}, ${modeText(report)}, ${clockText(report.total.durationMs)}, seed ${report.seed}`,
     Ended: report.endingMessage,
-    Scorecard: "A load has no cells and no candidates. idemproof run tests each route in each situation",
+    Scope: detailsOf(report).map(asSentence).join(" "),
     Machine: machineText(report),
   };
   const content = (

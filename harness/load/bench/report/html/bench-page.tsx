@@ -23,8 +23,8 @@ import {
   generatorText,
   hasRoutes,
   loadText,
+  notesOf,
   targetsText,
-  unseenIn,
   withOwnNames,
 } from "../bench-words.ts";
 import { classIn, medianOf } from "../key-cost.ts";
@@ -72,7 +72,7 @@ export function benchPage(given: BenchReport): string {
             </div>
             {only && <Counts target={only} />}
           </div>
-          <Reasons reasons={[...report.reasons, ...unseenIn(report)]} />
+          <Reasons reasons={[...report.reasons, ...notesOf(report)]} />
           {only && <Charts target={only} Heading="h2" />}
           {!only && (hasRoutes(targets) ? <Routes report={report} /> : <SideBySide targets={targets} />)}
           <p class="rest">
