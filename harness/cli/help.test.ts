@@ -1,8 +1,8 @@
-import { cp, mkdir, mkdtemp, rm, symlink } from "node:fs/promises";
+import { cp, mkdir, mkdtemp, readFile, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { PROJECT, runProcess } from "../dev/testing/command.ts";
+import { idemproof, PROJECT, runProcess } from "../dev/testing/command.ts";
 import { COMMANDS } from "./commands.ts";
 
 test("the list of commands shows the name and the arguments that each command has", async () => {
@@ -10,6 +10,14 @@ test("the list of commands shows the name and the arguments that each command ha
     const command = await load();
     expect(command.createHelp().subcommandTerm(command)).toBe(`${name} ${usage}`);
   }
+});
+
+test("--help begins as the README does, and then lists the everyday commands", async () => {
+  const { stdout } = await idemproof(["--help"]);
+  const [, sentence = ""] = /^Idemproof tests (.*)\.$/m.exec(await readFile(join(PROJECT, "README.md"), "utf8")) ?? [];
+  const [, summary, , first] = stdout.split("\n\n");
+  expect(summary?.replaceAll("\n", " ")).toBe(`Tests ${sentence}`);
+  expect(first?.match(/(?<=^ {2})\w+/gm)).toEqual(["init", "run", "accept", "again", "report"]);
 });
 
 test("--help and --version need only a few of our files and commander", async () => {

@@ -24,7 +24,10 @@ export function mergeCommand(): Command {
   return new Command("merge")
     .argument("<folders...>", "the shards' report folders, or their parents")
     .option("--known <file>", "also accept the failures in this known.json or report.json (repeatable)", collect)
-    .option("--fail-on-limits", "also fail on the known weaknesses that the target file lists under `limits`")
+    .option(
+      "--fail-on-limits",
+      "also fail for harm that the API documents, and that the target file therefore excuses under `limits`",
+    )
     .option("--baseline <load.json>", "compare with this earlier load test")
     .option("--report-dir <path>", "the report folder", folderPath, "reports/merged")
     .option("--json", "print the result as JSON")

@@ -5,7 +5,7 @@ import { exitCodes } from "../core/exit.ts";
 import { COMMANDS } from "./commands.ts";
 
 const program = new Command("idemproof")
-  .description("Tests whether an HTTP API keeps the promise of its idempotency keys")
+  .description("Tests that a retry, a double click, or a redelivered webhook does not create a second order or payment")
   .version(version)
   .configureHelp({
     subcommandTerm: (command) => `${command.name()} ${command.usage().replace("[options]", "").trim()}`,

@@ -2,7 +2,6 @@
 import type { ReplaySettings } from "../../model/run/replay-settings.ts";
 import type { Fit, PlannedRun } from "../../operations/run/calibration/calibrate.ts";
 import type { EnvironmentsOptions } from "../../operations/run/environments.ts";
-import { loadText } from "../../report/remarks/load-remarks.ts";
 
 export interface FitOptions extends EnvironmentsOptions, Pick<PlannedRun, "fitsExcept"> {
   readonly timeoutMs: number;
@@ -18,10 +17,9 @@ export const FIRST_TIMEOUT_MS = 20_000;
 
 export function fitRun<Options extends FitOptions>(given: Options, fit: Fit | undefined): Options {
   if (fit === undefined) return given;
-  const { recipe, progress } = given;
+  const { recipe } = given;
   const { speed, sizing, timeoutMs } = fit;
   const size = { ...given.size, ...fit.size };
-  progress.step(loadText(speed, { size, timeoutMs, sizing }));
   return {
     ...given,
     size,

@@ -20,7 +20,10 @@ export function addUrlOptions(command: Command): Command {
       "a header that identifies a second user, such as another token (repeatable)",
       collect,
     )
-    .option("--other-query <text>", "a query string that changes the meaning of the request, such as channel=phone")
+    .option(
+      "--other-query <text>",
+      "also send a used key with this query string, such as channel=phone, to test that it gets no replay",
+    )
     .option(
       "--success <status>",
       "what marks a success: a list of statuses, or a body field and its value, such as /code=0 (default: 200,201,202)",
@@ -28,7 +31,7 @@ export function addUrlOptions(command: Command): Command {
     )
     .option(
       "--outcome <pointer>",
-      "the field to change when reusing a key with another payload, such as /amount; --outcome none skips this test (repeatable) (default: detected)",
+      "also send a used key with another value in this body field, such as /amount; none skips this test (repeatable; default: detected)",
       several,
     )
     .option(

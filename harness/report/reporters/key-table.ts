@@ -9,7 +9,7 @@ import type { ScoreCell } from "../../model/run/scorecard.ts";
 import type { Report } from "../report.ts";
 import { fewNames } from "./few-names.ts";
 
-export const KEY_HEADINGS: KeyRow = ["keys", "result", "routes"];
+export const KEY_HEADINGS: KeyRow = ["test of the key", "result", "routes"];
 
 /** These scenarios come first, in this order. */
 const MAIN = [
@@ -23,6 +23,13 @@ const MAIN = [
   "expired-lease",
   "expired-retention",
 ];
+
+/** The situations whose short names do not explain their results. Reports use those names as ids, so they stay. */
+const SITUATIONS: Readonly<Record<string, string>> = {
+  "equal-spellings": "a retry with the same JSON, written differently",
+  // The trials see effects, and not keys. A route may also be safe after its key is deleted.
+  "expired-retention": "how long a retry has no second effect",
+};
 
 /**
  * Maps a scenario to the scorecard column whose trials still check for harm when the response status cannot be checked.
@@ -56,6 +63,7 @@ export function keyRows({ routes = [] }: Pick<Report, "routes">): readonly KeyRo
       (key?.checks ?? []).map((one) => ({
         ...one,
         route,
+        situation: SITUATIONS[one.scenario] ?? one.situation,
         got: one.got && withHarm(one.got, COLUMNS[one.scenario], cells),
         cell: cells.find(({ situation }) => situation === TRIED_IN[one.scenario]),
       })),
@@ -66,7 +74,7 @@ export function keyRows({ routes = [] }: Pick<Report, "routes">): readonly KeyRo
       .sort(([, one], [, other]) => one.length - other.length)
       .map(([result, same], index, results): KeyRow => {
         const isRest = same.length > 1 && index === results.length - 1 && all.length === keyed.length;
-        const rest = index === 0 ? `all ${same.length} with a key` : `the other ${same.length}`;
+        const rest = index === 0 ? `all ${same.length} routes with a key` : `the other ${same.length} routes`;
         return [
           situation,
           result,
@@ -100,8 +108,18 @@ function identityRows(routes: NonNullable<Report["routes"]>): readonly KeyRow[] 
     // Without this remark, a key would seem to be shared among users.
     const rest = unknown.length === 0 ? "" : ` (not varied: ${fewNames(unknown)})`;
     return [
-      ...(parts.length > 0 ? [{ route, situation: "the same operation if", result: fewNames(parts, 6) + rest }] : []),
-      ...(headerTwice ? [{ route, situation: "the header twice", result: headerTwice }] : []),
+      ...(parts.length > 0
+        ? [
+            {
+              route,
+              situation: "what makes two requests one operation",
+              result: `the same ${fewNames(parts, 6)}${rest}`,
+            },
+          ]
+        : []),
+      ...(headerTwice
+        ? [{ route, situation: "a faulty client sends the key's header twice", result: headerTwice }]
+        : []),
     ];
   });
   return [...grouped(facts, ({ situation }) => situation)].flatMap(([situation, all]) =>

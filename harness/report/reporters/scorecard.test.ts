@@ -121,13 +121,13 @@ test("routes whose keys do the same share a row, which only the page and --verbo
   });
   expect(keyRows({ routes })).toEqual([
     ["in flight", "waits", "POST /r2"],
-    ["in flight", "409", "the other 2"],
-    ["the lease", "30 s", "all 3 with a key"],
-    ["malformed", "400", "all 3 with a key"],
+    ["in flight", "409", "the other 2 routes"],
+    ["the lease", "30 s", "all 3 routes with a key"],
+    ["malformed", "400", "all 3 routes with a key"],
   ]);
   const report = { ...passed, routes };
   const views = [briefReport(report, PLAIN), terminalReport(report, PLAIN), htmlReport(report, [])];
-  expect(views.map((view) => view.includes("all 3 with a key"))).toEqual([false, true, true]);
+  expect(views.map((view) => view.includes("all 3 routes with a key"))).toEqual([false, true, true]);
 });
 
 test("the terminal has five notes that ask for something, and the page and --verbose have all", () => {

@@ -52,11 +52,11 @@ export const otherSpelling: KeyScenario = {
     const reordered = await retried(route, {}, [{ request: changed(request, { body }), payload }]);
     const decimal = withDecimalPoint(text);
     if (decimal === undefined)
-      return shortly(reordered) === REPLAY ? reordered : { got: `reordered: ${shortly(reordered)}` };
+      return shortly(reordered) === REPLAY ? reordered : { got: `fields in another order: ${shortly(reordered)}` };
     // A strictly typed service may refuse 10.0 in place of 10, so this result is reported but not judged.
     const other = await retried(unjudged(route), {}, [{ request: changed(request, { body: Buffer.from(decimal) }) }]);
     if ([reordered, other].every((one) => shortly(one) === REPLAY)) return reordered;
-    return { got: `reordered: ${shortly(reordered)}; 10.0 for 10: ${shortly(other)}` };
+    return { got: `fields in another order: ${shortly(reordered)}; 10.0 instead of 10: ${shortly(other)}` };
   },
 };
 

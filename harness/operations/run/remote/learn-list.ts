@@ -131,7 +131,7 @@ function markedBy(setting: Setting, target: Target, sent: Sent, row: unknown, id
 
 async function withoutMarker(setting: Setting, plain: Sent, row: unknown, id: Id): Promise<Lesson> {
   const { stage } = setting;
-  const why = "no field of the request took a marker";
+  const why = "the list shows no text that Idemproof could make unique in each request";
   const keyAt = leavesOf(row).find(({ value }) => value === plain.attempt.key)?.pointer;
   const tagged = keyAt ? undefined : await withOwnAmount(setting, id);
   const { target = stage.target, tag, echoed = echoedIn(row, bodyOf(target), id.inRow) } = tagged ?? {};
@@ -144,7 +144,7 @@ async function withoutMarker(setting: Setting, plain: Sent, row: unknown, id: Id
   const how = keyAt ? " and keys" : tag ? `, and by the value ${tag.value} at ${tag.pointer}, which this run sent` : "";
   return {
     target: withEffects(setting, target, id, id.inRow, (rows) => rowsById(rows, writes(), likeness, traffic)),
-    notes: [`${why}, so rows were recognised by their ids${how}`],
+    notes: [`${why}, so it matched the rows by their ids${how}`],
   };
 }
 

@@ -132,7 +132,7 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   "one-caller": {
     topic: "one key from two users",
     fix: "callers: { alice: { headers: … }, bob: { headers: … } }",
-    flag: "--other-user 'authorization: …', without --effects",
+    flag: "--other-user 'authorization: …', in a run without --effects, whose list may lack that user's objects",
     entry: "callers",
     rank: RANKS.likely,
   },

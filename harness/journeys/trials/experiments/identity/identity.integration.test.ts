@@ -48,7 +48,7 @@ test("the repaired routes pass with their identities, and the id of an upsert is
   expect(code, output).toBe(0);
   const parts = ["marks", "nonces", "headers", "tips", "hashed"].map((name) => String(routeOf(name)?.identity?.parts));
   expect(parts).toEqual(["`zeichen`", "`nonce`", "`x-op-key`", "`waiter`", "`id`"]);
-  expect(output).toMatch(/the same operation if +`nonce` +POST \/nonces/);
+  expect(output).toMatch(/two requests one operation +the same `nonce` +POST \/nonces/);
   expect(["optional", "joined"].map((name) => routeOf(name)?.identity?.headerTwice)).toEqual([
     "runs again",
     "the same key",
