@@ -61,7 +61,13 @@ const OF_RETRY = {
   text: "Only some requests call twice, so look for a retry after a timeout, or two workers that take one job. Derive the provider key from the operation, outside the retry.",
 };
 
-export function boundRepair(seen: Seen, { kind, effects, repeatsStep }: EffectBound): Repair {
+const OF_LATE_STEP = {
+  id: "handle-expired-object",
+  title: "decide what a late request does with an expired object",
+  text: "Check the state and the deadline while you lock the object. If it has expired, reserve its goods again, or refuse the request. Refund a payment that you cannot refuse.",
+};
+
+export function boundRepair(seen: Seen, { kind, effects, repeatsStep, isAfterWait }: EffectBound): Repair {
   const places = effects.map(({ place }) => place);
   if (kind === "staleRead") return staleReadRepair(seen, places);
   const { deeds, statements } = seen;
@@ -74,7 +80,7 @@ export function boundRepair(seen: Seen, { kind, effects, repeatsStep }: EffectBo
     statements.find(({ step }) => step.hasKey);
   const isOfRetry = kind === "equalEffects" && (seen.trial as ConfirmedTrial).plan?.isIntermittent;
   return {
-    ...(repeatsStep ? OF_TWO_STEPS : isOfRetry ? OF_RETRY : REPAIRS[kind]),
+    ...(isAfterWait ? OF_LATE_STEP : repeatsStep ? OF_TWO_STEPS : isOfRetry ? OF_RETRY : REPAIRS[kind]),
     about: deed?.step,
     facts: ["It needs no race and no error."],
   };
