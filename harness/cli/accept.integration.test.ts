@@ -49,7 +49,7 @@ test("`accept` answers only the findings that it names, and the next run agrees"
   const text = (name: string) => readFile(join(directory, name), "utf8");
   const accept = (...args: string[]) => idemproof(["accept", ...args], { directory });
   const run = (BUGS: string, ...more: string[]) =>
-    idemproof(["run", "target.yaml", "--quick", "--no-minimise", "--only", "retry-after-answer", ...more], {
+    idemproof(["run", "target.yaml", "--quick", "--no-minimise", "--only", "retry-after-answer,same-fact", ...more], {
       directory,
       env: { BUGS },
     });
@@ -57,7 +57,8 @@ test("`accept` answers only the findings that it names, and the next run agrees"
     new RegExp(`^(\\d+)\\. .*${words}`, "m").exec((await accept()).stdout)?.[1] ?? "none";
 
   expect((await accept("1")).stderr).toContain("Run your target first");
-  expect((await run("none", "--update-routes")).code).toBe(3);
+  const first = await run("none", "--update-routes");
+  expect(first.code, first.stdout + first.stderr).toBe(3);
   expect(await accept("1")).toMatchObject({ code: 2, stderr: expect.stringMatching(/once .*\n +allowed /) });
   expect(await accept("1", "2", "allowed")).toMatchObject({ code: 2, stdout: "" });
   expect(await text("target.yaml")).toBe(TARGET);
