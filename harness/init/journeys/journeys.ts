@@ -56,6 +56,7 @@ export async function initJourneys(
     notes.push(...proof.notes);
   }
   const jobs = output.ownText ? "" : jobProposals(session.files, proof.given);
+  if (jobs) notes.push(`found commands that may be timed jobs. To test one, uncomment it at the end of ${output.path}`);
   const textOf = (given: Given) => journeysText(given, known, { on: proof.on, untested }, output.ownText) + jobs;
   const text = textOf(withSnapshotNames(proof.given));
   // The file names its snapshots only after they exist, because the run that creates them may be interrupted.
