@@ -67,7 +67,7 @@ export function Routes({ report }: { report: Report }): VNode {
               {` ${MEANINGS[one]}`}
             </span>
           ))}
-          <span>Each mark opens its candidates and trials.</span>
+          <span>Click a mark to see what was tested.</span>
         </p>
       )}
       <List items={footnotes} look="footnotes" Tag="ol" />
