@@ -43,7 +43,7 @@ export function runCommand(): Command {
     .option("--route <text>", "test only this route, such as 'POST /orders' (repeatable)", collect)
     .option("--against <ref>", "test what changed since this Git branch or commit, and fail only for new problems")
     .option("--since <ref>", "like --against, but also fail for the old problems of the changed routes")
-    .option("--update-routes", "update the snapshot of how each route handles a repeat")
+    .option("--update-routes", "save what each route does now in *.routes.yaml, for later runs to compare")
     .option("--only <scenario>", "run only these scenarios (repeatable, or comma-separated)", several)
     .option("--except <scenario>", "skip these scenarios (repeatable, or comma-separated)", several)
     .option("--budget <time>", "limit the run to this time, such as 5m", budgetOf)
@@ -51,7 +51,7 @@ export function runCommand(): Command {
     .option("--bail", "stop at the first failure")
     .option("--no-minimise", "do not shrink a failure to its fewest steps, and write no script to reproduce it")
     .addOption(new Option("--no-minimize").hideHelp())
-    .option("--known <file>", "also accept the failures in this known.json or report.json (repeatable)", collect)
+    .option("--known <file>", "do not fail for the failures in this known.json or report.json (repeatable)", collect)
     .option("--dry-run", "print the planned requests and faults, and send nothing")
     .option("--keep", "after a failure, keep the service and databases running until Ctrl-C")
     .option("--report-dir <path>", "the report folder", folderPath, REPORT_DIR)
@@ -61,7 +61,10 @@ export function runCommand(): Command {
       upToMs(TIMEOUT_MS_MAX),
     )
     .option("--json", "print the result as JSON")
-    .option("--fail-on-limits", "also fail on the known weaknesses that the target file lists under `limits`")
+    .option(
+      "--fail-on-limits",
+      "also fail for harm that the API documents, and that the target file therefore excuses under `limits`",
+    )
     .option("--open", "open the report in the browser")
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several);
   return addUrlOptions(command).action(async (given: string | undefined, options: Options) => {
