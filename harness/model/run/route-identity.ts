@@ -32,6 +32,7 @@ export const FORMS = {
   otherOperation: "as a different operation",
   headerTwice: "with its key's header twice",
   redelivery: "as a new delivery",
+  firstRedelivery: "whose first delivery never arrived",
 } as const;
 
 /** Returns which of the request variants in `FORMS` the trial sends, if any. */

@@ -1,6 +1,6 @@
 /**
  * Checks that a repeat takes effect only once even if it looks different: it has the idempotency key's header twice, or
- * it is a new delivery of an event, with a new time and signature.
+ * it is a new delivery of an event, with a new time and signature, and with its sender's marks of a retry.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -10,10 +10,11 @@ import { isNumeric, type StateChange } from "../../../../model/run/state-changes
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { senseOfColumn } from "../../../../model/run/usual-names.ts";
 import { valueFor } from "../../../../model/target/journeys.ts";
+import type { HttpRequest } from "../../../../model/target/operation.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { isSealed, NO_SIGNER } from "../../../record/identity/signers.ts";
 import { askAboutDeliveries } from "../../experiments/identity/delivery-fields.ts";
-import { movablePartsOf, redelivered } from "../../experiments/identity/redelivery.ts";
+import { movablePartsOf, redelivered, withRetryHeaders } from "../../experiments/identity/redelivery.ts";
 import { noteIdentity, probeFor } from "../../experiments/identity/route-identity.ts";
 import { noteRemark, settingsOf } from "../../experiments/life/key-life.ts";
 import { copyOf } from "../../experiments/requests/variants.ts";
@@ -30,11 +31,12 @@ export const tryOtherForms: Phase = async (route) => {
 };
 
 export async function otherFormPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
-  const { onceBy, isSigned } = route.request;
+  const { onceBy, isSigned, request } = route.request;
+  const isDelivered = onceBy === "event" || (onceBy && (isSigned || withRetryHeaders(request) !== request));
   if (route.run.hasFailed("repeat")) return [];
   return [
     ...(onceBy === "header" ? await headerTwicePlans(route) : []),
-    ...(onceBy === "event" || (onceBy && isSigned) || deliveryFieldsOf(route) ? await redeliveryPlans(route) : []),
+    ...(isDelivered || deliveryFieldsOf(route) ? await redeliveryPlans(route) : []),
   ];
 }
 
@@ -70,7 +72,29 @@ async function redeliveryPlans(route: JourneyRoute): Promise<readonly TrialPlan[
     noteUnplayed(route, "retry", "a new delivery", `a repeat with a new time and signature was not tested: ${reason}`);
     return [];
   };
-  if (isSealed(request)) return leaveOut(NO_SIGNER);
+  if (isSealed(request)) leaveOut(NO_SIGNER);
+  const copy = withRetryHeaders(isSealed(request) ? request.request : await withNextFields(route));
+  const again = copyOf(request, FORMS.redelivery, copy);
+  if (copy === request.request && String(headersOf(again.request)) === String(headersOf(copy))) return [];
+  const sent = [run.name, join(route, again)];
+  const { play, trial } = await baselines.of([again.name]);
+  if (play.open.length > 0) return leaveOut("the service refuses such a copy");
+  const { changes = [] } = (await (await probeFor(route))?.send(again.request)) ?? {};
+  const notesAttempt = changes.length > 0 && changes.every((one) => isNoteOfDelivery(route, one));
+  const repeat = sequenceTrial("repeat", sent, { expects: notesAttempt ? [[run.name], sent] : [[run.name]] });
+  // A retry that arrives first must do the work. It may store other values, such as its attempt, so only a place that
+  // it leaves untouched is a reason for a trial.
+  const isLost = (await baselines.of([run.name])).trial.end.changes.some(
+    ({ place }) => !run.records.includes(place) && trial.end.changes.every((one) => one.place !== place),
+  );
+  if (!isLost) return [repeat];
+  const first = join(route, copyOf(request, FORMS.firstRedelivery, copy));
+  return [repeat, sequenceTrial("repeat", [first], { expects: [[run.name]] })];
+}
+
+/** Advances the counters, times, and flags that a new delivery changes. */
+async function withNextFields(route: JourneyRoute): Promise<HttpRequest> {
+  const { request } = route;
   await sleep(Math.max(0, request.before.atMs + NEW_SIGNATURE_MS - Date.now()));
   const listed = deliveryFieldsOf(route);
   const absent = listed?.find((field) => movablePartsOf(request.request).every(({ name }) => name !== field));
@@ -82,17 +106,9 @@ async function redeliveryPlans(route: JourneyRoute): Promise<readonly TrialPlan[
       `deliveryFields names ${absent}, but the request has no such counter, time, or flag`,
     );
   // Change the body's time only if the event has an id. Otherwise that time may be all that tells two events apart.
-  const copy =
-    request.onceBy === "event" || listed
-      ? redelivered(request.request, request.key !== undefined, listed)
-      : request.request;
-  const again = copyOf(request, FORMS.redelivery, copy);
-  if (copy === request.request && String(headersOf(again.request)) === String(headersOf(copy))) return [];
-  const sent = [run.name, join(route, again)];
-  if ((await baselines.of([again.name])).play.open.length > 0) return leaveOut("the service refuses such a copy");
-  const { changes = [] } = (await (await probeFor(route))?.send(again.request)) ?? {};
-  const notesAttempt = changes.length > 0 && changes.every((one) => isNoteOfDelivery(route, one));
-  return [sequenceTrial("repeat", sent, { expects: notesAttempt ? [[run.name], sent] : [[run.name]] })];
+  return request.onceBy === "event" || listed
+    ? redelivered(request.request, request.key !== undefined, listed)
+    : request.request;
 }
 
 function deliveryFieldsOf(route: JourneyRoute): readonly string[] | undefined {

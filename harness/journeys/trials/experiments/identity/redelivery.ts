@@ -1,5 +1,6 @@
-/** Changes what a sender changes when it delivers an event again: the number and the time of the attempt. */
+/** Changes what a sender changes when it delivers an event again: its marks of a retry, and the number and time of the attempt. */
 import { snakeCased } from "../../../../core/snake-cased.ts";
+import { changed, headersOf } from "../../../../http/actions/request/exact-request.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
 import { partsOf, type RequestPart } from "../../../record/identity/request-parts.ts";
 
@@ -11,13 +12,35 @@ const SENT_TIME = /(^|_)(sent|delivered|delivery|attempt|attempted|transmission)
 /** Deeper fields describe the event's object, such as the attempts to collect an invoice. */
 const ENVELOPE = /^((meta|metadata|delivery|headers?)\/)?[^/]+$/;
 
+/** The headers that a sender documents for its first retry. `prefix` begins a header that each of its deliveries has. */
+const RETRY_HEADERS = [
+  { prefix: "x-slack-", marks: { "x-slack-retry-num": "1", "x-slack-retry-reason": "http_timeout" } },
+  { prefix: "x-square-", marks: { "square-retry-number": "1", "square-retry-reason": "http_timeout" } },
+  { prefix: "twitch-eventsub-", marks: { "twitch-eventsub-message-retry": "1" } },
+  { prefix: "upstash-", marks: { "upstash-retried": "1" } },
+  { prefix: "x-cloudtasks-", marks: { "x-cloudtasks-taskretrycount": "1" } },
+];
+/** LINE marks each event of a retry in the body. */
+const RETRY_FLAG = "deliveryContext/isRedelivery";
+
+/** Adds the headers by which the request's sender marks a retry. No signature covers them. */
+export function withRetryHeaders(request: HttpRequest): HttpRequest {
+  const names = Object.keys(request.headers);
+  const { marks } = RETRY_HEADERS.find(({ prefix }) => names.some((name) => name.startsWith(prefix))) ?? {};
+  const added = Object.entries(marks ?? {}).filter(([name]) => (request.headers[name] ?? "0") === "0");
+  const kept = headersOf(request).filter(([name]) => added.every(([mark]) => mark !== name.toLowerCase()));
+  return added.length === 0 ? request : changed(request, { headers: [...kept, ...added] });
+}
+
 /**
  * Changes the fields that the owner has `listed`, or else those whose names say that they belong to one delivery.
  * `hasId`: an id names the event, so its body may get a new time.
  */
 export function redelivered(request: HttpRequest, hasId: boolean, listed?: readonly string[]): HttpRequest {
   return movablePartsOf(request)
-    .filter((part) => listed?.includes(part.name) ?? isNamedForDelivery(part, hasId))
+    .filter(
+      (part) => part.name.endsWith(RETRY_FLAG) || (listed?.includes(part.name) ?? isNamedForDelivery(part, hasId)),
+    )
     .reduce(advanced, request);
 }
 
