@@ -7,11 +7,11 @@ import { EFFECT } from "../../../../model/run/effect-bound.ts";
 import type { StateChange } from "../../../../model/run/state-changes.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import { TIME } from "../../../../model/text/dates.ts";
-import { mayNameId } from "../../../../model/text/ids.ts";
 import { changedRows } from "../../../play/state/checkpoint.ts";
 import { partsOf, quantitiesOf } from "../../../record/identity/request-parts.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
-import type { JourneyRoute } from "../../journey-route.ts";
+import { type JourneyRoute, join } from "../../journey-route.ts";
+import { copyOf } from "../requests/variants.ts";
 import { isStrict } from "./answers.ts";
 import type { BoundPlan } from "./bound-plan.ts";
 import { boundPlan } from "./bound-plan.ts";
@@ -22,16 +22,14 @@ export async function equalEffectPlans(route: JourneyRoute): Promise<readonly Bo
   const { changes } = trial.end;
   const effects = run.judge.bookingsIn(run.record(), changes);
   const amounts = quantitiesOf(request);
-  const bounds = onePerSite(effects).flatMap(({ place, column }): readonly EffectBound[] => {
+  const boundsAt = async ({ place, column }: EffectPattern): Promise<readonly EffectBound[]> => {
     const own = changes.filter((one) => one.place === place);
     if (column === undefined) {
       const alike = [...grouped(own, ({ cells }) => String(Object.entries(cells).sort())).values()];
-      const isOnce = isStrict(route, "equalEffects");
-      // A request often has a 2 by chance, so the answer `once` overrules that sign.
-      const isUnasked = (count: number): boolean => (isOnce && count === 2) || !asksFor(request, count);
-      const twins = alike.map(equalOnesIn).find(({ length }) => length > 1 && isUnasked(length)) ?? [];
+      const twins = alike.map(equalOnesIn).find(({ length }) => length > 1) ?? [];
       const [twin] = twins;
-      if (twin === undefined || !(isOnce || hasEqualRows(request, place))) return [];
+      if (twin === undefined || !(isStrict(route, "equalEffects") || hasEqualRows(request, place))) return [];
+      if (await asksFor(route, twins.length, own)) return [];
       const count = twins.length === 2 ? "two" : twins.length;
       const words = `one request makes ${count} equal ${twin.kind === "call" ? "calls to" : "rows in"} ${EFFECT}`;
       const cells = Object.entries(twin.cells).filter(([name]) => !(`${place}.${name}` in comparison.varying));
@@ -53,7 +51,9 @@ export async function equalEffectPlans(route: JourneyRoute): Promise<readonly Bo
         words,
       },
     ];
-  });
+  };
+  const bounds: EffectBound[] = [];
+  for (const effect of onePerSite(effects)) bounds.push(...(await boundsAt(effect)));
   return bounds.map((bound) => boundPlan(route, request, bound));
 }
 
@@ -67,12 +67,23 @@ function equalOnesIn(changes: readonly StateChange[]): readonly StateChange[] {
   return changes.filter((one) => isDeepStrictEqual(one, twin));
 }
 
-/** Whether the request names this number of a thing, or lists one thing several times. */
-function asksFor({ request, route }: JourneyRequest, count: number): boolean {
-  const fields = partsOf(request, route).filter((one) => one.place === "field");
+/**
+ * Whether the request lists one thing several times, or asks for `count` of a thing. A field may have that number by
+ * chance, so it counts only if a smaller number gives fewer effects than those in `own`.
+ */
+async function asksFor(route: JourneyRoute, count: number, own: readonly StateChange[]): Promise<boolean> {
+  const { request, baselines } = route;
+  const fields = partsOf(request.request, request.route).filter((one) => one.place === "field");
   const items = fields.map(({ name, value }) => `${name.replace(/\d+/g, "")}=${value}`);
-  const hasCount = fields.some(({ name, value }) => String(value) === String(count) && !mayNameId(name));
-  return hasCount || new Set(items).size < items.length;
+  if (new Set(items).size < items.length) return true;
+  for (const { name, value, setIn } of fields.filter((one) => String(one.value) === String(count))) {
+    const fewer = setIn(request.request, typeof value === "number" ? count - 1 : String(count - 1));
+    const { trial } = await baselines.of([join(route, copyOf(request, `with a smaller ${name}`, fewer))]);
+    const { length } = trial.end.changes.filter(({ place }) => place === own[0]?.place);
+    // If the service refuses the copy, such as a signed one, only the owner can tell.
+    if (length > 0 && length < own.length) return true;
+  }
+  return false;
 }
 
 function hasEqualRows(request: JourneyRequest, place: string): boolean {
