@@ -55,6 +55,11 @@ describe("kills", () => {
       { steps: JOB, triesJob: false },
       ["kill @commit a isAfter", FIRST, ...ofJob.map((one) => `shared-job: ${one}`)],
     ],
+    [
+      "a file beside the only commit stays open",
+      { ...NO_KEY, steps: "commit a", changes: "insert a, insert file:receipts" },
+      ["limit: a kill at a commit", FIRST, "kill-after-only-commit: kill @commit a isAfter"],
+    ],
     ["an unobserved commit stays open", { steps: "select a" }, ["limit: a kill at a commit"]],
   ])("%s", async ([, sketch, lines]) => {
     expect((await playPhase("kills", { steps: "commit a, commit b", ...sketch })).lines).toEqual(lines);

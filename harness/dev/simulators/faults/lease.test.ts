@@ -67,6 +67,11 @@ describe("expired leases", () => {
       ["AA @update keys pauseMs=600000", HELD],
     ],
     ["one transaction has no lease", { steps: "insert a, commit a" }, ["no-claim: an expired lease"]],
+    [
+      "an unobserved claim may precede a call",
+      { steps: "call bank", changes: "insert a, call bank" },
+      ["limit: an expired lease"],
+    ],
     ["an unobserved store stays open", { steps: "" }, ["limit: an expired lease"]],
   ])("%s", async ([, sketch, lines]) => {
     expect((await playPhase("expired leases", { steps: "commit keys, call bank", ...sketch })).lines).toEqual(lines);

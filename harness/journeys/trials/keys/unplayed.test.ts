@@ -4,7 +4,7 @@ import { implied } from "../../../model/run/candidates.ts";
 import type { CellGap } from "../../../model/run/scorecard.ts";
 import { CandidateLog } from "../../play/candidate-log.ts";
 import { whyNoOldKey } from "../columns/expiry/retention-trials.ts";
-import { whyNoKey } from "../columns/payload/without-key.ts";
+import { whyNoKey, whyNoOtherPayload } from "../columns/payload/without-key.ts";
 import { ruleOfReplica } from "../columns/retry/other-replica.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { type Unplayed, unsettled } from "./unplayed.ts";
@@ -38,14 +38,24 @@ test.for([
   },
 );
 
-test("no-key-to-expire does not excuse a key in memory", () => {
-  const whyOf = (request: object, losesMemory: boolean) =>
-    idOf(whyNoOldKey({ ...routeOf(request, { hasFailed: () => false }), plays: { losesMemory } as never }));
-  expect([whyOf(plain, true), whyOf(keyed, true), whyOf(keyed, false)]).toEqual([
-    "no-key-to-expire",
-    "open",
-    undefined,
+test("a used link with another password is untested, and a link alone has no other payload", () => {
+  const link = "3f2b8c1e-5a47-4d90-b6e3-7c1d9a0f4e52";
+  const requests = sketchedRequests([
+    { path: "/claim", body: { link, password: "first" } },
+    { path: "/claim", body: { link } },
+    { path: "/name", body: { first: "Ann", last: "Lee" } },
   ]);
+  const whys = requests.map((one) =>
+    whyNoOtherPayload(routeOf({ ...one, request: { ...one.request, method: "PUT" } }, { facts: {} })),
+  );
+  expect(whys.map(idOf)).toEqual(["open", "no-client-key", "no-client-key"]);
+});
+
+test("no-key-to-expire excuses neither a key in memory nor a key that was not found", () => {
+  const whyOf = (request: object, losesMemory = false) =>
+    idOf(whyNoOldKey({ ...routeOf(request, { facts: {}, hasFailed: () => false }), plays: { losesMemory } as never }));
+  expect([whyOf(plain, true), whyOf(keyed, true), whyOf(keyed)]).toEqual(["no-key-to-expire", "open", undefined]);
+  expect([whyOf(withId), whyOf({ ...plain, onceBy: "event" })]).toEqual(["open", "open"]);
 });
 
 test("bound-to-replica needs a refusal of the first request", () => {

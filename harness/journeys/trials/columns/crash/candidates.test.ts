@@ -15,6 +15,11 @@ test("kill-before-any-effect and kill-as-lost-response spare no kill between two
   expect(String(killsOf("commit a, commit b", {}, false))).not.toContain(":");
 });
 
+test("kill-after-only-commit: a kill cannot split a request with one commit", () => {
+  const plans = killTrials(sketchedHandler("commit a"), true, { isOnce: false, stops: new Set(), records: [] });
+  expect(plans.map(({ settledBy }) => settledBy?.state)).toEqual(["impossible", "impossible"]);
+});
+
 test("kill-as-error does not hold beside a call, or in a job", () => {
   const stops = new Set([1]);
   expect(killsOf("commit a, commit b", { stops })).toContain("a kill before its commit of b: kill-as-error");

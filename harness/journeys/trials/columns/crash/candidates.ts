@@ -1,10 +1,11 @@
 /** Plans where to kill the service, from the commits and calls that a request makes in its baseline run. */
 
-import { type CandidateRule, implied } from "../../../../model/run/candidates.ts";
+import { type CandidateRule, implied, impossible } from "../../../../model/run/candidates.ts";
 import { type PlannedTrial, settled, toPlay } from "../../../plans/planned-trial.ts";
 import { faultTrial, type Handler, loopRuleOf, type ObservedStep } from "../../../plans/route-plans.ts";
 
-const NOTHING_DONE = implied("kill-before-any-effect", "a kill before the first effect leaves nothing behind");
+const NOTHING_DONE = impossible("kill-before-any-effect", "a kill before the first effect leaves nothing behind");
+const ALL_DONE = impossible("kill-after-only-commit", "a kill after the only commit leaves all of the work done");
 const AS_ERROR = implied("kill-as-error", "an error at that step has left the same state");
 const ONLY_RECORDS = implied("kill-at-records", "that commit has only logs or caches");
 const AS_LOST_RESPONSE = implied("kill-as-lost-response", "a kill after the last commit acts as a lost response");
@@ -72,7 +73,10 @@ export function killTrials(
       .map(({ at }) =>
         settled(
           faultTrial(member, { id: "kill", at, isAfter: true }),
-          isQuick && at.kind !== "call" && !needsOneKill && AS_LOST_RESPONSE,
+          isQuick &&
+            at.kind !== "call" &&
+            !needsOneKill &&
+            (effects.length === 1 && !at.isLate ? ALL_DONE : AS_LOST_RESPONSE),
         ),
       ),
   ];

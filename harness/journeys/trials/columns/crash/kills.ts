@@ -4,7 +4,7 @@ import { baseNameOf } from "../../../../model/run/writes.ts";
 import { toPlay } from "../../../plans/planned-trial.ts";
 import { isInJob } from "../../../play/findings.ts";
 import type { Extent, JourneyRoute } from "../../journey-route.ts";
-import { isObserved, UNOBSERVED } from "../common-gaps.ts";
+import { hasUnseenWrites, isObserved, UNOBSERVED } from "../common-gaps.ts";
 import { handlerOf, tryAll, withoutTriedJobs } from "../try-plans.ts";
 import { killTrials } from "./candidates.ts";
 
@@ -12,7 +12,8 @@ export async function tryKills({ run, requests, baselines }: JourneyRoute, exten
   const handler = await handlerOf(run, run.name);
   const isOnce = requests.named(run.name).onceBy !== undefined;
   const records = run.records.map(baseNameOf);
-  const hasRows = (await baselines.of([run.name])).trial.end.changes.some(({ kind }) => kind !== "call");
+  const { changes } = (await baselines.of([run.name])).trial.end;
+  const hasRows = changes.some(({ kind }) => kind !== "call");
   const facts = { isOnce, stops: run.findings.stops, records, hasRows };
   const own = { ...handler, points: handler.points.filter(({ at }) => extent.triesJob || !at.isLate) };
   const plans = killTrials(own, extent.isQuick, facts);
@@ -24,7 +25,9 @@ export async function tryKills({ run, requests, baselines }: JourneyRoute, exten
       run.candidateOf(plan),
       "--quick leaves out the crash at a step where an error went wrong. Run without it",
     );
-  if (!isObserved(handler)) run.candidates.leaveOpen({ situation: "crash", id: "a kill at a commit" }, UNOBSERVED);
+  // An unseen write may precede the only commit, so a kill there may leave something behind.
+  if (!isObserved(handler) || (toPlay(plans).length === 0 && hasUnseenWrites(handler, changes, run.records)))
+    run.candidates.leaveOpen({ situation: "crash", id: "a kill at a commit" }, UNOBSERVED);
   const ofTriedJob = extent.triesJob ? [] : killTrials(handler, extent.isQuick, facts).filter(isInJob);
   await tryAll(run, [...plans, ...withoutTriedJobs(ofTriedJob, extent)]);
 }

@@ -1,6 +1,6 @@
 /** Plans which errors to inject, from the statements and calls that a request makes in its baseline run. */
 
-import { implied, impossible } from "../../../../model/run/candidates.ts";
+import { implied } from "../../../../model/run/candidates.ts";
 import type { HandlerFault, HandlerPoint, TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { trialOf } from "../../../../model/run/trial-steps.ts";
 import { type PlannedTrial, settled } from "../../../plans/planned-trial.ts";
@@ -14,10 +14,7 @@ import {
   type ObservedStep,
 } from "../../../plans/route-plans.ts";
 
-const OF_QUEUE = impossible(
-  "script-of-queue",
-  "that script belongs to the library of the queue, and not to the service",
-);
+const OF_QUEUE = implied("script-of-queue", "that script belongs to the library of the queue, and not to the service");
 const LATER_DEADLOCK = implied(
   "later-deadlock",
   "a deadlock at a later statement of its transaction undoes this one too",

@@ -13,6 +13,7 @@ import { noteCheck, noteLife, noteQuestion, promisesOf, settingsOf } from "../..
 import { type Bounds, LONGEST_MS, narrowed } from "../../experiments/life/usual-times.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
 import { noteUnplayed, type Unplayed } from "../../keys/unplayed.ts";
+import { whyNoKey } from "../payload/without-key.ts";
 import { aged, CLEANUP_MS_MAX, cleanupsOf, hasCleanupInSource, justCompleted, sweepsOf } from "./aged-key.ts";
 import { SLOW_CLEANUP, unplayedCleanup } from "./cleanup.ts";
 import { failsBesideCleanup } from "./cleanup-trials.ts";
@@ -31,6 +32,7 @@ const PROMISED_SHARE = 0.98;
 const SLOW_PLAY_MS = 6_000;
 
 const OLD_KEY = "a repeat with an old key";
+const UNKNOWN_KEY = "no experiment showed by which value the service knows a repeat";
 const NO_KEY = impossible("no-key-to-expire", "the request has no key");
 
 export const tryRetention: Phase = async (route, { isQuick }, routes) => {
@@ -66,8 +68,13 @@ export const tryRetention: Phase = async (route, { isQuick }, routes) => {
   await repeatWithin(route, typeof promised === "number" ? promised : AGES_MS.claim, waitMs);
 };
 
-export function whyNoOldKey({ request, run, plays }: JourneyRoute): Unplayed | undefined {
-  if (request.key === undefined || !request.onceBy) return NO_KEY;
+export function whyNoOldKey(route: JourneyRoute): Unplayed | undefined {
+  const { request, run, plays } = route;
+  if (request.key === undefined || !request.onceBy) {
+    // The service may know an event or a request by a value that we have not found.
+    const mayHaveKey = request.onceBy === "event" || typeof whyNoKey(route) === "string";
+    return mayHaveKey && run.facts.repeat?.effect !== "runs-again" ? UNKNOWN_KEY : NO_KEY;
+  }
   if (run.hasFailed("repeat") || run.hasFailed("late-repeat")) return "even a repeat with a young key fails";
   return plays.losesMemory ? "keys in the memory of a process cannot be made older" : undefined;
 }

@@ -27,6 +27,7 @@ interface Facts extends Omit<LeaseFacts, "isLate"> {
   readonly shortestMs: number;
   readonly hasQueue: boolean;
   readonly triesJob: boolean;
+  readonly hasUnseenWrites?: boolean;
 }
 
 interface LeaseCandidates {
@@ -41,7 +42,10 @@ export function leaseCandidates(handler: Handler, facts: Facts): LeaseCandidates
   const ofRequest = leaseTrials(handler, { ...facts, isLate: false, pauseMs: safeMs ?? pauseMs });
   const ofJob = leaseTrials(handler, { ...facts, isLate: true });
   if (ofRequest.length + ofJob.length === 0)
-    return { plans: [], unplanned: [{ id: ANY, why: isObserved(handler) ? NO_CLAIM : UNOBSERVED }] };
+    return {
+      plans: [],
+      unplanned: [{ id: ANY, why: isObserved(handler) && !facts.hasUnseenWrites ? NO_CLAIM : UNOBSERVED }],
+    };
   return {
     plans: [...(safeMs === undefined ? [] : ofRequest), ...(hasQueue ? [] : withoutTriedJobs(ofJob, facts))],
     unplanned: [

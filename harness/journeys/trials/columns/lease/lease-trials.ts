@@ -9,6 +9,7 @@ import { AGES_MS } from "../../../play/ending/ending.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
 import { takeSteps } from "../../../play/steps/play-steps.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
+import { hasUnseenWrites } from "../common-gaps.ts";
 import { handlerOf, tryAll } from "../try-plans.ts";
 import { leaseCandidates, pausesOf } from "./lease-candidates.ts";
 
@@ -29,6 +30,7 @@ export const tryExpiredLeases: Phase = async (route, { triesJob }) => {
     shortestMs: Math.min(...pausesOf(pauseMs, leaseMs)),
     isOnce,
     triesJob,
+    hasUnseenWrites: hasUnseenWrites(handler, (await baselines.of([name])).trial.end.changes, run.records),
     hasQueue: target.gate.hasQueue,
     unchanged: tables.map(baseNameOf).filter((table) => !changed.includes(table)),
   });

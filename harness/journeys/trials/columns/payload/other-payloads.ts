@@ -1,23 +1,28 @@
 /** Trials that send a used idempotency key with another payload, object, or route. */
 
-import { SAME_EFFECT } from "../../experiments/requests/field-list.ts";
+import { parseJson } from "../../../../core/json.ts";
+import { bodyTextOf } from "../../../../http/actions/request/exact-request.ts";
+import type { HttpRequest } from "../../../../model/target/operation.ts";
+import { payloadFieldsOf, SAME_EFFECT } from "../../experiments/requests/field-list.ts";
 import { otherFieldsOf } from "../../experiments/requests/other-fields.ts";
 import { hasOwnKey, isShared, type Phase } from "../../journey-route.ts";
 import { noteUnplayed } from "../../keys/unplayed.ts";
 import { tryOtherRequests } from "./measured-payloads.ts";
 import { objectPlans } from "./object-plans.ts";
 import { payloadPlans, usedKeyPlans } from "./payload-plans.ts";
-import { whyNoKey } from "./without-key.ts";
+import { whyNoOtherPayload } from "./without-key.ts";
+
+const UNREAD_BODY = "Idemproof finds no field to change in this body. Let the test send a second one";
 
 export const tryOtherPayloads: Phase = async (route) => {
   const id = "its key with another payload";
-  if (!hasOwnKey(route)) return noteUnplayed(route, "payload", id, whyNoKey(route));
+  if (!hasOwnKey(route)) return noteUnplayed(route, "payload", id, whyNoOtherPayload(route));
   const plans = await payloadPlans(route);
   await tryOtherRequests(route, plans);
   if (route.contract?.fingerprint === "none")
     noteUnplayed(route, "payload", id, "the contract does not compare payloads");
   else if (plans.length === 0 && (await otherFieldsOf(route)).unvaried.length === 0)
-    noteUnplayed(route, "payload", id, SAME_EFFECT);
+    noteUnplayed(route, "payload", id, hasUnreadBody(route.request.request) ? UNREAD_BODY : SAME_EFFECT);
 };
 
 export const tryUsedKeys: Phase = async (route) => {
@@ -25,3 +30,8 @@ export const tryUsedKeys: Phase = async (route) => {
   await tryOtherRequests(route, usedKeyPlans(route));
   await tryOtherRequests(route, await objectPlans(route));
 };
+
+function hasUnreadBody(request: HttpRequest): boolean {
+  const text = bodyTextOf(request);
+  return text !== "" && parseJson(text) === undefined && payloadFieldsOf(request, false).length === 0;
+}

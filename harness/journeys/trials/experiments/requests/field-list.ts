@@ -57,7 +57,11 @@ export function ruleOfField(
 ): CandidateRule | undefined {
   if (!isRefused) return SAME_EFFECT;
   const isProof = isSecretField(name) || CSRF_NAME.test(name);
-  return isProof && !writesValue(request, String(value), records) ? PROOF : undefined;
+  // A secret that names a changed row, such as the token of a voucher, chooses the effect.
+  const namesRow = writtenRows(request).some(
+    ({ place, before = {} }) => !records.includes(place) && Object.values(before).includes(String(value)),
+  );
+  return isProof && !namesRow && !writesValue(request, String(value), records) ? PROOF : undefined;
 }
 
 /** Whether the request stores this value in a row or sends it in a call. Logs and idempotency keys do not count. */
