@@ -65,7 +65,8 @@ export function projectFilesOf(target: Target, { salt, ownPaths }: Reading): Fou
   };
   // Libraries also search the folders above the service for `.env`.
   addEnvFiles([settings, ...foldersAround(directory).map((folder) => `${folder}/.env`)].join("\n"));
-  for (const [path, isPackage] of paths) {
+  for (const [path, isListed] of paths) {
+    const isPackage = isListed || isWithin(path, environments);
     const facts = orElse(() => statSync(path), undefined);
     if (!facts?.isFile() && !(isPackage && facts)) continue;
     const isRead = facts.isFile() && facts.size <= Math.min(READ_BYTES_MAX.file, bytesLeft);

@@ -96,6 +96,8 @@ const anew = (why: string) => ({ finished: [], said: expect.stringMatching(`^sta
 test("a resumed run keeps the options, and ignores what no service reads", async () => {
   const { run, add, root } = await project();
   for (const name of ["README.md", "run.log", ".git/index", "out/report.md", "target.yaml"]) add(name, "# new\n");
+  // `start.install` runs after the inputs were saved.
+  for (const name of [".venv/pyvenv.cfg", ".venv/bin/python"]) add(name, "new");
   for (const name of ["OF_ANOTHER_TOOL", ...OF_A_NEW_JOB]) vi.stubEnv(name, "another-long-value");
   expect(await run()).toMatchObject({
     finished: ALL,
